@@ -2,11 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { historyOf } from '../core/history.ts';
 import type { Verdict } from '../core/verdict.ts';
-import {
-  type LogPatternsOptions,
-  commonPatterns,
-  logPatterns,
-} from './log-patterns.ts';
+import { type LogPatternsOptions, commonPatterns, logPatterns } from './log-patterns.ts';
 
 const verdictOn = (lines: readonly string[], options: LogPatternsOptions = {}) =>
   logPatterns({ logs: () => [{ node: 'n1', file: 'stderr.log', lines }], ...options }).check(

@@ -86,12 +86,15 @@ async function findCommand(word: string | undefined): Promise<CommandUsage | nul
 /** Prints an error without a stack trace, and returns the exit code for it. */
 function reportError(error: unknown, command: CommandUsage | null): number {
   if (isOclifError(error) && error.code === 'EEXIT') return error.oclif.exit ?? 0;
-  const message = formatParseError(messageOf(error), command?.flags ?? []);
+  const isUserError = isOclifError(error) || userErrors.some((kind) => error instanceof kind);
+  // Further lines, such as those of a node's log, are indented so that they cannot imitate dtest's.
+  const message = isUserError
+    ? formatParseError(messageOf(error), command?.flags ?? [])
+    : messageOf(error).replaceAll('\n', '\n  ');
   process.stderr.write(`dtest: ${escapeOutput(message)}\n`);
   if (process.env.DTEST_DEBUG === '1' && error instanceof Error) {
     process.stderr.write(`${escapeOutput(error.stack ?? '')}\n`);
   }
-  const isUserError = isOclifError(error) || userErrors.some((kind) => error instanceof kind);
   if (!isUserError) return exitCodes.error;
   process.stderr.write(`Try: dtest ${command === null ? '' : `${command.name} `}--help\n`);
   return exitCodes.badInput;

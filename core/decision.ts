@@ -31,7 +31,10 @@ export function notEstablished(reason: string): Assessment {
 }
 
 /** Defines a condition that cannot be violated. `findGaps` has a sentence for each thing that is missing. */
-export function requireEvidence<Facts>(id: string, findGaps: (facts: Facts) => readonly string[]): Condition<Facts> {
+export function requireEvidence<Facts>(
+  id: string,
+  findGaps: (facts: Facts) => readonly string[],
+): Condition<Facts> {
   return {
     id,
     assess(facts) {

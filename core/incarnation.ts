@@ -44,7 +44,15 @@ export function isMonitored(node: Node): node is Node & Monitored {
 }
 
 /** A node exited before the cluster was ready. The message ends with lines of its log. */
-export class ExitedAtStart extends Error {}
+export class ExitedAtStart extends Error {
+  /** As in a shell, 127 also stands for a program that could not be run. Null if there is none. */
+  readonly exitCode: number | null;
+
+  constructor(message: string, exitCode: number | null = null) {
+    super(message);
+    this.exitCode = exitCode;
+  }
+}
 
 /** Throws `ExitedAtStart` if the node's process has ended. */
 export async function assertRunning(node: Node, name: string = node.id): Promise<void> {
@@ -52,7 +60,10 @@ export async function assertRunning(node: Node, name: string = node.id): Promise
   const exit = isMonitored(node) ? (await node.incarnations()).at(-1)?.exit : undefined;
   const { code = null, signal = null, log = '' } = exit ?? {};
   const how = code === null ? `was ended by ${signal}` : `exited with code ${code}`;
-  throw new ExitedAtStart(`expected ${name} to run, but it ${exit === undefined ? 'exited' : how}; its log:\n${summarizeLog(log || (await node.logs()))}`);
+  throw new ExitedAtStart(
+    `expected ${name} to run, but it ${exit === undefined ? 'exited' : how}; its log:\n${summarizeLog(log || (await node.logs()))}`,
+    code,
+  );
 }
 
 /**

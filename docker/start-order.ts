@@ -1,6 +1,7 @@
 import type Docker from 'dockerode';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Container, Dependency } from '../core/container.ts';
+import { ExitedAtStart } from '../core/incarnation.ts';
 import { summarizeLog } from '../core/log-summary.ts';
 import { messageOf } from '../core/message-of.ts';
 import type { WorldOptions } from '../core/system.ts';
@@ -108,7 +109,8 @@ async function waitForCondition(
         progress === 'pending' ? `did not within ${timeoutMs / 1000} s` : progress.failure;
       const output = await container.logs({ stdout: true, stderr: true, follow: false });
       const log = summarizeLog(demultiplex(output));
-      throw new Error(`Expected ${name} to ${goal}, but it ${found}; its log:\n${log}`);
+      const message = `Expected ${name} to ${goal}, but it ${found}; its log:\n${log}`;
+      throw state.Running ? new Error(message) : new ExitedAtStart(message, state.ExitCode);
     }
     await sleep(pollIntervalMs, undefined, { signal });
   }

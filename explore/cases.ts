@@ -45,7 +45,9 @@ export function parsePin(pin: string): readonly Case[] {
     for (const part of text.split(' + ')) {
       const [, name = '', moment, position] = /^(\S+) (before|after) (\S.*)$/.exec(part) ?? [];
       const [, request, before] = /^run (\d+) before (\S.*)$/.exec(part) ?? [];
-      const kind = faultKinds.find((each) => each.name === resolveFault(name) && each.moment === moment);
+      const kind = faultKinds.find(
+        (each) => each.name === resolveFault(name) && each.moment === moment,
+      );
       if (kind !== undefined && position !== undefined) faults.push({ kind, position });
       else if (before !== undefined) switches.push({ request: Number(request), before });
       else {

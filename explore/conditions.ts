@@ -1,4 +1,10 @@
-import { type Condition, met, notEstablished, requireEvidence, violated } from '../core/decision.ts';
+import {
+  type Condition,
+  met,
+  notEstablished,
+  requireEvidence,
+  violated,
+} from '../core/decision.ts';
 import type { Problem, ScenarioResult } from '../reports/exploration/exploration.ts';
 import { countCases } from '../reports/exploration/steps.ts';
 import { plural } from '../reports/format.ts';
@@ -17,7 +23,8 @@ export interface BaselineFacts {
   readonly databases: readonly { readonly name: string; readonly isUsed: boolean }[];
 }
 
-export interface ScenarioFacts extends BaselineFacts, Pick<ScenarioResult, 'cases' | 'failures' | 'leftOutBecause'> {
+export interface ScenarioFacts
+  extends BaselineFacts, Pick<ScenarioResult, 'cases' | 'failures' | 'leftOutBecause'> {
   /** The first unexpected exit, during a case or between two. */
   readonly crash: Problem | undefined;
   readonly logs: LogFindings;
@@ -31,7 +38,10 @@ export interface ScenarioFacts extends BaselineFacts, Pick<ScenarioResult, 'case
 /** If one of these is not met, passing cases would not show that the application was tested. */
 export const baselineConditions: readonly Condition<BaselineFacts>[] = [
   requireEvidence('a-request-succeeded', ({ outcomes }) =>
-    outcomes.length === 0 || outcomes.includes(null) ? [] : [`no request succeeded without faults: ${outcomes[0] ?? ''}`]),
+    outcomes.length === 0 || outcomes.includes(null)
+      ? []
+      : [`no request succeeded without faults: ${outcomes[0] ?? ''}`],
+  ),
   requireEvidence('statements-were-decoded', (facts) => facts.opaqueConnections.slice(0, 1)),
   requireEvidence('statements-were-seen', ({ databases, statements }) => {
     if (databases.length > 0 && !databases.some(({ isUsed }) => isUsed)) {
@@ -57,11 +67,16 @@ export const scenarioConditions: readonly Condition<ScenarioFacts>[] = [
       const total = formatCases(facts);
       if (proven) return violated(`${countCases(facts, 'failed')} of ${total}: ${message}`);
       if (pin === '') return notEstablished(`the scenario fails without faults: ${message}`);
-      return notEstablished(`${countCases(facts, 'inconclusive')} of ${total} inconclusive: ${message}`);
+      return notEstablished(
+        `${countCases(facts, 'inconclusive')} of ${total} inconclusive: ${message}`,
+      );
     },
   },
   { id: 'no-node-crashed', assess: ({ crash }) => (crash ? violated(crash.message) : met) },
-  { id: 'logs-show-no-bug', assess: ({ logs: { problem } }) => (problem ? violated(problem.message) : met) },
+  {
+    id: 'logs-show-no-bug',
+    assess: ({ logs: { problem } }) => (problem ? violated(problem.message) : met),
+  },
   ...baselineConditions,
   requireEvidence('pins-were-reached', ({ cases, isPinned }) => {
     const missed = isPinned ? cases.find(({ result }) => result === 'not-reached') : undefined;

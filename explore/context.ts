@@ -77,7 +77,9 @@ async function pollUntil<Result>(
     try {
       const result = await check();
       if (result === 0 || result === null) {
-        onWarning(`a check of \`eventually\` returned ${String(result)}, which counts as success; to keep waiting, return false or throw`);
+        onWarning(
+          `a check of \`eventually\` returned ${String(result)}, which counts as success; to keep waiting, return false or throw`,
+        );
       }
       if (result !== false) return result;
     } catch (error) {
@@ -158,7 +160,10 @@ function createRole(role: TestbedRole, options: ContextOptions): ScenarioRole {
 
 type HttpRequest = Omit<Exchange, 'agent' | 'signal'>;
 
-function parseRequest(text: string, headers: Readonly<Record<string, string | number>>): HttpRequest {
+function parseRequest(
+  text: string,
+  headers: Readonly<Record<string, string | number>>,
+): HttpRequest {
   const [, method, path, body = ''] = /^([A-Z]+)\s+(\/\S*)\s*(.*)$/s.exec(text) ?? [];
   if (method === undefined || path === undefined) {
     throw new UsageError(`expected a request such as POST /orders {"key": 1}, got "${text}"`);
@@ -181,7 +186,11 @@ function parseBody(text: string): Json {
 }
 
 /** Opens a new connection, because a fault of an earlier request may have broken a pooled one. */
-async function send(address: Address, request: HttpRequest, signal: AbortSignal): Promise<ScenarioResponse> {
+async function send(
+  address: Address,
+  request: HttpRequest,
+  signal: AbortSignal,
+): Promise<ScenarioResponse> {
   signal.throwIfAborted();
   const reply = await sendRequest(address, { ...request, signal, agent: new Agent() }, undefined);
   if (reply.kind !== 'answer') return { ok: false, status: 0, body: messageOf(reply.error) };

@@ -13,8 +13,7 @@ import { createNodeNamer } from '../reports/node-names.ts';
 import { tryWriteArtifacts } from '../results/run-directory.ts';
 import { createTimestampedDirectory } from '../results/timestamped-directory.ts';
 import { readLogs, saveLogsOnDispose } from '../runner/logs/read.ts';
-import { prepareCluster } from '../runner/phases/prepare-cluster.ts';
-import { monitorStart } from '../runner/phases/start-monitor.ts';
+import { waitUntilReady } from '../runner/phases/prepare-cluster.ts';
 import type { DefinedSystem } from '../systems/custom/definition.ts';
 import { parseDuration } from '../api/durations.ts';
 import { UsageError, messageOf } from '../core/failure.ts';
@@ -118,14 +117,10 @@ export async function exploreScenarios(
     await mkdir(workDir);
     undo.defer(() => rm(workDir, { recursive: true, force: true }));
     onProgress?.('starting the system');
-    const runId = createRunId('explore', system.name);
-    const onLog = async (node: string, log: string): Promise<void> => {
-      const path = `nodes/${node}/node.log`;
-      await tryWriteArtifacts(directory, [{ path, content: maskSecrets(log) }]);
-    };
+    const onLog = (node: string, log: string) => saveLog(directory.path, node, log);
     const cluster = undo.use(
       await world.start({
-        runId,
+        runId: createRunId('explore', system.name),
         owner: ownerMark(),
         keep: false,
         nodes: nodeIds(topology.nodes),
@@ -141,10 +136,7 @@ export async function exploreScenarios(
     const test = { system, plan: { settings }, clock: realClock };
     undo.use(saveLogsOnDispose(cluster, test, onLog));
     undo.defer(() => system.driver.close?.());
-    {
-      using monitor = monitorStart(cluster.nodes, realClock, (line) => onNote?.(nameNodes(line)));
-      await prepareCluster(test, cluster, { signal, onUnready: monitor.update }, monitor.update);
-    }
+    await waitUntilReady(test, cluster, { signal, onNote: (line) => onNote?.(nameNodes(line)) });
     const testbed = undo.use(new Testbed(test, cluster, await readLogs(cluster.nodes, test)));
     results = await searchAll(scenarios, { ...limits, testbed, signal }, onProgress);
   } catch (error) {
@@ -236,4 +228,9 @@ function assertExplorable({ name, traits, launch }: System): void {
   throw new UsageError(
     `expected roles that are not called ${toolNames.join(', ')}, got ${taken}; rename it`,
   );
+}
+
+async function saveLog(path: string, node: string, log: string): Promise<void> {
+  const content = makePathsRelative(maskSecrets(log), path);
+  await tryWriteArtifacts({ path }, [{ path: `nodes/${node}/node.log`, content }]);
 }

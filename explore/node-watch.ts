@@ -56,7 +56,11 @@ export class NodeWatch {
     let problem: Problem | undefined = logged && { ...this.#describe(logged), kind: 'log' };
 
     const file = 'its recent output';
-    const recent = [...logs.excerpts].map(([node, log]) => ({ node, file, lines: maskSecrets(log).split('\n') }));
+    const recent = [...logs.excerpts].map(([node, log]) => ({
+      node,
+      file,
+      lines: maskSecrets(log).split('\n'),
+    }));
     const { checkers, warnings } = analyzeLogs(recent, { ...this.#declarations, crashes });
     for (const checker of checkers) {
       const { valid, summary } = await checker.check(historyOf([]));

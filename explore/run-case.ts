@@ -122,7 +122,9 @@ class Execution implements Disposable {
     signal?.throwIfAborted();
     // A crash explains whatever else went wrong.
     problem =
-      (await Promise.race([this.#crash.promise, Promise.resolve(problem)])) ?? cleanUpProblem ?? (await testbed.watch.takeLogs()).problem;
+      (await Promise.race([this.#crash.promise, Promise.resolve(problem)])) ??
+      cleanUpProblem ??
+      (await testbed.watch.takeLogs()).problem;
     return {
       problem,
       passesNow: () => this.#repeatCheck(),
@@ -163,10 +165,13 @@ class Execution implements Disposable {
     const hasEnded = await this.#clock.endsBefore(running, getDeadlineMs);
     this.#durationMs = performance.now() - startMs;
     if (hasEnded) {
-      return running.then(() => undefined, (error: unknown) => {
-        if (error instanceof TimeoutError) this.#failedCheck = error.check;
-        return describeError(error);
-      });
+      return running.then(
+        () => undefined,
+        (error: unknown) => {
+          if (error instanceof TimeoutError) this.#failedCheck = error.check;
+          return describeError(error);
+        },
+      );
     }
     const message = `the scenario hung: it had not ended after ${(this.#deadlineMs / 1000).toFixed(1)} s`;
     return { kind: 'hang', message, log: [] };

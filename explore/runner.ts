@@ -70,7 +70,9 @@ export class Runner {
   /** Runs a case. If it fails, finds out whether it, an earlier case or neither is the cause. */
   async attempt(plan: Case): Promise<Attempt> {
     const warmUp =
-      this.#options.testbed.needsReset || this.#options.testbed.isCold ? await this.#run(this.control) : undefined;
+      this.#options.testbed.needsReset || this.#options.testbed.isCold
+        ? await this.#run(this.control)
+        : undefined;
     const run =
       warmUp?.problem === undefined ? await this.#run(plan) : { ...warmUp, isReached: false };
     const { problem } = run;
@@ -79,11 +81,13 @@ export class Runner {
     const pin = isFaulted ? formatPin(plan) : '';
     const failure = { ...problem, pin, steps: run.steps };
     if (problem.kind === 'error' && isFaulted) {
-      const doubt = 'A call may fail under a fault. Catch its error, and assert what must hold afterwards.';
+      const doubt =
+        'A call may fail under a fault. Catch its error, and assert what must hold afterwards.';
       return { run, failure: { ...failure, doubt } };
     }
     // A crash needs no repetition to count, only to find its case.
-    const addDoubt = (doubt: string): Failure => problem.kind === 'crash' && isFaulted ? failure : { ...failure, doubt };
+    const addDoubt = (doubt: string): Failure =>
+      problem.kind === 'crash' && isFaulted ? failure : { ...failure, doubt };
     const isTimed = timedProblems.includes(problem.kind);
     const earlier = this.#history.filter((each) => each !== plan);
     const sinceKill = earlier.slice(Math.max(0, earlier.findLastIndex(killsProcess)));

@@ -153,7 +153,8 @@ export class Trace implements StatementInterceptor {
   #isPossible({ name, moment }: FaultKind, statement: Statement): boolean {
     if (name === 'idle-close') return statement.protocol !== 'http';
     if (name === 'delay') return true;
-    if (name !== 'kill' && name !== 'pause') return findStatementAction(name, statement, moment) !== undefined;
+    if (name !== 'kill' && name !== 'pause')
+      return findStatementAction(name, statement, moment) !== undefined;
     const node = this.#options.testbed.findFaultableNode(statement.caller);
     return node !== undefined && (name === 'kill' || isPausable(node));
   }

@@ -180,7 +180,11 @@ function createLocator(): (statement: Statement, moment: StatementMoment) => str
 }
 
 /** Returns undefined if the variant is impossible there. */
-function findAction({ kind, variant, data }: Fault, at: Statement, moment: StatementMoment): StatementAction | undefined {
+function findAction(
+  { kind, variant, data }: Fault,
+  at: Statement,
+  moment: StatementMoment,
+): StatementAction | undefined {
   if (variant === 'delay') return { kind: 'delay', delayMs: Number(data.delayMs) };
   return findStatementAction(kind === 'duplicate' ? kind : variant, at, moment);
 }

@@ -21,7 +21,13 @@ import { areLinksUsed } from './faults/link-use.ts';
 import { shouldVerifyHealing, verifyHealing } from './faults/healing.ts';
 import { createKeyGuard } from './clients/key-guard.ts';
 import { type FinalLogs, readLogs, saveLogsOnDispose } from './logs/read.ts';
-import { type Monitor, type Monitoring, findExits, monitorCluster, unlessCrashed } from './monitor.ts';
+import {
+  type Monitor,
+  type Monitoring,
+  findExits,
+  monitorCluster,
+  unlessCrashed,
+} from './monitor.ts';
 import { createProgressMeter } from './progress.ts';
 import { listViolatedAssumptions } from './faults/violated-assumptions.ts';
 import { explainInterruption } from './phases/readiness.ts';
@@ -143,7 +149,10 @@ export async function executeTest(
 }
 
 /** The part of the context that exists once the cluster is ready. */
-type ReadyCluster = Pick<RunContext, 'test' | 'cluster' | 'listener' | 'meter' | 'stopConditions'> & { readonly logs: FinalLogs } & Pick<ExecutionListener, 'onRecorded'>;
+type ReadyCluster = Pick<
+  RunContext,
+  'test' | 'cluster' | 'listener' | 'meter' | 'stopConditions'
+> & { readonly logs: FinalLogs } & Pick<ExecutionListener, 'onRecorded'>;
 
 /** Connects the clients to keys that are not in use, and runs the phases with them. */
 async function runClients(

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { listExitedByDesign } from './monitor.ts';
+import { findExits, listExitedByDesign } from './monitor.ts';
 import { type Script, createStore, runScript } from './testing/scripted-cluster.ts';
 
 /** A node with one incarnation for each exit code. Null stands for one that still runs. */
@@ -39,4 +39,27 @@ it.each([
   const { valid, reason } = await runScript(script, { time: '3s', rate: 50, nemesis: 'none' });
   expect(valid, reason).toBe(expected);
   expect(reason.includes(exception)).toBe(expected === 'invalid');
+});
+
+it.each([
+  ['excuses a failed start', undefined, true],
+  ['does not excuse a node that has served', 2, false],
+])('a port that is in use %s', async (_, respondedAgoMs, isExcused) => {
+  const exit = { code: 1, signal: null, log: 'listen: address already in use' };
+  const incarnations = () => [{ startedAgoMs: 3, respondedAgoMs, endedAgoMs: 1, exit }];
+  const exits = await findExits({ plan: {}, system: {} } as never, [{ incarnations }] as never);
+  expect(exits.map(({ excuse }) => excuse !== undefined)).toEqual([isExcused]);
+});
+
+it.each([1, 2])('a run is unknown if read %i of its log fails', async (failingRead) => {
+  let reads = 0;
+  const readLog = (node: string): string => {
+    if (node === 'n1' && ++reads === failingRead) throw new Error('no such file');
+    return '';
+  };
+  const options = { time: '1s', rate: 50, nemesis: 'none' };
+  expect(await runScript({ ...createStore(), readLog }, options)).toMatchObject({
+    valid: 'unknown',
+    reason: 'the log of n1 could not be read to its end: no such file',
+  });
 });

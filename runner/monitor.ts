@@ -46,7 +46,11 @@ type MonitorContext = Pick<RunContext, 'test' | 'cluster' | 'recorder'>;
  * process lifetimes and crashes. Exceptions in `startupLogs` are not crashes: while a cluster forms,
  * a program may fail and be restarted until its peers are up.
  */
-export function monitorCluster(context: MonitorContext, startupLogs: Logs, finalLogs: FinalLogs): Monitor {
+export function monitorCluster(
+  context: MonitorContext,
+  startupLogs: Logs,
+  finalLogs: FinalLogs,
+): Monitor {
   const { test, cluster, recorder } = context;
   const { nodes } = cluster;
   const sampler = sampleLinks(cluster.network, test, recorder.nowNs);
@@ -61,9 +65,17 @@ export function monitorCluster(context: MonitorContext, startupLogs: Logs, final
       const windows = listFaultWindows(history);
       const wentDown = [...findNodesThatWentDown(history, windows, lifetimes)];
       // If the start could not be read, any exception may belong to it.
-      const seen = { lifetimes, startupLogs: startupLogs.isWhole ? startupLogs : final, logs: final, wentDown };
+      const seen = {
+        lifetimes,
+        startupLogs: startupLogs.isWhole ? startupLogs : final,
+        logs: final,
+        wentDown,
+      };
       const crashes = findCrashes(seen, { ...test, windows });
-      const logs = { gaps: startupLogs.isWhole ? final.gaps : startupLogs.gaps, warnings: final.warnings };
+      const logs = {
+        gaps: startupLogs.isWhole ? final.gaps : startupLogs.gaps,
+        warnings: final.warnings,
+      };
       return { links, lifetimes, crashes, wentDown, logs };
     },
     [Symbol.dispose]: () => sampler?.stop(),
@@ -89,7 +101,10 @@ export async function listLifetimes(
 }
 
 /** Lists the exits of nodes that no nemesis has touched: before a workload, or in an exploration. */
-export async function findExits(declarations: Declarations, nodes: readonly Node[]): Promise<Crash[]> {
+export async function findExits(
+  declarations: Declarations,
+  nodes: readonly Node[],
+): Promise<Crash[]> {
   const lifetimes = await listLifetimes(nodes, () => 0);
   return listExits(lifetimes, { ...declarations, nemeses: new Map(), windows: [] });
 }

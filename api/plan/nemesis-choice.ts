@@ -153,7 +153,10 @@ export function chooseFaultOfRole(named: NamedFault, scope: NemesisScope): Nemes
   const nemesis = findNemesis(kind, scope);
   if (nemesis === undefined) return chooseAlias(named, scope);
   assertFaultAvailable(nemesis, scope);
-  const variants = variant === undefined ? listDefaultVariants(nemesis, aim, scope) : [kind === 'statement' ? resolveStatementFault(variant, nemesis.variants) : variant];
+  const variants =
+    variant === undefined
+      ? listDefaultVariants(nemesis, aim, scope)
+      : [kind === 'statement' ? resolveStatementFault(variant, nemesis.variants) : variant];
   for (const each of variants) assertVariantAvailable(nemesis, each, scope);
   const choice = { nemesis, variants, ...aim };
   assertFitsRoles(choice, scope);

@@ -45,11 +45,13 @@ export async function simulate(
     { runId: 'simulated', workDir: '' },
   );
   const { execution, results } = await evaluateDespiteError(
-    (onRecorded) => time.run(() => executeTest(test, createTraceSink(trace), { ...listener, onRecorded })),
-    (recorded) => evaluateRun(plan, recorded, found.workload.checker(plan), {
-      hasNoLeader: test.system.traits?.hasNoLeader,
-      workload: test.workload,
-    }),
+    (onRecorded) =>
+      time.run(() => executeTest(test, createTraceSink(trace), { ...listener, onRecorded })),
+    (recorded) =>
+      evaluateRun(plan, recorded, found.workload.checker(plan), {
+        hasNoLeader: test.system.traits?.hasNoLeader,
+        workload: test.workload,
+      }),
   );
   const ended = { execution, results, virtualNs: time.nowNs(), events: time.events() };
   const { simulation: { coveragePoints = [] } = {} } = test.system;

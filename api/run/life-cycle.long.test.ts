@@ -17,6 +17,7 @@ import {
 import { formatSummary } from '../../reports/summary.ts';
 import { type RecordedResult, runWithoutReports } from '../testing/run-without-reports.ts';
 import type { ScheduledFault } from '../plan/fault-schedule.ts';
+import { pause } from '../../nemesis/pause.ts';
 import { BrokenOff } from './saved-run.ts';
 
 const store = createSuiteDirectory();
@@ -142,6 +143,30 @@ describe.concurrent('a first start that fails', () => {
   it('is shown by `try`', async ({ expect }) => {
     const { logs } = await trySystem({ system: defineService({ definition }), world: 'local' });
     expect(logs.n1?.[0]).toBe('FATAL no license');
+  });
+});
+
+describe.concurrent('an error of the harness', () => {
+  const lasting = {
+    ...pause,
+    name: 'lasting',
+    inject: () => Promise.resolve({}),
+    heal: () => Promise.reject(new Error('cannot heal')),
+  };
+  const runWith = (logViolations: readonly string[]) =>
+    runService({
+      definition: { nemeses: [lasting], logViolations },
+      faults: [{ fault: 'lasting', nodes: ['n2'], for: '100ms' }],
+    });
+
+  it('aborts a run without a violation', async ({ expect }) => {
+    await expect(runWith([])).rejects.toThrow(BrokenOff);
+  });
+
+  it('does not discard a violation', async ({ expect }) => {
+    const { valid, warnings } = await runWith(['[ERR_ASSERTION]: not']);
+    expect(valid).toBe('invalid');
+    expect(warnings?.[0]?.summary).toContain('cannot heal');
   });
 });
 

@@ -140,14 +140,14 @@ export async function recordRun(
   await markAsLocal(directory.path, planFile);
   if (operations !== undefined) await writeArtifacts(directory, [serializeOperations(operations)]);
   const abort = async (cause: unknown): Promise<never> => {
-      maskError(cause);
-      const stack = cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
-      await tryWriteArtifacts(directory, [
-        { path: 'crash.txt', content: `${stack}\n` },
-        jsonArtifact(planFile, describeTest()),
-      ]);
-      await markAsLocal(directory.path, planFile);
-      throw new BrokenOff(directory, cause);
+    maskError(cause);
+    const stack = cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
+    await tryWriteArtifacts(directory, [
+      { path: 'crash.txt', content: `${stack}\n` },
+      jsonArtifact(planFile, describeTest()),
+    ]);
+    await markAsLocal(directory.path, planFile);
+    throw new BrokenOff(directory, cause);
   };
   const problems: string[] = [];
   const collectFacts = ({ facts }: Execution) => maskData({ ...describeTest().facts, ...facts });
@@ -163,7 +163,8 @@ export async function recordRun(
     return checkRun(plan, recorded, { directory, parts, ...(signal && { signal }) });
   };
   const { execution, results: checked } = await evaluateDespiteError(
-    (onRecorded) => executeIntoDirectory(directory, request, { ...listener, onRecorded }).catch(abort),
+    (onRecorded) =>
+      executeIntoDirectory(directory, request, { ...listener, onRecorded }).catch(abort),
     evaluate,
   );
   const saved = describeTest();

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { ExitedAtStart } from '../../core/incarnation.ts';
 import { adviseOnStartError } from './start-problems.ts';
 
 it.each([
@@ -7,5 +8,5 @@ it.each([
   [127, 'bash: ./kv: No such file or directory', 'installed or built'],
 ])('explains an exit with code %i and "%s"', (code, log, advice) => {
   const message = `expected n2 to start, but it exited with code ${code}; its log:\n${log}`;
-  expect(adviseOnStartError(message)).toContain(advice);
+  expect(adviseOnStartError(new ExitedAtStart(message, code))).toContain(advice);
 });

@@ -1,4 +1,6 @@
 /* Says what is known about a cluster that did not start, or cannot be tried. */
+import { messageOf } from '../../core/failure.ts';
+import { ExitedAtStart } from '../../core/incarnation.ts';
 import { OutageError } from '../../runner/clients/unused-keys.ts';
 import { formatOutcome } from './deviation.ts';
 import { type Finding, toExchanges, unknownCause } from './finding.ts';
@@ -6,14 +8,13 @@ import { describeMisplacedPorts } from './ports.ts';
 import { type Trial, readMissing } from './trial.ts';
 
 /** Returns what the error with which the start of a cluster failed shows. */
-export function adviseOnStartError(message: string): string {
+export function adviseOnStartError(error: unknown): string {
   // A shell, or the wrapper of a network namespace, exits with 126 or 127 if it cannot start a program.
-  const isNotRun = /exited with code 12[67]\b.*(?:not found|no such file|permission denied)/is;
-  if (message.includes('could not be started:') || isNotRun.test(message))
+  if (error instanceof ExitedAtStart && (error.exitCode === 126 || error.exitCode === 127))
     return 'the message says that a program could not be run: check that it is installed or built, and its path relative to `cwd`';
-  if (/EADDRINUSE|address already in use/i.test(message))
+  if (/EADDRINUSE|address already in use/i.test(messageOf(error)))
     return 'the message says that a port is in use; dtest does not know by which process';
-  if (message.includes('its log:'))
+  if (error instanceof ExitedAtStart)
     return `the node's command ended, and dtest did not stop it; ${unknownCause}`;
   return unknownCause;
 }
@@ -21,9 +22,9 @@ export function adviseOnStartError(message: string): string {
 /** Shows where nodes that did not become ready listen, and what they respond to a read. */
 export async function explainUnreadiness(
   trial: Trial,
-  problem: string,
+  error: unknown,
 ): Promise<Pick<Finding, 'next' | 'exchanges'>> {
-  if (problem.includes('its log:')) return { next: adviseOnStartError(problem) };
+  if (error instanceof ExitedAtStart) return { next: adviseOnStartError(error) };
   const misplaced = await describeMisplacedPorts(trial);
   if (misplaced !== null) return { next: misplaced };
   const readers = trial.system.driver.operations.includes('read') ? trial.clientNodes : [];

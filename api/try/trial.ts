@@ -3,7 +3,7 @@ import type { Cluster, Node } from '../../core/cluster.ts';
 import type { Key, Op, Outcome } from '../../core/event.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { Client, System } from '../../core/system.ts';
-import { type ReadinessListener, waitForReadiness } from '../../runner/phases/readiness.ts';
+import { waitForReadiness } from '../../runner/phases/readiness.ts';
 import { leaseMs } from '../../workloads/critical-sections.ts';
 import { messageOf } from '../../core/failure.ts';
 import { type Change, type Exchange, toExchanges } from './finding.ts';
@@ -97,16 +97,10 @@ export async function sortLeaderFirst({ system, clientNodes }: Trial): Promise<r
 }
 
 /** Waits for the nodes to be ready. Resolves with the reason if they are not, otherwise null. */
-export async function whyNotReady(
-  trial: Trial,
-  onUnready?: ReadinessListener['onUnready'],
-): Promise<string | null> {
+export async function whyNotReady(trial: Trial): Promise<string | null> {
   const { signal } = trial;
   try {
-    await waitForReadiness(trial, trial.cluster, {
-      ...(signal && { signal }),
-      ...(onUnready && { onUnready }),
-    });
+    await waitForReadiness(trial, trial.cluster, { signal });
     return null;
   } catch (error) {
     signal?.throwIfAborted();

@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import type { Cluster, Node } from '../../core/cluster.ts';
+import { ExitedAtStart } from '../../core/incarnation.ts';
 import { summarizeLog } from '../../core/log-summary.ts';
 import { type NodeId, nodeIds } from '../../core/node-id.ts';
 import { listClientNodes } from '../../core/roles.ts';
@@ -7,6 +8,7 @@ import type { Settings } from '../../core/settings.ts';
 import type { System, World, WorldOptions } from '../../core/system.ts';
 import { messageOf } from '../../core/failure.ts';
 import { findUnusedKeys } from '../../runner/clients/unused-keys.ts';
+import { waitForReadiness } from '../../runner/phases/readiness.ts';
 import { monitorStart } from '../../runner/phases/start-monitor.ts';
 import { ownerMark } from '../owner.ts';
 import { listSupportedWorkloads } from '../registry/parts.ts';
@@ -28,7 +30,7 @@ import { type TrialWorkload, listTrialWorkloads } from './smoke-tests.ts';
 import { adviseOnStartError, explainKeySearch, explainUnreadiness } from './start-problems.ts';
 import { withdrawUnsafeProposals } from './stopped-cluster.ts';
 import { createRunId } from '../run/run-id.ts';
-import { type Trial, highKeys, readMissing, sortLeaderFirst, whyNotReady } from './trial.ts';
+import { type Trial, highKeys, readMissing, sortLeaderFirst } from './trial.ts';
 
 export interface ClusterTrial {
   readonly system: System;
@@ -82,8 +84,8 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
   } catch (error) {
     signal?.throwIfAborted();
     const came = messageOf(error);
-    const finding = { ...start, came, result: 'wrong', next: adviseOnStartError(came) } as const;
-    const hasExited = came.includes('its log:');
+    const finding = { ...start, came, result: 'wrong', next: adviseOnStartError(error) } as const;
+    const hasExited = error instanceof ExitedAtStart;
     const startProblem = { finding, isWritable: false, alternatives: hasExited ? reordered : [] };
     return { findings: [finding], logs: earlyLogs, startProblem };
   }
@@ -157,8 +159,13 @@ async function prepareCluster(
   if (misplaced !== null) return { came: misplaced };
   const setupError = isSetupFirst ? earlyError : await runSetup(trial, onProgress);
   if (setupError !== null) return { came: setupError, next: unknownCause };
-  const came = await whyNotReady(trial, monitor.update);
-  return came === null ? null : { came, ...(await explainUnreadiness(trial, came)) };
+  try {
+    await waitForReadiness(trial, trial.cluster, { signal: trial.signal, onUnready: onProgress });
+    return null;
+  } catch (error) {
+    trial.signal?.throwIfAborted();
+    return { came: messageOf(error), ...(await explainUnreadiness(trial, error)) };
+  }
 }
 
 /** A client of functions shows whether it uses keys only when one of them is called. */

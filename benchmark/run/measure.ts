@@ -18,8 +18,7 @@ import { type Statuses, computeOperationCosts } from '../analysis/node-costs.ts'
 import { minWarmUpFraction } from '../analysis/warm-up.ts';
 import { type FaultLoop, createFaultLoop } from '../../runner/faults/fault-loop.ts';
 import { observe } from '../../runner/observer.ts';
-import { prepareCluster } from '../../runner/phases/prepare-cluster.ts';
-import { monitorStart } from '../../runner/phases/start-monitor.ts';
+import { waitUntilReady } from '../../runner/phases/prepare-cluster.ts';
 import { type Recorder, createRecorder } from '../../runner/recorder.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { writeJson } from '../../results/run-directory.ts';
@@ -101,7 +100,7 @@ export async function measureRound(
     const cluster = withAdministration(started, system, realClock);
     assertFaultSupported(fault, cluster);
     context.onFacts(cluster.facts);
-    await waitUntilReady(cluster, context);
+    await prepareCluster(cluster, context);
     if (fault !== null) await assertFaultsWork([fault.planned], [fault.nemesis], cluster);
     const job = await createJob(cluster, { cell, round, journalDir }, context);
     const { hasIntegerValues = false } = job;
@@ -124,18 +123,13 @@ export async function measureRound(
 }
 
 /** Sets the cluster up and waits until it is ready. It reports what a slow start is waiting for. */
-async function waitUntilReady(
+async function prepareCluster(
   cluster: Cluster,
   { system, signal, onSlowStart }: MeasureContext,
 ): Promise<void> {
   const nameNodes = createNodeNamer({ nodes: cluster.nodes.length, roles: system.traits?.roles });
-  using monitor = monitorStart(
-    cluster.nodes,
-    realClock,
-    onSlowStart && ((line) => onSlowStart(nameNodes(line))),
-  );
-  const listener = { signal, onUnready: monitor.update };
-  await prepareCluster({ system, clock: realClock }, cluster, listener, monitor.update);
+  const onNote = (line: string): void => onSlowStart?.(nameNodes(line));
+  await waitUntilReady({ system, clock: realClock }, cluster, { signal, onNote });
 }
 
 /** Describes the load for the generator's threads, and pins the nodes. */

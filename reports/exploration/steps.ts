@@ -43,7 +43,10 @@ export function formatReply({ reply = 'no reply', note }: Step, limit: number): 
   return `${shorten(reply, limit)}${note === undefined ? '' : ` (${note})`}`;
 }
 
-export function countCases({ cases }: Pick<ScenarioResult, 'cases'>, wanted: CaseResult['result']): number {
+export function countCases(
+  { cases }: Pick<ScenarioResult, 'cases'>,
+  wanted: CaseResult['result'],
+): number {
   return cases.filter(({ result }) => result === wanted).length;
 }
 

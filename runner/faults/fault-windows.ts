@@ -1,6 +1,11 @@
 import type { ImpairmentCounts, Link } from '../../core/cluster.ts';
 import { type FaultEvent, isFaultEvent } from '../../core/event.ts';
-import { type FaultPhases, assembleFaults, listFaultTargets, readFaultField } from '../../core/fault-spans.ts';
+import {
+  type FaultPhases,
+  assembleFaults,
+  listFaultTargets,
+  readFaultField,
+} from '../../core/fault-spans.ts';
 import type { History } from '../../core/history.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import type { NodeId } from '../../core/node-id.ts';
@@ -68,9 +73,7 @@ function createWindow({ events, active, heal, end, failed }: FaultPhases): Fault
     beginNs: first.timeNs,
     ...(active === undefined ? {} : { activeNs: active.timeNs }),
     error:
-      first.phase === 'begin'
-        ? (failed?.value as { why?: string } | undefined)?.why
-        : undefined,
+      first.phase === 'begin' ? (failed?.value as { why?: string } | undefined)?.why : undefined,
     healNs: heal?.timeNs,
     variant: typeof variant === 'string' ? variant : undefined,
     cut: (data as { readonly cut?: readonly Link[] } | undefined)?.cut,

@@ -34,3 +34,13 @@ it('traffic that was blocked before the first count is kept', async () => {
     { ...link, delivered: 0, blocked: 1 },
   ]);
 });
+
+it.each([
+  ['is made up for by the next', (read: number) => read === 2, undefined],
+  ['is reported if no other follows', (read: number) => read >= 2, 'no shell'],
+])('a count that fails %s', async (_, fails, error) => {
+  let reads = 0;
+  const traffic = () =>
+    fails(++reads) ? Promise.reject(new Error('no shell')) : Promise.resolve([]);
+  expect((await sample(() => ({ traffic })))?.error).toBe(error);
+});

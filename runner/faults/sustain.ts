@@ -4,7 +4,7 @@ import { isMonitored } from '../../core/incarnation.ts';
 import type { Fault, Nemesis } from '../../core/nemesis.ts';
 import type { Tally } from '../../core/real-node.ts';
 import type { Observer } from '../observer.ts';
-import { minUptimeMs } from '../verdict/refused-starts.ts';
+import { minUptimeMs } from '../verdict/crashes.ts';
 import { worldTraits } from '../world-traits.ts';
 
 interface SustainContext {

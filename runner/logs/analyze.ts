@@ -105,8 +105,7 @@ function createViolationTest(
   { crashes, wentDown, mayPanic }: LogCheckerOptions,
 ): (line: string) => boolean {
   if (mayPanic?.(node) === true) return () => false;
-  if (crashes === undefined || wentDown?.includes(node) === true)
-    return () => true;
+  if (crashes === undefined || wentDown?.includes(node) === true) return () => true;
   const uncaught = new Set(
     findUncaughtExceptions([...lines].join('\n')).flatMap(({ message, lines: [first] }) => [
       message,

@@ -66,7 +66,8 @@ export function saveLogsOnDispose(
     read,
     async [Symbol.asyncDispose]() {
       const { excerpts } = await read();
-      for (const node of nodes) await onLog?.(node.id, excerpts.get(node.id) ?? (await node.logs()));
+      for (const node of nodes)
+        await onLog?.(node.id, excerpts.get(node.id) ?? (await node.logs()));
     },
   };
 }

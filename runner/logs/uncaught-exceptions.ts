@@ -112,7 +112,12 @@ const detectPython: Detector = (lines, at) => {
   const end = report.findIndex((line, offset) => offset > 0 && /^\S/.test(line));
   const message = report[end];
   if (message === undefined || message.startsWith('KeyboardInterrupt')) return null;
-  return { message, lines: report.slice(0, end + 1).slice(-maxExcerptLines), isConclusive: false, span: [at - 1, at + end + 1] };
+  return {
+    message,
+    lines: report.slice(0, end + 1).slice(-maxExcerptLines),
+    isConclusive: false,
+    span: [at - 1, at + end + 1],
+  };
 };
 
 const detectCpp: Detector = (lines, at) =>

@@ -1,8 +1,9 @@
 import type { Clock } from '../../core/clock.ts';
 import type { Cluster, Node } from '../../core/cluster.ts';
 import { assertRunning, isMonitored } from '../../core/incarnation.ts';
-import type { Test } from '../test.ts';
+import type { RunListener, Test } from '../test.ts';
 import { type ReadinessListener, explainInterruption, waitForReadiness } from './readiness.ts';
+import { monitorStart } from './start-monitor.ts';
 
 const exitPollIntervalMs = 250;
 
@@ -36,7 +37,21 @@ export async function prepareCluster(
   }
 }
 
-async function watchForExits(nodes: readonly Node[], clock: Clock, signal: AbortSignal): Promise<void> {
+/** Prepares a cluster that has no baseline, and reports what a slow start is waiting for. */
+export async function waitUntilReady(
+  test: Pick<Test, 'system' | 'clock'>,
+  cluster: Cluster,
+  { signal, onNote }: RunListener,
+): Promise<void> {
+  using monitor = monitorStart(cluster.nodes, test.clock, onNote);
+  await prepareCluster(test, cluster, { signal, onUnready: monitor.update }, monitor.update);
+}
+
+async function watchForExits(
+  nodes: readonly Node[],
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<void> {
   while (!signal.aborted) {
     for (const node of nodes.filter(isMonitored)) {
       // A pod may serve before Kubernetes reports that it runs.

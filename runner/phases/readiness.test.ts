@@ -38,10 +38,11 @@ async function problem(
 it('nodes that never become ready are reported with the last error of the readiness check', async () => {
   await using server = await oddServer();
   const wanted = 'expected every node to be ready within 60 s of the start, got: n1, n2: ';
+  const advice = '; if they need longer, set `startTimeoutMs` in the system file';
   const read = 'cannot be read: GET /say/500?broken: 500 broken';
-  expect(await problem(server.node)).toMatchObject({ message: `${wanted}${read}` });
+  expect(await problem(server.node)).toMatchObject({ message: `${wanted}${read}${advice}` });
   const ready = await problem(server.node, { ready: 'GET /say/503?early' });
-  expect(ready).toMatchObject({ message: `${wanted}GET /say/503?early: 503 early` });
+  expect(ready).toMatchObject({ message: `${wanted}GET /say/503?early: 503 early${advice}` });
 });
 
 it('the error names the address if nothing listens on it', async () => {

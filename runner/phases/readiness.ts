@@ -76,7 +76,10 @@ export async function waitForReadiness(
         (each) => each?.role === 'leader',
       );
       const Failure = leaders.length > 1 ? SeveralLeaders : NotReady;
-      const advice = system.traits?.needsBaseline !== true ? '' : '; if they need longer, set `startTimeoutMs` in the system file';
+      const advice =
+        system.traits?.needsBaseline !== true
+          ? ''
+          : '; if they need longer, set `startTimeoutMs` in the system file';
       throw new Failure(
         `expected every node to ${wanted} within ${seconds} s of the start, got: ${output}${advice}`,
       );

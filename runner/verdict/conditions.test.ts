@@ -1,11 +1,111 @@
-import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { baselineCondition, correctnessConditions, evidenceConditions } from './conditions.ts';
+import type { OpEvent } from '../../core/event.ts';
+import { historyOf } from '../../core/history.ts';
+import { listDocumentedConditions } from '../../core/testing/documented-conditions.ts';
+import type { Validity } from '../../core/verdict.ts';
+import type { Execution } from '../execute.ts';
+import { finishPhase, unfinished } from '../phases/outcomes.ts';
+import { calmPlan, emptyExecution, everyPhasePassed } from '../testing/finished-run.ts';
+import { type RunFacts, decideRun, runConditions } from './conditions.ts';
+import { computeRunStats } from './stats.ts';
+
+type Change = Partial<
+  Execution & Pick<RunFacts, 'plan' | 'faults' | 'historyVerdict' | 'logVerdicts'>
+>;
+
+function createHistory(...operations: readonly Partial<OpEvent>[]) {
+  const events = operations.flatMap((each) => {
+    const completion: Omit<OpEvent, 'index' | 'timeNs'> = {
+      process: 0,
+      op: 'read',
+      key: 0,
+      value: 1,
+      phase: 'ok',
+      ...each,
+    };
+    return [{ ...completion, phase: 'invoke' as const }, completion];
+  });
+  return historyOf(events.map((event, index) => ({ ...event, index, timeNs: index })));
+}
+
+const part = (valid: Validity) => ({ checker: 'example', valid, summary: valid });
+const write = { op: 'write' };
+const failed = finishPhase('it failed');
+const simulated = { ...calmPlan, world: 'sim' } as const;
+
+function decideAfter({
+  plan = calmPlan,
+  faults = [],
+  historyVerdict = part('valid'),
+  logVerdicts = [],
+  ...seen
+}: Change) {
+  const execution = { ...emptyExecution, history: createHistory(write, {}), ...seen };
+  const stats = computeRunStats(execution.history, execution.mainEndNs, 0);
+  return decideRun({
+    plan,
+    faults,
+    historyVerdict,
+    logVerdicts,
+    execution,
+    stats,
+    reads: undefined,
+  });
+}
+
+/** For each condition, a change that takes its evidence from a valid run. */
+const cases: Readonly<Record<string, readonly [Validity, Change]>> = {
+  'invariants-hold': [
+    'invalid',
+    { invariantViolations: [{ invariant: 'order', timeNs: 1, summary: 'it went back' }] },
+  ],
+  'no-node-crashed': [
+    'invalid',
+    { crashes: [{ node: 'n1', atNs: 1, code: 1, signal: null, cause: '', log: [] }] },
+  ],
+  'history-is-correct': ['unknown', { historyVerdict: part('unknown') }],
+  'no-data-was-lost': [
+    'invalid',
+    { history: createHistory(write, {}, { phase: 'fail', reason: 'data-loss' }) },
+  ],
+  'one-leader-remained': ['invalid', { splitBrain: part('invalid') }],
+  'no-protocol-threw': [
+    'invalid',
+    { plan: simulated, thrown: [{ node: 'n1', stack: 'Error', input: '{}' }] },
+  ],
+  'logs-show-no-bug': ['invalid', { logVerdicts: [part('unknown'), part('invalid')] }],
+  'cluster-made-progress': [
+    'invalid',
+    { plan: simulated, phases: { ...everyPhasePassed, catchUp: failed } },
+  ],
+  'operations-succeeded-again': ['unknown', { recovery: part('unknown') }],
+  'baseline-passed': ['unknown', { baseline: part('unknown') }],
+  'every-phase-finished': ['unknown', { phases: { ...everyPhasePassed, resume: unfinished } }],
+  'cluster-recovered': ['unknown', { phases: { ...everyPhasePassed, healing: failed } }],
+  'every-operation-succeeded': ['unknown', { history: createHistory(write, { phase: 'info' }) }],
+  'reads-saw-writes': [
+    'unknown',
+    { history: createHistory({ value: null }, write, { phase: 'fail', value: null }) },
+  ],
+  'links-were-counted': ['unknown', { links: { samples: [], bypassed: [], error: 'no shell' } }],
+  'faults-had-effect': [
+    'unknown',
+    { faults: [{ fault: 'kill', injected: 1, bit: 0, failed: 0, effects: {} }] },
+  ],
+  'written-keys-were-read': ['unknown', { phases: { ...everyPhasePassed, finalReads: failed } }],
+  'logs-were-read': ['unknown', { logs: { gaps: ['it was deleted'], warnings: [] } }],
+};
+const ids = runConditions.map(({ id }) => id);
+
+it.each([calmPlan, simulated])('a run with all its evidence is valid in $world', (plan) => {
+  expect(decideAfter({ plan }).verdict.valid).toBe('valid');
+});
+
+it.each(ids)('a run is not valid without the evidence for %s', (id) => {
+  const [valid, change = {}] = cases[id] ?? [];
+  expect(decideAfter(change)).toMatchObject({ verdict: { valid }, decidedBy: id });
+});
 
 it('the manual lists the conditions of VALID that the code checks, in the same order', () => {
-  const page = readFileSync(new URL('../../docs/reference/verdicts.md', import.meta.url), 'utf8');
-  const [, section = ''] = /^## Conditions$(.*?)^## /ms.exec(page) ?? [];
-  const documented = [...section.matchAll(/^\| `([\w-]+)`/gm)].map(([, id]) => id);
-  const conditions = [baselineCondition, ...correctnessConditions, ...evidenceConditions];
-  expect(documented).toEqual(conditions.map(({ id }) => id));
+  expect(listDocumentedConditions('Conditions')).toEqual(ids);
 });

@@ -1,4 +1,13 @@
-import { type Assessment, type Condition, type Decision, decide, met, notEstablished, requireEvidence, violated } from '../../core/decision.ts';
+import {
+  type Assessment,
+  type Condition,
+  type Decision,
+  decide,
+  met,
+  notEstablished,
+  requireEvidence,
+  violated,
+} from '../../core/decision.ts';
 import { labelInvariant } from '../../core/display-labels.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
@@ -31,7 +40,10 @@ export interface RunFacts extends Pick<Results, 'faults' | 'stats'> {
 type RunCondition = Condition<RunFacts, Assessment & { readonly parts?: readonly Verdict[] }>;
 
 /** A condition that checkers decide. `check` returns null if there is nothing to report. */
-function defineCheck(id: string, check: (facts: RunFacts) => Verdict | readonly Verdict[] | null): RunCondition {
+function defineCheck(
+  id: string,
+  check: (facts: RunFacts) => Verdict | readonly Verdict[] | null,
+): RunCondition {
   return {
     id,
     assess(facts) {
@@ -44,9 +56,15 @@ function defineCheck(id: string, check: (facts: RunFacts) => Verdict | readonly 
   };
 }
 
-const noNodeCrashed = defineCheck('no-node-crashed', ({ plan, execution: { crashes = [], thrown = [], outside } }) =>
-  countsExceptionsAsCrashes(plan) ? checkExceptions(thrown, outside) : checkCrashes(crashes));
-const baselinePassed = defineCheck('baseline-passed', ({ execution }) => execution.baseline ?? null);
+const noNodeCrashed = defineCheck(
+  'no-node-crashed',
+  ({ plan, execution: { crashes = [], thrown = [], outside } }) =>
+    countsExceptionsAsCrashes(plan) ? checkExceptions(thrown, outside) : checkCrashes(crashes),
+);
+const baselinePassed = defineCheck(
+  'baseline-passed',
+  ({ execution }) => execution.baseline ?? null,
+);
 
 /** In order of precedence for the headline. */
 export const runConditions: readonly RunCondition[] = [
@@ -56,22 +74,33 @@ export const runConditions: readonly RunCondition[] = [
   defineCheck('history-is-correct', checkHistory),
   // No client of the simulator reports a loss.
   defineCheck('no-data-was-lost', ({ plan, execution, reads }) =>
-    plan.world === 'sim' ? null : checkDataLoss(execution.history, reads)),
+    plan.world === 'sim' ? null : checkDataLoss(execution.history, reads),
+  ),
   defineCheck('one-leader-remained', ({ execution }) => execution.splitBrain ?? null),
   defineCheck('no-protocol-threw', ({ plan, execution: { thrown = [], outside } }) =>
-    countsExceptionsAsCrashes(plan) ? null : checkExceptions(thrown, outside)),
+    countsExceptionsAsCrashes(plan) ? null : checkExceptions(thrown, outside),
+  ),
   defineCheck('logs-show-no-bug', ({ logVerdicts }) => logVerdicts),
   defineCheck('cluster-made-progress', ({ plan, execution }) => checkLiveness(plan, execution)),
   defineCheck('operations-succeeded-again', ({ execution }) => execution.recovery ?? null),
   baselinePassed,
-  requireEvidence('every-phase-finished', ({ execution }) => describeUnfinishedPhases(execution.phases)),
-  requireEvidence('cluster-recovered', ({ plan, execution }) => unlessSimulated(plan, execution.phases.healing)),
+  requireEvidence('every-phase-finished', ({ execution }) =>
+    describeUnfinishedPhases(execution.phases),
+  ),
+  requireEvidence('cluster-recovered', ({ plan, execution }) =>
+    unlessSimulated(plan, execution.phases.healing),
+  ),
   requireEvidence('every-operation-succeeded', findOperationsWithoutSuccess),
   requireEvidence('reads-saw-writes', findBlindReads),
   requireEvidence('links-were-counted', ({ execution: { links } }) =>
-    links?.error === undefined ? [] : [`the traffic could not be counted: ${links.error}`]),
-  requireEvidence('faults-had-effect', ({ plan, faults, execution }) => explainIneffectiveFaults(plan, faults, execution)),
-  requireEvidence('written-keys-were-read', ({ plan, execution }) => unlessSimulated(plan, execution.phases.finalReads)),
+    links?.error === undefined ? [] : [`the traffic could not be counted: ${links.error}`],
+  ),
+  requireEvidence('faults-had-effect', ({ plan, faults, execution }) =>
+    explainIneffectiveFaults(plan, faults, execution),
+  ),
+  requireEvidence('written-keys-were-read', ({ plan, execution }) =>
+    unlessSimulated(plan, execution.phases.finalReads),
+  ),
   requireEvidence('logs-were-read', ({ execution }) => execution.logs?.gaps ?? []),
 ];
 
@@ -81,7 +110,10 @@ function countsExceptionsAsCrashes({ world, systemFile }: Plan): boolean {
 }
 
 /** Returns the run's verdict, and the ID of the condition that provides its summary unless it is valid. */
-export function decideRun(facts: RunFacts): { readonly verdict: Verdict; readonly decidedBy: string | undefined } {
+export function decideRun(facts: RunFacts): {
+  readonly verdict: Verdict;
+  readonly decidedBy: string | undefined;
+} {
   // After a failed baseline the workload never starts, and only a crash can make the run invalid.
   const hasStarted = facts.execution.baseline?.valid !== 'unknown';
   const conditions = hasStarted ? runConditions : [noNodeCrashed, baselinePassed];
@@ -93,7 +125,10 @@ export function decideRun(facts: RunFacts): { readonly verdict: Verdict; readonl
   return { verdict: { checker: 'run', valid, summary, parts }, decidedBy: unmet[0]?.id };
 }
 
-function summarizeEvidence({ plan, faults, execution }: RunFacts, gaps: Decision['unmet']): Verdict {
+function summarizeEvidence(
+  { plan, faults, execution }: RunFacts,
+  gaps: Decision['unmet'],
+): Verdict {
   const earlyEnd = execution.cutShort === null ? [] : [execution.cutShort];
   if (gaps.length === 0) {
     const summary = [...earlyEnd, summarizeEffectiveFaults(plan, faults)].join('; ');

@@ -29,13 +29,16 @@ export function excuseCrash(crash: Crash, context: ExcuseContext, lifetime?: Lif
   if (listExpectedExits(context).some((expected) => matchesExpectedExit(expected, crash))) {
     return { ...crash, excuse: declaredExcuse };
   }
-  return failedToBind(crash, lifetime) ? { ...crash, excuse: 'because its port was in use' } : crash;
+  return failedToBind(crash, lifetime)
+    ? { ...crash, excuse: 'because its port was in use' }
+    : crash;
 }
 
 /** Whether a start failed because another process, or a connection in TIME_WAIT, held a port. */
 function failedToBind({ cause, log }: Crash, lifetime: Lifetime | undefined): boolean {
   if (lifetime === undefined) return addressInUse.test(cause);
-  if (lifetime.respondedNs === undefined) return addressInUse.test([cause, ...log.slice(-5)].join());
+  if (lifetime.respondedNs === undefined)
+    return addressInUse.test([cause, ...log.slice(-5)].join());
   // After a restart, a node may respond on one port just before it fails to open another.
   return lifetime.startNs > 0 && !hasStarted(lifetime) && addressInUse.test(cause);
 }

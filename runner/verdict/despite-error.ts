@@ -1,5 +1,6 @@
 import { messageOf } from '../../core/failure.ts';
 import type { Results } from '../../core/run.ts';
+import { UnsupportedUse } from '../../core/unsupported-use.ts';
 import type { Execution } from '../execute.ts';
 
 /**
@@ -14,7 +15,7 @@ export async function evaluateDespiteError(
   try {
     execution = await execute((recorded) => (execution = recorded));
   } catch (error) {
-    if (execution === undefined) throw error;
+    if (execution === undefined || isUnsupportedUse(error)) throw error;
     const results = await evaluate(execution).catch(() => null);
     if (results?.valid !== 'invalid') throw error;
     const [summary = '', ...log] = messageOf(error).split('\n');
@@ -22,4 +23,11 @@ export async function evaluateDespiteError(
     return { execution, results: { ...results, warnings } };
   }
   return { execution, results: await evaluate(execution) };
+}
+
+/** The simulator denied a node something that it needs, so the node is not to blame for what followed. */
+function isUnsupportedUse(error: unknown): boolean {
+  return (
+    error instanceof UnsupportedUse || (error instanceof Error && isUnsupportedUse(error.cause))
+  );
 }

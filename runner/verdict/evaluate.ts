@@ -51,7 +51,11 @@ export async function evaluateRun(
   const { verdict, decidedBy = 'history-is-correct' } = decideRun(facts);
   const thresholds = plan.thresholds.map((text) => checkThreshold(parseThreshold(text), stats));
   const areThresholdsMet = thresholds.every(({ met }) => met);
-  const warnings = [...listExitWarnings(execution.crashes ?? []), ...logWarnings, ...(execution.logs?.warnings ?? []).map((summary) => ({ summary, log: [] }))];
+  const warnings = [
+    ...listExitWarnings(execution.crashes ?? []),
+    ...logWarnings,
+    ...(execution.logs?.warnings ?? []).map((summary) => ({ summary, log: [] })),
+  ];
   return {
     valid: verdict.valid,
     reason: addSettling(

@@ -76,11 +76,7 @@ export function createCustomSystem(
       expectedExits: definition.expectedExits ?? [],
       mustSurvive: definition.mustSurvive ?? [],
       startTimeoutMs: definition.startTimeoutMs,
-      logViolations: (definition.logViolations ?? []).map((pattern) =>
-        typeof pattern === 'string'
-          ? new RegExp(pattern.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
-          : pattern,
-      ),
+      logViolations: (definition.logViolations ?? []).map(toRegExp),
       needsBaseline: definition.baseline !== false,
       fullRestart: definition.fullRestart !== false,
       defaultNodes: given ?? definition.nodePorts?.length ?? nodes,
@@ -243,4 +239,9 @@ function createComposeLaunch(
     },
     companions,
   };
+}
+
+function toRegExp(pattern: string | RegExp): RegExp {
+  if (typeof pattern !== 'string') return pattern;
+  return new RegExp(pattern.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
 }

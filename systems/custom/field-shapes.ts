@@ -68,7 +68,10 @@ export const fieldShapes = {
     (value) => arrayOf(isString)(value) && (value as readonly string[]).length > 0,
   ),
   startIntervalMs: shape('a number of milliseconds', isNumber),
-  startTimeoutMs: shape('a positive number of milliseconds, below 2³¹', (value) => typeof value === 'number' && value > 0 && value < 2 ** 31),
+  startTimeoutMs: shape(
+    'a positive number of milliseconds, below 2³¹',
+    (value) => typeof value === 'number' && value > 0 && value < 2 ** 31,
+  ),
   cwd: text,
   folder: text,
   image: text,

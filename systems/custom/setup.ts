@@ -39,7 +39,12 @@ type SetupFunction = Exclude<SystemDefinition['setup'], readonly string[] | unde
  * deadline, if a node exits, and as soon as the signal aborts.
  */
 export async function runSetup(
-  { name, setup, roles, startTimeoutMs = deadlineMs }: Pick<SystemDefinition<unknown>, 'name' | 'setup' | 'roles' | 'startTimeoutMs'>,
+  {
+    name,
+    setup,
+    roles,
+    startTimeoutMs = deadlineMs,
+  }: Pick<SystemDefinition<unknown>, 'name' | 'setup' | 'roles' | 'startTimeoutMs'>,
   nodes: readonly Node[],
   context: SetupContext,
 ): Promise<void> {

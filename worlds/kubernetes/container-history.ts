@@ -229,11 +229,15 @@ async function waitForLog({ logged }: ContainerRun): Promise<void> {
 }
 
 /** Joins the logs by pod. The node's own container comes last, because errors quote the last line. */
-async function* streamLogs(runs: readonly ContainerRun[], nodeContainer: string): AsyncGenerator<string> {
+async function* streamLogs(
+  runs: readonly ContainerRun[],
+  nodeContainer: string,
+): AsyncGenerator<string> {
   await Promise.all(runs.filter(({ endedMs }) => endedMs !== undefined).map(waitForLog));
   const isOwn = ({ container }: ContainerRun): number => Number(container === nodeContainer);
-  const ordered = [...Map.groupBy(runs, ({ pod }) => pod.metadata.uid).values()]
-    .flatMap((ofPod) => ofPod.toSorted((one, other) => isOwn(one) - isOwn(other)));
+  const ordered = [...Map.groupBy(runs, ({ pod }) => pod.metadata.uid).values()].flatMap((ofPod) =>
+    ofPod.toSorted((one, other) => isOwn(one) - isOwn(other)),
+  );
   for (const { pod, container, startedAt, logPath } of ordered) {
     yield `[dtest] pod/${pod.metadata.name}, container ${container}, started at ${startedAt}\n`;
     yield* streamLogFile(logPath);
@@ -275,7 +279,11 @@ async function readExit(run: ContainerRun): Promise<NodeExit> {
   const signal = Object.entries(constants.signals).find(([, number]) => exitCode === 128 + number);
   const isTelling = !['', 'Error', 'Completed'].includes(reason);
   const note = isTelling ? `[kubelet] ${[reason, message].filter(Boolean).join(': ')}\n` : '';
-  return { code: exitCode, signal: signal?.[0] ?? null, log: `${await readLogEnd(run.logPath)}${note}` };
+  return {
+    code: exitCode,
+    signal: signal?.[0] ?? null,
+    log: `${await readLogEnd(run.logPath)}${note}`,
+  };
 }
 
 function describeEnd(run: ContainerRun): string {

@@ -140,7 +140,11 @@ async function startWithRetries(
     }
     if (kind !== 'first' && (await child.ownExit) !== null) return;
     const log = await readOwnLog(options, logPath, logStart);
-    throw new ExitedAtStart(`expected ${id} to start, but it ${end}; its log:\n${summarizeLog(log)}`);
+    const code = child.group === undefined ? 127 : (await child.ownExit)?.code;
+    throw new ExitedAtStart(
+      `expected ${id} to start, but it ${end}; its log:\n${summarizeLog(log)}`,
+      code,
+    );
   }
 }
 

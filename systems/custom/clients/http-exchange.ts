@@ -49,7 +49,8 @@ export function sendRequest(
       const lost = signal.aborted ? 'late' : 'lost';
       resolve({ kind: isSent ? lost : 'unsent', error: signal.aborted ? signal.reason : error });
     };
-    const content = body === undefined || contentType === null ? {} : { 'content-type': contentType };
+    const content =
+      body === undefined || contentType === null ? {} : { 'content-type': contentType };
     const isChunked = Object.keys(headers).some((name) => /^transfer-encoding$/i.test(name));
     const send = tls === undefined ? request : httpsRequest;
     const sent = send({
@@ -61,7 +62,9 @@ export function sendRequest(
       path: path.toWellFormed().replaceAll(/[^!-~]+/g, encodeURI),
       headers: {
         ...content,
-        ...(body === undefined || isChunked ? {} : { 'content-length': String(Buffer.byteLength(body)) }),
+        ...(body === undefined || isChunked
+          ? {}
+          : { 'content-length': String(Buffer.byteLength(body)) }),
         ...headers,
       },
     });
