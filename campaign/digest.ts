@@ -104,7 +104,7 @@ export function createNondeterminismDigest(failure: Digest, divergence: string):
 
 /** Summarizes a run that exceeded its deadline. */
 export function createTimeoutDigest(deadlineMs: number): Digest {
-  const reason = `the run did not end within ${deadlineMs / 1000} s of real time`;
+  const reason = `the run did not end within ${deadlineMs / 1000} s of CPU time`;
   return { outcome: 'unknown', gap: 'hang', kind: reason, reason, ...emptyMetrics };
 }
 

@@ -6,9 +6,13 @@ import type { Json } from '../core/json.ts';
 import type { Plan } from '../core/run.ts';
 import { type Digest, createHarnessErrorDigest, createTimeoutDigest } from './digest.ts';
 import type { TaskResponse, Task } from './thread.ts';
+import { watchTimeBudget } from './time-budget.ts';
 
-/** Wall-clock limit per run. A simulated minute normally takes less than a second. */
+/** CPU time limit per run. A simulated minute normally takes less than a second. */
 const deadlineMs = 120_000;
+
+/** Saving repeats a run that may have come close to its limit, and also writes its reports. */
+const saveDeadlineMs = 3 * deadlineMs;
 
 /** Heap limit per thread in megabytes. A run needs tens of megabytes. */
 const heapMb = 1024;
@@ -109,7 +113,8 @@ function toDigest(answer: TaskOutcome): Digest {
 
 function describeTaskFailure(answer: TaskOutcome): string {
   if (answer.kind === 'unsaved') return answer.message;
-  if (answer.kind === 'overdue') return `did not finish within ${deadlineMs / 1000} s`;
+  if (answer.kind === 'overdue')
+    return `did not finish within ${saveDeadlineMs / 1000} s of CPU time`;
   return answer.kind === 'died'
     ? answer.error.message
     : `expected another kind of response, got ${answer.kind}`;
@@ -140,7 +145,7 @@ function createThread(): Thread {
 function runTask(worker: Worker, task: Task): Promise<TaskOutcome> {
   return new Promise((resolve) => {
     const settle = (outcome: TaskOutcome): void => {
-      clearTimeout(deadline);
+      cancelDeadline();
       worker.off('message', settle).off('error', onError).off('exit', onExit);
       resolve(outcome);
     };
@@ -150,7 +155,8 @@ function runTask(worker: Worker, task: Task): Promise<TaskOutcome> {
         kind: 'died',
         error: new Error(`the thread exited (code ${code}) before it responded`),
       });
-    const deadline = setTimeout(() => settle({ kind: 'overdue' }), deadlineMs);
+    const budgetMs = task.kind === 'save' ? saveDeadlineMs : deadlineMs;
+    const cancelDeadline = watchTimeBudget(worker, budgetMs, () => settle({ kind: 'overdue' }));
     worker.on('message', settle).on('error', onError).on('exit', onExit);
     worker.postMessage(task);
   });
