@@ -18,11 +18,26 @@ export const refusedPrefix = 'dtest:refused/';
 export interface Platform extends Outputs {
   readonly sockets: Sockets;
   readonly fs: NodeFiles;
+  readonly syncFs: SyncFiles;
   /** Returns a module of Node.js by its name without `node:`, or undefined if there is none. */
   readonly requireBuiltin: (name: string) => unknown;
   /** Ends the run, because the program did this. The text is a clause such as `called net.connect`. */
   readonly refuse: (action: string) => never;
 }
+
+/** The synchronous functions of `node:fs` that take a file descriptor. */
+export const descriptorFunctions = [
+  'closeSync',
+  'readSync',
+  'writeSync',
+  'ftruncateSync',
+  'fsyncSync',
+  'fdatasyncSync',
+  'fstatSync',
+] as const;
+
+type SyncName = `${keyof NodeFiles | 'exists'}Sync` | (typeof descriptorFunctions)[number];
+export type SyncFiles = Readonly<Record<SyncName, (...args: never[]) => unknown>>;
 
 export interface Outputs {
   /** A `Start`. */
@@ -73,3 +88,14 @@ export interface SocketEvents {
 
 /** The name of the port at which a real node accepts connections. */
 export const connectionsPort = 'connections';
+
+/** Returns the leading part of a path that resolves to `created`, which is what a recursive `mkdir` returns. */
+export function findCreatedPrefix(
+  path: string,
+  created: string,
+  resolve: (path: string) => string,
+): string {
+  const parts = path.split('/');
+  const prefixes = parts.map((_, at) => parts.slice(0, at + 1).join('/'));
+  return prefixes.find((prefix) => resolve(prefix) === created) ?? path;
+}

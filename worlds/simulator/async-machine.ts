@@ -17,7 +17,7 @@ export function createAsyncMachine(
   const { id, simulation, conditions } = options;
   return {
     nowMs: () => state.clock.nowMs(),
-    wallMs: () => state.clock.wallMs(),
+    wallMs: (atMs) => state.clock.wallMs(atMs),
     sockets: options.connections.open(id),
     files: createFileSystem({
       drive,
@@ -40,6 +40,9 @@ export function createAsyncMachine(
         (isSync ? unlessHung : whileUp)(state, act, incarnation),
       );
     },
+    losesPowerBefore: (kind) =>
+      state.failingIncarnation === incarnation ||
+      (kind === 'sync' && state.hungIncarnation === incarnation),
     print,
     yieldToHost: () => simulation.markPromisesPending(),
     abort: (error) =>

@@ -7,7 +7,7 @@ import type { Simulation } from './virtual-time.ts';
 export interface LocalClock {
   nowMs(): number;
   /** The machine's wall clock. It follows the monotonic one, but steps back to the shared time at `synchronize`. */
-  wallMs(): number;
+  wallMs(atMs?: number): number;
   synchronize(): void;
   /** Converts a duration on this clock to simulation time. */
   trueNs(localMs: number): number;
@@ -35,7 +35,7 @@ export function createLocalClock(
   };
   return {
     nowMs,
-    wallMs: () => epochMs + Math.floor(nowMs() + wallOffsetMs),
+    wallMs: (atMs = nowMs()) => epochMs + Math.floor(atMs + wallOffsetMs),
     synchronize: () => void (wallOffsetMs = simulation.nowNs() / 1e6 + skewMs - nowMs()),
     trueNs: (localMs) => (localMs / rate) * 1e6,
     setRate(next) {

@@ -54,6 +54,8 @@ export interface MachineState {
   isPaused: boolean;
   /** The incarnation whose syncs are stalled, or null. */
   hungIncarnation: number | null;
+  /** The incarnation whose power fails at the end of its turn, or null. */
+  failingIncarnation: number | null;
   /** The event after which power may fail, and the probability. Null for never. */
   failing: { readonly moment: PowerMoment; readonly share: number } | null;
   /** The coverage point at which power fails once, or null. */

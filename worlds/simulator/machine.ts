@@ -68,6 +68,7 @@ export function createMachine(options: MachineOptions): Machine {
     isUp: false,
     isPaused: false,
     hungIncarnation: null,
+    failingIncarnation: null,
     failing: null,
     awaited: null,
     held: [],
@@ -279,6 +280,7 @@ function powerCycle(state: MachineState, reason?: string): void {
     losePower(state, reason);
     start(state);
   };
+  state.failingIncarnation = state.incarnation;
   simulation.soon(whileUp(state, act));
 }
 

@@ -39,7 +39,8 @@ async function exchange(connecting: Promise<NodeConnection>, request: Request): 
     const connection = await connecting;
     await write(connection, { method: request.method, url: request.url }, request);
     const { head, body } = await read(connection);
-    return new Response(body, head);
+    const [url] = request.url.split('#', 1);
+    return Object.defineProperty(new Response(body, head), 'url', { value: url });
   } catch (cause) {
     throw new TypeError('fetch failed', { cause });
   }

@@ -1,6 +1,5 @@
 // The modules that a bundle requires at run time, in every world.
 import { DefiniteFailure } from '../../../core/definite-failure.ts';
-import type { NodeFiles } from '../env.ts';
 import { type Platform, missingPrefix, refusedPrefix } from '../platform.ts';
 import { createRefused, refuseOtherMembers } from './refusals.ts';
 import type { WebSocketContext } from './web-socket.ts';
@@ -17,7 +16,7 @@ export function createRequire(
   const standIns: Readonly<Record<string, () => unknown>> = {
     dtest: () => createDtestModule(refuse),
     ws: () => createWsModule({ ...network, Emitter: requireModule('events') as never }, refuse),
-    fs: () => createFsModule(platform.fs, refuse),
+    fs: () => createFsModule(platform),
     'fs/promises': () => platform.fs,
     module: () => refuseOtherMembers({ createRequire: () => requireModule }, 'module', refuse),
   };
@@ -52,7 +51,7 @@ function createDtestModule(refuse: Platform['refuse']): object {
 }
 
 /** Gives the functions of `fs/promises` their forms with a callback, except those that involve a descriptor. */
-function createFsModule(promises: NodeFiles, refuse: Platform['refuse']): object {
+function createFsModule({ fs: promises, syncFs, refuse }: Platform): object {
   const functions = Object.entries(promises) as [
     string,
     (...args: unknown[]) => Promise<unknown>,
@@ -71,7 +70,7 @@ function createFsModule(promises: NodeFiles, refuse: Platform['refuse']): object
     });
   const constants = refuseOtherMembers({ F_OK: 0, R_OK: 4, W_OK: 2 }, 'fs.constants', refuse);
   return refuseOtherMembers(
-    { ...Object.fromEntries(withCallbacks), promises, constants },
+    { ...Object.fromEntries(withCallbacks), ...syncFs, promises, constants },
     'fs',
     refuse,
   );

@@ -20,6 +20,8 @@ export interface Immediate {
 
 export interface EventLoopOptions {
   readonly nowMs: () => number;
+  /** The time from which a new timer counts. It is later than `nowMs` if the program has been busy. */
+  readonly programMs: () => number;
   /** Runs the node's microtasks. */
   readonly drain: () => void;
   /** Called with what a callback threw. It throws to end the step. */
@@ -48,7 +50,7 @@ export class EventLoop {
   /** Starts or restarts a timer. */
   startTimer(timer: Timer): void {
     this.stopTimer(timer);
-    timer.dueMs = this.#options.nowMs() + timer.delayMs;
+    timer.dueMs = this.#options.programMs() + timer.delayMs;
     this.#timers.splice(this.#countLater(timer.dueMs), 0, timer);
     this.#wakeIfIdle();
   }
@@ -106,7 +108,10 @@ export class EventLoop {
     ) {
       if (timer.repeats) this.startTimer(timer);
       else this.stopTimer(timer);
-      this.#call(timer.callback);
+      this.#guard(timer.callback);
+      // An interval that was not cleared goes behind the timers that its callback has started.
+      if (timer.repeats && timer.dueMs !== Infinity) this.startTimer(timer);
+      this.#settle();
     }
   }
 

@@ -29,6 +29,8 @@ export interface Host extends Pick<
   readonly isProcessMethod: (name: string) => boolean;
   /** Records that the program did something unsupported, so that catching the error does not hide it. */
   readonly refuse: (action: string, stack: string) => void;
+  /** Precedes a synchronous system call. Throws if the process does not survive until then. */
+  readonly enterBlockingCall: (kind: 'call' | 'sync') => void;
   /** Ends the process with this uncaught error. */
   readonly crash: (error: unknown) => void;
   /** Ends the process at its own request. The error says where. */

@@ -4,12 +4,14 @@ import type { Sockets } from '../platform.ts';
 export interface SimulatedMachine {
   /** The monotonic clock. It stands still while callbacks run. */
   readonly nowMs: () => number;
-  /** Whole milliseconds since 1970. */
-  readonly wallMs: () => number;
+  /** Whole milliseconds since 1970, at this time of the monotonic clock. Default: now. */
+  readonly wallMs: (atMs?: number) => number;
   readonly sockets: Sockets;
   readonly files: SystemCalls;
   /** Runs the action once the time of a file operation, or of a sync, has passed. */
   readonly afterFileDelay: (kind: 'call' | 'sync', act: () => void) => void;
+  /** Whether the power fails before a system call that starts now can take effect. */
+  readonly losesPowerBefore: (kind: 'call' | 'sync') => boolean;
   /** Adds a line to the node's log. */
   readonly print: (line: string) => void;
   /** Lets Node.js report unhandled rejections before the next event. */

@@ -5,7 +5,7 @@ import { Script, constants, createContext } from 'node:vm';
 import { UnsupportedUse } from '../../../core/unsupported-use.ts';
 import type { ProtocolOptions } from '../../../core/protocol.ts';
 import { rngOf } from '../../../core/rng.ts';
-import type { Bundle, Outputs, Program, SocketEvents, Sockets } from '../platform.ts';
+import type { Bundle, Outputs, Program, Socket, SocketEvents, Sockets } from '../platform.ts';
 import {
   type AsyncProtocol,
   type Attachment,
@@ -16,6 +16,7 @@ import { DiskErrorExit, DiskErrors } from './disk-errors.ts';
 import { EventLoop } from './event-loop.ts';
 import type { ErrorHandlers, Host } from './host.ts';
 import type { SimulatedMachine } from './machine.ts';
+import { ProcessClock } from './process-clock.ts';
 import type * as Realm from './realm/main.ts';
 import { listenForRejections, routeRejections } from './rejections.ts';
 import { bundleName, createStackMapper } from './stacks.ts';
@@ -34,6 +35,12 @@ interface Scripts {
 
 /** Evaluating any script drains the context's microtasks. */
 const emptyScript = new Script('');
+
+/**
+ * Unwinds a process whose power fails in the middle of a callback. The program can catch it, so nothing
+ * that it does afterwards has an effect.
+ */
+class PowerFailure extends Error {}
 
 const globalClasses = Object.getOwnPropertyNames(globalThis).filter((name) => /^[A-Z]/u.test(name));
 
@@ -57,6 +64,8 @@ class SimulatedRuntime implements Runtime {
   readonly #machine: Attachment<SimulatedMachine>;
   readonly #loop: EventLoop;
   readonly #diskErrors: DiskErrors;
+  readonly #clock: ProcessClock;
+  #isObserved = false;
   #handlers: ErrorHandlers | undefined;
   /** The first error that ended the process. */
   #fatal: Error | undefined;
@@ -71,7 +80,10 @@ class SimulatedRuntime implements Runtime {
     this.#machine = machine;
     this.#diskErrors = new DiskErrors(machine.nowMs);
     const context = createContext(constants.DONT_CONTEXTIFY, { microtaskMode: 'afterEvaluate' });
+    const clock = new ProcessClock(machine.nowMs);
+    this.#clock = clock;
     const loop = new EventLoop({
+      programMs: () => clock.peek(),
       nowMs: machine.nowMs,
       drain: () => {
         emptyScript.runInContext(context);
@@ -85,19 +97,28 @@ class SimulatedRuntime implements Runtime {
     });
     this.#loop = loop;
     const rng = rngOf(seed, 'program');
+    const ifPowered: Gate =
+      (act) =>
+      (...args) => {
+        if (this.#hasPower()) act(...args);
+      };
     const host: Host = {
       ...machine,
+      nowMs: () => clock.read(),
+      wallMs: () => machine.wallMs(clock.read()),
+      enterBlockingCall: (kind) => this.#enterBlockingCall(kind),
+      afterFileDelay: ifPowered(machine.afterFileDelay),
       self,
       loop,
       diskErrors: this.#diskErrors,
-      outputs,
-      sockets: throughLoop(machine.sockets, loop),
+      outputs: gateOutputs(outputs, ifPowered),
+      sockets: throughLoop(machine.sockets, loop, ifPowered),
       random: () => rng.float(),
       getGlobal: (name) => globalThis[name],
       globalClasses,
       getModule: process.getBuiltinModule.bind(process),
       isProcessMethod: (name) => typeof Reflect.get(process, name) === 'function',
-      print: (line) => machine.print(scripts.mapStacks(line)),
+      print: ifPowered((line) => machine.print(scripts.mapStacks(line))),
       refuse: (action, stack) =>
         this.#refuse(
           `${self} ${action}, which the simulator does not support`,
@@ -122,23 +143,48 @@ class SimulatedRuntime implements Runtime {
       const program = start((...args) =>
         this.#require(`${self} could not load its modules in the simulator`, () => bundle(...args)),
       );
-      const failure = `${self} could not describe its state`;
       this.program = {
         ...program,
-        status: () => this.#require(failure, () => program.status()),
-        inspect: () => this.#require(failure, () => structuredClone(program.inspect())),
+        status: () => this.#observe(self, () => program.status()),
+        inspect: () => this.#observe(self, () => structuredClone(program.inspect())),
       };
     });
   }
 
   advance(deliver: ((program: Program) => void) | undefined): void {
+    if (!this.#hasPower()) return;
     listenForRejections();
     this.#machine.yieldToHost();
-    this.#loop.run(deliver && (() => this.program && deliver(this.program)));
+    try {
+      this.#loop.run(deliver && (() => this.program && deliver(this.program)));
+    } catch (error) {
+      if (this.#hasPower()) throw error;
+      this.program = undefined;
+    }
   }
 
   wakeAt(): number {
-    return this.#loop.wakeAt();
+    return this.#hasPower() ? this.#loop.wakeAt() : Infinity;
+  }
+
+  #enterBlockingCall(kind: 'call' | 'sync'): void {
+    if (this.#isObserved) return;
+    if (this.#machine.losesPowerBefore(kind)) this.#fatal ??= new PowerFailure();
+    if (this.#fatal !== undefined) throw this.#fatal;
+  }
+
+  #hasPower(): boolean {
+    return !(this.#fatal instanceof PowerFailure);
+  }
+
+  /** Runs code that describes the program's state, which must not change the run. */
+  #observe<Result>(self: string, act: () => Result): Result {
+    this.#isObserved = true;
+    const result = this.#require(`${self} could not describe its state`, () =>
+      this.#clock.observe(act),
+    );
+    this.#isObserved = false;
+    return result;
   }
 
   /** Runs code of the program whose failure says nothing about the system, and so has no verdict. */
@@ -198,8 +244,19 @@ function advise(action: string): string {
     : '. Replace that module with `modules`, import another build of the package, or test the program as real processes with defineSystem';
 }
 
+/** Makes an action conditional. */
+type Gate = <Args extends unknown[]>(act: (...args: Args) => void) => (...args: Args) => void;
+
+function gateOutputs({ start, send, reply, persist }: Outputs, gate: Gate): Outputs {
+  return { start, send: gate(send), reply: gate(reply), persist: gate(persist) };
+}
+
 /** Delivers socket events as I/O callbacks of the node's loop. */
-function throughLoop(sockets: Sockets, loop: EventLoop): Sockets {
+function throughLoop(sockets: Sockets, loop: EventLoop, gate: Gate): Sockets {
+  const gateSocket = (socket: Socket): Socket => ({
+    send: gate((frame) => socket.send(frame)),
+    close: gate(() => socket.close()),
+  });
   const defer = (getEvents: () => SocketEvents | undefined): SocketEvents => ({
     data: (frame) => loop.post(() => getEvents()?.data(frame)),
     close: (code) => loop.post(() => getEvents()?.close(code)),
@@ -208,13 +265,15 @@ function throughLoop(sockets: Sockets, loop: EventLoop): Sockets {
     listen: (service, accept) =>
       sockets.listen(service, (from, socket) => {
         let events: SocketEvents | undefined;
-        loop.post(() => (events = accept(from, socket)));
+        loop.post(() => (events = accept(from, gateSocket(socket))));
         return defer(() => events);
       }),
     connect: (to, service, events) =>
-      sockets.connect(to, service, {
-        ...defer(() => events),
-        open: () => loop.post(() => events.open()),
-      }),
+      gateSocket(
+        sockets.connect(to, service, {
+          ...defer(() => events),
+          open: () => loop.post(() => events.open()),
+        }),
+      ),
   };
 }

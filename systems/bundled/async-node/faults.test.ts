@@ -174,6 +174,8 @@ describe('a simulated node whose write fails on a full disk', () => {
       void env.fs.writeFile('a', 'b').catch((error: unknown) => {
         throw new Error(`cannot save: ${String(error)}`);
       }),
+    'leave the error of a synchronous call uncaught': ({ syncFs }) =>
+      void setImmediate(() => syncFs.writeFileSync('a', 'b')),
     'exit at once': ({ env }) => env.fs.writeFile('a', 'b').catch(() => process.exit(1)),
     'remove the file and exit': ({ env }) =>
       env.fs.writeFile('a', 'b').catch(() => env.fs.unlink('a').then(() => process.exit(1))),
@@ -212,12 +214,20 @@ describe('a power failure', () => {
     if (syncs.includes('directory')) await syncDirectory();
   };
 
-  async function listSurvivors(syncs: string[]): Promise<unknown[]> {
+  const replaceSync: Probe<string[]> = ({ syncFs: fs }, syncs) => {
+    fs.writeFileSync('data', 'old', { flush: true });
+    fs.fsyncSync(fs.openSync('/', 'r'));
+    fs.writeFileSync('next', 'new', { flush: syncs.includes('file') });
+    fs.renameSync('next', 'data');
+    if (syncs.includes('directory')) fs.fsyncSync(fs.openSync('/', 'r'));
+  };
+
+  async function listSurvivors(probe: Probe<string[]>, syncs: string[]): Promise<unknown[]> {
     const contents = new Set();
     for (const seed of seeds) {
       const content = await simulateProbes(
         async ({ n1 }) => {
-          await n1.ask(replace, syncs);
+          await n1.ask(probe, syncs);
           await n1.losePower();
           await n1.boot();
           return n1.ask(({ env }) => env.fs.readFile('data', 'utf8'));
@@ -229,10 +239,40 @@ describe('a power failure', () => {
     return [...contents].sort();
   }
 
-  it('keeps a file only if it and its directory were synced', async () => {
-    expect(await listSurvivors(['file', 'directory'])).toEqual(['new']);
-    expect(await listSurvivors(['file'])).toEqual(['new', 'old']);
-    expect(await listSurvivors(['directory'])).toContain('damaged');
+  it('can come between two synchronous calls, after which the program has no effect', async () => {
+    await simulateProbes(async ({ cluster, n1, n2, sleep }) => {
+      await n2.ask(({ env, memory }) =>
+        env.onMessage((_, message) => (memory[message as string] = true)),
+      );
+      await n1.ask(replaceSync, ['file', 'directory']);
+      await n1.failAfter('syncing', 1);
+      const reply = await n1.ask(({ env, syncFs }) => {
+        for (const text of ['first', 'second']) {
+          env.send('n2', text);
+          try {
+            syncFs.writeFileSync('data', text, { flush: true });
+          } catch {
+            env.send('n2', 'caught');
+          }
+        }
+        return 'acknowledged';
+      });
+      await n1.neverFail();
+      await sleep(200);
+      expect(reply).not.toBe('acknowledged');
+      expect(await n1.ask(({ syncFs }) => syncFs.readFileSync('data', 'utf8'))).toBe('first');
+      expect(await n2.ask(({ memory }) => memory)).toEqual({ first: true });
+      expect(cluster.thrown).toEqual([]);
+    });
+  });
+
+  it.each([
+    ['promises', replace],
+    ['synchronous calls', replaceSync],
+  ])('keeps a file only if it and its directory were synced, with %s', async (_, probe) => {
+    expect(await listSurvivors(probe, ['file', 'directory'])).toEqual(['new']);
+    expect(await listSurvivors(probe, ['file'])).toEqual(['new', 'old']);
+    expect(await listSurvivors(probe, ['directory'])).toContain('damaged');
   });
 });
 

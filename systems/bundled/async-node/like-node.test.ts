@@ -2,15 +2,8 @@
 import { execa } from 'execa';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Json } from '../../../core/json.ts';
-import { runNatively, runSimulated } from './testing/cluster.ts';
+import { expectSame, runNatively, runSimulated } from './testing/cluster.ts';
 import type { Probe } from './testing/probe.ts';
-
-async function expectSame(probe: Probe): Promise<void> {
-  const expected = await runNatively(probe);
-  expect(expected).not.toBeNull();
-  expect(await runSimulated(probe)).toEqual(expected);
-}
 
 /** Schedules a callback, which records its label and schedules those of its children. */
 type Task = [how: 'tick' | 'promise' | 'microtask' | 'await' | 'immediate', children: Task[]];
@@ -117,6 +110,45 @@ describe('the event loop of a simulated node', () => {
           resolve(seen);
         }, 1);
       }),
+    'repeats an interval after an equal timeout that its callback has started': () =>
+      new Promise((resolve) => {
+        const seen: string[] = [];
+        const interval = setInterval(() => {
+          if (seen.push('interval') === 1) setTimeout(() => seen.push('timeout'), 2);
+          else {
+            clearInterval(interval);
+            resolve([...seen]);
+          }
+        }, 2);
+      }),
+    'stops an aborted interval whose consumer is slower': async ({ require }) => {
+      const timers = require('timers/promises');
+      const controller = new AbortController();
+      let count = 0;
+      try {
+        for await (const _ of timers.setInterval(1, null, { signal: controller.signal })) {
+          if (++count === 10) break;
+          controller.abort();
+          await timers.setTimeout(3);
+        }
+        return 'not stopped';
+      } catch (error) {
+        return [count, (error as Error).name];
+      }
+    },
+    'does not run an immediate that was disposed': () =>
+      new Promise((resolve) => {
+        setImmediate(resolve, 'disposed')[Symbol.dispose]();
+        setImmediate(resolve, 'kept');
+      }),
+    'lets time pass for a loop that reads a clock': () =>
+      [Date.now, () => performance.now(), () => Number(process.hrtime.bigint()) / 1e6].map(
+        (read) => {
+          const endMs = read() + 2;
+          for (let count = 0; count < 1e7; count++) if (read() >= endMs) return true;
+          return false;
+        },
+      ),
     'lets timers and I/O through an endless chain of immediates': async ({ env }) => {
       let immediate: NodeJS.Immediate | undefined;
       const spin = (): void => void (immediate = setImmediate(spin));
@@ -252,6 +284,37 @@ describe('the modules and globals of a simulated node', () => {
         return [bytes.toString('hex'), bytes instanceof Buffer, bytes instanceof Uint8Array, kinds];
       }
     },
+    'the cause of a cloned error': () => {
+      const cause = { term: 3 };
+      const copy = structuredClone(new Error('deposed', { cause }));
+      return [copy.cause, copy.cause === cause, Object.keys(copy)];
+    },
+    'values of one context': ({ require }) => {
+      const all = new URLSearchParams('a=1&a=2').getAll('a');
+      const { isDeepStrictEqual } = require('util');
+      const assertEqual: (one: unknown, other: unknown) => void =
+        require('assert/strict').deepEqual;
+      assertEqual(Buffer.of(1).toJSON(), { type: 'Buffer', data: [1] });
+      return [
+        [Buffer.alloc(1) instanceof Object, URL instanceof Function, all instanceof Array],
+        [all instanceof class extends Array {}, Object.create(null) instanceof Object],
+        new WebAssembly.Memory({ initial: 1 }).buffer instanceof ArrayBuffer,
+        [['1', '2'], ['1', 2], { 0: '1', 1: '2' }].map((other) =>
+          isDeepStrictEqual({ all }, { all: other }),
+        ),
+      ];
+    },
+    'the pure helpers of net': ({ require }) => {
+      const { isIP, isIPv4, isIPv6, BlockList } = require('net');
+      const list = new BlockList();
+      list.addSubnet('10.0.0.0', 8);
+      return ['10.0.0.1', '::1', 'n1'].map((host) => [
+        isIP(host),
+        isIPv4(host),
+        isIPv6(host),
+        list.check(host),
+      ]);
+    },
     'crypto and zlib': async ({ require }) => {
       const { createHash, randomBytes, randomInt } = require('crypto');
       const zlib = require('zlib');
@@ -322,10 +385,36 @@ describe('the modules and globals of a simulated node', () => {
         [response.ok, response.status, response.headers.get('x-term'), await response.json()],
         await (await fetch(`${origin}/empty`)).text(),
         await late,
+        [response.url === `${origin}/echo`, response.redirected, new Response().url],
       ];
     },
   };
   it.each(Object.entries(probes))('have %s', (_, probe) => expectSame(probe));
+
+  it('accept `new` for every function that does in Node.js', async () => {
+    const listConstructors: Probe<Record<string, string[]> | null> = ({ require }, names) => {
+      const modules = 'assert buffer crypto events net os path querystring timers url util zlib';
+      const owners: Record<string, object> = {
+        ...Object.fromEntries(modules.split(' ').map((name) => [name, require(name) as object])),
+        Buffer,
+        globals: { setTimeout, clearTimeout, setImmediate, queueMicrotask, structuredClone, atob },
+      };
+      const lists = Object.entries(owners).map(([owner, members]) => {
+        const isConstructor = (name: string): boolean => {
+          try {
+            return Boolean(Reflect.construct(Object, [], Reflect.get(members, name) as never));
+          } catch {
+            return false;
+          }
+        };
+        return [owner, (names?.[owner] ?? Object.keys(members)).filter(isConstructor)] as const;
+      });
+      return Object.fromEntries(lists);
+    };
+    const expected = (await runNatively(listConstructors, null)) as Record<string, string[]>;
+    expect(expected.Buffer).toContain('allocUnsafeSlow');
+    expect(await runSimulated(listConstructors, expected)).toEqual(expected);
+  });
 
   it('include every global of Node.js, if only to refuse it', async () => {
     // A script from standard input would also have the modules as globals.
@@ -337,84 +426,5 @@ describe('the modules and globals of a simulated node', () => {
     expect(names).toContain('structuredClone');
     const probe: Probe<string[]> = (_, all) => all.filter((name) => !(name in globalThis));
     expect(await runSimulated(probe, names)).toEqual([]);
-  });
-});
-
-describe('the files of a simulated node', () => {
-  const path = fc.constantFrom('a', 'b', 'd', 'd/a', '/d/e/../b');
-  const text = fc.constantFrom('', 'x', 'long text');
-  const position = fc.option(fc.nat(12));
-  const handleCall = fc.oneof(
-    fc.tuple(fc.constant('write'), text, position),
-    fc.tuple(fc.constant('read'), fc.nat(5), position),
-    fc.tuple(fc.constantFrom('writeFile', 'appendFile'), text),
-    fc.tuple(fc.constant('truncate'), fc.nat(12)),
-    fc.constantFrom(['readFile', 'hex'], ['sync'], ['stat']),
-  );
-  const call = fc.oneof(
-    fc.tuple(fc.constantFrom('writeFile', 'appendFile'), path, text),
-    fc.tuple(fc.constant('readFile'), path, fc.constant('hex')),
-    fc.tuple(fc.constantFrom('unlink', 'readdir', 'stat', 'access'), path),
-    fc.tuple(
-      fc.constant('mkdir'),
-      fc.constantFrom('d', 'd/e'),
-      fc.record({ recursive: fc.boolean() }),
-    ),
-    fc.tuple(
-      fc.constant('rename'),
-      fc.constantFrom('a', 'b', 'd/a'),
-      fc.constantFrom('a', 'b', 'd/a'),
-    ),
-    fc.tuple(
-      fc.constant('open'),
-      fc.constantFrom('a', 'b'),
-      fc.constantFrom('r+', 'w+', 'wx+', 'a+'),
-      fc.array(handleCall, { maxLength: 5 }),
-    ),
-  );
-
-  type Call = [string, ...Json[]];
-  const probe: Probe<Call[]> = async ({ env }, calls) => {
-    const attempt = async (target: object, [name, ...args]: Call): Promise<unknown> => {
-      const method = Reflect.get(target, name) as (...args: unknown[]) => Promise<unknown>;
-      const buffer = Buffer.alloc(5);
-      const given =
-        name === 'read' ? [buffer, 0, ...args] : name === 'open' ? args.slice(0, 2) : args;
-      try {
-        const result = (await method.apply(target, given)) as Awaited<
-          ReturnType<typeof env.fs.stat>
-        >;
-        if (name === 'stat') return result.isFile() ? result.size : 'directory';
-        if (name === 'read') return [Reflect.get(result, 'bytesRead'), buffer.toString('hex')];
-        if (name !== 'open') return name === 'mkdir' ? null : result;
-        return await runAll(result, [...(args[2] as Call[]), ['close']]);
-      } catch (error) {
-        return (error as NodeJS.ErrnoException).code;
-      }
-    };
-    const runAll = async (target: object, all: Call[]): Promise<unknown[]> => {
-      const results = [];
-      for (const each of all) results.push(await attempt(target, each));
-      return results;
-    };
-    return runAll(env.fs, calls);
-  };
-
-  it('behave like real ones', async () => {
-    await fc.assert(
-      fc.asyncProperty(fc.array(call, { minLength: 5, maxLength: 20 }), async (given) => {
-        const calls = given as Call[];
-        expect(await runSimulated(probe, calls)).toEqual(await runNatively(probe, calls));
-      }),
-      { numRuns: 40 },
-    );
-  });
-
-  it('are also what node:fs uses', async () => {
-    const result = await runSimulated(async ({ require }) => {
-      await require('fs/promises').writeFile('a', 'text');
-      return require('util').promisify(require('fs').readFile)('/a', 'utf8');
-    });
-    expect(result).toBe('text');
   });
 });

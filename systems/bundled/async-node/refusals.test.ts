@@ -22,7 +22,9 @@ describe('a simulated node refuses what would reach the real machine', () => {
       typeof new (require('worker_threads').MessageChannel)(),
     'used async_hooks.AsyncLocalStorage': ({ require }) =>
       typeof new (require('async_hooks').AsyncLocalStorage)(),
-    'used fs.existsSync': ({ require }) => require('fs').existsSync('/'),
+    'used fs.realpathSync': ({ require }) => require('fs').realpathSync('/'),
+    'named a file by something other': ({ require }) => require('fs').existsSync(Buffer.from('/')),
+    'used a standard stream as a file': ({ require }) => require('fs').writeSync(2, ''),
     'used os.freemem': ({ require }) => require('os').freemem(),
     'used process.stdin.listenerCount': () => process.stdin.listenerCount('data'),
     'used process.cpuUsage': () => process.cpuUsage(),
@@ -78,7 +80,7 @@ describe('a simulated node refuses what would reach the real machine', () => {
         .then(() => file.close())
         .then(() => true);
     },
-    'called FileHandle.read with other arguments': async ({ env }) => {
+    'called read on a file with other arguments': async ({ env }) => {
       const file = (await env.fs.open('a', 'w+')) as FileHandle;
       return file
         .read({ length: 1 })

@@ -15,6 +15,18 @@ export function borrowMembers(source: object, names: readonly string[]): Record<
   return Object.fromEntries(names.map((name) => [name, borrow(members[name])]));
 }
 
+/**
+ * Turns the arrow functions and methods among the members into ordinary functions, as most in Node.js are.
+ * Libraries call some of them with `new`, such as `Buffer.allocUnsafeSlow`.
+ */
+export function allowNew<Members extends object>(members: Members): Members {
+  for (const [name, member] of Object.entries(members) as [string, unknown][]) {
+    if (typeof member === 'function' && !Object.hasOwn(member, 'prototype'))
+      Reflect.set(members, name, Object.assign(borrow(member), member));
+  }
+  return members;
+}
+
 /** Defines globals that are created on first use, because most programs use few of them. */
 export function defineLazily(creators: Readonly<Record<string, () => unknown>>): void {
   for (const [name, create] of Object.entries(creators)) {

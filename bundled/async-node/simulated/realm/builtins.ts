@@ -4,8 +4,9 @@ import type { EventEmitter } from 'node:events';
 import type { Platform } from '../../platform.ts';
 import { createRefused, refuseOtherMembers } from '../../program/refusals.ts';
 import type { Host } from '../host.ts';
-import { borrow, borrowMembers } from './borrow.ts';
+import { allowNew, borrow, borrowMembers } from './borrow.ts';
 import { createCryptoModule } from './crypto.ts';
+import { compareAcrossContexts } from './foreign-values.ts';
 import { customPromisify, timerPromises } from './timers.ts';
 
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
@@ -19,13 +20,8 @@ const timerNames = [
   'clearImmediate',
 ];
 const urlFunctions = ['parse', 'format', 'resolve', 'fileURLToPath', 'pathToFileURL'];
-const utilFunctions = [
-  'format',
-  'formatWithOptions',
-  'inherits',
-  'isDeepStrictEqual',
-  'stripVTControlCharacters',
-];
+const utilFunctions = ['format', 'formatWithOptions', 'inherits', 'stripVTControlCharacters'];
+const deepAssertions = ['deepEqual', 'notDeepEqual', 'deepStrictEqual', 'notDeepStrictEqual'];
 const compressions = [
   'gzip',
   'gunzip',
@@ -48,8 +44,8 @@ export function createBuiltins(
     events: () => Emitter,
     process: () => process,
     console: () => console,
-    assert: () => createAssert(load('assert'), refuse),
-    'assert/strict': () => createAssert(load('assert/strict'), refuse),
+    assert: () => createAssert(load('assert'), host, refuse),
+    'assert/strict': () => createAssert(load('assert/strict'), host, refuse),
   };
   const partial: Readonly<Record<string, () => object>> = {
     buffer: () => ({
@@ -60,6 +56,11 @@ export function createBuiltins(
       btoa,
     }),
     crypto: () => createCryptoModule(host, refuse),
+    net: () => ({
+      ...borrowMembers(load('net'), ['isIP', 'isIPv4', 'isIPv6']),
+      BlockList: load('net').BlockList,
+      SocketAddress: load('net').SocketAddress,
+    }),
     os: () => createOs(host),
     path: () => createPath(host),
     'path/posix': () => createPath(host),
@@ -81,19 +82,21 @@ export function createBuiltins(
   return (name) => {
     if (Object.hasOwn(whole, name)) return whole[name]?.();
     if (!load('module').isBuiltin(`node:${name}`)) return undefined;
-    return refuseOtherMembers(partial[name]?.() ?? createRefused(name, refuse), name, refuse);
+    const members = partial[name]?.() ?? createRefused(name, refuse);
+    return refuseOtherMembers(allowNew(members), name, refuse);
   };
 }
 
-function createAssert(original: object, refuse: Platform['refuse']): object {
+function createAssert(original: object, host: Host, refuse: Platform['refuse']): object {
   const { AssertionError, strict } = original as Readonly<Record<string, object>>;
   const assert = Object.assign(borrow(original), borrowMembers(original, Object.keys(original)), {
     AssertionError,
     rejects: createRefused('assert.rejects', refuse),
     doesNotReject: createRefused('assert.doesNotReject', refuse),
   });
-  return Object.assign(assert, {
-    strict: strict === original ? assert : createAssert(strict as object, refuse),
+  for (const name of deepAssertions) assert[name] = compareAcrossContexts(assert[name], host);
+  return Object.assign(allowNew(assert), {
+    strict: strict === original ? assert : createAssert(strict as object, host, refuse),
   });
 }
 
@@ -124,11 +127,12 @@ function createPath({ getModule }: Host): object {
   return Object.assign(path, { posix: path });
 }
 
-function createUtil({ getModule }: Host): object {
-  const original = getModule('util');
+function createUtil(host: Host): object {
+  const original = host.getModule('util');
   return {
     ...borrowMembers(original, utilFunctions),
     inspect: Object.assign(borrow(original.inspect), { custom: original.inspect.custom }),
+    isDeepStrictEqual: compareAcrossContexts(original.isDeepStrictEqual, host),
     types: { ...original.types },
     TextEncoder,
     TextDecoder,

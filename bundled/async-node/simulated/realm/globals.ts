@@ -5,6 +5,7 @@ import type { Host } from '../host.ts';
 import { borrow, borrowMembers, defineLazily, once } from './borrow.ts';
 import { createWebCrypto } from './crypto.ts';
 import { eventTargets } from './event-targets.ts';
+import { acceptForeignInstances } from './foreign-values.ts';
 import { createHttpMessages } from './http-messages.ts';
 import { structuredClone } from './structured-clone.ts';
 
@@ -17,6 +18,7 @@ const shared = [
 
 export function installGlobals(host: Host, refuse: Platform['refuse']): void {
   const { getGlobal } = host;
+  acceptForeignInstances(host);
   for (const name of shared) Reflect.set(globalThis, name, getGlobal(name));
   Object.assign(globalThis, {
     atob: borrow(getGlobal('atob')),
@@ -39,7 +41,6 @@ export function installGlobals(host: Host, refuse: Platform['refuse']): void {
     navigator: () => ({ hardwareConcurrency: 1, language: 'en-US', userAgent: 'Node.js/24' }),
   });
   Math.random = () => host.random();
-  acceptBorrowedErrors(host);
   removeBackgroundWork(refuse);
 }
 
@@ -54,6 +55,7 @@ function borrowBuffer(Original: typeof Buffer): unknown {
     allocUnsafe: (size: number) => Original.alloc(size),
     allocUnsafeSlow: (size: number) => Original.alloc(size),
   });
+  Object.defineProperty(Borrowed, 'name', { value: Original.name });
   return Object.setPrototypeOf(Borrowed, Uint8Array);
 }
 
@@ -67,23 +69,6 @@ function createConsole({ getModule, print }: Host): object {
     assert: (holds: unknown, ...args: unknown[]) =>
       Boolean(holds) || log('Assertion failed:', ...args),
   };
-}
-
-/** A borrowed function throws the errors of its own context, for which `instanceof` must hold too. */
-function acceptBorrowedErrors({ getGlobal }: Host): void {
-  const isInstance = Function.prototype[Symbol.hasInstance];
-  const originals = new Map<unknown, unknown>(
-    (['Error', 'TypeError', 'RangeError'] as const).map((name) => [
-      globalThis[name],
-      getGlobal(name),
-    ]),
-  );
-  // Subclasses inherit this method.
-  Object.defineProperty(Error, Symbol.hasInstance, {
-    value(this: unknown, value: unknown): boolean {
-      return isInstance.call(this, value) || isInstance.call(originals.get(this), value);
-    },
-  });
 }
 
 /** The garbage collector and other threads are not deterministic. */

@@ -92,6 +92,8 @@ export function createHttpMessages(
     readonly status: number;
     readonly statusText: string;
     readonly ok: boolean;
+    readonly url: string = '';
+    readonly redirected = false;
 
     constructor(body?: unknown, { headers, status = 200, statusText = '' }: Init = {}) {
       super({ body, headers });
@@ -107,7 +109,7 @@ export function createHttpMessages(
     }
 
     clone(): Response {
-      return new Response(this.body, this);
+      return Object.assign(new Response(this.body, this), { url: this.url });
     }
   }
   return { Request, Response };

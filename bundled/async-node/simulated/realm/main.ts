@@ -4,10 +4,11 @@
 import type { Bundle, Program } from '../../platform.ts';
 import { startProgram } from '../../program/program.ts';
 import type { ErrorHandlers, Host } from '../host.ts';
+import { allowNew } from './borrow.ts';
 import { createBuiltins } from './builtins.ts';
 import { installClocks } from './clocks.ts';
 import { createEventsModule } from './events.ts';
-import { createFiles } from './files.ts';
+import { createFiles, createSyncFiles } from './files.ts';
 import { installGlobals } from './globals.ts';
 import { installProcess } from './process.ts';
 import { installTimers } from './timers.ts';
@@ -30,10 +31,12 @@ export function install(host: Host): {
   installTimers(host.loop, (error) => {
     if (!handlers.uncaught(error)) host.crash(error);
   });
+  for (const members of [globalThis, Buffer, process, Emitter]) allowNew(members);
   const platform = {
     ...host.outputs,
     sockets: host.sockets,
     fs: createFiles(host, refuse),
+    syncFs: allowNew(createSyncFiles(host, refuse)),
     requireBuiltin: createBuiltins(host, Emitter, refuse),
     refuse,
   };

@@ -9,6 +9,12 @@ export function structuredClone(root: unknown): unknown {
     const leaf = cloneLeaf(value);
     const copy = leaf ?? createEmpty(value);
     copies.set(value, copy);
+    if (value instanceof Error && Object.hasOwn(value, 'cause'))
+      Object.defineProperty(copy, 'cause', {
+        value: clone(value.cause),
+        writable: true,
+        configurable: true,
+      });
     if (leaf !== undefined) return leaf;
     if (copy instanceof Map)
       for (const [key, each] of value as Map<unknown, unknown>) copy.set(clone(key), clone(each));

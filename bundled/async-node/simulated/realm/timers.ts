@@ -45,7 +45,10 @@ export function installTimers(loop: EventLoop, onUncaught: (error: unknown) => v
     setImmediate: Object.assign(
       (callback: Callback, ...args: unknown[]): Immediate => {
         assertCallback(callback);
-        const immediate = Object.assign(new Handle(), { callback: () => callback(...args) });
+        const immediate = Object.assign(new Handle(), {
+          callback: () => callback(...args),
+          [Symbol.dispose]: (): void => clearImmediate(immediate as never),
+        });
         loop.addImmediate(immediate);
         return immediate;
       },
@@ -178,13 +181,17 @@ export const timerPromises = {
       onDue = done;
       return () => undefined;
     };
+    // As in Node.js, the iterations that were due before an abort still take place.
+    const stop = (): void => clearInterval(interval);
+    options?.signal?.addEventListener('abort', stop);
     try {
       for (; ; due--) {
         if (due === 0) await wait(listen, undefined, options);
         yield value;
       }
     } finally {
-      clearInterval(interval);
+      stop();
+      options?.signal?.removeEventListener('abort', stop);
     }
   },
 };

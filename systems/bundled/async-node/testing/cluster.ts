@@ -5,9 +5,10 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getRequestListener } from '@hono/node-server';
+import { expect } from 'vitest';
 import { findSystem } from '../../../../api/registry/find-system.ts';
 import type { NodeEnv } from '../../../../bundled/async-node/env.ts';
-import { openRealFiles } from '../../../../bundled/async-node/real/runtime.ts';
+import { openRealFiles } from '../../../../bundled/async-node/real/files.ts';
 import type { Cluster } from '../../../../core/cluster.ts';
 import type { Conditions } from '../../../../core/conditions.ts';
 import type { Json } from '../../../../core/json.ts';
@@ -85,8 +86,12 @@ export async function runNatively<Input extends Json>(
 ): Promise<unknown> {
   const root = await mkdtemp(join(tmpdir(), 'dtest-probe-'));
   const servers: Server[] = [];
+  const { fs, syncFs } = openRealFiles(root, (action) => {
+    throw new Error(action);
+  });
   const context: Partial<ProbeContext> = {
-    env: { fs: openRealFiles(root) } as NodeEnv,
+    env: { fs } as NodeEnv,
+    syncFs: syncFs as ProbeContext['syncFs'],
     require: createRequire(import.meta.url) as ProbeContext['require'],
     importStream: () => import('node:stream'),
     hostName: '127.0.0.1',
@@ -110,4 +115,10 @@ export async function runNatively<Input extends Json>(
     for (const server of servers) server.close().closeAllConnections();
     await rm(root, { recursive: true });
   }
+}
+
+export async function expectSame(probe: Probe): Promise<void> {
+  const expected = await runNatively(probe);
+  expect(expected).not.toBeNull();
+  expect(await runSimulated(probe)).toEqual(expected);
 }

@@ -24,6 +24,7 @@ export default defineNode({
     const context: ProbeContext = {
       env,
       memory,
+      syncFs: createRequire(import.meta.url)('fs') as ProbeContext['syncFs'],
       require: createRequire(import.meta.url) as ProbeContext['require'],
       importStream: () => import('node:stream'),
       hostName: env.self,

@@ -5,6 +5,8 @@ export type Probe<Input = never> = (context: ProbeContext, input: Input) => unkn
 
 export interface ProbeContext {
   readonly env: NodeEnv;
+  /** The synchronous functions of `node:fs`, on the same files as `env.fs`. */
+  readonly syncFs: typeof import('node:fs');
   /** An object in the node's module. */
   readonly memory: Record<string, unknown>;
   readonly require: ((name: 'ws') => typeof import('ws')) & typeof process.getBuiltinModule;
