@@ -30,6 +30,8 @@ export interface PublishedPort extends Listener {
 export interface Forwarding {
   /** The NAT rules of each node, in the order of the nodes. */
   readonly rules: readonly (readonly string[])[];
+  /** The UDP ports that have a rule only while they are open. */
+  readonly undeclaredUdpPorts: readonly number[];
   readonly published: readonly PublishedPort[];
 }
 
@@ -55,7 +57,13 @@ export function planForwarding(cluster: ClusterSockets): Forwarding {
       ...listInboundRules(node, cluster),
       ...listPeerRules(node, cluster),
       ...listHostRules(node, cluster),
+      ...listHoldRules(node, cluster),
     ]),
+    undeclaredUdpPorts: (cluster.addressing === 'loopback' ? cluster.nodes : []).flatMap((node) =>
+      listServedPorts(node, cluster)
+        .filter(({ protocol, port }) => protocol === 'udp' && !node.declared.has(port))
+        .map(({ port }) => port),
+    ),
     published: cluster.nodes.flatMap((node) =>
       listServedPorts(node, cluster).map(({ protocol, port }) => ({
         protocol,
@@ -125,6 +133,25 @@ function listHostRules(node: NodeSockets, { hostListeners, hub }: ClusterSockets
       (server) =>
         `-A DTEST-OUT -d ${usualLoopback} ${matchPort(server)} -j DNAT --to-destination ${hub}`,
     );
+}
+
+/** Holds what no earlier rule has matched and is not for the node itself, since its port may have just been opened. */
+function listHoldRules(node: NodeSockets, cluster: ClusterSockets): string[] {
+  const own = removeDuplicates(node.listeners.filter((each) => !isClientSocket(each)));
+  const hold = (prefix: string): string[] => [
+    ...own.map((port) => `${prefix} ${matchPort(port)} -j RETURN`),
+    `${prefix} -p tcp -j DTEST-HOLD`,
+    `${prefix} -p udp --dport 1:${firstEphemeralPort - 1} -j DTEST-HOLD`,
+  ];
+  // The host's own addresses also lead to its servers, without a rule.
+  const hostServers = removeDuplicates(
+    cluster.hostListeners.filter((each) => !isClientSocket(each)),
+  );
+  return [
+    ...hostServers.map((port) => `-A DTEST-OUT ! -d ${usualLoopback} ${matchPort(port)} -j RETURN`),
+    ...hold(`-A DTEST-OUT -d ${[usualLoopback, ...cluster.hostAddresses].join(',')}`),
+    ...(cluster.addressing === 'per-node' ? hold('-A DTEST-IN') : []),
+  ];
 }
 
 function listDeclaredPorts({ declared }: NodeSockets): Port[] {

@@ -82,6 +82,7 @@ export function buildNodeScript({ subnet, address, iptables, nameServer }: NodeL
     restoreNat(iptables, [
       ':DTEST-IN - [0:0]',
       ':DTEST-OUT - [0:0]',
+      ':DTEST-HOLD - [0:0]',
       '-A PREROUTING -j DTEST-IN',
       `-A OUTPUT -d ${address} -j DTEST-IN`,
       '-A INPUT -i eth0 -d 127.0.0.1 -j SNAT --to-source 127.0.0.1',
@@ -99,6 +100,16 @@ export function buildNodeScript({ subnet, address, iptables, nameServer }: NodeL
 /** Builds a script that changes the NAT table in one transaction. A chain that it declares is emptied. */
 export function restoreNat(iptables: string, rules: readonly string[]): string {
   return `{ ${iptables}-restore -w --noflush << 'END'\n*nat\n${rules.join('\n')}\nCOMMIT\nEND\n}`;
+}
+
+/**
+ * Builds a script that tracks the datagrams to these ports as new flows. NAT applies only to the first packet
+ * of a flow, so a socket that sent to a port before it was open would otherwise never reach it.
+ */
+export function restartUdpFlows(iptables: string, ports: readonly number[]): string {
+  const rules = ports.map((port) => `-A OUTPUT -p udp --dport ${port} -j CT --zone-orig 1\n`);
+  // Everything else works on a kernel without conntrack zones.
+  return `{ ${iptables}-restore -w << 'END' || true\n*raw\n${rules.join('')}COMMIT\nEND\n}`;
 }
 
 /** A new namespace inherits the host's settings, which may reject translated loopback packets. */

@@ -123,7 +123,7 @@ describe.skipIf(detectNamespaces().tools === undefined)('nodes in network namesp
 
     const undeclared = { host: '127.0.0.1', port: extra.ports[0]! };
     await ask(n2, `listen ${undeclared.host} ${undeclared.port}`);
-    await eventually('the new port', async () => (await dial(n1, undeclared)) === 'extra n2');
+    expect(await dial(n1, undeclared)).toBe('extra n2');
 
     const { network } = cluster;
     if (!isImpairable(network)) throw new Error('expected impairments');
@@ -143,9 +143,38 @@ describe.skipIf(detectNamespaces().tools === undefined)('nodes in network namesp
     expect(await dial(n1, addressOf(n2))).toBe('ECONNRESET');
   });
 
+  it('reach a port with the first packet after it was opened, but not through a partition', async () => {
+    await using extra = await reservePorts(3);
+    await using cluster = await startOnStage({ nodes, system: createDialers() });
+    const [n1, n2] = listNodes(cluster);
+    await waitForNodes(cluster);
+    expect(cluster.facts.newPorts).toBe('immediate');
+    const host = '127.0.0.1';
+    const [first, second, third] = extra.ports as [number, number, number];
+    expect(await dial(n1, { host, port: first })).toBe('ECONNREFUSED');
+    await using _database = await listenOnHost(host, first);
+    expect(await dial(n1, { host, port: first })).toBe('database');
+
+    await ask(n1, `send ${host} ${third} early`);
+    // Held packets are released in order, so the datagram is gone after this refusal.
+    expect(await dial(n1, { host, port: third })).toBe('ECONNREFUSED');
+    for (const port of [third, second]) await ask(n2, `bind ${host} ${port}`);
+    await ask(n1, `send ${host} ${second} new`);
+    await waitForDatagram(n2, 'new');
+    await ask(n1, `send ${host} ${third} again`);
+    await waitForDatagram(n2, 'again');
+
+    await cluster.network.apply({ cut: split(['n1'], ['n2']) });
+    await ask(n2, `listen ${host} ${second}`);
+    const stalled = dial(n1, { host, port: second });
+    await eventually('a dropped connection', async () => (await cluster.network.dropped())! > 0);
+    await cluster.network.apply(healthyLinks);
+    expect(await stalled).toBe('extra n2');
+  });
+
   it('get their own addresses and the declared port if they are never told a port', async () => {
     await using stage = await openStage();
-    await using usual = await reservePorts(1);
+    await using usual = await reservePorts(2);
     const port = usual.ports[0]!;
     const hosts: Record<string, string> = { n1: '0.0.0.0', n2: '127.0.0.1' };
     const system = createDialers({
@@ -166,6 +195,10 @@ describe.skipIf(detectNamespaces().tools === undefined)('nodes in network namesp
     for (const node of cluster.nodes) {
       expect(await Promise.all(addresses.map((address) => dial(node, address)))).toEqual(nodes);
     }
+    const [n1, n2] = listNodes(cluster);
+    const late = { host: addressOf(n2).host, port: usual.ports[1]! };
+    await ask(n2, `listen 127.0.0.1 ${late.port}`);
+    expect(await dial(n1, late)).toBe('extra n2');
   });
 
   it('are replaced with proxies if a node listens where its peers cannot reach it', async () => {

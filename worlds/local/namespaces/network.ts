@@ -18,6 +18,7 @@ import {
   buildNodeScript,
   chooseSubnet,
 } from './layout.ts';
+import { startPacketHold } from './packet-hold.ts';
 import { findNamespaceProblem } from './problems.ts';
 import { type PortSync, type SyncedNode, startPortSync } from './port-sync.ts';
 import { startRelays } from './relays.ts';
@@ -72,13 +73,14 @@ export async function startNamespaces(
     }),
   );
   await sync.refresh();
+  const newPorts = await holdNewPorts(nodes, { tools, mark, sync }, undo);
   const network = createPacketNetwork(nodes.map((node) => toLinkEnd(node, options, listens)));
   const mechanisms = await verifyLinks(network, options);
 
   const resources = undo.move();
   return {
     network: guardNetwork(network, sync),
-    facts: { network: 'namespaces', addressing, subnet: subnet.cidr, ...mechanisms },
+    facts: { network: 'namespaces', addressing, subnet: subnet.cidr, newPorts, ...mechanisms },
     listens,
     dial: [],
     namespaces: new Map(
@@ -126,6 +128,30 @@ async function connectNodes(topology: Topology, { iptables }: NamespaceTools): P
       shell.run(buildNodeScript({ subnet, address, iptables, nameServer })),
     ),
   );
+}
+
+/** Resolves with how nodes come to reach a port that was just opened. */
+async function holdNewPorts(
+  nodes: Topology['nodes'],
+  {
+    tools,
+    mark,
+    sync,
+  }: { readonly tools: NamespaceTools; readonly mark: string; readonly sync: PortSync },
+  undo: AsyncDisposableStack,
+): Promise<'immediate' | 'scanned'> {
+  const holds = nodes.map(async (node) =>
+    undo.use(
+      await startPacketHold({
+        enter: createEnterCommand(tools, node),
+        shell: node.shell,
+        iptables: tools.iptables,
+        mark,
+        update: (isInbound) => sync.refreshQuietly(isInbound ? node.id : undefined),
+      }),
+    ),
+  );
+  return (await settleAll(holds)).includes(null) ? 'scanned' : 'immediate';
 }
 
 function mapDeclaredPorts(id: NodeId, listens: PortsByNode, onHost: PortsByNode) {

@@ -5,7 +5,7 @@ import type { NodeId } from '../../../core/node-id.ts';
 import { settleAll } from '../../../core/settle-all.ts';
 import type { Shell } from '../../links/shell.ts';
 import { type NodeSockets, type PublishedPort, planForwarding } from './forwarding.ts';
-import { type Addressing, restoreNat } from './layout.ts';
+import { type Addressing, restartUdpFlows, restoreNat } from './layout.ts';
 import { type Listener, listenersScript, parseListeners } from './listeners.ts';
 import type { Relays } from './relays.ts';
 
@@ -13,9 +13,11 @@ import type { Relays } from './relays.ts';
 export interface PortSync extends AsyncDisposable {
   /** Looks at one node now. Default: at all nodes and the host. */
   refresh(node?: NodeId): Promise<void>;
+  /** Like `refresh`, but leaves a failure to `assertHealthy`. */
+  refreshQuietly(node?: NodeId): Promise<void>;
   /** Returns the listeners at the last refresh: of a node, or of other programs on the host. */
   getListeners(node?: NodeId): readonly Listener[];
-  /** Throws if a periodic refresh has failed, because clients may then have lost a node. */
+  /** Throws if a background refresh has failed, because clients may then have lost a node. */
   assertHealthy(): void;
 }
 
@@ -35,6 +37,7 @@ export interface SyncedNode extends Omit<NodeSockets, 'listeners'> {
   readonly shell: Shell;
 }
 
+/** Clients on the host depend on it. The packets of nodes cause a refresh themselves. */
 const refreshIntervalMs = 400;
 
 /** Starts to refresh periodically, until it is disposed. */
@@ -43,22 +46,31 @@ export function startPortSync(options: PortSyncOptions): PortSync {
   const listeners = new Map<Shell, readonly Listener[]>();
   const update = createUpdater(options, listeners);
   const stopped = new AbortController();
-  const refresh = (node?: NodeId): Promise<void> =>
-    serialize(async () => {
+  // Callers share a refresh that has not begun. One that has may have missed their port.
+  const waiting = new Map<NodeId | undefined, Promise<void>>();
+  const refresh = (node?: NodeId): Promise<void> => {
+    const run = async (): Promise<void> => {
+      waiting.delete(node);
       if (!stopped.signal.aborted) await update(node);
-    });
+    };
+    const shared = waiting.get(node) ?? Promise.resolve().then(() => serialize(run));
+    waiting.set(node, shared);
+    return shared;
+  };
   let failure: Error | undefined;
+  const recordFailure = (error: unknown): void => {
+    if (!stopped.signal.aborted) failure ??= error as Error;
+  };
   const repeat = async (): Promise<void> => {
     for (;;) {
       await sleep(refreshIntervalMs, undefined, { signal: stopped.signal });
       await refresh();
     }
   };
-  repeat().catch((error: unknown) => {
-    if (!stopped.signal.aborted) failure = error as Error;
-  });
+  repeat().catch(recordFailure);
   return {
     refresh,
+    refreshQuietly: (node) => refresh(node).catch(recordFailure),
     getListeners: (node) =>
       listeners.get(options.nodes.find(({ id }) => id === node)?.shell ?? options.hostShell) ?? [],
     assertHealthy() {
@@ -81,6 +93,7 @@ function createUpdater(
     .filter(({ family, internal }) => family === 'IPv4' && !internal)
     .map(({ address }) => address);
   const appliedScripts = new Map<Shell, string>();
+  let hasUdpPorts = false;
   const readListeners = async (shell: Shell): Promise<void> => {
     const found = parseListeners(await shell.run(listenersScript));
     listeners.set(
@@ -88,22 +101,30 @@ function createUpdater(
       shell === hostShell ? found.filter((each) => !relays.isPublished(each)) : found,
     );
   };
-  const applyRules = async (shell: Shell, rules: readonly string[]): Promise<void> => {
-    const script = restoreNat(iptables, rules);
+  const applyRules = async (
+    shell: Shell,
+    rules: readonly string[],
+    udpPorts: readonly number[],
+  ): Promise<void> => {
+    hasUdpPorts ||= udpPorts.length > 0;
+    const nat = restoreNat(iptables, rules);
+    const script = hasUdpPorts ? `${nat} && ${restartUdpFlows(iptables, udpPorts)}` : nat;
     if (appliedScripts.get(shell) !== script) await shell.run(script);
     appliedScripts.set(shell, script);
   };
   return async (only) => {
     const shells = nodes.filter(({ id }) => id === (only ?? id)).map(({ shell }) => shell);
     await settleAll((only === undefined ? [...shells, hostShell] : shells).map(readListeners));
-    const { rules, published } = planForwarding({
+    const { rules, undeclaredUdpPorts, published } = planForwarding({
       addressing,
       hub,
       nodes: nodes.map((node) => ({ ...node, listeners: listeners.get(node.shell) ?? [] })),
       hostListeners: listeners.get(hostShell) ?? [],
       hostAddresses,
     });
-    await settleAll(nodes.map(({ shell }, index) => applyRules(shell, rules[index] ?? [])));
+    await settleAll(
+      nodes.map(({ shell }, index) => applyRules(shell, rules[index] ?? [], undeclaredUdpPorts)),
+    );
     await relays.publish([...permanent, ...published]);
   };
 }

@@ -32,6 +32,11 @@ async function respond(line: string): Promise<string> {
       await once(server.listen(Number(toPort), toHost), 'listening');
       return 'listening';
     }
+    case 'bind': {
+      const socket = createSocket('udp4', (datagram) => received.push(String(datagram)));
+      await once(socket.bind(Number(toPort), toHost), 'listening');
+      return 'bound';
+    }
     default:
       return id;
   }
