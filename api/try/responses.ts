@@ -12,7 +12,7 @@ export interface RawResponse {
   readonly body: string;
 }
 
-const followedRedirects = /^(?:(?:30[78] to|1 (?:ERR )?(?:MOVED(?: \d+)?|TRY)) \S+, then )+/;
+const followedRedirects = /^(?:(?:30\d to|1 (?:ERR )?(?:MOVED(?: \d+)?|TRY)) \S+, then )+/;
 const maxContextLength = 30;
 /** The parts of escaped text that differ between responses, each with the pattern that replaces it. */
 const varyingParts: readonly (readonly [RegExp, string | null])[] = [

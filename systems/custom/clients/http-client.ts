@@ -19,7 +19,7 @@ import {
 import { formatAddress } from '../nodes.ts';
 import { indeterminateOutcome, failOutcome, formatError } from '../outcomes.ts';
 import { attachExchange, excerpt } from '../raw-exchange.ts';
-import { classifyRedirect, doubtFailure } from './redirect-outcomes.ts';
+import { classifyRedirect, doubtFailure, isFinalResponse } from './redirect-outcomes.ts';
 import { explainConnectionError } from '../tls.ts';
 import { toClientCall } from './client-call.ts';
 
@@ -59,8 +59,10 @@ export function createHttpClient(
         node,
         { method, path, body, headers, agent, signal: deadline.signal },
         transport,
-        (redirect) => {
-          const effect = classifyRedirect(describeResponse(sent, redirect));
+        (redirect, isSamePath) => {
+          const described = describeResponse(sent, redirect);
+          if (isFinalResponse(described, isSamePath)) return false;
+          const effect = classifyRedirect(described);
           if (effect === 'undeclared') undeclaredStatus ??= redirect.status;
           return effect !== 'indeterminate';
         },
@@ -171,14 +173,32 @@ function classifyReply(completed: CompletedRequest): Outcome {
 
 function classifyAnswer(completed: CompletedRequest, answer: HttpResponse): Outcome {
   const { request, path } = completed;
-  return classifyResponse({
+  const exchange: Classification = {
     ...describeResponse(completed, answer),
-    ...findCaveat(completed, answer),
     summarize() {
       const summary = `${request.method} ${path}: ${excerpt(formatResponse(completed))}`;
       return addNote(summary, completed);
     },
-  });
+  };
+  if (isReadOfOtherResource(completed)) {
+    // Such a resource can hold the value, but cannot show that the key has none.
+    const outcome = classifyResponse(exchange);
+    const value = outcome.phase === 'ok' ? outcome.value : null;
+    if (typeof value === 'number' || (Array.isArray(value) && value.length > 0)) return outcome;
+  }
+  return classifyResponse({ ...exchange, ...findCaveat(completed, answer) });
+}
+
+/** Whether a read was sent on to a URL with a name of its own, such as a blob's, and not to a part of its URL. */
+function isReadOfOtherResource({ op, path, redirects }: CompletedRequest): boolean {
+  const last = redirects.at(-1);
+  if (op.op !== 'read' || last?.node === undefined) return false;
+  const original = splitTarget(path);
+  return splitTarget(last.path).some((segment) => !original.includes(segment));
+}
+
+function splitTarget(target: string): readonly string[] {
+  return target.split(/[/?&=]/);
 }
 
 function describeResponse(
@@ -243,11 +263,10 @@ function findCaveat(
 
 /** Whether the segments of the original URL that held the key are still in the final URL. */
 function keepsKey(template: string, path: string, finalPath: string): boolean {
-  const split = (target: string): readonly string[] => target.split(/[/?&=]/);
-  const templateSegments = split(template);
-  const finalSegments = split(unescape(finalPath));
-  return split(path)
+  const templateSegments = splitTarget(template);
+  const finalSegments = splitTarget(unescape(finalPath));
+  return splitTarget(path)
     .filter((_, at) => templateSegments[at]?.includes('{key}'))
-    .flatMap((segment) => split(unescape(segment)))
+    .flatMap((segment) => splitTarget(unescape(segment)))
     .every((segment) => finalSegments.includes(segment));
 }

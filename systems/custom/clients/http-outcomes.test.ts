@@ -207,6 +207,27 @@ describe('redirects', () => {
     expect(describeOutcome(outcome)).toBe(expected);
   });
 
+  it.each<[string, string, string, HttpOptions, string]>([
+    ['read', 'GET /refer/301', '/say/200/42?5', {}, 'ok 5'],
+    ['read', 'GET /refer/302', 'NODE/say/200/blob?5', {}, 'ok 5'],
+    ['read', 'GET /refer/303', '/say/200/blob?5', { absent: { body: '' } }, 'ok 5'],
+    ['read', 'GET /refer/302', '/say/200/blob?5', { absent: 302 }, 'ok null'],
+    ['read', 'GET /refer/302', '/say/200/login', {}, 'fail'],
+    ['read', 'GET /refer/302', '/say/200/status?{"up":true}', {}, 'fail'],
+    ['read', 'GET /refer/302', '/say/404/blob', { absent: 404 }, 'fail'],
+    ['read', 'GET /refer/302', 'OUTSIDER/say/200/42?5', {}, 'fail'],
+    ['read', 'POST /refer/302', '/say/200/42?5', {}, 'fail'],
+    ['write', 'GET /refer/303', '/say/200/42', {}, 'info'],
+    ['write', 'GET /refer/303', '/say/500/42', { ok: 303 }, 'ok'],
+  ])('%s by %s to %s with %o is %s', async (...row) => {
+    const [op, request, target, options, expected] = row;
+    const url = target
+      .replace('NODE', `http://${second.address}`)
+      .replace('OUTSIDER', `http://${outsider.address}`);
+    const template = `${request}/{key}?${encodeURIComponent(url)}` as HttpRequest;
+    expect(describeOutcome(await invoke(op, template, options))).toContain(expected);
+  });
+
   it('an update is not sent again after a redirect that is declared indeterminate', async () => {
     await invoke('write', redirectTo('/say/200/42/again'), { indeterminate: 307 });
     expect(first.asked).not.toContain('POST /say/200/42/again');

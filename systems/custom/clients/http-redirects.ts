@@ -6,6 +6,9 @@ import type { Peer } from '../peer.ts';
 import type { Transport } from '../transport.ts';
 
 const maxRedirects = 5;
+const repeatingStatuses = [307, 308];
+/** These may turn a request into a GET, so they repeat only a GET (RFC 9110, 15.4). */
+export const retrievingStatuses = [301, 302, 303];
 
 export interface FollowedExchange {
   /** The reply to the last request that was sent. */
@@ -29,14 +32,14 @@ export interface Redirect {
 }
 
 /**
- * Follows 307 and 308, the only redirects that ask for the same request, if `mayFollow` agrees.
+ * Follows 307 and 308, and for a GET also 301 to 303 within the cluster, if `mayFollow` agrees.
  * Credentials go only to the first server and to nodes of the cluster (RFC 9110, 15.4).
  */
 export async function followRedirects(
   first: Peer,
   request: Exchange,
   { tls, findNode }: Transport,
-  mayFollow: (redirect: HttpResponse) => boolean = () => true,
+  mayFollow: (redirect: HttpResponse, isSamePath: boolean) => boolean = () => true,
 ): Promise<FollowedExchange> {
   const scheme = tls === undefined ? 'http:' : 'https:';
   const redirects: Redirect[] = [];
@@ -57,8 +60,9 @@ export async function followRedirects(
       const note = `the redirect led to ${formatAddress(address)}, which is not a known name or address of a node`;
       return { ...followed, note };
     }
-    if (reply.kind !== 'answer' || ![307, 308].includes(reply.status)) return followed;
-    if (!mayFollow(reply)) return followed;
+    if (reply.kind !== 'answer') return followed;
+    const isRetrieval = request.method === 'GET' && retrievingStatuses.includes(reply.status);
+    if (!isRetrieval && !repeatingStatuses.includes(reply.status)) return followed;
     const { location = '' } = reply.headers;
     const stop = (why: string): FollowedExchange => ({
       ...followed,
@@ -66,15 +70,17 @@ export async function followRedirects(
     });
     const base = `${scheme}//${formatAddress(address)}${path}`;
     const url = location === '' ? null : URL.parse(location, base);
+    if (!mayFollow(reply, url !== null && toPath(url) === path)) return followed;
     if (url?.protocol !== scheme) {
       const advice = url?.protocol === 'https:' ? '; set `tls` to use HTTPS' : '';
       return stop(`expected an ${scheme} URL${advice}`);
     }
     if (redirects.length === maxRedirects) return stop(`more than ${maxRedirects} redirects`);
     address = toAddress(url);
-    path = `${url.pathname}${url.search}`;
+    path = toPath(url);
     node = formatAddress(address) === formatAddress(first) ? first : findNode?.(address);
     if (node === undefined) {
+      if (isRetrieval) return stop('the target is not a known name or address of a node');
       const { body = '' } = request;
       if (maskExternalText(body) !== body) {
         return stop('the request body has credentials, and the target is not a node');
@@ -86,6 +92,10 @@ export async function followRedirects(
     }
     redirects.push({ status: reply.status, address, node, path });
   }
+}
+
+function toPath({ pathname, search }: URL): string {
+  return `${pathname}${search}`;
 }
 
 /** Whether a header only describes the format of a request or response. */

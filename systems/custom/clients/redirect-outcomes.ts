@@ -4,6 +4,7 @@
  */
 import type { Op, Outcome } from '../../../core/event.ts';
 import { type Classification, findCondition } from './classify.ts';
+import { retrievingStatuses } from './http-redirects.ts';
 
 /** What the system file says about the effect of a request that was answered by a redirect. */
 export type RedirectEffect = 'fail' | 'indeterminate' | 'undeclared';
@@ -21,6 +22,28 @@ export function classifyRedirect(redirect: Omit<Classification, 'summarize'>): R
   } catch {
     // The redirect becomes the last response, and its classification reports the error.
     return 'indeterminate';
+  }
+}
+
+/**
+ * Whether a 301, 302 or 303 is itself the result: a condition singles out its status, or it sends an update
+ * to another path, whose response would say nothing about the update.
+ */
+export function isFinalResponse(
+  redirect: Omit<Classification, 'summarize'>,
+  isSamePath: boolean,
+): boolean {
+  const { op, response } = redirect;
+  if (!retrievingStatuses.includes(Number(response.status))) return false;
+  if (op.op !== 'read' && !isSamePath) return true;
+  const matches = (status: typeof response.status): boolean =>
+    findCondition({ ...redirect, response: { ...response, status } }, ['ok', 'absent']) !==
+    undefined;
+  try {
+    return matches(response.status) && !matches(307);
+  } catch {
+    // The condition was written for the response behind the redirect.
+    return false;
   }
 }
 

@@ -17,7 +17,7 @@ export interface OddServer extends AsyncDisposable {
  * Starts an HTTP test server whose behavior depends on the path: `/say/503?text` responds with that
  * status and body, `/echo/500` with that status and the request's headers, and `/move/PATH` and
  * `/goto/KEY?URL` redirect with 307 to `/PATH` and `URL`. `/hold` never responds, `/drop` closes
- * the connection, and `/late` responds after the next request.
+ * the connection, and `/late` responds after the next request. `/refer/302?URL` redirects with that status.
  */
 export async function oddServer(): Promise<OddServer> {
   const asked: string[] = [];
@@ -35,6 +35,7 @@ export async function oddServer(): Promise<OddServer> {
       const status = Number(pathname.split('/')[1]);
       const query = decodeURIComponent(search.slice(1));
       if (deed === 'goto') response.writeHead(307, { location: query }).end();
+      if (deed === 'refer') response.writeHead(status, { location: query }).end();
       if (deed === 'echo') response.writeHead(status).end(JSON.stringify(request.headers));
       if (deed === 'say') response.writeHead(status).end(query);
     });
