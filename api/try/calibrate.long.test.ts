@@ -64,3 +64,20 @@ it('withdraws the lines with which a silent client succeeds when no node runs', 
   ]);
   expect(wrong.filter(({ next }) => next?.includes('after all nodes were killed'))).toHaveLength(2);
 });
+
+it('proposes the ports that respond to the client, not lower ones that hang up', async () => {
+  await using block = await reservePorts(5);
+  const [gossip1, gossip2, first, second, unused] = block.ports.toSorted(
+    (one, other) => one - other,
+  );
+  const node = `import { createServer } from 'node:net';
+    await import('./server.mjs');
+    createServer((socket) => socket.destroy()).listen(Number(process.env.GOSSIP), '127.0.0.1');`;
+  const start = `${process.execPath} node.mjs`;
+  const fields = `commands: ['GOSSIP=${gossip1} ${start} ${first}', 'DROP=1 GOSSIP=${gossip2} ${start} ${second} ${first}'],
+    nodePorts: [${first}, ${unused}],
+    startIntervalMs: 500,
+    client: tcp({ read: 'GET {key}', write: 'SET {key} {value}' }),`;
+  const { findings } = await tryFile('primary.js', fields, { 'node.mjs': node });
+  expect(findings[0]?.change).toEqual({ field: 'nodePorts', value: `[${first}, ${second}]` });
+});

@@ -1,9 +1,11 @@
 /* Compares the ports that the system file gives the nodes with those on which they listen. */
 import type { Node } from '../../core/cluster.ts';
+import type { Outcome } from '../../core/event.ts';
 import { listListeningPorts } from '../../worlds/local/listening-ports.ts';
 import type { LocalNode } from '../../worlds/local/node.ts';
 import type { Change } from './finding.ts';
-import type { Trial } from './trial.ts';
+import { parseResponse } from './responses.ts';
+import { type Trial, createUpdate, invokeOnce } from './trial.ts';
 
 interface Listening {
   readonly node: Node;
@@ -57,13 +59,51 @@ export async function waitForDeclaredPorts(trial: Trial): Promise<string | null>
 }
 
 /**
- * Lists other values of `nodePorts`: the lowest port of each node, the next one, and so on, or only for
+ * Sends the client's request to every port of a node, and keeps the ports that respond, successful ones first.
+ * If none does, the node may be waiting for its peers, so only the ports that hung up are ruled out.
+ */
+async function keepClientPorts(trial: Trial, listening: Listening): Promise<Listening> {
+  const { node, actual } = listening;
+  const [declared] = Object.entries(node.addresses);
+  const op = trial.system.driver.operations.includes('read')
+    ? { op: 'read', key: trial.highKey(), value: null }
+    : createUpdate(trial, 1);
+  if (
+    op === undefined ||
+    declared === undefined ||
+    actual.length < 2 ||
+    !trial.clientNodes.includes(node)
+  )
+    return listening;
+  const [name, address] = declared;
+  const attempts = await Promise.all(
+    actual.map(async (port) => {
+      const addresses = { ...node.addresses, [name]: { ...address, port } };
+      return { port, outcome: await invokeOnce(trial, { ...node, addresses }, op) };
+    }),
+  );
+  const select = (matches: (outcome: Outcome) => boolean): number[] =>
+    attempts.filter(({ outcome }) => matches(outcome)).map(({ port }) => port);
+  const responding = new Set([
+    ...select(({ phase }) => phase === 'ok'),
+    ...select((outcome) => parseResponse(outcome) !== undefined),
+  ]);
+  const undecided = select(
+    (outcome) => outcome.phase !== 'ok' && outcome.reason !== 'disconnected',
+  );
+  return { ...listening, actual: responding.size > 0 ? [...responding] : undecided };
+}
+
+/**
+ * Lists other values of `nodePorts`: the best port of each node, the next one, and so on, or only for
  * the misplaced nodes. Those that keep most of the declared ports come first, since these have a source.
  */
 export async function listPortChanges(trial: Trial): Promise<readonly Change[]> {
   const { nodePorts } = trial.system.launch;
   if (nodePorts === undefined) return [];
-  const nodes = await observe(trial);
+  const nodes = await Promise.all(
+    (await observe(trial)).map((each) => keepClientPorts(trial, each)),
+  );
   const lists = Array.from({ length: maxAlternatives }, (_, rank) => [
     nodes.flatMap(({ actual }) => actual[rank] ?? []),
     nodes.flatMap((each) => (isMisplaced(each) ? (each.actual[rank] ?? []) : each.declared)),
