@@ -8,7 +8,7 @@ import './api/node-version.ts';
  * file, which imports this too, costs next to nothing.
  */
 export { type ModelDefinition, defineModel } from './checkers/models/define-model.ts';
-export type { MappedOutcome, MappingFunction } from './histories/formats/mapping-function.ts';
+export type { MappedOutcome, MappingFunction } from './histories/mapping/mapping-function.ts';
 export type { Mapping } from './histories/mapping/mapping.ts';
 export type { Model, ModelEntry, ModelOperation } from './checkers/models/model.ts';
 export { type Channel, channel, closed } from './core/concurrent/channel.ts';

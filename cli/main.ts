@@ -1,6 +1,6 @@
 import type { Errors } from '@oclif/core';
-import { BadInput } from '../histories/formats/bad-input.ts';
-import { NotKeyed } from '../histories/formats/keyed.ts';
+import { BadInput } from '../histories/bad-input.ts';
+import { NotKeyed } from '../histories/events/keyed.ts';
 import { escapeOutput } from '../reports/markup/terminal.ts';
 import { exitCodeAfterFailedWrite, exitCodes } from '../core/exit-codes.ts';
 import { NotText } from '../results/lines.ts';

@@ -1,8 +1,8 @@
-import type { LooseEvent } from '../../histories/formats/loose-event.ts';
+import type { LooseEvent } from '../../histories/events/loose-event.ts';
 import { type Field, type Layout, readPath } from '../../histories/mapping/layout.ts';
 import { type Role, roles } from '../../histories/mapping/mapping.ts';
-import { OutOfOrder } from '../../histories/formats/order/order-watch.ts';
-import type { HistoryRecord } from '../../histories/formats/record.ts';
+import { OutOfOrder } from '../../histories/events/order/order-watch.ts';
+import type { HistoryRecord } from '../../histories/record.ts';
 import { type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { messageOf } from '../../core/failure.ts';
@@ -12,7 +12,7 @@ import { isInputError } from '../../histories/check/input-errors.ts';
 import type { PlainSource } from '../../histories/check/history-source.ts';
 import { collectDiagnostics } from '../../histories/check/check-request.ts';
 import type { OpenedHistory } from '../../histories/check/opened-history.ts';
-import { publishProblem } from '../../histories/review/unrecognized.ts';
+import { publishProblem } from '../../histories/check/unrecognized.ts';
 
 export type ExplainedEvent = Pick<OpEvent, 'process' | 'phase' | 'value'> &
   Pick<LooseEvent, 'op' | 'key' | 'timeNs' | 'error'>;

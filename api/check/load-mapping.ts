@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { findGaps, gapMarker } from '../../histories/mapping/draft/source-text.ts';
-import { parseJson } from '../../histories/formats/json.ts';
-import type { MappingFunction } from '../../histories/formats/mapping-function.ts';
+import { findGaps, gapMarker } from '../../histories/mapping/source-text.ts';
+import { parseJson } from '../../histories/json.ts';
+import type { MappingFunction } from '../../histories/mapping/mapping-function.ts';
 import { type Mapping, type Role, mergeMappings, roles } from '../../histories/mapping/mapping.ts';
-import { type TimeUnit, timeUnits } from '../../histories/formats/times.ts';
+import { type TimeUnit, timeUnits } from '../../histories/mapping/times.ts';
 import { parseExactJson } from '../../core/exact-json.ts';
 import { type Json, isObject } from '../../core/json.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { MappingFunction } from '../../histories/formats/mapping-function.ts';
+import type { MappingFunction } from '../../histories/mapping/mapping-function.ts';
 import { checkText } from '../testing/check-text.ts';
 import { toJsonLines } from '../testing/records.ts';
 

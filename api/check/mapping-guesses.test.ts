@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { findGaps } from '../../histories/mapping/draft/source-text.ts';
+import { findGaps } from '../../histories/mapping/source-text.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { checkOne, checkRecords } from '../testing/check-text.ts';
 import { type Row, sequence, toJsonLines } from '../testing/records.ts';

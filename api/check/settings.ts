@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { formats } from '../../histories/formats/index.ts';
-import type { MappingFunction } from '../../histories/formats/mapping-function.ts';
+import type { MappingFunction } from '../../histories/mapping/mapping-function.ts';
 import type { Mapping } from '../../histories/mapping/mapping.ts';
 import { checkers } from '../../checkers/index.ts';
 import type { ModelEntry } from '../../checkers/models/model.ts';

@@ -1,6 +1,6 @@
 // Some recorders write one file for each client. On its own, such a file reads values that nobody wrote.
 import { statSync } from 'node:fs';
-import { minRecordedOperations } from '../../histories/formats/record.ts';
+import { minRecordedOperations } from '../../histories/record.ts';
 import { unwritten } from '../../checkers/linearizability/explain/contradiction.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { CheckedFile } from './check-source.ts';

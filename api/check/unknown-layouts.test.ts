@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { findGaps } from '../../histories/mapping/draft/source-text.ts';
+import { findGaps } from '../../histories/mapping/source-text.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { checkOne } from '../testing/check-text.ts';
 import {

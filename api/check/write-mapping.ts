@@ -1,6 +1,6 @@
 import { draftMapping } from '../../histories/mapping/draft/draft-mapping.ts';
-import type { MappingFunction } from '../../histories/formats/mapping-function.ts';
-import type { HistoryRecord } from '../../histories/formats/record.ts';
+import type { MappingFunction } from '../../histories/mapping/mapping-function.ts';
+import type { HistoryRecord } from '../../histories/record.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { UsageError } from '../../core/failure.ts';
 import { type CheckSettings, openUncheckedHistory } from './check-source.ts';

@@ -1,4 +1,4 @@
-import { OutOfOrder } from '../formats/order/order-watch.ts';
+import { OutOfOrder } from '../events/order/order-watch.ts';
 import { chooseChecker } from './choose-checker.ts';
 import { takeFirst } from './event-visit.ts';
 import { type CheckRequest, type CheckOutcome, describeSource } from './check-request.ts';

@@ -21,8 +21,8 @@ import {
   createReadWatch,
 } from './check-request.ts';
 import type { OpenedHistory } from './opened-history.ts';
-import { rejectUnrecognized } from '../review/unrecognized.ts';
-import { createErrorVerdict, qualifyVerdict } from '../review/qualify-verdict.ts';
+import { rejectUnrecognized } from './unrecognized.ts';
+import { createErrorVerdict, qualifyVerdict } from './qualify-verdict.ts';
 import { applyAlternatives, tryAlternatives } from '../review/try-alternatives.ts';
 import { type OperationCounts, createWitness } from './witness.ts';
 

@@ -22,8 +22,8 @@ import {
   tryAlternatives,
   tryPeers,
 } from '../review/try-alternatives.ts';
-import { rejectUnrecognized } from '../review/unrecognized.ts';
-import { createErrorVerdict, qualifyVerdict } from '../review/qualify-verdict.ts';
+import { rejectUnrecognized } from './unrecognized.ts';
+import { createErrorVerdict, qualifyVerdict } from './qualify-verdict.ts';
 import { createWitness } from './witness.ts';
 
 /** A stream's checker is inferred from this many events, and alternatives are tried on them. */

@@ -1,5 +1,5 @@
 import { compose } from '../../checkers/compose.ts';
-import { type CheckerGuess, guessChecker, guessModel } from '../formats/guess-checker.ts';
+import { type CheckerGuess, guessChecker, guessModel } from './guess-checker.ts';
 import { formats } from '../formats/index.ts';
 import { type CheckerOptions, checkers } from '../../checkers/index.ts';
 import type { ModelEntry } from '../../checkers/models/model.ts';

@@ -1,4 +1,4 @@
-import { OutOfOrder } from '../formats/order/order-watch.ts';
+import { OutOfOrder } from '../events/order/order-watch.ts';
 import type { OpenedHistory } from './opened-history.ts';
 
 /**

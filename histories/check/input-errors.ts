@@ -1,5 +1,5 @@
-import { BadInput } from '../formats/bad-input.ts';
-import { NotKeyed } from '../formats/keyed.ts';
+import { BadInput } from '../bad-input.ts';
+import { NotKeyed } from '../events/keyed.ts';
 import { NotText } from '../../results/lines.ts';
 import { UsageError } from '../../core/failure.ts';
 

@@ -1,12 +1,13 @@
-import type { HistoryFormat, ReadOptions, ReadingOrder } from '../formats/format.ts';
+import type { HistoryFormat } from '../formats/format.ts';
+import type { ReadOptions, ReadingOrder } from '../events/read-options.ts';
 import { guessFormat } from '../formats/guess.ts';
 import { formats } from '../formats/index.ts';
-import type { Keyed } from '../formats/keyed.ts';
-import type { MappingFunction } from '../formats/mapping-function.ts';
+import type { Keyed } from '../events/keyed.ts';
+import type { MappingFunction } from '../mapping/mapping-function.ts';
 import type { Remedy } from '../mapping/findings.ts';
 import { type Mapping, mergeMappings } from '../mapping/mapping.ts';
-import { createOrderWatch } from '../formats/order/order-watch.ts';
-import { normalizeEvents } from '../formats/normalize-events.ts';
+import { createOrderWatch } from '../events/order/order-watch.ts';
+import { normalizeEvents } from '../events/normalize-events.ts';
 import { models } from '../../checkers/models/index.ts';
 import type { ModelEntry } from '../../checkers/models/model.ts';
 import type { HistoryEvent } from '../../core/event.ts';

@@ -8,9 +8,9 @@ import {
   isRead,
   listReads,
   listWrites,
-} from '../review/accesses.ts';
+} from './accesses.ts';
 import { initProcess } from './first-values.ts';
-import { trackUnreadKeys } from '../review/unread-keys.ts';
+import { trackUnreadKeys } from './unread-keys.ts';
 
 /** The numbers of operations by name and outcome. One without a completion is indeterminate. */
 export type OperationCounts = Readonly<

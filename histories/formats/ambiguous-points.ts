@@ -1,4 +1,4 @@
-import { BadInput, type SourceLocation } from './bad-input.ts';
+import { BadInput, type SourceLocation } from '../bad-input.ts';
 
 /**
  * In a table with semicolons, `1.500` may mean 1500, as German spreadsheets write it. Reading it as a

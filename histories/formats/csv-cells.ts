@@ -1,7 +1,7 @@
 // Gives the cells of a table their types. Cells that differ must not become equal values.
 import type { Json } from '../../core/json.ts';
-import { BadInput, type SourceLocation } from './bad-input.ts';
-import { parseJson } from './json.ts';
+import { BadInput, type SourceLocation } from '../bad-input.ts';
+import { parseJson } from '../json.ts';
 
 export interface Cell {
   readonly text: string;

@@ -1,16 +1,17 @@
 import type { parse as Parse } from 'csv-parse/sync';
 import type { Json } from '../../core/json.ts';
 import { AmbiguousPoints } from './ambiguous-points.ts';
-import { BadInput } from './bad-input.ts';
-import { Batches } from './batches.ts';
+import { BadInput } from '../bad-input.ts';
+import { Batches } from '../batches.ts';
 import { type Cell, CellTypes } from './csv-cells.ts';
-import type { HistoryFormat, ReadOptions } from './format.ts';
-import { convertRecords } from './history-events.ts';
+import type { HistoryFormat } from './format.ts';
+import type { ReadOptions } from '../events/read-options.ts';
+import { convertRecords } from '../events/history-events.ts';
 import { type Line, splitLines, maxLineLength, createLineTooLongError } from './lines.ts';
 import { conventionalNames, normalizeName } from '../mapping/conventions.ts';
-import { findStandardOpName } from './op-names.ts';
-import type { HistoryRecord } from './record.ts';
-import { isTimeLike, timeUnits } from './times.ts';
+import { findStandardOpName } from '../mapping/op-names.ts';
+import type { HistoryRecord } from '../record.ts';
+import { isTimeLike, timeUnits } from '../mapping/times.ts';
 
 let parse: typeof Parse | undefined;
 

@@ -1,7 +1,7 @@
 import { type Json, isObject } from '../../core/json.ts';
-import { BadInput, type SourceLocation } from './bad-input.ts';
+import { BadInput, type SourceLocation } from '../bad-input.ts';
 import type { HistoryFormat } from './format.ts';
-import { parseJson } from './json.ts';
+import { parseJson } from '../json.ts';
 import { createLineTooLongError, maxLineLength } from './lines.ts';
 import {
   type Session,

@@ -1,10 +1,10 @@
 import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import { BadInput, type SourceLocation } from './bad-input.ts';
+import { BadInput, type SourceLocation } from '../bad-input.ts';
 import type { HistoryFormat } from './format.ts';
 import { readJsonRecords } from './json-records.ts';
-import { createNativeAudit } from '../mapping/native-audit.ts';
-import { createProcessOrder } from './process-order.ts';
+import { createNativeAudit } from './native-audit.ts';
+import { createProcessOrder } from '../events/process-order.ts';
 
 /** dtest's native `history.jsonl`: one `HistoryEvent` per line. Unknown fields are preserved. */
 export const dtestJsonl: HistoryFormat = {

@@ -3,7 +3,7 @@ import type { JsonObject } from '../../core/json.ts';
 import { rngOf } from '../../core/rng.ts';
 import { FlatJsonParser } from './flat-json.ts';
 import { readJsonRecords } from './json-records.ts';
-import { parseJson } from './json.ts';
+import { parseJson } from '../json.ts';
 
 const formatLine = (value: string): string => `{"process":1,"value":${value},"time":7}`;
 

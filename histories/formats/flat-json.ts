@@ -1,7 +1,7 @@
 // A fast path for JSON lines. Most lines of a history have the same few fields in the same order, and
 // small values. A function that is compiled for these fields takes a third of the time of `JSON.parse`.
 import type { JsonObject } from '../../core/json.ts';
-import { compileFunction, isPlainName } from './compile-function.ts';
+import { compileFunction, isPlainName } from '../compile-function.ts';
 import { FlatValueReader, packWord, wordBytes } from './flat-values.ts';
 
 /** Reads an object up to its closing brace. Returns undefined if it has other fields or is not flat. */

@@ -1,13 +1,5 @@
 import type { HistoryEvent } from '../../core/event.ts';
-import type { Json } from '../../core/json.ts';
-import type { LooseEvent } from './loose-event.ts';
-import type { MappingFunction } from './mapping-function.ts';
-import type { Rival, Unrecognized } from '../mapping/findings.ts';
-import type { Layout } from '../mapping/layout.ts';
-import type { Mapping } from '../mapping/mapping.ts';
-import type { OpNaming } from './op-names.ts';
-import type { OrderWatch } from './order/order-watch.ts';
-import type { HistoryRecord } from './record.ts';
+import type { ReadOptions } from '../events/read-options.ts';
 
 /** A history file format. It performs no I/O: the caller opens files and decodes bytes. */
 export interface HistoryFormat {
@@ -25,39 +17,4 @@ export interface HistoryFormat {
    * malformed input. Memory is bounded by the longest line and the number of processes.
    */
   read(chunks: Iterable<string>, options: ReadOptions): Iterable<HistoryEvent>;
-}
-
-/**
- * The order of the events: as in the `file` (the default), `arranged` by index or time if the file
- * order is wrong, or by `time`. The last two keep all events in memory.
- */
-export type ReadingOrder = 'file' | 'arranged' | 'time';
-
-export interface ReadOptions extends OpNaming {
-  /** The file's name, for messages. */
-  readonly file: string;
-  readonly order?: ReadingOrder | undefined;
-  /** Checks whether the order of the file can be trusted. If it throws, reading stops. */
-  readonly watch?: OrderWatch | undefined;
-  /** Called with each guess or omission, such as a last line that a crash truncated. */
-  readonly onNote?: ((note: string) => void) | undefined;
-  /** Called with missing information that could explain an apparent violation. */
-  readonly onDoubt?: ((doubt: string) => void) | undefined;
-  /** Called if operations without a client are grouped into processes, whose order then means nothing. */
-  readonly onMissingClient?: (() => void) | undefined;
-  readonly mapping?: Mapping | undefined;
-  /** Replaces the inference of fields. */
-  readonly mappingFunction?: MappingFunction | undefined;
-  /** The value of an object before any write, if the user gave one. */
-  readonly init?: Json | undefined;
-  /** Whether a custom model interprets inputs and outputs. */
-  readonly hasCustomModel?: boolean | undefined;
-  /** Called with each field or value that could change the verdict, at the latest when reading ends. */
-  readonly onUnrecognized?: ((unrecognized: Unrecognized) => void) | undefined;
-  /** Called with each other reading that a signal in the file suggests, when reading ends. */
-  readonly onRival?: ((rival: Rival) => void) | undefined;
-  /** Called once with the complete mapping, in formats whose records have named fields. */
-  readonly onLayout?: ((layout: Layout) => void) | undefined;
-  /** Called with each client record and the events that it became. */
-  readonly onRecord?: ((record: HistoryRecord, events: readonly LooseEvent[]) => void) | undefined;
 }

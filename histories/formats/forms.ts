@@ -1,4 +1,4 @@
-import { BadInput } from './bad-input.ts';
+import { BadInput } from '../bad-input.ts';
 import { findEndOfFlatMap } from './edn/flat-map.ts';
 import { maxLineLength, createLineTooLongError } from './lines.ts';
 

@@ -1,7 +1,7 @@
 import { type JsonObject, isObject } from '../../core/json.ts';
 import { looksLikeTable } from './csv.ts';
 import { splitForms } from './forms.ts';
-import { parseJson } from './json.ts';
+import { parseJson } from '../json.ts';
 
 /** A detected format, or the reason why detection failed. */
 export type Guess =

@@ -1,9 +1,9 @@
 import type { JsonObject } from '../../core/json.ts';
 import type { HistoryFormat } from './format.ts';
-import { convertRecords } from './history-events.ts';
+import { convertRecords } from '../events/history-events.ts';
 import { readJsonRecords } from './json-records.ts';
 import { type Mapping, mergeMappings } from '../mapping/mapping.ts';
-import type { HistoryRecord } from './record.ts';
+import type { HistoryRecord } from '../record.ts';
 
 /** One JSON object per line, with the fields of Jepsen's operations. */
 export const jsonl: HistoryFormat = {

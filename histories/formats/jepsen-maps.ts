@@ -1,10 +1,11 @@
-import { BadInput } from './bad-input.ts';
+import { BadInput } from '../bad-input.ts';
 import { createEdnParser } from './edn/parse.ts';
-import type { HistoryFormat, ReadOptions } from './format.ts';
+import type { HistoryFormat } from './format.ts';
+import type { ReadOptions } from '../events/read-options.ts';
 import { splitForms } from './forms.ts';
-import { convertRecords } from './history-events.ts';
+import { convertRecords } from '../events/history-events.ts';
 import { isObject } from '../../core/json.ts';
-import type { HistoryRecord } from './record.ts';
+import type { HistoryRecord } from '../record.ts';
 
 /** Jepsen's `history.edn`, and the key-value logs that Porcupine is tested with. */
 export const jepsenEdn: HistoryFormat = {

@@ -1,11 +1,12 @@
 import type { Json, JsonObject } from '../../core/json.ts';
-import { BadInput, type SourceLocation } from './bad-input.ts';
-import { Batches, batchSize } from './batches.ts';
+import { BadInput, type SourceLocation } from '../bad-input.ts';
+import { Batches, batchSize } from '../batches.ts';
 import { type EdnParser, createEdnParser, findEndOfFirstForm } from './edn/parse.ts';
-import type { HistoryFormat, ReadOptions } from './format.ts';
-import { convertRecords } from './history-events.ts';
+import type { HistoryFormat } from './format.ts';
+import type { ReadOptions } from '../events/read-options.ts';
+import { convertRecords } from '../events/history-events.ts';
 import { LineSplitter } from './lines.ts';
-import type { HistoryRecord } from './record.ts';
+import type { HistoryRecord } from '../record.ts';
 
 /**
  * Jepsen's `history.txt` (`prn-op` of jepsen.print): tab-separated process, type, f, value and an

@@ -1,13 +1,13 @@
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
-import { BadInput, type SourceLocation } from './bad-input.ts';
-import { Batches, batchSize } from './batches.ts';
-import type { ReadOptions } from './format.ts';
+import { BadInput, type SourceLocation } from '../bad-input.ts';
+import { Batches, batchSize } from '../batches.ts';
+import type { ReadOptions } from '../events/read-options.ts';
 import { FlatJsonParser } from './flat-json.ts';
 import { splitForms } from './forms.ts';
-import { parseJson } from './json.ts';
+import { parseJson } from '../json.ts';
 import { LineSplitter } from './lines.ts';
 import { quote } from '../mapping/findings.ts';
-import { type HistoryRecord, lazily } from './record.ts';
+import { type HistoryRecord, lazily } from '../record.ts';
 
 /**
  * Reads JSON objects: one per line (the fastest), in one array, or concatenated over several lines,

@@ -1,4 +1,4 @@
-import { BadInput } from './bad-input.ts';
+import { BadInput } from '../bad-input.ts';
 
 /** A longer line or form is rejected, because it cannot be an event and would exhaust memory. */
 export const maxLineLength = 16 * 1024 * 1024;

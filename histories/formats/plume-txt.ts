@@ -1,4 +1,4 @@
-import { BadInput } from './bad-input.ts';
+import { BadInput } from '../bad-input.ts';
 import type { HistoryFormat } from './format.ts';
 import { splitLines } from './lines.ts';
 import {

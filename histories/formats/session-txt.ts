@@ -1,4 +1,4 @@
-import { BadInput, type SourceLocation } from './bad-input.ts';
+import { BadInput, type SourceLocation } from '../bad-input.ts';
 import type { HistoryFormat } from './format.ts';
 import { splitLines } from './lines.ts';
 import {

@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent, OpEvent } from '../../core/event.ts';
 import { anyHistory } from '../../checkers/testing/any-history.ts';
-import type { ReadingOrder } from './format.ts';
+import type { ReadingOrder } from '../events/read-options.ts';
 import { guessFormat } from './guess.ts';
 import { getFormat } from './index.ts';
-import { OutOfOrder, createOrderWatch } from './order/order-watch.ts';
+import { OutOfOrder, createOrderWatch } from '../events/order/order-watch.ts';
 
 /** Histories of a register, with a millisecond between any two events. */
 const histories = anyHistory(

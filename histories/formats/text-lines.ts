@@ -1,10 +1,11 @@
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
-import type { SourceLocation } from './bad-input.ts';
-import type { HistoryFormat, ReadOptions } from './format.ts';
-import { convertRecords } from './history-events.ts';
-import { parseJson } from './json.ts';
+import type { SourceLocation } from '../bad-input.ts';
+import type { HistoryFormat } from './format.ts';
+import type { ReadOptions } from '../events/read-options.ts';
+import { convertRecords } from '../events/history-events.ts';
+import { parseJson } from '../json.ts';
 import { splitLines } from './lines.ts';
-import type { HistoryRecord } from './record.ts';
+import type { HistoryRecord } from '../record.ts';
 
 /** Any text with one record per line. Most such files need a mapping function. */
 export const textLines: HistoryFormat = {

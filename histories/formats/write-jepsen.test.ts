@@ -4,7 +4,7 @@ import type { FaultEvent, HistoryEvent, OpEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { reasons } from '../../core/reason.ts';
 import { getFormat } from './index.ts';
-import { createKeySplitter } from './keyed.ts';
+import { createKeySplitter } from '../events/keyed.ts';
 import { ednLine, jsonLine } from './write-jepsen.ts';
 
 const invoke: OpEvent = {

@@ -1,8 +1,8 @@
 import type { Json } from '../../core/json.ts';
-import { BadInput } from '../formats/bad-input.ts';
-import { findStandardOpName } from '../formats/op-names.ts';
-import type { HistoryRecord } from '../formats/record.ts';
-import { isTimeLike } from '../formats/times.ts';
+import { BadInput } from '../bad-input.ts';
+import { findStandardOpName } from './op-names.ts';
+import type { HistoryRecord } from '../record.ts';
+import { isTimeLike } from './times.ts';
 import { conventionalNames, parseEventType, porcupineKinds } from './conventions.ts';
 import { FieldFinder } from './field-finder.ts';
 import { type Envelopes, inferEtcd, inferValues } from './infer-values.ts';

@@ -1,7 +1,7 @@
 // Finds the operation, key, input, output and outcome of a record, at the top level or in request
 // and response objects.
 import { type Json, isObject } from '../../core/json.ts';
-import { findStandardOpName } from '../formats/op-names.ts';
+import { findStandardOpName } from './op-names.ts';
 import {
   conventionalNames,
   isOutcomeField,

@@ -1,5 +1,5 @@
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
-import { compileFunction, isPlainName } from '../formats/compile-function.ts';
+import { compileFunction, isPlainName } from '../compile-function.ts';
 import { type Mapping, type Role, type ValueMap, formatValue } from './mapping.ts';
 
 /** A field that has a role. */

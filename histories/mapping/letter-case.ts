@@ -1,6 +1,6 @@
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
-import { BadInput } from '../formats/bad-input.ts';
-import type { HistoryRecord } from '../formats/record.ts';
+import { BadInput } from '../bad-input.ts';
+import type { HistoryRecord } from '../record.ts';
 import { quote } from './findings.ts';
 import { type Mapping, type ValueMap, splitScope } from './mapping.ts';
 

@@ -1,5 +1,5 @@
 import type { Json } from '../../core/json.ts';
-import type { TimeUnit } from '../formats/times.ts';
+import type { TimeUnit } from './times.ts';
 
 /** The meanings that a field of a record can have. */
 export const roles = [

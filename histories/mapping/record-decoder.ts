@@ -1,10 +1,10 @@
 import type { Key } from '../../core/event.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { sameData } from '../../core/same-data.ts';
-import { BadInput } from '../formats/bad-input.ts';
-import type { ReadOptions } from '../formats/format.ts';
-import { type OpNames, createOpNames } from '../formats/op-names.ts';
-import { type HistoryRecord, minRecordedOperations } from '../formats/record.ts';
+import { BadInput } from '../bad-input.ts';
+import type { ReadOptions } from '../events/read-options.ts';
+import { type OpNames, createOpNames } from './op-names.ts';
+import { type HistoryRecord, minRecordedOperations } from '../record.ts';
 import { type EventType, operationsWithInput, queries, updates } from './conventions.ts';
 import { FieldAudit } from './field-audit.ts';
 import { Findings, quote } from './findings.ts';

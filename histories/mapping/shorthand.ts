@@ -1,7 +1,7 @@
 // Requests and responses that are tuples or tagged unions have no field names to map. They are
 // expanded to objects first.
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
-import { findStandardOpName } from '../formats/op-names.ts';
+import { findStandardOpName } from './op-names.ts';
 import { queries } from './conventions.ts';
 
 /** A whole operation has both sides in one record. */

@@ -1,5 +1,5 @@
 import type { Json, JsonObject } from '../../core/json.ts';
-import { inferDateOrder } from '../formats/dates.ts';
+import { inferDateOrder } from './dates.ts';
 import {
   type Clock,
   type TimeScale,
@@ -10,7 +10,7 @@ import {
   parseUnitSuffix,
   parseWithUnit,
   timeUnits,
-} from '../formats/times.ts';
+} from './times.ts';
 import { type Findings, quote } from './findings.ts';
 import { type Layout, compileGetter, nameField } from './layout.ts';
 

@@ -1,6 +1,6 @@
 import type { Json } from '../../core/json.ts';
-import { findStandardOpName } from '../formats/op-names.ts';
-import { isTimeLike } from '../formats/times.ts';
+import { findStandardOpName } from './op-names.ts';
+import { isTimeLike } from './times.ts';
 import {
   commentNames,
   conditionNames,

@@ -5,7 +5,7 @@ import { formatValue, mergeMappings } from '../mapping/mapping.ts';
 import { type Operation, operationsOf } from '../../core/history.ts';
 import type { Json } from '../../core/json.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
-import { isRead } from './accesses.ts';
+import { isRead } from '../check/accesses.ts';
 import { ensureOrdered } from '../check/in-order.ts';
 import { isInputError } from '../check/input-errors.ts';
 import type { OpenedHistory } from '../check/opened-history.ts';

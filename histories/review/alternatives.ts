@@ -1,13 +1,13 @@
 // A violation is only as certain as the assumptions behind it. This file lists the other ways to
 // understand a history; `try-alternatives.ts` checks them.
 import type { Layout } from '../mapping/layout.ts';
-import { minRecordedOperations } from '../formats/record.ts';
+import { minRecordedOperations } from '../record.ts';
 import type { CheckerOptions } from '../../checkers/index.ts';
 import type { HistoryEvent, OpEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { valueKey } from '../../checkers/models/value.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
-import { isRead, mapEvents, someEvent } from './accesses.ts';
+import { isRead, mapEvents, someEvent } from '../check/accesses.ts';
 import type { Alternative } from './alternative.ts';
 import type { ChosenChecker } from '../check/choose-checker.ts';
 import { inferFirstValues, insertInitialWrites } from '../check/first-values.ts';

@@ -7,9 +7,9 @@ import {
   type Exchange,
   toExchange,
 } from '../mapping/draft/columns.ts';
-import type { MappingFunction } from '../formats/mapping-function.ts';
+import type { MappingFunction } from '../mapping/mapping-function.ts';
 import { formatValue } from '../mapping/mapping.ts';
-import { sampleRecords } from '../formats/record.ts';
+import { sampleRecords } from '../record.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { countUnexplainedReads } from './advice.ts';
 import { ensureOrdered } from '../check/in-order.ts';

@@ -5,7 +5,7 @@ import { formatValue, valueKey } from '../../checkers/models/value.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
-import { isRead, listWrites, mapEvents } from './accesses.ts';
+import { isRead, listWrites, mapEvents } from '../check/accesses.ts';
 import type { Alternative } from './alternative.ts';
 
 /** One for "nothing", and a few for errors. More values that were never written are data. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { MappingFunction } from '../formats/mapping-function.ts';
+import type { MappingFunction } from '../mapping/mapping-function.ts';
 import { checkRecords } from '../../api/testing/check-text.ts';
 import { type Row, get, put, read, sequence, write } from '../../api/testing/records.ts';
 import type { CheckOptions } from '../../api/check/check.ts';

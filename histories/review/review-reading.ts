@@ -7,7 +7,7 @@ import { checkerOptions } from '../check/checker-options.ts';
 import { isInputError } from '../check/input-errors.ts';
 import type { OpenedHistory } from '../check/opened-history.ts';
 import { confirmsViolation, maxAlternativeSteps } from './try-alternatives.ts';
-import { addAdvice } from './unrecognized.ts';
+import { addAdvice } from '../check/unrecognized.ts';
 
 /** Each one costs a check of the whole history. */
 const maxSeparateQuestions = 3;

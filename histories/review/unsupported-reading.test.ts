@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { MappingFunction } from '../formats/mapping-function.ts';
+import type { MappingFunction } from '../mapping/mapping-function.ts';
 import { tries } from '../../core/testing/tries.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { checkOne } from '../../api/testing/check-text.ts';

@@ -1,7 +1,7 @@
 // Even a faulty system returns values that it was given. If many results come from nowhere, a field of the
 // file was probably misread. Stale results are no such evidence, however many there are.
 import { isZero } from '../mapping/layout.ts';
-import { minRecordedOperations } from '../formats/record.ts';
+import { minRecordedOperations } from '../record.ts';
 import { formatValue, valueKey } from '../../checkers/models/value.ts';
 import { type HistoryEvent, type Key, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
@@ -12,7 +12,7 @@ import {
   isRead,
   listReads,
   listWrites,
-} from './accesses.ts';
+} from '../check/accesses.ts';
 import { inferFirstValues } from '../check/first-values.ts';
 
 const maxEvents = 200_000;

@@ -1,6 +1,6 @@
 // Clients and their logs often return a value in another form than the one that was written.
-import { parseJson } from '../formats/json.ts';
-import { isMicroOperation } from '../formats/transactions.ts';
+import { parseJson } from '../json.ts';
+import { isMicroOperation } from '../events/transactions.ts';
 import { formatValue, valueKey } from '../../checkers/models/value.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
@@ -12,7 +12,7 @@ import {
   listWrites,
   mapEvents,
   someEvent,
-} from './accesses.ts';
+} from '../check/accesses.ts';
 import type { Alternative } from './alternative.ts';
 
 /** Longer strings are rarely converted, and slow to compare. */

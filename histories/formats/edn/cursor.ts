@@ -1,5 +1,5 @@
 import type { Json } from '../../../core/json.ts';
-import { BadInput, type SourceLocation } from '../bad-input.ts';
+import { BadInput, type SourceLocation } from '../../bad-input.ts';
 
 /** A position in the text of one form. */
 export interface Cursor {

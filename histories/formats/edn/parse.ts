@@ -1,6 +1,6 @@
 import type { Json } from '../../../core/json.ts';
 import { toCanonicalJson } from '../../../checkers/models/value.ts';
-import type { SourceLocation } from '../bad-input.ts';
+import type { SourceLocation } from '../../bad-input.ts';
 import {
   type Cursor,
   blank,

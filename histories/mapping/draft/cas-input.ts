@@ -3,7 +3,7 @@ import { isZero } from '../layout.ts';
 import { type Column, collect, collectTexts, findBest, isElement, isFilled } from './columns.ts';
 import type { Hints } from './hints.ts';
 import { type ReadBack, minHits } from './read-back.ts';
-import type { Choice } from './source-text.ts';
+import type { Choice } from '../source-text.ts';
 import type { Kind } from './structure.ts';
 
 export interface CasSearch {

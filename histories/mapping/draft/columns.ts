@@ -1,5 +1,5 @@
 import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
-import { parseJson } from '../../formats/json.ts';
+import { parseJson } from '../../json.ts';
 import {
   conventionalNames,
   isNotFoundWord,
@@ -9,10 +9,10 @@ import {
 } from '../conventions.ts';
 import { isBlank } from '../layout.ts';
 import { formatValue } from '../mapping.ts';
-import { findStandardOpName } from '../../formats/op-names.ts';
-import type { HistoryRecord } from '../../formats/record.ts';
-import { isTimeLike } from '../../formats/times.ts';
-import { formatLiteral } from './source-text.ts';
+import { findStandardOpName } from '../op-names.ts';
+import type { HistoryRecord } from '../../record.ts';
+import { isTimeLike } from '../times.ts';
+import { formatLiteral } from '../source-text.ts';
 
 /** The records of one operation. A whole operation is both its call and its reply. */
 export interface Exchange {

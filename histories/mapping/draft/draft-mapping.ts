@@ -1,13 +1,13 @@
 // Generates a mapping function from sample records. It relies on the data where names are unknown, and
 // leaves a gap wherever the data allow several readings.
 import type { Json } from '../../../core/json.ts';
-import { BadInput } from '../../formats/bad-input.ts';
+import { BadInput } from '../../bad-input.ts';
 import { listSplitArrays } from '../../formats/json-records.ts';
 import { inferLayout } from '../infer-layout.ts';
 import { isBlank } from '../layout.ts';
 import { type Mapping, formatValue } from '../mapping.ts';
-import { type HistoryRecord, sampleRecords } from '../../formats/record.ts';
-import { parseInstant } from '../../formats/times.ts';
+import { type HistoryRecord, sampleRecords } from '../../record.ts';
+import { parseInstant } from '../times.ts';
 import {
   type Column,
   type Exchange,

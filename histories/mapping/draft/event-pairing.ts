@@ -3,8 +3,8 @@ import type { Json } from '../../../core/json.ts';
 import { parseEventType, queries } from '../conventions.ts';
 import { isBlank, readPath } from '../layout.ts';
 import { formatValue } from '../mapping.ts';
-import { findStandardOpName } from '../../formats/op-names.ts';
-import type { HistoryRecord } from '../../formats/record.ts';
+import { findStandardOpName } from '../op-names.ts';
+import type { HistoryRecord } from '../../record.ts';
 import {
   type Column,
   type Exchange,

@@ -1,12 +1,7 @@
 // Finds the columns that say when an operation started and ended.
-import {
-  type TimeUnit,
-  findEpochUnit,
-  parseInstant,
-  parseUnitSuffix,
-} from '../../formats/times.ts';
+import { type TimeUnit, findEpochUnit, parseInstant, parseUnitSuffix } from '../times.ts';
 import { type Column, type Exchange, collect, findBest, splitName } from './columns.ts';
-import { type Choice, formatLiteral } from './source-text.ts';
+import { type Choice, formatLiteral } from '../source-text.ts';
 import type { Hints } from './hints.ts';
 
 export interface Interval {

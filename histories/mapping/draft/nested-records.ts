@@ -1,6 +1,6 @@
 // Finds operations inside records, such as a list for each thread, key or test.
 import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
-import type { HistoryRecord } from '../../formats/record.ts';
+import type { HistoryRecord } from '../../record.ts';
 import { listColumns, toExchange } from './columns.ts';
 import { Hints } from './hints.ts';
 import { findInterval } from './interval.ts';

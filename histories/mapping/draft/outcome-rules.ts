@@ -15,7 +15,7 @@ import {
 } from '../conventions.ts';
 import { isBlank, isZero } from '../layout.ts';
 import { formatValue } from '../mapping.ts';
-import { isNever, parseInstant } from '../../formats/times.ts';
+import { isNever, parseInstant } from '../times.ts';
 import { type Column, type Exchange, collect, splitName } from './columns.ts';
 import type { Hints } from './hints.ts';
 import type { Interval } from './interval.ts';

@@ -5,7 +5,7 @@ import type { Column } from './columns.ts';
 import type { Interval } from './interval.ts';
 import { type OutcomeStatement, listKindValues } from './outcome-plan.ts';
 import type { Reply, Rule } from './outcome-rules.ts';
-import { formatComment, formatLiteral, gapMarker } from './source-text.ts';
+import { formatComment, formatLiteral, gapMarker } from '../source-text.ts';
 
 /** Returns the lines of one statement. */
 export function formatOutcomeStatement(

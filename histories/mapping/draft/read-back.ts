@@ -1,11 +1,11 @@
 // Finds keys, inputs and outputs without their names: a read returns what was recently written to its key.
 import type { Json } from '../../../core/json.ts';
-import { parseJson } from '../../formats/json.ts';
+import { parseJson } from '../../json.ts';
 import { lookUpValue, statusValues } from '../conventions.ts';
 import { isBlank } from '../layout.ts';
 import { formatValue } from '../mapping.ts';
-import type { HistoryRecord } from '../../formats/record.ts';
-import { parseInstant } from '../../formats/times.ts';
+import type { HistoryRecord } from '../../record.ts';
+import { parseInstant } from '../times.ts';
 import {
   type Column,
   type Exchange,

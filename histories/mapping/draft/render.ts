@@ -1,14 +1,14 @@
 import type { Json } from '../../../core/json.ts';
 import { listSplitArrays } from '../../formats/json-records.ts';
 import { quote } from '../findings.ts';
-import type { HistoryRecord } from '../../formats/record.ts';
+import type { HistoryRecord } from '../../record.ts';
 import { type Column, collectTexts, helpers, isWithin } from './columns.ts';
 import type { EventPairing } from './event-pairing.ts';
 import type { Interval } from './interval.ts';
 import { unnestSource } from './nested-records.ts';
 import type { OutcomeStatement } from './outcome-plan.ts';
 import { formatOutcomeStatement } from './outcome-source.ts';
-import { type Choice, formatComment, formatLiteral, gapMarker, spread } from './source-text.ts';
+import { type Choice, formatComment, formatLiteral, gapMarker, spread } from '../source-text.ts';
 import type { Kind } from './structure.ts';
 import type { UnusedColumn } from './unused-columns.ts';
 import type { KindDraft } from './values.ts';

@@ -2,9 +2,9 @@
 import type { Json, JsonObject } from '../../../core/json.ts';
 import { conventionalNames, normalizeName } from '../conventions.ts';
 import { formatValue } from '../mapping.ts';
-import { findStandardOpName } from '../../formats/op-names.ts';
+import { findStandardOpName } from '../op-names.ts';
 import { type Column, type Exchange, collect } from './columns.ts';
-import { type Choice, formatLiteral } from './source-text.ts';
+import { type Choice, formatLiteral } from '../source-text.ts';
 
 /** A column with some of the steps of a transaction. */
 export interface StepList {

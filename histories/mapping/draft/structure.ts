@@ -2,7 +2,7 @@
 import type { Json } from '../../../core/json.ts';
 import { isNotFoundWord, parseEventType } from '../conventions.ts';
 import { formatValue } from '../mapping.ts';
-import { findStandardOpName } from '../../formats/op-names.ts';
+import { findStandardOpName } from '../op-names.ts';
 import {
   type Column,
   type Exchange,

@@ -25,7 +25,7 @@ import {
   minHits,
   removals,
 } from './read-back.ts';
-import { type Choice, formatLiteral, spread } from './source-text.ts';
+import { type Choice, formatLiteral, spread } from '../source-text.ts';
 import { type StepList, writeSteps } from './steps.ts';
 import { type Kind, suggestName } from './structure.ts';
 

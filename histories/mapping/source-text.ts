@@ -1,5 +1,5 @@
 // Text from a history file enters generated code only through these functions, so it stays text.
-import type { Json } from '../../../core/json.ts';
+import type { Json } from '../../core/json.ts';
 
 /** Marks a gap. Nothing declares it, so editors flag it too. */
 export const gapMarker = 'TODO';

@@ -5,9 +5,9 @@ import { historyOf, operationsOf } from '../../core/history.ts';
 import { linearizable } from '../../checkers/linearizability/linearizable.ts';
 import { createBundledModel } from '../../checkers/models/index.ts';
 import { anyHistory } from '../../checkers/testing/any-history.ts';
-import { guessChecker } from './guess-checker.ts';
-import { guessFormat } from './guess.ts';
-import { getFormat } from './index.ts';
+import { guessChecker } from '../check/guess-checker.ts';
+import { guessFormat } from '../formats/guess.ts';
+import { getFormat } from '../formats/index.ts';
 
 function read(text: string): HistoryEvent[] {
   const guess = guessFormat('h', text);

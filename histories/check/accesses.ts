@@ -1,4 +1,4 @@
-import { isMicroOperation } from '../formats/transactions.ts';
+import { isMicroOperation } from '../events/transactions.ts';
 import { type HistoryEvent, type Key, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 

@@ -1,18 +1,18 @@
 import type { Json } from '../../core/json.ts';
-import { BadInput, type SourceLocation } from './bad-input.ts';
-import { Batches } from './batches.ts';
-import type { ReadOptions } from './format.ts';
+import { BadInput, type SourceLocation } from '../bad-input.ts';
+import { Batches } from '../batches.ts';
+import type { ReadOptions } from './read-options.ts';
 import { inferLayout } from '../mapping/infer-layout.ts';
 import type { Layout } from '../mapping/layout.ts';
 import { matchLetterCase, respellLateFields } from '../mapping/letter-case.ts';
 import { RecordDecoder } from '../mapping/record-decoder.ts';
-import { recordGuesses, reportFindings } from '../mapping/report-findings.ts';
+import { recordGuesses, reportFindings } from './report-findings.ts';
 import { TimeFields } from '../mapping/time-fields.ts';
 import { createProcessNumbers } from './process-numbers.ts';
-import type { HistoryRecord } from './record.ts';
+import type { HistoryRecord } from '../record.ts';
 
 /** The state of one pass through the records of a file. */
-export class Reading {
+export class FilePass {
   readonly layout: Layout;
   readonly decoder: RecordDecoder;
   readonly times: TimeFields;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../core/event.ts';
-import { getFormat } from './index.ts';
+import { getFormat } from '../formats/index.ts';
 
 function read(text: string, notes: string[] = []): HistoryEvent[] {
   const options = { file: 'h.txt', onNote: (note: string) => void notes.push(note) };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { getFormat } from '../index.ts';
+import { getFormat } from '../../formats/index.ts';
 import { OutOfOrder, createOrderWatch } from './order-watch.ts';
 
 type Row = readonly [process: number, type: string, timeMs: number | null, index?: number];

@@ -1,5 +1,5 @@
-import { isLargeInteger } from '../../core/exact-json.ts';
-import type { Json } from '../../core/json.ts';
+import { isLargeInteger } from '../core/exact-json.ts';
+import type { Json } from '../core/json.ts';
 import { BadInput, type SourceLocation } from './bad-input.ts';
 
 /** Deeper nesting is rejected, as in EDN, so that no input can overflow the stack. */

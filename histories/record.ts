@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../core/json.ts';
+import type { JsonObject } from '../core/json.ts';
 import type { SourceLocation } from './bad-input.ts';
 
 /** One record of a file, before its fields are interpreted. */

@@ -1,5 +1,5 @@
 import type { Json } from '../../core/json.ts';
-import type { ReadOptions } from './format.ts';
+import type { ReadOptions } from './read-options.ts';
 import { formatValue } from '../mapping/mapping.ts';
 
 /** A sequential process that runs some of a client's operations. */

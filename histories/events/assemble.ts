@@ -1,7 +1,7 @@
 import type { FaultEvent, OpEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { LooseEvent } from './loose-event.ts';
-import type { OpNames } from './op-names.ts';
+import type { OpNames } from '../mapping/op-names.ts';
 
 /** A fault event that has no index yet. */
 export interface LooseFault {

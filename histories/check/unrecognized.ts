@@ -1,6 +1,6 @@
 import { type Unrecognized, describeUnrecognized } from '../mapping/findings.ts';
 import type { JsonObject } from '../../core/json.ts';
-import type { ReadDiagnostics, CheckOutcome } from '../check/check-request.ts';
+import type { ReadDiagnostics, CheckOutcome } from './check-request.ts';
 
 /**
  * Returns an `unknown` result if parts of the history were not recognized, and otherwise null. No

@@ -1,11 +1,11 @@
-import { minRecordedOperations } from '../formats/record.ts';
+import { minRecordedOperations } from '../record.ts';
 import { models } from '../../checkers/models/index.ts';
 import type { Checker } from '../../core/checker.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { messageOf } from '../../core/failure.ts';
-import type { CheckerSelection, ChosenChecker } from '../check/choose-checker.ts';
-import { type ReadDiagnostics, unknown } from '../check/check-request.ts';
-import type { Witness } from '../check/witness.ts';
+import type { CheckerSelection, ChosenChecker } from './choose-checker.ts';
+import { type ReadDiagnostics, unknown } from './check-request.ts';
+import type { Witness } from './witness.ts';
 
 /** The facts about a history that can make its verdict inconclusive. */
 export interface VerdictContext {

@@ -1,4 +1,4 @@
-import { BadInput } from '../bad-input.ts';
+import { BadInput } from '../../bad-input.ts';
 import { type LooseEvent, type LooseItem, isNemesisLine } from '../loose-event.ts';
 import { sortByTime } from './by-time.ts';
 import { OutOfOrder, createOrderWatch } from './order-watch.ts';

@@ -1,6 +1,6 @@
 import type { Json } from '../../core/json.ts';
 import { parseReason } from '../../core/reason.ts';
-import { BadInput, type SourceLocation } from './bad-input.ts';
+import { BadInput, type SourceLocation } from '../bad-input.ts';
 import { pairOfKey } from './keyed.ts';
 import { type Lane, createLanes } from './lanes.ts';
 import type { LooseEvent, LooseItem, NemesisLine } from './loose-event.ts';
@@ -14,8 +14,8 @@ import { readPath, translateValue } from '../mapping/layout.ts';
 import { formatValue } from '../mapping/mapping.ts';
 import type { Invocation } from '../mapping/record-decoder.ts';
 import { ProcessMap } from './process-map.ts';
-import type { Reading } from './reading.ts';
-import type { HistoryRecord } from './record.ts';
+import type { FilePass } from './file-pass.ts';
+import type { HistoryRecord } from '../record.ts';
 
 /** Converts one record to an event. Returns null for a record that is not an event. */
 export type EventReader = (record: HistoryRecord) => LooseItem | null;
@@ -25,26 +25,26 @@ export type EventReader = (record: HistoryRecord) => LooseItem | null;
  * completion belongs to the invocation with the same id, or else of the same process; in a file
  * without either, it follows its invocation directly.
  */
-export function createEventReader(reading: Reading): EventReader {
-  const { decoder, times, layout } = reading;
+export function createEventReader(pass: FilePass): EventReader {
+  const { decoder, times, layout } = pass;
   const { get } = decoder;
   const isJepsen = layout.dialect === 'jepsen';
   const numberOperation = createOperationNumbering();
-  const assignLane = layout.fields.id.length === 0 ? undefined : createIdPairing(reading);
+  const assignLane = layout.fields.id.length === 0 ? undefined : createIdPairing(pass);
   const invocations = new ProcessMap<Invocation>();
 
   return (record) => {
     const { fields, where } = record;
     const client = get.process(fields) ?? undefined;
-    if (client === 'nemesis') return readNemesisLine(record, reading);
-    const type = readType(record, reading);
+    if (client === 'nemesis') return readNemesisLine(record, pass);
+    const type = readType(record, pass);
     if (type === null) return null;
     const isInvocation = type === 'invoke';
     const named = assignLane?.(record, { id: get.id(fields), client, isInvocation }) ?? client;
     const process =
       named === undefined
         ? numberOperation(isInvocation, where)
-        : reading.numberProcess(named, isInvocation, record);
+        : pass.numberProcess(named, isInvocation, record);
     const decoded = decoder.decode(
       record,
       type,
@@ -73,17 +73,17 @@ export function createEventReader(reading: Reading): EventReader {
       index: typeof index === 'number' && index >= 0 ? index : undefined,
       where,
     };
-    reading.onRecord?.(record, [event]);
+    pass.onRecord?.(record, [event]);
     return event;
   };
 }
 
-function readType(record: HistoryRecord, reading: Reading): EventType | null {
+function readType(record: HistoryRecord, pass: FilePass): EventType | null {
   const { fields, where } = record;
-  const { get, findings } = reading.decoder;
+  const { get, findings } = pass.decoder;
   const written = get.type(fields) ?? undefined;
   const type = parseEventType(written);
-  const [field] = reading.layout.fields.type;
+  const [field] = pass.layout.fields.type;
   if (type === 'fail' && field !== undefined) {
     if (isPlainNegative(written)) findings.doubtFailure(field.path, written, where.line);
     else if (translateValue(field, readPath(fields, field.segments)) === undefined)
@@ -98,7 +98,7 @@ function readType(record: HistoryRecord, reading: Reading): EventType | null {
       ? parts.length < 2
       : nonEventTypes.has(formatValue(written).toLowerCase());
   if (isSkipped) {
-    reading.skip(record);
+    pass.skip(record);
     return null;
   }
   throw new BadInput(
@@ -110,7 +110,7 @@ function readType(record: HistoryRecord, reading: Reading): EventType | null {
 
 function readNemesisLine(
   { fields, where }: HistoryRecord,
-  { decoder, times }: Reading,
+  { decoder, times }: FilePass,
 ): NemesisLine | null {
   const f = decoder.get.operation(fields);
   if (typeof f !== 'string') return null;
@@ -142,8 +142,8 @@ interface Identified {
 }
 
 /** Gives a completion the process of the invocation with the same id. */
-function createIdPairing(reading: Reading): (record: HistoryRecord, event: Identified) => Json {
-  const acquireLane = createLanes(reading.onMissingClient);
+function createIdPairing(pass: FilePass): (record: HistoryRecord, event: Identified) => Json {
+  const acquireLane = createLanes(pass.onMissingClient);
   const open = new Map<string, Lane>();
   return (record, { id, client, isInvocation }) => {
     const name = formatValue(id);

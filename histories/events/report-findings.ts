@@ -1,7 +1,7 @@
-import type { ReadOptions } from '../formats/format.ts';
-import type { Findings } from './findings.ts';
-import type { Layout } from './layout.ts';
-import { formatValue, roles } from './mapping.ts';
+import type { ReadOptions } from './read-options.ts';
+import type { Findings } from '../mapping/findings.ts';
+import type { Layout } from '../mapping/layout.ts';
+import { formatValue, roles } from '../mapping/mapping.ts';
 
 /**
  * Reports the guesses, notes, rival readings and unrecognized input found while reading a file to the

@@ -1,7 +1,7 @@
 import { pushAll } from '../../core/arrays.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import { type Json, isObject } from '../../core/json.ts';
-import { Batches } from './batches.ts';
+import { Batches } from '../batches.ts';
 import { operationsWithInput, definiteRefusals } from '../mapping/conventions.ts';
 
 export interface CompletionOptions {

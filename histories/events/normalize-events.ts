@@ -1,10 +1,10 @@
 import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
-import { Batches } from './batches.ts';
+import { Batches } from '../batches.ts';
 import { type CompletionOptions, interpretCompletions } from './completions.ts';
-import type { ReadOptions } from './format.ts';
+import type { ReadOptions } from './read-options.ts';
 import { createIncrementConverter } from './increments.ts';
 import { type EventTransform, type Keyed, findKeyedConflict, createKeySplitter } from './keyed.ts';
-import { lazily } from './record.ts';
+import { lazily } from '../record.ts';
 import { createTransactionRenamer } from './transactions.ts';
 
 export interface NormalizeOptions extends CompletionOptions {

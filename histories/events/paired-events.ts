@@ -1,11 +1,11 @@
 import type { HistoryEvent } from '../../core/event.ts';
 import { createAssembler } from './assemble.ts';
-import { BadInput } from './bad-input.ts';
-import { Batches } from './batches.ts';
-import type { ReadOptions } from './format.ts';
+import { BadInput } from '../bad-input.ts';
+import { Batches } from '../batches.ts';
+import type { ReadOptions } from './read-options.ts';
 import { createFaultReader } from './jepsen-nemesis.ts';
 import { type LooseEvent, type LooseItem, isNemesisLine } from './loose-event.ts';
-import { createOpNames, findStandardOpName } from './op-names.ts';
+import { createOpNames, findStandardOpName } from '../mapping/op-names.ts';
 import { createPairing } from './pairing.ts';
 
 /** Items that are converted to events one at a time, because they may not fit into memory. */

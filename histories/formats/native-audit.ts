@@ -1,10 +1,10 @@
 import type { OpEvent } from '../../core/event.ts';
 import type { JsonObject } from '../../core/json.ts';
-import type { ReadOptions } from '../formats/format.ts';
-import { FieldAudit } from './field-audit.ts';
-import { Findings } from './findings.ts';
-import { reportFindings } from './report-findings.ts';
-import { FileTotals, type RecordContext } from './unknown-field.ts';
+import type { ReadOptions } from '../events/read-options.ts';
+import { FieldAudit } from '../mapping/field-audit.ts';
+import { Findings } from '../mapping/findings.ts';
+import { reportFindings } from '../events/report-findings.ts';
+import { FileTotals, type RecordContext } from '../mapping/unknown-field.ts';
 
 /** Every field of an `OpEvent`. The type makes a new field a compile error here. */
 const eventFields: Readonly<Record<keyof OpEvent, true>> = {

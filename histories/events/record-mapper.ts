@@ -1,15 +1,15 @@
 import type { JsonObject } from '../../core/json.ts';
-import { BadInput } from './bad-input.ts';
-import type { Batches } from './batches.ts';
-import type { ReadOptions } from './format.ts';
-import type { MappingFunction } from './mapping-function.ts';
+import { BadInput } from '../bad-input.ts';
+import type { Batches } from '../batches.ts';
+import type { ReadOptions } from './read-options.ts';
+import type { MappingFunction } from '../mapping/mapping-function.ts';
 import { outcomes } from '../mapping/conventions.ts';
 import { quote } from '../mapping/findings.ts';
 import { type Field, type Layout, isBlank } from '../mapping/layout.ts';
 import { type Mapping, type Role, roles, splitScope } from '../mapping/mapping.ts';
-import { type MappedSample, describeOmittedResults } from './omitted-results.ts';
-import { type HistoryRecord, sampleRecords } from './record.ts';
-import { timeUnits } from './times.ts';
+import { type MappedSample, describeOmittedResults } from '../mapping/omitted-results.ts';
+import { type HistoryRecord, sampleRecords } from '../record.ts';
+import { timeUnits } from '../mapping/times.ts';
 
 const commonNames = ['process', 'op', 'key', 'input', 'output', 'node', 'final', 'timeUnit'];
 const namesByShape = {

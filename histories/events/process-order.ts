@@ -1,5 +1,5 @@
 import type { OpEvent } from '../../core/event.ts';
-import { BadInput, type SourceLocation } from './bad-input.ts';
+import { BadInput, type SourceLocation } from '../bad-input.ts';
 import { ProcessMap } from './process-map.ts';
 
 /** The fields of an event that are needed to validate its order within a process. */

@@ -1,16 +1,16 @@
 import type { HistoryEvent } from '../../core/event.ts';
-import { Batches } from './batches.ts';
+import { Batches } from '../batches.ts';
 import { type EventReader, createEventReader } from './event-records.ts';
-import type { ReadOptions } from './format.ts';
+import type { ReadOptions } from './read-options.ts';
 import { type LooseItem, isNemesisLine } from './loose-event.ts';
 import { arrange } from './order/arrange.ts';
 import { sortByTime } from './order/by-time.ts';
 import type { OrderWatch } from './order/order-watch.ts';
 import { TimeConflicts } from './order/time-conflicts.ts';
 import { pairEvents } from './paired-events.ts';
-import { Reading } from './reading.ts';
+import { FilePass } from './file-pass.ts';
 import { RecordMapper } from './record-mapper.ts';
-import { type HistoryRecord, sampleRecords, lazily } from './record.ts';
+import { type HistoryRecord, sampleRecords, lazily } from '../record.ts';
 import { readWholeOperations } from './whole-operations.ts';
 
 /**
@@ -27,19 +27,19 @@ export function convertRecords(
     const raw = Batches.from(records);
     const written = mapper === undefined ? raw : new Batches(mapper.mapBatches(raw));
     const beginning = written.peek(sampleRecords);
-    const reading = new Reading(beginning, options, mapper?.createLayout());
-    const all = reading.respell(written);
+    const pass = new FilePass(beginning, options, mapper?.createLayout());
+    const all = pass.respell(written);
     const finish = (): void => {
       mapper?.finish();
-      reading.finish();
+      pass.finish();
     };
     const pairOrdered = (items: Iterable<LooseItem>, note: string | null = null) => {
       const end = (): readonly string[] => (note === null ? [] : [note]);
       return pairEvents({ items, read: (item) => item, end, finish, isWatched: false }, options);
     };
-    if (reading.layout.shape === 'operations')
-      return pairOrdered(new Batches(readWholeOperations(all, reading)));
-    const readEvent = createEventReader(reading);
+    if (pass.layout.shape === 'operations')
+      return pairOrdered(new Batches(readWholeOperations(all, pass)));
+    const readEvent = createEventReader(pass);
     const { order = 'file', watch } = options;
     if (order === 'time') return pairOrdered(sortByTime(readAll(all, readEvent)));
     if (order === 'arranged') {

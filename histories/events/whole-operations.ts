@@ -1,4 +1,4 @@
-import { type Batches, batchSize } from './batches.ts';
+import { type Batches, batchSize } from '../batches.ts';
 import { freeArray } from './free-array.ts';
 import { type Lane, createLanes } from './lanes.ts';
 import type { LooseEvent } from './loose-event.ts';
@@ -6,9 +6,9 @@ import { quote } from '../mapping/findings.ts';
 import { nameField } from '../mapping/layout.ts';
 import { OperationTable, type WholeOperation } from './operation-table.ts';
 import { orderIntervals } from './order/intervals.ts';
-import type { Reading } from './reading.ts';
-import type { HistoryRecord } from './record.ts';
-import { isNever } from './times.ts';
+import type { FilePass } from './file-pass.ts';
+import type { HistoryRecord } from '../record.ts';
+import { isNever } from '../mapping/times.ts';
 
 /** Times that all lie this close together are counters, not measurements. */
 const minSpanNs = 1_000;
@@ -16,18 +16,18 @@ const minSpanNs = 1_000;
 /** Reads records that have a start and an end, as Porcupine's operations do, and yields their events in order. */
 export function* readWholeOperations(
   records: Batches<HistoryRecord>,
-  reading: Reading,
+  pass: FilePass,
 ): Generator<readonly LooseEvent[]> {
   const file = records.peek(1)[0]?.where.file ?? '';
   const operations = new OperationTable();
-  for (const batch of records.arrays()) addOperations(operations, batch, reading);
-  const { notes } = reading.decoder.findings;
+  for (const batch of records.arrays()) addOperations(operations, batch, pass);
+  const { notes } = pass.decoder.findings;
   const order = orderIntervals(operations, (isExact) => {
     notes.add(exactTies);
     if (!isExact) notes.add(looseTies);
   });
   const isTimed = measureSpan(operations.startsNs) >= minSpanNs;
-  const acquireLane = createLanes(reading.onMissingClient);
+  const acquireLane = createLanes(pass.onMissingClient);
   /** By operation, one more than the index of its lane; zero until it starts. */
   const laneNumbers = new Int32Array(operations.length);
   /** By lane, its latest operation. */
@@ -36,7 +36,7 @@ export function* readWholeOperations(
     const operation = operations.take(index);
     const lane = acquireLane(operation.process);
     const where = { file, line: operation.line };
-    const process = reading.numberProcess(lane.process, true, { where });
+    const process = pass.numberProcess(lane.process, true, { where });
     laneNumbers[index] = lane.index + 1;
     return (started[lane.index] = { operation, lane, process, where });
   };
@@ -69,10 +69,10 @@ interface StartedOperation extends Pick<LooseEvent, 'process' | 'where'> {
 function addOperations(
   operations: OperationTable,
   records: readonly HistoryRecord[],
-  reading: Reading,
+  pass: FilePass,
 ): void {
   for (const record of records) {
-    const operation = readOperation(record, reading);
+    const operation = readOperation(record, pass);
     if (operation !== null) operations.add(operation);
   }
 }
@@ -120,17 +120,17 @@ function createEvent(
   };
 }
 
-function readOperation(record: HistoryRecord, reading: Reading): WholeOperation | null {
+function readOperation(record: HistoryRecord, pass: FilePass): WholeOperation | null {
   const { fields, where } = record;
-  const { decoder } = reading;
+  const { decoder } = pass;
   const { get } = decoder;
   const content =
     get.start(fields) ?? get.end(fields) ?? get.operation(fields) ?? get.input(fields);
   if ((content ?? null) === null || get.process(fields) === 'nemesis') {
-    reading.skip(record);
+    pass.skip(record);
     return null;
   }
-  const { startNs, endNs: returnNs } = readInterval(record, reading);
+  const { startNs, endNs: returnNs } = readInterval(record, pass);
   // An operation that failed had no effect, even if its end was not recorded.
   const endNs = returnNs ?? (decoder.outcomes.hasFailed(fields) ? startNs : undefined);
   const decoded = decoder.decode(record, endNs === undefined ? 'pending' : 'whole');
@@ -148,20 +148,20 @@ function readOperation(record: HistoryRecord, reading: Reading): WholeOperation 
     node: typeof node === 'string' ? node : undefined,
     line: where.line,
   };
-  if (reading.onRecord !== undefined) {
-    const process = reading.numberProcess(decoded.process ?? 0, true, record);
+  if (pass.onRecord !== undefined) {
+    const process = pass.numberProcess(decoded.process ?? 0, true, record);
     const ends = endNs === undefined ? [true] : [true, false];
     const events = ends.map((isStart) =>
       createEvent(operation, { process, isStart, isTimed: true, where }),
     );
-    reading.onRecord(record, events);
+    pass.onRecord(record, events);
   }
   return operation;
 }
 
 function readInterval(
   { fields, where: { line } }: HistoryRecord,
-  { decoder: { get, findings }, times, layout }: Reading,
+  { decoder: { get, findings }, times, layout }: FilePass,
 ): { readonly startNs: number; readonly endNs: number | undefined } {
   const start = get.start(fields);
   const end = get.end(fields);

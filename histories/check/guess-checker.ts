@@ -1,7 +1,7 @@
 import { type HistoryEvent, type Key, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { valueKey } from '../../checkers/models/value.ts';
-import { type MicroOperation, isMicroOperation } from './transactions.ts';
+import { type MicroOperation, isMicroOperation } from '../events/transactions.ts';
 
 /** The checker for a history, and its model if it needs one. */
 export interface CheckerChoice {
