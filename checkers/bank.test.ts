@@ -24,12 +24,27 @@ it('accepts an indeterminate transfer, whether it happened or not', () => {
 });
 
 it('without a configured total, blames the read that differs from the majority', () => {
-  const reads = ['[2,1]', '[4,4]', '[5,3]'].map(
+  const reads = ['[4,4]', '[2,1]', '[5,3]'].map(
     (balances) => `0 invoke read\n0 ok read ${balances}`,
   );
   expect(check(reads.join('\n')).summary).toContain(
-    'total of 3 at event 1, but 2 of 3 reads saw 8',
+    'total of 3 at event 3, but 2 of 3 reads saw 8',
   );
+});
+
+const readAll = (...results: readonly string[]): string =>
+  results.map((balances) => `0 invoke read\n0 ok read ${balances}`).join('\n');
+
+it('blames the change of the total if the first reads are the minority', () => {
+  expect(check(readAll('[6,3]', '[4,4]', '[5,3]')).summary).toContain(
+    'the total changed from 9 at event 1 to 8 at event 3',
+  );
+});
+
+it('expects the accounts of the first read, unless they may change', () => {
+  const text = readAll('{"a":6,"b":3}', '{"a":6,"c":3}');
+  expect(check(text)).toMatchObject({ valid: 'invalid', details: { worstKind: 'wrongAccounts' } });
+  expect(check(text, { accounts: ['any'] }).valid).toBe('valid');
 });
 
 it('detects reads with a wrong total, and names the first one', () => {

@@ -20,7 +20,7 @@ import { formatValue } from './models/value.ts';
 export interface BankOptions {
   /** The expected total of all balances. Default: the total that most reads returned. */
   readonly total?: number;
-  /** The exact accounts that every read must return. Default: any accounts. */
+  /** The exact accounts that every read must return, or `['any']` if they may change. Default: those of the first read. */
   readonly accounts?: readonly string[];
   /** Whether a negative balance is allowed. Default: it is a violation. */
   readonly negativeBalances?: 'convict' | 'allow';
@@ -45,6 +45,9 @@ interface ExpectedTotal {
   /** The origin of the total, as a clause that follows "but" in a finding. */
   readonly source: string;
 }
+
+/** In place of the names of the accounts: they may change. */
+export const anyAccounts = 'any';
 
 const readOps: readonly string[] = ['read', 'read-accounts'];
 
@@ -141,13 +144,22 @@ function checkReads(
       ? inferTotal(readable.map(({ total }) => total))
       : { total: given.total, source: `${given.total} was expected` };
   if (readable.length > 0) analysis.totals.add(expected.total);
-  const accounts = given.accounts === undefined ? null : new Set(given.accounts);
+  const names = given.accounts ?? readable[0]?.balances.map(([account]) => account);
+  const accounts = given.accounts?.join() === anyAccounts ? null : new Set(names);
   const firstWrong = readable.findIndex(({ total }) => total !== expected.total);
+  // If the first reads are the minority, either they or all later ones are wrong. Only the change is certain.
+  const change =
+    given.total === undefined && firstWrong === 0
+      ? readable.findIndex(({ total }) => total !== readable[0]?.total)
+      : -1;
   for (const [at, { read, balances, total }] of readable.entries()) {
+    const before = readable[at - 1];
+    if (at === change && before !== undefined)
+      reportChange(analysis, operations, before, { read, total });
     const difference = Math.abs(total - expected.total);
     const causes =
       at === firstWrong ? findTransfers(operations, readable[at - 1]?.read, read, difference) : [];
-    checkTotal(analysis, [read, ...causes], total, expected);
+    if (at > change) checkTotal(analysis, [read, ...causes], total, expected);
     if (accounts !== null) checkAccounts(analysis, read, { balances, accounts });
     checkBalances(analysis, read, balances);
   }
@@ -192,6 +204,31 @@ function findTransfers(
     ...(lastRight === undefined ? [] : [lastRight]),
     ...transfers.map(({ invoke }) => invoke),
   ];
+}
+
+interface TotalRead {
+  readonly read: OpEvent;
+  readonly total: number;
+}
+
+function reportChange(
+  { wrongTotal, at }: Analysis,
+  operations: readonly Operation[],
+  before: TotalRead,
+  { read, total }: TotalRead,
+): void {
+  const causes = findTransfers(operations, before.read, read, Math.abs(total - before.total));
+  wrongTotal.add({
+    severity: -read.index,
+    message: `the total${formatKeySuffix(read)} changed from ${before.total} at ${at(before.read)} to ${total} at ${at(read)}; --total sets the true total`,
+    events: [...causes, read],
+    evidence: {
+      index: read.index,
+      total,
+      expected: before.total,
+      balances: truncateValue(read.value),
+    },
+  });
 }
 
 /** Later wrong totals usually follow from the first, so the earliest is the most severe. */

@@ -14,7 +14,7 @@ import { kafka } from './kafka.ts';
 import { leaderElection } from './leader-election.ts';
 import { type LockOptions, lock } from './lock.ts';
 import { type LogPatternsOptions, logPatterns } from './log-patterns.ts';
-import { createModel } from './models/index.ts';
+import { createModel, models } from './models/index.ts';
 import type { Model, ModelEntry } from './models/model.ts';
 import { requireNumber } from './models/value.ts';
 import { guarantees } from './sessions/guarantees.ts';
@@ -32,6 +32,7 @@ import { type QueueOptions, totalQueue } from './total-queue.ts';
 import { uniqueIds } from './unique-ids.ts';
 import { unorderedQueue } from './unordered-queue.ts';
 import { watch } from './watch.ts';
+import { withMalformedResults } from './malformed-results.ts';
 
 /** The options of all checkers. Each checker ignores those that it does not use. */
 export interface CheckerOptions
@@ -130,7 +131,20 @@ const entries: readonly CheckerEntry[] = [
 /** Creates a registry entry, with the name and summary of the checker's default configuration. */
 function entry(cost: string, create: CheckerEntry['create']): CheckerEntry {
   const { name, summary } = create();
-  return { name, summary, cost, create };
+  const createChecker = (options: CheckerOptions = {}): Checker => {
+    const usesModel = name === 'linearizable' || name === 'sequential';
+    return withMalformedResults(
+      create(options),
+      usesModel ? nameBundledModel(options.model) : name,
+    );
+  };
+  return { name, summary, cost, create: createChecker };
+}
+
+/** A custom model may have the name of a bundled one, with other results. */
+function nameBundledModel(model: CheckerOptions['model']): string | undefined {
+  if (typeof model !== 'object') return model;
+  return models[model.name] === model ? model.name : undefined;
 }
 
 function resolveModel(model: CheckerOptions['model'] = 'cas-register', init?: Json): Model {

@@ -24,8 +24,9 @@ import {
   countMissesBefore,
   recordObservation,
 } from './set-elements.ts';
+import type { QueueOptions } from './total-queue.ts';
 
-export interface SetFullOptions {
+export interface SetFullOptions extends Pick<QueueOptions, 'delivery'> {
   /** Whether a stale read is allowed. Default: it is a violation, except in broadcast histories. */
   readonly staleReads?: 'convict' | 'allow';
 }
@@ -94,7 +95,11 @@ export function setFull(options: SetFullOptions & { readonly settleMs?: number }
         survivedAtLeastNs: quantiles(survivedNs),
         stale: stale.details(),
       };
-      const violations = { lost, unexpected, duplicated };
+      const violations = {
+        lost,
+        unexpected,
+        ...(options.delivery !== 'at-least-once' && { duplicated }),
+      };
       return createVerdict({
         checker: 'set-full',
         violations: staleReads === 'convict' ? { ...violations, stale } : violations,

@@ -107,8 +107,7 @@ export async function checkSource(
       }),
     tookMs: Math.round(performance.now() - startMs),
     verdict,
-    // Another reading of the file may have replaced the verdict.
-    ...(explanation?.headline === verdict.summary && { explanation }),
+    ...(explanation && { explanation }),
     notes,
     ...(isIncomplete === true ? { stoppedBy: findStopCause(callbacks.signal) } : {}),
   };
@@ -164,6 +163,7 @@ export async function openSourceHistory(
     keyed: options.keyed,
     sort: options.sort,
     rename: options.rename,
+    results: options.results,
     nilReads: options.nilReads,
     firstValues: options.firstValues,
     init: ofCheckers.init,

@@ -19,8 +19,7 @@ import { ensureOrdered } from '../../histories/check/in-order.ts';
 import type { CheckStep } from '../../histories/check/check-request.ts';
 import type { OpenedHistory } from '../../histories/check/opened-history.ts';
 import { type HistoryOptions, createSettings } from './settings.ts';
-import { doubtSeparateFiles } from './split-history.ts';
-import { maxAlternativeSteps } from '../../histories/review/try-alternatives.ts';
+import { reviewSeparateFiles } from './split-history.ts';
 import { withRunOutcome } from './workload-checker.ts';
 
 /** The options of `check`: the flags of `dtest check` in camel case, and progress callbacks. */
@@ -135,7 +134,7 @@ export async function checkEach(
     return combineResults(names.length, found);
   return combineResults(
     names.length,
-    await doubtSeparateFiles(found, () => checkJoined(found, work)),
+    await reviewSeparateFiles(found, () => checkJoined(found, work)),
   );
 }
 
@@ -143,10 +142,8 @@ export async function checkEach(
 function checkJoined(files: readonly CheckedFile[], work: CheckState): Promise<CheckedFile> {
   const paths = files.map(({ file }) => file);
   const [name = ''] = paths;
-  const budget = { maxSteps: maxAlternativeSteps, ...work.settings.budget };
   return checkOne(name, (stop) => joinFiles(name, paths, stop), {
     ...work,
-    settings: { ...work.settings, budget },
     afterCheck: () => Promise.resolve(),
   });
 }

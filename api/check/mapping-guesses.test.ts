@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { findGaps } from '../../histories/mapping/source-text.ts';
+import { findGaps } from '../../histories/mapping/print/source-text.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { checkOne, checkRecords } from '../testing/check-text.ts';
 import { type Row, sequence, toJsonLines } from '../testing/records.ts';
@@ -14,11 +14,14 @@ function generate(records: readonly Row[]): Promise<string> {
   return generateForFile(save('h.jsonl', toJsonLines(records)));
 }
 
-/** Checks records with their generated mapping. Each gap for an outcome is about a missing key. */
-async function checkMapped(records: readonly Row[], options?: CheckOptions): Promise<CheckedFile> {
+/** Checks records with their generated mapping. Each gap for an outcome gets the same answer. */
+async function checkMapped(
+  records: readonly Row[],
+  options?: CheckOptions,
+  answer = 'not-found',
+): Promise<CheckedFile> {
   const source = (await generate(records))
-    .replaceAll('return TODO', "return 'not-found'")
-    .replaceAll(/Perhaps ('\w+')\n +op: TODO/g, '\nop: $1')
+    .replaceAll('return TODO', `return '${answer}'`)
     .replace('  TODO;', '');
   const path = save('h.jsonl', toJsonLines(records));
   return checkOne({ ...options, files: path, mapping: save('m.ts', source) });
@@ -78,19 +81,16 @@ describe('a refused cas', () => {
   });
 });
 
-it.each<[string, (n: number) => Row, string | undefined]>([
-  ['an append', (n) => ({ op: 'append', value: '+', result: `v${n}+` }), 'results of append'],
-  ['a put', (n) => ({ op: 'put', value: `w${n}`, result: `v${n}` }), 'results of put'],
-  ['a delete', (n) => ({ op: 'delete', found: n % 2 === 0 }), 'a delete that found nothing'],
-  ['an echo', (n) => ({ op: 'put', value: `w${n}`, result: `w${n}` }), undefined],
-  ['an acknowledgement', () => ({ op: 'delete', result: 'OK' }), undefined],
-])('the verdict names only unchecked results: %s', async (_, update, note) => {
+it.each<[string, (n: number) => Row, string]>([
+  ['a right append', (n) => ({ op: 'append', value: '+', result: `v${n}+` }), 'valid'],
+  ['a wrong append', () => ({ op: 'append', value: '+', result: 'v1+' }), 'invalid'],
+  ['a put', (n) => ({ op: 'put', value: `w${n}`, result: `v${n}` }), 'unknown'],
+  ['a wrong delete', (n) => ({ op: 'delete', found: n % 2 === 0 }), 'unknown'],
+  ['an echo', (n) => ({ op: 'put', value: `w${n}`, result: `w${n}` }), 'valid'],
+  ['an acknowledgement', () => ({ op: 'delete', result: 'OK' }), 'valid'],
+])('the mapping keeps the result of %s', async (_, update, valid) => {
   const rows = rounds((n) => [...writeAndRead(n), { key: 'a', ...update(n) }]);
-  const { verdict, notes } = await checkMapped(sequence(...rows));
-  expect(verdict.valid).toBe('valid');
-  expect(notes.filter((each) => each.includes('not checked'))).toEqual(
-    note === undefined ? [] : [expect.stringContaining(note)],
-  );
+  expect((await checkMapped(sequence(...rows))).verdict.valid).toBe(valid);
 });
 
 it('the verdict names an unchecked result inside a response', async () => {
@@ -103,31 +103,12 @@ it('the verdict names an unchecked result inside a response', async () => {
 });
 
 it.each<[number | string, CheckOptions]>([
-  [0, {}],
   [0, { init: 0 }],
   ['', { model: 'kv-string' }],
 ])('a read of %j before any write is valid with %j', async (result, options) => {
   const rows = sequence({ op: 'get', key: 'a', result }, ...rounds(writeAndRead));
-  const { verdict, notes } = await checkMapped(rows, options);
+  const { verdict } = await checkMapped(rows, options);
   expect(verdict.valid, verdict.summary).toBe('valid');
-  const isConverted = Object.keys(options).length === 0;
-  expect(notes.some((note) => note.includes("get of 0 for 'not-found'"))).toBe(isConverted);
-});
-
-it.each<[string, (value: string) => Row]>([
-  ['returns the new value', (value) => ({ result: value })],
-  ['returns nothing', () => ({})],
-])('an unnamed append that %s is not taken for a put', async (_, respond) => {
-  const rows = rounds((n) => {
-    const append = (value: string, whole: string): readonly Row[] => [
-      { op: 7, key: `k${n}`, value, ...respond(whole) },
-      ...[1, 2].map(() => ({ op: 8, key: `k${n}`, result: whole })),
-    ];
-    return [...append(`<${n}>`, `<${n}>`), ...append(`(${n})`, `<${n}>(${n})`)];
-  });
-  const draft = await generate(sequence(...rows));
-  expect(draft).toMatch(/Perhaps 'append'\n +op: TODO,\n +input: record\.value,/);
-  expect((await checkMapped(sequence(...rows))).verdict.valid).toBe('valid');
 });
 
 it('asks for the names of operations beside those of a queue, but not of faults', async () => {
@@ -140,8 +121,8 @@ it('asks for the names of operations beside those of a queue, but not of faults'
     { op: 'cut', client: 'nemesis' },
   ];
   const draft = await generate(sequence(...rows, ...others));
-  expect(draft.match(/op: TODO/g)).toHaveLength(2);
-  expect(draft).toContain("if (kind === 'cut') return null;");
+  expect(draft.match(/create\(TODO/g)).toHaveLength(2);
+  expect(draft).toContain("if (record.client === 'nemesis') return null;");
 });
 
 describe('the id of a request', () => {
@@ -162,49 +143,10 @@ describe('the id of a request', () => {
     expect(notes.join()).toContain('process=worker');
   });
 
-  it('is not the process of a mapping if the data show the client', async () => {
-    const draft = await generate(record('who'));
-    expect(draft).toMatch(/process: call\.who,\n +id: link,/);
-  });
-
   it('remains the process if the operations of that client overlap', async () => {
     const records = record('worker').map((each) => ({ ...each, worker: each.worker && 'one' }));
     expect((await checkRecords(records)).notes.join()).toContain('process=id');
   });
-});
-
-describe('an operation that took no time', () => {
-  const gap = 'if (record.end === record.start) return TODO;';
-  const stopClock = (isInstant: (row: Row, at: number) => boolean, rows: readonly Row[]) =>
-    sequence(...rows).map((row, at) => (isInstant(row, at) ? { ...row, end: row.start } : row));
-
-  it('may be a timeout', async () => {
-    const timeouts = [
-      { op: 'put', key: 'a', value: 'lost' },
-      { op: 'get', key: 'a', result: null },
-    ];
-    const rows = stopClock((_, at) => at >= 48, [...rounds(writeAndRead), ...timeouts]);
-    expect(await generate(rows)).toContain(gap);
-  });
-
-  it('is complete if such reads have results', async () => {
-    const rows = stopClock((_, at) => at % 5 === 0, rounds(writeAndRead));
-    expect(findGaps(await generate(rows))).toEqual([]);
-  });
-});
-
-it.each<[string, (n: number) => unknown, number]>([
-  ['a written value', (n) => `v${n}`, 0],
-  ['a number among texts', (n) => n, 1],
-  ['a text that was never written', (n) => `etag${n}`, 1],
-])('a cas may expect a version unless it expects written values: %s', async (_, expected, gaps) => {
-  const rows = rounds((n) => [
-    ...writeAndRead(n),
-    { op: 'cas', key: 'a', expected: expected(n), value: `w${n}` },
-  ]);
-  const draft = await generate(sequence(...rows));
-  expect(findGaps(draft)).toHaveLength(gaps);
-  expect(draft.includes('it is a version')).toBe(gaps > 0);
 });
 
 it('a flag that a failed put was not applied does not hide a read of its value', async () => {
@@ -214,9 +156,9 @@ it('a flag that a failed put was not applied does not hide a read of its value',
     { op: 'put', key: 'a', value: 'y', applied: false, status: 'failed' },
     { op: 'get', key: 'a', result: 'y', applied: false, status: 'ok' },
   );
-  const { verdict, counts } = await checkMapped(rows);
+  const { verdict, counts } = await checkMapped(rows, {}, 'ok');
   expect(counts?.put).toEqual({ ok: 24, fail: 1, info: 1 });
-  expect(verdict.summary).toContain('invalid with --map-value outcome:assumed-fail=fail');
+  expect(verdict.summary).toContain('--map-value outcome:assumed-fail=fail');
 });
 
 describe('an object with several arrays', () => {
@@ -230,7 +172,7 @@ describe('an object with several arrays', () => {
   });
 
   it('reaches a mapping whole', async () => {
-    expect(await generate([split])).toContain('The array "replies" begins with');
+    expect(await generate([split])).toContain('Line 1: {"calls":');
     const source = `export default ({ calls }) =>
       calls.map(({ value, result, ...rest }) =>
         ({ op: rest.op, start: rest.start, end: rest.end, input: value, output: result, outcome: 'ok' }));`;
@@ -309,43 +251,14 @@ it('a flag that is false after an error and for a missing key hides no violation
     for (const [truth, rows] of histories) {
       const draft = await generate(sequence(...rows));
       expect(findGaps(draft).length, draft).toBeLessThanOrEqual(5);
-      const { verdict } = await checkMapped(sequence(...rows), hasInit ? { init: nothing } : {});
+      const { verdict } = await checkMapped(
+        sequence(...rows),
+        hasInit || nothing === 0 ? { init: nothing } : {},
+      );
       expect(verdict.valid, `${verdict.summary}\n${draft}`).toBe(truth);
     }
   });
   await fc.assert(property, { seed: 44, numRuns: tries(100), endOnFailure: true });
-});
-
-describe('a field that is the outcome of some kinds and holds data in others', () => {
-  const create = (...results: readonly string[]): readonly Row[] =>
-    sequence(
-      ...rounds((n) => [
-        { op: 'put', key: 'a', value: `v${n}`, result: `put_ok:${n * 7}` },
-        { op: 'get', key: 'a', result: `v${n}` },
-        { op: 'delete', key: 'a', result: n % 8 === 0 ? 'error' : 'ok' },
-      ]),
-      ...results.map((result) => ({ op: 'put', key: 'a', value: 'lost', result })),
-    );
-
-  it('reports errors in all of them', async () => {
-    expect((await checkMapped(create('error'))).counts?.put).toMatchObject({ ok: 24, info: 1 });
-  });
-
-  it('gets a gap for an unexplained value', async () => {
-    expect(await generate(create('over_quota'))).toContain(
-      "if (kind === 'put' && record.result === 'over_quota') return TODO;",
-    );
-  });
-
-  it('gets a guard for a failure that only the other kinds have in this file', async () => {
-    expect(await generate(create())).toContain(
-      "if (kind === 'put' && ['error'].includes(record.result ?? null)) throw",
-    );
-  });
-
-  it('is listed as unused only for the kinds that do not use it', async () => {
-    expect(await generate(create())).toContain("//   record.result in 'put': ");
-  });
 });
 
 it('a reused mapping does not take a written placeholder for a lost write', async () => {
@@ -360,7 +273,7 @@ it('a reused mapping does not take a written placeholder for a lost write', asyn
     ]);
     return (await checkRecords(rows, { ...options, mapping })).verdict;
   };
-  expect((await check(0)).summary).toContain('valid with --init 0');
+  expect((await check(0)).summary).toContain('use --init 0');
   expect((await check(0, { init: 0 })).valid).toBe('valid');
   expect((await check(0, { init: null })).valid).toBe('invalid');
   expect((await check(6)).valid).toBe('invalid');
@@ -377,6 +290,6 @@ it('an update that was answered as not applied does not explain a later read', a
   const get = (result: string) => ({ op: 'get', key: 'k', result, ok: true, unknown: false });
   const rows = rounds((n) => [put(`v${n}`, true), put(`w${n}`, false, n % 2 === 0), get(`v${n}`)]);
   const check = async (last: string) =>
-    (await checkMapped(sequence(...rows, get(last)))).verdict.valid;
+    (await checkMapped(sequence(...rows, get(last)), {}, 'assumed-fail')).verdict.valid;
   expect([await check('w24'), await check('w23')]).toEqual(['valid', 'unknown']);
 });

@@ -29,7 +29,7 @@ export const readingOptions = {
     group: 'Input',
     valueName: 'MAPPING',
     description:
-      'Translate the values of a field, such as status:200=ok,504=info or Input.Op:0=get,1=put. Outcomes: ok, fail, info (indeterminate), not-found.',
+      'Translate the values of a field, such as status:200=ok,504=info or Input.Op:0=get,1=put. Outcomes: ok, fail, info (indeterminate), not-found. In an error, * matches any text.',
   },
   ignoreField: {
     kind: 'list',
@@ -71,6 +71,13 @@ export const readingOptions = {
     group: 'Input',
     valueName: 'OLD=NEW',
     description: 'Rename operations, such as write-set=add. Comma-separated.',
+  },
+  results: {
+    kind: 'several',
+    group: 'Input',
+    valueName: 'OP=MEANING',
+    description:
+      'What updates return: delete=existed or previous; append=new, previous or length; increment=new, previous or input; or ignored. Comma-separated. Default: inferred from the results.',
   },
   firstValues: {
     kind: 'text',

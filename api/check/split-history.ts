@@ -5,35 +5,51 @@ import { unwritten } from '../../checkers/linearizability/explain/contradiction.
 import type { JsonObject } from '../../core/json.ts';
 import type { CheckedFile } from './check-source.ts';
 import { isInputError } from '../../histories/check/input-errors.ts';
-import { neverWritten } from '../../histories/review/unsupported-reading.ts';
+import { type Ambiguity, ifSo } from '../../histories/mapping/ambiguity.ts';
+import { compareReadings } from '../../histories/review/compare-readings.ts';
 
 /** The trial copies all files. */
 const maxJoinedBytes = 64 * 1024 * 1024;
 
+/** Its alternative has no flag: the user joins the files. */
+const areParts: Ambiguity = {
+  question: 'are the files parts of one history? Some read what only others wrote',
+  assumed: {},
+  alternatives: ifSo({}),
+  threatens: 'invalid',
+  kind: 'independent',
+};
+
 /**
- * If files lack writes that they have when they are joined, makes their verdicts unknown and sets
- * `details.mayBePart`. An invalid verdict changes only if the joined history is valid.
+ * If files lack writes that they have when they are joined, the joined history is another reading of each.
+ * The files concerned get `details.mayBePart`.
  */
-export async function doubtSeparateFiles(
+export async function reviewSeparateFiles(
   files: readonly CheckedFile[],
   checkJoined: () => Promise<CheckedFile>,
 ): Promise<readonly CheckedFile[]> {
   if (files.length < 2 || !files.some(lacksWrites) || !canJoin(files)) return files;
-  const joined = await checkJoined().catch((error: unknown) => {
-    if (!isInputError(error)) throw error;
+  const separate = { result: null, valid: 'invalid', listAmbiguities: () => [areParts] } as const;
+  const comparison = await compareReadings(separate, async () => {
+    const joined = await checkJoined().catch((error: unknown) => {
+      if (!isInputError(error)) throw error;
+    });
+    if (joined?.counts === undefined || joined.operations < minRecordedOperations) return null;
+    if (lacksWrites(joined)) return null;
+    return { result: null, valid: joined.verdict.valid, listAmbiguities: () => [] };
   });
-  if (joined?.counts === undefined || joined.operations < minRecordedOperations) return files;
-  if (joined.stoppedBy !== undefined || lacksWrites(joined)) return files;
+  if (comparison.kind === 'agreement') {
+    const isJoinable = comparison.checked.length > 0;
+    return files.map((file) => (isJoinable && lacksWrites(file) ? noteAsPart(file) : file));
+  }
   const isExplained = (file: CheckedFile): boolean =>
-    joined.verdict.valid === 'valid'
-      ? file.verdict.valid !== 'valid'
-      : file.verdict.valid === 'unknown' && lacksWrites(file);
+    comparison.trial?.valid === 'valid' ? file.verdict.valid !== 'valid' : lacksWrites(file);
   return files.map((file) => (isExplained(file) ? markAsPart(file) : file));
 }
 
-function lacksWrites({ verdict: { summary, details } }: CheckedFile): boolean {
+function lacksWrites({ verdict: { details } }: CheckedFile): boolean {
   const failures = (details?.failures ?? []) as readonly JsonObject[];
-  return summary.includes(neverWritten) || failures.some((each) => each.violation === unwritten);
+  return failures.some((each) => each.violation === unwritten);
 }
 
 /** Saved runs are complete, and pipes cannot be read again. */
@@ -48,7 +64,15 @@ function canJoin(files: readonly CheckedFile[]): boolean {
 }
 
 function markAsPart({ explanation: _, ...file }: CheckedFile): CheckedFile {
-  const summary = 'the files may be parts of one history, because some read what only others wrote';
+  const summary = areParts.question;
   const details = { unrecognized: [], advice: [], mayBePart: true };
   return { ...file, verdict: { checker: 'input', valid: 'unknown', summary, details } };
+}
+
+function noteAsPart({ verdict, notes, ...file }: CheckedFile): CheckedFile {
+  return {
+    ...file,
+    verdict: { ...verdict, details: { ...verdict.details, mayBePart: true } },
+    notes: [...notes, 'the files are also invalid as one history, but with other evidence'],
+  };
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { checkRecords, checkText } from '../testing/check-text.ts';
+import { checkRecords, checkText, parsePrintedFlags } from '../testing/check-text.ts';
 import { type Row, get, put, read, sequence, write } from '../testing/records.ts';
 import type { CheckedFile } from './check-source.ts';
 import type { CheckOptions } from './check.ts';
@@ -10,13 +10,6 @@ function jepsen(...rows: readonly Row[]): readonly Row[] {
     { process: at % 2, ...row, type: 'invoke', value: row.f === 'read' ? null : row.value },
     { process: at % 2, ...row, type: 'ok' },
   ]);
-}
-
-/** The library options for a suggestion such as `--map key=path`. */
-function parseOption(option: string): CheckOptions {
-  const [, flag = '', argument = ''] = /^--(\S+) '?(.*?)'?$/.exec(option) ?? [];
-  const isList = ['map', 'map-value', 'ignore-field'].includes(flag);
-  return { [flag]: isList ? [argument] : argument };
 }
 
 describe('input that could change the verdict', () => {
@@ -48,7 +41,7 @@ describe('input that could change the verdict', () => {
     [
       'a read that says no',
       sequence(put(1), get(null, { ok: false })),
-      '--map-value ok:false=not-found',
+      '--map-value ok@get:false=not-found',
       'invalid',
     ],
     [
@@ -143,8 +136,11 @@ describe('input that could change the verdict', () => {
   ])('%s is unknown until it is mapped', async (_, records, option, expected) => {
     const { verdict } = await checkRecords(records);
     expect(verdict).toMatchObject({ checker: 'input', valid: 'unknown' });
-    expect([[option], ['--write-mapping']]).toContainEqual(verdict.details?.advice);
-    expect((await checkRecords(records, parseOption(option))).verdict.valid).toBe(expected);
+    const [choice] = (verdict.details?.choices ?? []) as readonly { flags: string }[];
+    expect([[option], ['--write-mapping']]).toContainEqual(
+      choice ? [choice.flags] : verdict.details?.advice,
+    );
+    expect((await checkRecords(records, parsePrintedFlags(option))).verdict.valid).toBe(expected);
   });
 
   it("includes a key under another name in dtest's own format", async () => {
@@ -327,8 +323,8 @@ describe('conventions', () => {
   });
 
   it('report a number that is read as a string', async () => {
-    const { verdict } = await checkRecords(jepsen(write(12), read('12')));
-    expect(verdict.summary).toMatch(/^12 was written as a number and read as the string "12"/);
+    const { notes } = await checkRecords(jepsen(write(12), read('12')));
+    expect(notes.at(-1)).toMatch(/^12 was written as a number and read as the string "12"/);
   });
 });
 

@@ -1,12 +1,16 @@
 // The work on a history other than checking it. Arguments and results are plain data, so that a task can
 // run in the subprocess.
-import type { CheckSettings } from './check-source.ts';
+import { type CheckSettings, openUncheckedHistory } from './check-source.ts';
 import type { PlainSource } from '../../histories/check/history-source.ts';
 
 /** Each task is loaded on demand, because most commands run none. */
 const tasks = {
   draw: async () => (await import('./draw-history.ts')).drawHistory,
-  explain: async () => (await import('./explain-input.ts')).explainInput,
+  explain: async () => {
+    const { explainInput } = await import('../../histories/review/explain-input.ts');
+    return async (source: PlainSource, settings: CheckSettings) =>
+      explainInput(await openUncheckedHistory(source, settings));
+  },
   export: async () => (await import('./write-history.ts')).writeHistory,
   mapping: async () => (await import('./write-mapping.ts')).generateMapping,
 };

@@ -8,6 +8,7 @@ import { type HistoryFileOptions, createSettings } from '../check/settings.ts';
 import { UsageError } from '../../core/failure.ts';
 import type { ShrinkWork } from './failed-run.ts';
 import { type ShrunkHistory, shrinkFailingHistory } from './shrink-history.ts';
+import { checkAndReview } from '../../histories/review/review-reading.ts';
 
 /** Shrinks a history file in any supported format, and writes the result beside it. */
 export async function shrinkFile(
@@ -19,13 +20,17 @@ export async function shrinkFile(
   await using source = await openSource(file);
   const selection = await resolveCheckerRequest(source, settings);
   const opened = await openSourceHistory(source, settings, selection);
-  const { chosen, verdict } = await checkHistory(opened, {
+  const request = {
     selection,
     budget: {},
     stream: false,
     signal: work.signal ?? new AbortController().signal,
     onProgress: () => undefined,
-  });
+  };
+  const reviewed = await checkAndReview(opened, request);
+  // The review's evidence may belong to another reading than the one that is shrunk.
+  const { chosen, verdict } =
+    reviewed.verdict.valid === 'invalid' ? await checkHistory(opened, request) : reviewed;
   const signature = getFailureSignature(verdict);
   if (chosen === null || signature === null) {
     throw new UsageError(

@@ -33,3 +33,32 @@ export async function checkText(
     rmSync(directory, { recursive: true });
   }
 }
+
+/** The library options for flags that dtest has printed, such as `--map key=path --init 0`. */
+export function parsePrintedFlags(flags: string): CheckOptions {
+  const options: Record<string, unknown> = {};
+  for (const flag of flags.split(/ (?=--)/)) {
+    const [, name = '', quoted = ''] = /^--(\S+) '?(.*?)'?$/.exec(flag) ?? [];
+    const value = quoted.replaceAll(String.raw`'\''`, "'");
+    const option = name.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
+    if (['map', 'mapValue', 'ignoreField', 'accounts'].includes(option))
+      options[option] = [options[option] ?? [], value].flat();
+    else options[option] = option === 'init' ? JSON.parse(value) : value;
+  }
+  return options;
+}
+
+/** The verdict, and then the verdict after each choice that it offers. */
+export async function followChoices(
+  records: readonly object[],
+  call: CheckOptions = {},
+): Promise<readonly string[]> {
+  const { verdict } = await checkRecords(records, call);
+  const verdicts: string[] = [verdict.valid];
+  for (const { flags } of (verdict.details?.choices ?? []) as readonly { flags: string }[]) {
+    verdicts.push(
+      (await checkRecords(records, { ...call, ...parsePrintedFlags(flags) })).verdict.valid,
+    );
+  }
+  return verdicts;
+}

@@ -1,4 +1,4 @@
-import type { Json } from '../../core/json.ts';
+import { type Json, type JsonObject, isObject } from '../../core/json.ts';
 import type { Model, ModelOperation } from './model.ts';
 import { type ReadResult, type Text, createTextTable, toReadResult, joinPieces } from './texts.ts';
 import {
@@ -16,7 +16,8 @@ import type { AppendableView, RegisterView } from './view.ts';
  * A key-value store with `get`, `put`, `append`, `delete`, and `cas` with `[from, to]`. `read` and
  * `write` are aliases of `get` and `put`. `init` is the value of an absent key (default: null).
  * `append` converts values to strings, and null to the empty string. `increment` adds to a number or
- * its decimal text, where an absent key is 0, and may return the sum.
+ * its decimal text, where an absent key is 0, and may return the sum. The result of `delete` or
+ * `append` is checked if it is labeled: `{ existed }`, `{ previous }`, `{ new }` or `{ length }`.
  */
 export function kvModel(init: Json | undefined, name: string): Model<Content> {
   return createKvModel(init ?? null, name);
@@ -53,11 +54,13 @@ function createKvModel(init: Json, name: string): Model<Content> {
         : `${content.kind === 'sum' ? '+' : ''}${toCanonicalJson(content.value)}`,
     partition: partitionByKey,
     readOnly: (operation) => isGet(operation) || operation.phase === 'fail',
-    blind: ({ op }) => op === 'put' || op === 'write' || op === 'delete',
+    blind: (operation) =>
+      ['put', 'write', 'delete'].includes(operation.op) && !isLabeledResult(operation),
     effect: (operation) => {
       const { op, input, output, phase } = operation;
       if (isGet(operation)) return `get ${toCanonicalJson(output)}`;
-      if (op === 'increment' && phase === 'ok') return `${op} ${toCanonicalJson([input, output])}`;
+      if ((op === 'increment' && phase === 'ok') || isLabeledResult(operation))
+        return `${op} ${toCanonicalJson([input, output])}`;
       return `${phase === 'fail' ? 'failed ' : ''}${op} ${toCanonicalJson(input)}`;
     },
     unobservable,
@@ -94,11 +97,22 @@ function createStore(init: Json): Store {
   const textIn = (content: Content): Text =>
     content.kind === 'text' ? content : texts.of(toText(content.value));
 
+  const allowsResult = (content: Content, { input, output }: ModelOperation): boolean => {
+    const { existed, previous, new: next, length } = output as JsonObject;
+    if (existed !== undefined) return existed === !holds(content, init);
+    const before = toText(valueOf(content));
+    if (previous !== undefined)
+      return toText(previous) === before || (previous === null && holds(content, init));
+    const after = before + toText(input);
+    if (next !== undefined) return toText(next) === after;
+    return length === after.length || length === new TextEncoder().encode(after).length;
+  };
   return {
     contentOf,
     step(content, operation) {
       const { op, input, output, phase } = operation;
       if (isGet(operation)) return phase !== 'ok' || holds(content, output) ? [content] : [];
+      if (isLabeledResult(operation) && !allowsResult(content, operation)) return [];
       if (op === 'delete') return [contentOf(init)];
       if (op === 'append') return [texts.append(textIn(content), toText(input))];
       if (op === 'increment') return increment(content, operation);
@@ -110,6 +124,18 @@ function createStore(init: Json): Store {
       return [fits ? contentOf(to) : content];
     },
   };
+}
+
+const resultLabels: readonly string[] = ['existed', 'previous', 'new', 'length'];
+
+/** Whether a `delete` or an `append` returned something about the state, such as `{ existed: true }`. */
+export function isLabeledResult({
+  op,
+  input,
+  output,
+}: Pick<ModelOperation, 'op' | 'input' | 'output'>): boolean {
+  if (!isObject(output) || (op !== 'delete' && op !== 'append')) return false;
+  return resultLabels.includes(Object.keys(output).join()) && !sameValue(input, output);
 }
 
 /** An increment of anything but a number fails. */
@@ -150,6 +176,7 @@ function view(operation: ModelOperation, init: Json): AppendableView | null {
     return isText(output) ? { object, kind: 'read', value: output } : null;
   }
   if (op === 'delete' || op === 'cas' || op === 'increment' || !isText(input)) return null;
+  if (isLabeledResult(operation)) return null;
   return { object, kind: op === 'append' ? 'append' : 'write', shape: 'text', piece: input };
 }
 
@@ -158,6 +185,7 @@ function viewAsRegister(operation: ModelOperation, init: Json): RegisterView | n
   const object = 'register';
   const { op, input, output, phase } = operation;
   if (op === 'append' || op === 'increment' || phase === 'fail') return null;
+  if (isLabeledResult(operation)) return null;
   if (isGet(operation)) return { object, kind: 'read', value: output };
   if (op !== 'cas') return { object, kind: 'write', value: op === 'delete' ? init : input };
   const [from, to] = parseCasInput(operation);
@@ -176,7 +204,8 @@ const maxComparedCharacters = 1e8;
  * where it stays until the value is replaced. If no read result and no expected value of a cas
  * contains that string, only blind updates can have come in between (and indeterminate cas without
  * an effect, which can be omitted too). A failed cas that counts as an assertion observes every
- * value other than the expected one, so then nothing is omitted. Neither is it if increments change the strings.
+ * value other than the expected one, so then nothing is omitted. Neither is it if increments change the strings,
+ * or if updates return what they found.
  */
 function unobservable(operations: readonly ModelOperation[]): readonly boolean[] {
   const seen: string[] = [];
@@ -189,6 +218,7 @@ function unobservable(operations: readonly ModelOperation[]): readonly boolean[]
   const characters = seen.reduce((sum, { length }) => sum + length, 0);
   const nothing = operations.map(() => false);
   if (operations.some(({ op, phase }) => phase === 'fail' || op === 'increment')) return nothing;
+  if (operations.some(isLabeledResult)) return nothing;
   if (indeterminateCount * characters > maxComparedCharacters) return nothing;
   return operations.map((operation) => {
     const { op, input, phase } = operation;
@@ -201,6 +231,8 @@ function unobservable(operations: readonly ModelOperation[]): readonly boolean[]
 function describeOperation(operation: ModelOperation): string {
   const { op, input, output, phase } = operation;
   if (isGet(operation)) return `${op} → ${phase === 'ok' ? formatValue(output) : 'unknown'}`;
+  if (isLabeledResult(operation))
+    return `${op === 'delete' ? op : `${op} ${formatValue(input)}`} → ${formatValue(output)}`;
   if (op === 'delete') return 'delete';
   if (op === 'increment' && phase === 'ok' && output !== null)
     return `${op} ${formatValue(input)} → ${formatValue(output)}`;

@@ -118,7 +118,7 @@ describe('the input', () => {
 
   it.each([
     ['a read of nil', stale, '--nil-reads unknown'],
-    ['an initial value', readOf(7) + valid, 'use --init 7'],
+    ['an initial value', readOf(7) + valid, 'with --init 7'],
     ['an early read of nil', readOf(null) + valid + readOf(7), 'check this file alone'],
   ])(
     'may be many, and the sixth invalid one is explained only if a hint applies: %s',
@@ -186,7 +186,7 @@ describe('unreadable input', () => {
       UsageError,
       'known formats',
     ],
-    ['a page of the web', '<!DOCTYPE html>\n', UsageError, 'it is "<!DOCTYPE html>"'],
+    ['a page of the web', '<!DOCTYPE html>\n', UsageError, 'got a web page'],
     [
       'half of a gzip file',
       gzipSync(valid).subarray(0, 30),
@@ -341,7 +341,7 @@ describe('choice of checker', () => {
       '{"process":0,"type":"invoke","f":"read","value":null}\n{"process":0,"type":"ok","f":"read","value":"a"}\n',
     );
     const { text } = await checkFiles([path], checkFlagsFor());
-    expect(text).toContain(`: if the initial value was "a", use --init '"a"'`);
+    expect(text).toContain(`was the initial value "a"? The violation disappears with --init '"a"'`);
   });
 
   it('shows evidence that is neither a linearizability failure nor a cycle', async () => {

@@ -61,11 +61,11 @@ export default class Check extends BaseCommand {
     const reading = validateOptions(checkOptions, optionsAmong(checkOptions, flags));
     if (flags['write-mapping']) {
       const { writeMapping } = await import('./write-mapping.ts');
-      const { model, checker, format, keyed, sort } = flags as Record<
+      const { model, checker, format, keyed, sort, results } = flags as Record<
         string,
         string | string[] | undefined
       >;
-      const kept = { model, checker, format, ...pickCheckerFlags(flags) };
+      const kept = { model, checker, format, results, ...pickCheckerFlags(flags) };
       const keptFlags = Object.entries({ ...kept, keyed, sort }).flatMap(([name, value]) =>
         value === undefined || value === 'auto' ? [] : [`--${name}`, [value].flat().join()],
       );

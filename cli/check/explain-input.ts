@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { createCheckProcess } from '../../api/check/check-process.ts';
-import type { ExplainedEvent, ExplainedInput } from '../../api/check/explain-input.ts';
+import type { ExplainedEvent, ExplainedInput } from '../../histories/review/explain-input.ts';
 import { runTaskOnFile } from '../../api/check/run-task.ts';
 import { type HistoryOptions, createSettings } from '../../api/check/settings.ts';
 import { describeUnrecognized } from '../../histories/mapping/findings.ts';

@@ -35,7 +35,7 @@ it.each(
     write(`client=${client} $&.${each.format}`, formats[each.format]!(rows)),
   );
   const { stdout, exitCode } = await dtest('check --sort time', ...files);
-  expect(exitCode, stdout).toBe(2);
+  expect(exitCode, stdout).toBe(each.exitCode === 0 ? 2 : 1);
   const [, join, check] = /one history: (.*) && dtest (.*)/.exec(stdout)!;
   execSync(join!, { cwd: directory });
   expect(check).toContain('--sort time');
@@ -46,7 +46,7 @@ it.each(
 it('the parts of a valid history are not invalid, even with a chosen model', async () => {
   const files = recordClients().map((rows, at) => write(`${at}.jsonl`, toJsonLines(rows)));
   expect((await dtest('check --model register', ...files)).stdout).toContain('3 unknown');
-  expect((await dtest('check', files[0]!)).stdout).toContain('name all files in one command');
+  expect((await dtest('check', files[0]!)).stdout).toContain('check them together');
 });
 
 it('an unrelated file that writes the missing value does not hide a violation', async () => {

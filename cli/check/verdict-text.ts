@@ -10,7 +10,6 @@ import type { Linearization } from '../../core/evidence.ts';
 import { listLinearizations } from '../../reports/evidence/linearizations.ts';
 import { shorten } from '../../reports/markup/visible.ts';
 import { standardInput } from '../../histories/check/history-source.ts';
-import { neverWritten } from '../../histories/review/unsupported-reading.ts';
 
 interface TextOptions {
   readonly quiet: boolean;
@@ -72,11 +71,7 @@ function suggestNextSteps(checked: CheckedFile, typed = ''): string[] {
       ...(guessed ? [other] : []),
     ];
   }
-  if (choices.length > 0) {
-    const confirm = guessed && model !== null && !choices.at(-1)?.startsWith('otherwise');
-    const parts = verdict.summary.includes(neverWritten) ? [otherFilesHint] : [];
-    return [...choices, ...parts, ...(confirm ? [`otherwise: ${base} --model ${model}`] : [])];
-  }
+  if (choices.length > 0) return choices;
   if (verdict.checker === 'input') {
     const advice = (verdict.details?.advice ?? []) as readonly string[];
     if (advice.length > 0) return [[base, ...advice].join(' ')];
@@ -91,7 +86,6 @@ function suggestNextSteps(checked: CheckedFile, typed = ''): string[] {
   ];
 }
 
-const otherFilesHint = 'if other clients have their own files, name all files in one command';
 const initialRegistersHint = `if the registers had initial values, use --init '{"x": 0, "y": 0}'`;
 
 /** Formats the numbers of operations by outcome, and the assumed values. */

@@ -6,7 +6,7 @@ import { runTaskOnFile } from '../../api/check/run-task.ts';
 import { type HistoryOptions, createSettings } from '../../api/check/settings.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
-import { findGaps, gapMarker } from '../../histories/mapping/source-text.ts';
+import { findGaps, gapMarker } from '../../histories/mapping/print/source-text.ts';
 import { exitCodeOf } from '../../core/exit-codes.ts';
 import { plural } from '../../reports/format.ts';
 import { escapeLine } from '../../reports/markup/terminal.ts';

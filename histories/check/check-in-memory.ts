@@ -1,11 +1,9 @@
 import { EventTable } from '../../checkers/event-table.ts';
-import type { Layout } from '../mapping/layout.ts';
+import { isCustomLayout } from '../mapping/layout.ts';
 import { checkers } from '../../checkers/index.ts';
 import type { CheckContext, Checker } from '../../core/checker.ts';
 import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import { explain } from '../../reports/explanation/explain.ts';
-import { type InvalidHistory, isCustomLayout } from '../review/alternatives.ts';
 import { BlockList } from './block-list.ts';
 import { chooseChecker } from './choose-checker.ts';
 import { visitEvents } from './event-visit.ts';
@@ -13,6 +11,7 @@ import { initProcess } from './first-values.ts';
 import {
   type CheckRequest,
   type CheckOutcome,
+  describeBasis,
   describeSource,
   collectDiagnostics,
   emptyHistoryVerdict,
@@ -21,9 +20,8 @@ import {
   createReadWatch,
 } from './check-request.ts';
 import type { OpenedHistory } from './opened-history.ts';
-import { rejectUnrecognized } from './unrecognized.ts';
+import { areContained, describeContained, rejectUnrecognized } from './unrecognized.ts';
 import { createErrorVerdict, qualifyVerdict } from './qualify-verdict.ts';
-import { applyAlternatives, tryAlternatives } from '../review/try-alternatives.ts';
 import { type OperationCounts, createWitness } from './witness.ts';
 
 /** Below this size, the memory that a table saves is not worth its time. */
@@ -40,12 +38,8 @@ export async function checkInMemory(
   const usesTable = history.bytes >= minTableBytes && history.format !== 'dtest-jsonl';
   const collected = usesTable ? new EventTable() : new BlockList<HistoryEvent>();
   const clients = new Set<number>();
-  let customLayout: Layout | undefined;
-  const onLayout = (layout: Layout): void => {
-    if (isCustomLayout(layout)) customLayout = layout;
-  };
   const visit = await visitEvents(
-    history.events({ ...diagnostics, onLayout }),
+    history.events(diagnostics),
     createReadWatch(history, request),
     (event) => {
       collected.push(event);
@@ -64,7 +58,7 @@ export async function checkInMemory(
     return { chosen: null, verdict, operations, notes, isIncomplete: true };
   }
   const refused = rejectUnrecognized(diagnostics, operations);
-  if (refused !== null) return refused;
+  if (refused !== null && !areContained(diagnostics)) return refused;
   if (operations === 0) return { chosen: null, verdict: emptyHistoryVerdict, operations, notes };
   const events = collected instanceof BlockList ? collected.takeAll() : collected;
   const chosen = chooseChecker(request.selection, events, describeSource(history));
@@ -72,38 +66,27 @@ export async function checkInMemory(
   const step = { phase: 'judging', file: history.name, events: events.length, operations } as const;
   const onProgress = (share: number): void => request.onProgress({ ...step, share });
   onProgress(0);
-  const found = await check(chosen.checker, events, { ...context, onProgress });
+  const verdict = await check(chosen.checker, events, { ...context, onProgress });
   const { selection } = request;
-  const { verdict, notes: advice } = await explainVerdict(
-    found,
-    {
-      events,
-      operations,
-      format: history.format,
-      customLayout,
-      chosen,
-      options: selection.options,
-    },
-    request,
-  );
+  if (refused !== null && verdict.valid !== 'invalid') return refused;
   const qualified = qualifyVerdict(verdict, { chosen, selection, witness, diagnostics });
   const counts = witness.countOperations();
   // In the files of dtest and Jepsen, a failure says only that the operation had no effect.
   // Another recorder may borrow their field names without that convention.
   const isNative = history.format === 'dtest-jsonl' || history.format.startsWith('jepsen');
-  const isForeign = customLayout !== undefined || !isNative;
+  const isForeign = isCustomLayout(diagnostics.getLayout()) || !isNative;
   const dropped = isForeign && chosen.model ? describeDroppedCas(counts, request) : [];
 
   return {
     chosen,
     verdict: qualified,
-    ...(request.omitsEvidence !== true && explainSteps(events, qualified)),
+    basis: describeBasis(verdict, diagnostics, { events: () => events, isStreamed: false }),
     operations,
     counts,
     notes: [
       ...chosen.notes,
       ...notes,
-      ...advice,
+      ...describeContained(diagnostics),
       ...(qualified.valid === 'valid' ? [...witness.describeGaps(), ...dropped] : []),
       ...(request.stream ? [describeStreamFallback(chosen.names)] : []),
       ...(verdict.valid === 'invalid' && chosen.model !== null && clients.size === 1
@@ -111,14 +94,6 @@ export async function checkInMemory(
         : []),
     ],
   };
-}
-
-function explainSteps(
-  events: Iterable<HistoryEvent>,
-  verdict: Verdict,
-): Pick<CheckOutcome, 'explanation'> {
-  const explanation = explain({ history: { events: () => events }, results: { verdict } });
-  return explanation === null ? {} : { explanation };
 }
 
 function describeDroppedCas(
@@ -133,27 +108,6 @@ function describeDroppedCas(
 
 const singleClientNote =
   'all operations are by one client; if other clients have their own files, check them together: cat FILES | dtest check -';
-
-/** Tries the alternatives to an invalid verdict, and finds the evidence unless the request omits it. */
-async function explainVerdict(
-  verdict: Verdict,
-  history: InvalidHistory,
-  { selection, budget, signal, omitsEvidence = false, onVerdict }: CheckRequest,
-): Promise<{ readonly verdict: Verdict; readonly notes: readonly string[] }> {
-  const { checker, valid } = verdict;
-  if (valid !== 'invalid') return { verdict, notes: [] };
-  // The client and the initial state of a saved run are known.
-  const results =
-    selection.savedRun === undefined
-      ? await tryAlternatives(history, { ...budget, signal })
-      : { explanation: null, refuted: null };
-  if (omitsEvidence && checker === 'linearizable' && results.explanation === null) {
-    const summary = 'not linearizable; check this file alone to see why';
-    return { verdict: { checker, valid, summary }, notes: [] };
-  }
-  onVerdict?.(results.refuted?.verdict ?? verdict);
-  return applyAlternatives(verdict, results);
-}
 
 function describeStreamFallback(names: readonly string[]): string {
   const whole = names.filter((name) => checkers[name]?.create().stream === undefined);

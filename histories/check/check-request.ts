@@ -2,7 +2,9 @@ import type { Unrecognized } from '../mapping/findings.ts';
 import { isTimeout } from '../../checkers/work.ts';
 import type { CheckContext } from '../../core/checker.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import type { Explanation } from '../../reports/explanation/explanation.ts';
+import type { HistoryEvent } from '../../core/event.ts';
+import type { Ambiguity } from '../mapping/ambiguity.ts';
+import type { Layout } from '../mapping/layout.ts';
 import { count } from '../../reports/format.ts';
 import type { CheckerSelection, ChosenChecker } from './choose-checker.ts';
 import type { VisitResult, VisitOptions } from './event-visit.ts';
@@ -46,9 +48,21 @@ export interface CheckOutcome {
   /** Present if a checker ran. */
   readonly counts?: OperationCounts;
   readonly notes: readonly string[];
-  readonly explanation?: Explanation;
+  /** Present if the checker decided, even if the history proves too little for `valid`. */
+  readonly basis?: VerdictBasis | undefined;
   /** Whether the signal or a lack of memory stopped it before a checker ran. */
   readonly isIncomplete?: boolean;
+}
+
+/** What a checker's verdict rests on. */
+export interface VerdictBasis {
+  readonly isViolated: boolean;
+  /** The questions that the reader left open. */
+  readonly ambiguities: readonly Ambiguity[];
+  readonly layout: Layout | undefined;
+  readonly isStreamed: boolean;
+  /** All events, or the first ones of a stream. */
+  readonly events: () => Iterable<HistoryEvent>;
 }
 
 /** The notes and problems that were reported while a history was read. */
@@ -57,6 +71,8 @@ export interface ReadDiagnostics extends ReadListeners {
   readonly notes: readonly string[];
   readonly doubts: readonly string[];
   readonly unrecognized: readonly Unrecognized[];
+  readonly ambiguities: readonly Ambiguity[];
+  readonly getLayout: () => Layout | undefined;
   readonly hasMissingClient: () => boolean;
 }
 
@@ -65,17 +81,33 @@ export function collectDiagnostics(): ReadDiagnostics {
   const notes: string[] = [];
   const doubts: string[] = [];
   const unrecognized: Unrecognized[] = [];
+  const ambiguities: Ambiguity[] = [];
+  let layout: Layout | undefined;
   let hasMissingClient = false;
   return {
     notes,
     doubts,
     unrecognized,
+    ambiguities,
+    getLayout: () => layout,
     hasMissingClient: () => hasMissingClient,
+    onAmbiguity: (ambiguity) => void ambiguities.push(ambiguity),
+    onLayout: (inferred) => void (layout = inferred),
     onMissingClient: () => void (hasMissingClient = true),
     onUnrecognized: (problem) => void unrecognized.push(problem),
     onNote: (note) => void notes.push(note),
     onDoubt: (doubt) => void doubts.push(doubt),
   };
+}
+
+/** Returns undefined if the checker did not decide. */
+export function describeBasis(
+  { valid }: Verdict,
+  { ambiguities, getLayout }: ReadDiagnostics,
+  source: Pick<VerdictBasis, 'events' | 'isStreamed'>,
+): VerdictBasis | undefined {
+  if (valid === 'unknown') return undefined;
+  return { isViolated: valid === 'invalid', ambiguities, layout: getLayout(), ...source };
 }
 
 /** Returns a history's name and format, with a lazy reader of the node logs beside it. */

@@ -1,8 +1,6 @@
-import type { Layout } from '../mapping/layout.ts';
 import type { Checker } from '../../core/checker.ts';
 import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import { isCustomLayout } from '../review/alternatives.ts';
 import type { ChosenChecker } from './choose-checker.ts';
 import { type VisitResult, takeFirst, visitEvents } from './event-visit.ts';
 import {
@@ -10,23 +8,18 @@ import {
   type CheckOutcome,
   collectDiagnostics,
   emptyHistoryVerdict,
+  describeBasis,
   describeReadStop,
   createReadWatch,
 } from './check-request.ts';
 import { isInputError } from './input-errors.ts';
 import type { OpenedHistory } from './opened-history.ts';
 import { explainViolation } from './explain-violation.ts';
-import {
-  type AlternativeResults,
-  applyAlternatives,
-  tryAlternatives,
-  tryPeers,
-} from '../review/try-alternatives.ts';
-import { rejectUnrecognized } from './unrecognized.ts';
+import { areContained, describeContained, rejectUnrecognized } from './unrecognized.ts';
 import { createErrorVerdict, qualifyVerdict } from './qualify-verdict.ts';
 import { createWitness } from './witness.ts';
 
-/** A stream's checker is inferred from this many events, and alternatives are tried on them. */
+/** A stream's checker is inferred from this many events, and so are the other readings of its values. */
 export const sampleSize = 100_000;
 
 /**
@@ -69,7 +62,7 @@ export async function checkStream(
     }
   }
   const refused = rejectUnrecognized(diagnostics, operations);
-  if (refused !== null) return refused;
+  if (refused !== null && !(end.valid === 'invalid' && areContained(diagnostics))) return refused;
   const violation = { verdict: end, events: visit.count };
   const verdict = stoppedAtViolation
     ? await explainViolation(violation, chosen, history, { ...budget, signal })
@@ -77,43 +70,35 @@ export async function checkStream(
       ? emptyHistoryVerdict
       : end;
   const gaps = verdict.valid === 'valid' ? witness.describeGaps() : [];
-  // The client and the initial state of a saved run are known.
-  const explained =
-    verdict.valid === 'invalid' && selection.savedRun === undefined
-      ? applyAlternatives(verdict, await tryOnSample(history, chosen, request, visit.count))
-      : { verdict, notes: [] };
   return {
     chosen,
-    verdict: qualifyVerdict(explained.verdict, { chosen, selection, witness, diagnostics }),
+    verdict: qualifyVerdict(verdict, { chosen, selection, witness, diagnostics }),
     operations,
+    basis: describeBasis(verdict, diagnostics, {
+      events: () => readSample(history),
+      isStreamed: true,
+    }),
     counts: witness.countOperations(),
-    notes: [...new Set([...chosen.notes, ...diagnostics.notes, ...explained.notes, ...gaps])],
+    notes: [
+      ...new Set([
+        ...chosen.notes,
+        ...diagnostics.notes,
+        ...describeContained(diagnostics),
+        ...gaps,
+      ]),
+    ],
   };
 }
 
-/** Tries the alternatives to a violation at a position, on the events that may be kept in memory. */
-function tryOnSample(
-  history: OpenedHistory,
-  chosen: ChosenChecker,
-  { selection: { options }, budget, signal }: CheckRequest,
-  position: number,
-): Promise<AlternativeResults> {
-  let customLayout: Layout | undefined;
-  const onLayout = (layout: Layout): void => {
-    if (isCustomLayout(layout)) customLayout = layout;
-  };
+function readSample(history: OpenedHistory): readonly HistoryEvent[] {
   const events: HistoryEvent[] = [];
   try {
-    for (const event of takeFirst(history.events({ onLayout }), sampleSize)) events.push(event);
+    for (const event of takeFirst(history.events(), sampleSize)) events.push(event);
   } catch (error) {
     // A stream ends at its violation, so a damaged line after it does not matter.
     if (!isInputError(error)) throw error;
   }
-  const operations = events.filter(({ phase }) => phase === 'invoke').length;
-  const sample = { events, operations, format: history.format, customLayout, chosen, options };
-  const context = { ...budget, signal };
-  // A sample without the violation can rule an alternative out, but cannot support one.
-  return position <= sampleSize ? tryAlternatives(sample, context) : tryPeers(sample, context);
+  return events;
 }
 
 const yes = (): boolean => true;

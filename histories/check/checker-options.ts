@@ -128,7 +128,8 @@ export const checkerOptions: Readonly<Record<string, CheckerOption>> = {
     checkers: ['bank'],
     option: 'accounts',
     valueName: 'NAMES',
-    description: 'Accounts that every read must contain, such as a,b,c. Default: any.',
+    description:
+      'Accounts that every read must contain, such as a,b,c, or any if they may change. Default: those of the first read.',
     means: 'list',
   },
   'negative-balances': {
@@ -148,10 +149,11 @@ export const checkerOptions: Readonly<Record<string, CheckerOption>> = {
     weaker: ['allow'],
   },
   delivery: {
-    checkers: ['total-queue', 'unordered-queue'],
+    checkers: ['total-queue', 'unordered-queue', 'set-full'],
     option: 'delivery',
     valueName: 'GUARANTEE',
-    description: 'Delivery guarantee of the queue. Default: exactly-once.',
+    description:
+      'Delivery guarantee of the queue. With at-least-once, a read of a set may repeat an element. Default: exactly-once.',
     values: ['exactly-once', 'at-least-once', 'at-most-once'],
     weaker: ['at-least-once', 'at-most-once'],
   },

@@ -62,27 +62,6 @@ export function chooseChecker(
   return { checker: createAll(names, options), names, model, guessed, notes };
 }
 
-/** Creates a checker like the chosen one, with another name, model or options. */
-export function createVariant(
-  chosen: ChosenChecker,
-  options: CheckerOptions,
-  changes: {
-    readonly checker?: string;
-    readonly model?: string;
-    readonly options?: CheckerOptions;
-  },
-): Checker {
-  const { checker, model } = changes;
-  if (checker === undefined && model === undefined && changes.options === undefined)
-    return chosen.checker;
-  const modelName = model ?? chosen.model;
-  return createAll(checker === undefined ? chosen.names : [checker], {
-    ...options,
-    ...changes.options,
-    ...(modelName === null ? {} : { model: modelName }),
-  });
-}
-
 function createAll(names: readonly string[], options: CheckerOptions): Checker {
   const made = Object.fromEntries(names.map((name) => [name, create(name, options)]));
   const [only, ...others] = Object.values(made);

@@ -11,8 +11,8 @@ const eventsOf = (rows: readonly Row[], more: object = {}): readonly object[] =>
 const validityOf = async (rows: readonly Row[], more?: object): Promise<string> =>
   (await check({ events: eventsOf(rows, more), firstValues: 'unknown' })).valid;
 
-const summaryOf = async (events: readonly object[]): Promise<string> =>
-  (await checkOne({ events })).verdict.summary;
+const listNotes = async (events: readonly object[]): Promise<string> =>
+  (await checkOne({ events })).notes.join();
 
 it('infers the initial value from any operation that observed it', async () => {
   const replaced: readonly Row[] = [
@@ -49,7 +49,7 @@ it.each([
     [0, 'ok', 'write', 52],
   ];
   expect(await validityOf(rows)).toBe('valid');
-  expect(await summaryOf(eventsOf(rows))).toMatch(/^if the initial value was 41, use --init 41;/);
+  expect(await listNotes(eventsOf(rows))).toMatch(/disappears with --init 41/);
 });
 
 it('does not suggest --init if another key started empty', async () => {
@@ -64,7 +64,7 @@ it('does not suggest --init if another key started empty', async () => {
       { key },
     );
   const events = [...readThenWrite('a', 41), ...readThenWrite('b', null)];
-  expect(await summaryOf(events)).toMatch(/^if the first value .* use --first-values unknown;/);
+  expect(await listNotes(events)).toMatch(/disappears with --first-values unknown/);
   expect((await check({ events, init: 41 })).valid).toBe('invalid');
   expect((await check({ events, firstValues: 'unknown' })).valid).toBe('valid');
 });
@@ -117,9 +117,11 @@ it('infers the initial values of registers in transactions', async () => {
   ];
   const summarize = async (firstValues?: string) => {
     const { files } = await check({ events: eventsOf(rows), model: 'multi-register', firstValues });
-    return files.map((file) => 'verdict' in file && file.verdict.summary)[0];
+    return files.map(
+      (file) => 'verdict' in file && [file.verdict.summary, ...file.notes].join(),
+    )[0];
   };
-  expect(await summarize()).toMatch(/^if the first value .* use --first-values unknown; otherwise/);
+  expect(await summarize()).toMatch(/disappears with --first-values unknown/);
   expect(await summarize('unknown')).toMatch(/^all /);
   expect(await summarize('{"x": 30, "y": 30}')).toMatch(/^all /);
   expect(await summarize('{"x": 30, "y": 31}')).toMatch(/^not linearizable/);

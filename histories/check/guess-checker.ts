@@ -77,7 +77,7 @@ const maxTrackedValues = 1_000_000;
 
 function collectTraits(events: Iterable<HistoryEvent>): Traits {
   const names = new Set<string>();
-  const reads = new Set<ValueKind>();
+  const reads = new Map<ValueKind, number>();
   const microOperations = new Set<string>();
   const written = new Set<string>();
   const transactionKeys = new Set<Key>();
@@ -97,7 +97,10 @@ function collectTraits(events: Iterable<HistoryEvent>): Traits {
   for (const event of events) {
     if (isFaultEvent(event)) continue;
     names.add(event.op);
-    if (event.phase === 'ok' && readOps.has(event.op)) reads.add(classifyValue(event.value));
+    if (event.phase === 'ok' && readOps.has(event.op)) {
+      const kind = classifyValue(event.value);
+      reads.set(kind, (reads.get(kind) ?? 0) + 1);
+    }
     if (event.phase === 'ok' && event.op === 'acquire' && event.value !== null) hasTokens = true;
     if (event.op === 'add' || event.op === 'remove') {
       const result = Array.isArray(event.value) ? (event.value[1] as Json) : event.value;
@@ -125,7 +128,7 @@ function collectTraits(events: Iterable<HistoryEvent>): Traits {
   }
   return {
     names,
-    reads,
+    reads: listUsualKinds(reads),
     microOperations,
     hasTokens,
     updateResults: hasBooleanElements ? new Set() : updateResults,
@@ -139,6 +142,15 @@ function collectTraits(events: Iterable<HistoryEvent>): Traits {
 }
 
 const readOps: ReadonlySet<string> = new Set(['read', 'get']);
+
+/** A few results of another type are evidence against the system, and must not change the checker. */
+function listUsualKinds(counts: ReadonlyMap<ValueKind, number>): ReadonlySet<ValueKind> {
+  const rivals: readonly ValueKind[] = ['one', 'list', 'map'];
+  const max = Math.max(...rivals.map((kind) => counts.get(kind) ?? 0));
+  return new Set(
+    [...counts.keys()].filter((kind) => !rivals.includes(kind) || counts.get(kind) === max),
+  );
+}
 
 function classifyValue(value: Json): ValueKind {
   if (value === null) return 'nothing';

@@ -4,7 +4,10 @@ import { guessFormat } from '../formats/guess.ts';
 import { formats } from '../formats/index.ts';
 import type { Keyed } from '../events/keyed.ts';
 import type { MappingFunction } from '../mapping/mapping-function.ts';
-import type { Remedy } from '../mapping/findings.ts';
+import type { Reading } from '../mapping/ambiguity.ts';
+import type { Layout } from '../mapping/layout.ts';
+import { parseResultMeanings } from '../mapping/result-meanings.ts';
+import { mapEvents } from './accesses.ts';
 import { type Mapping, mergeMappings } from '../mapping/mapping.ts';
 import { createOrderWatch } from '../events/order/order-watch.ts';
 import { normalizeEvents } from '../events/normalize-events.ts';
@@ -27,7 +30,13 @@ import { parseRenames, reinterpretEvents } from './reinterpreted-events.ts';
 /** Callbacks that are invoked while a history is read. */
 export type ReadListeners = Pick<
   ReadOptions,
-  'onNote' | 'onDoubt' | 'onMissingClient' | 'onUnrecognized' | 'onRival' | 'onLayout' | 'onRecord'
+  | 'onNote'
+  | 'onDoubt'
+  | 'onMissingClient'
+  | 'onUnrecognized'
+  | 'onAmbiguity'
+  | 'onLayout'
+  | 'onRecord'
 >;
 
 /** A history whose format is known. */
@@ -46,12 +55,12 @@ export interface OpenedHistory {
   isOrderSure(): boolean;
   /** Returns the same history, sorted in memory. */
   arranged(): OpenedHistory;
-  /** Returns the same file with additional options, or with another mapping function. */
-  reread(remedy: Remedy, mappingFunction?: MappingFunction): OpenedHistory;
-  readonly mappingFunction: MappingFunction | undefined;
+  /** Returns the same file as if the user had added the flags of a reading. */
+  reread(reading: Reading): OpenedHistory;
+  readonly flags: ReadingFlags;
 }
 
-export interface ReadingFlags {
+export interface ReadingFlags extends Pick<Reading, 'conversions'> {
   /** The model that the user chose. Its operations keep their names. */
   readonly model?: ModelEntry | undefined;
   readonly mapping?: Mapping | undefined;
@@ -63,6 +72,8 @@ export interface ReadingFlags {
   readonly sort?: 'auto' | 'no' | 'time' | undefined;
   /** Operation renames, such as `write-set=add`. */
   readonly rename?: readonly string[] | undefined;
+  /** What updates return, such as `delete=existed`. */
+  readonly results?: readonly string[] | undefined;
   readonly nilReads?: string | undefined;
   /** `unknown`, or JSON with the initial value of each key. */
   readonly firstValues?: string | undefined;
@@ -110,6 +121,7 @@ function createHistory(
   const own = model?.operations;
   const hasCustomModel = model !== undefined && !Object.values(models).includes(model);
   const rename = parseRenames(flags.rename);
+  const results = parseResultMeanings(flags.results);
   const needsReinterpreting = Object.keys(rename).length > 0 || nilReads === 'unknown';
   const isNative = format.name === 'dtest-jsonl';
   let firstValues: FirstValues | null = null;
@@ -124,6 +136,7 @@ function createHistory(
       bytesRead = 0;
       watch = createOrderWatch();
       const onBytes = (count: number): void => void (bytesRead += count);
+      let layout: Layout | undefined;
       const events = format.read(source.read(onBytes), {
         file: name,
         rename,
@@ -134,33 +147,53 @@ function createHistory(
         init: model?.name === 'kv-string' ? (flags.init ?? '') : flags.init,
         hasCustomModel,
         ...listeners,
+        onLayout(inferred) {
+          layout = inferred;
+          listeners.onLayout?.(inferred);
+        },
         watch: sort === 'auto' ? watch : undefined,
       });
       // dtest's native events already have separate keys and explicit outcomes.
       const normalized = isNative
         ? events
-        : normalizeEvents(events, { ...listeners, keyed, hasCustomModel });
+        : normalizeEvents(events, {
+            ...listeners,
+            keyed,
+            hasCustomModel,
+            own,
+            results,
+            getLayout: () => layout,
+          });
       const reinterpreted = needsReinterpreting
         ? reinterpretEvents(normalized, rename, nilReads === 'unknown' ? 'unknown' : 'nothing')
         : normalized;
-      if (flags.firstValues === undefined) return reinterpreted;
+      const converted = (flags.conversions ?? []).reduce(mapEvents, reinterpreted);
+      if (flags.firstValues === undefined) return converted;
       firstValues ??= resolveFirstValues(source, format, flags, order);
       if (firstValues.doubt !== null) listeners.onDoubt?.(firstValues.doubt);
-      return insertInitialWrites(reinterpreted, firstValues);
+      return insertInitialWrites(converted, firstValues);
     },
     isOrderSure: () => isNative || sort !== 'auto' || order !== 'file' || watch.isSure(),
     arranged: () => createHistory(source, format, flags, 'arranged'),
-    reread(remedy, mappingFunction = flags.mappingFunction) {
-      const changed = {
-        ...flags,
-        mappingFunction,
-        mapping: mergeMappings(mapping ?? {}, remedy),
-        sort: remedy.sort ?? sort,
-        init: remedy.init ?? flags.init,
-      };
+    reread(reading) {
+      const changed = addFlags(flags, reading);
       return createHistory(source, format, changed, changed.sort === 'time' ? 'time' : 'file');
     },
-    mappingFunction: flags.mappingFunction,
+    flags,
+  };
+}
+
+function addFlags(flags: ReadingFlags, reading: Reading): ReadingFlags {
+  return {
+    ...flags,
+    mapping: mergeMappings(flags.mapping ?? {}, reading),
+    sort: reading.sort ?? flags.sort,
+    rename: [...(flags.rename ?? []), ...(reading.rename ?? [])],
+    results: [...(flags.results ?? []), ...(reading.results ?? [])],
+    firstValues: reading.firstValues ?? flags.firstValues,
+    nilReads: reading.nilReads ?? flags.nilReads,
+    init: reading.options?.init ?? flags.init,
+    conversions: reading.conversions ?? [],
   };
 }
 

@@ -61,18 +61,16 @@ const begunBefore = keyed([
 
 it('suggests an initial value if that explains every violation', async () => {
   const summaryOf = async (events: readonly object[]): Promise<unknown> =>
-    (await check({ events })).files.map((file) => 'verdict' in file && file.verdict.summary)[0];
-  expect(await summaryOf(begunBefore)).toMatch(
-    /^if the first value .* use --first-values unknown; otherwise/,
-  );
-  expect(await summaryOf(begunBefore.slice(0, 2))).toMatch(
-    /^if the initial value was 41, use --init 41;/,
-  );
+    (await check({ events })).files.map(
+      (file) => 'verdict' in file && [file.verdict.summary, ...file.notes].join(),
+    )[0];
+  expect(await summaryOf(begunBefore)).toMatch(/disappears with --first-values unknown/);
+  expect(await summaryOf(begunBefore.slice(0, 2))).toMatch(/disappears with --init 41/);
   const late = keyed([
     ['write', 'a', 3],
     ['read', 'a', 41],
   ]);
-  expect(await summaryOf(late)).toMatch(/^not linearizable/);
+  expect(await summaryOf(late)).toMatch(/^not linearizable(?!.*disappears)/);
 });
 
 it('starts each key with the given value, or with the value read before any write', async () => {

@@ -3,8 +3,7 @@ import type { JsonObject } from '../../core/json.ts';
 import type { ReadDiagnostics, CheckOutcome } from './check-request.ts';
 
 /**
- * Returns an `unknown` result if parts of the history were not recognized, and otherwise null. No
- * verdict on a history that may have been misread can be trusted, whether valid or invalid.
+ * Returns an `unknown` result if parts of the history were not recognized, and otherwise null.
  */
 export function rejectUnrecognized(
   { unrecognized, notes }: ReadDiagnostics,
@@ -21,6 +20,18 @@ export function rejectUnrecognized(
     operations,
     notes: [...others, ...new Set(notes)],
   };
+}
+
+/** Whether nothing that was not recognized can have caused a violation. */
+export function areContained({ unrecognized }: ReadDiagnostics): boolean {
+  return unrecognized.every(({ isContained = false }) => isContained);
+}
+
+/** The notes of a violation that was found in spite of unrecognized input. */
+export function describeContained({ unrecognized }: ReadDiagnostics): readonly string[] {
+  return unrecognized.map(
+    (each) => `${describeUnrecognized(each)}; the violation does not depend on it`,
+  );
 }
 
 /** A problem as `--json` shows it. `options` are the advised flags. */

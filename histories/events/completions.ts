@@ -1,11 +1,12 @@
 import { pushAll } from '../../core/arrays.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
-import { type Json, isObject } from '../../core/json.ts';
+import type { Json } from '../../core/json.ts';
 import { Batches } from '../batches.ts';
-import { operationsWithInput, definiteRefusals } from '../mapping/conventions.ts';
+import { operationsWithInput, definiteRefusals, isRefusal } from '../mapping/conventions.ts';
+import { type ResultOptions, UpdateResults } from './update-results.ts';
 
-export interface CompletionOptions {
-  readonly onNote?: ((note: string) => void) | undefined;
+export interface CompletionOptions extends ResultOptions {
+  readonly hasCustomModel?: boolean | undefined;
   /** Called with missing information that could explain an apparent violation. */
   readonly onDoubt?: ((doubt: string) => void) | undefined;
 }
@@ -38,8 +39,8 @@ function findOperationsWithoutInput(beginning: readonly HistoryEvent[]): Readonl
 }
 
 /**
- * Returns the events with two corrections: an input that only the completion has is copied to its
- * invocation, and an `ok` completion with the result `false` becomes `fail` or `info`.
+ * Returns the events with three corrections: the results of updates are labeled, an input that only the completion has
+ * is copied to its invocation, and an `ok` completion with the result `false` becomes `fail` or `info`.
  */
 export function interpretCompletions(
   events: Batches<HistoryEvent>,
@@ -52,15 +53,19 @@ export function interpretCompletions(
 function* interpretBatches(
   events: Batches<HistoryEvent>,
   beginning: readonly HistoryEvent[],
-  { onNote, onDoubt }: CompletionOptions,
+  options: CompletionOptions,
 ): Generator<readonly HistoryEvent[]> {
+  const { onNote, onDoubt } = options;
+  const results = options.hasCustomModel === true ? null : new UpdateResults(beginning, options);
   const waiting = createInputBuffer(findOperationsWithoutInput(beginning));
   /** Processes whose open invocation has the input `false`, which the completion may repeat. */
   const hasFalseInput = new Set<number>();
   let refused = 0;
   const interpretBatch = (batch: readonly HistoryEvent[]): readonly HistoryEvent[] => {
     const ready: HistoryEvent[] = [];
-    for (const event of batch) {
+    for (const recorded of batch) {
+      const event =
+        results === null || isFaultEvent(recorded) ? recorded : results.convert(recorded);
       const interpreted = isFaultEvent(event) ? event : interpretRefusal(event, hasFalseInput);
       if (interpreted !== event) refused++;
       if (waiting.concerns(interpreted)) pushAll(ready, waiting.take(interpreted));
@@ -97,12 +102,6 @@ function interpretRefusal(event: OpEvent, hasFalseInput: Set<number>): OpEvent {
   return indeterminateIfFalse.has(op)
     ? { ...event, phase: 'info', error: 'returned false' }
     : event;
-}
-
-const names = ['ok', 'success', 'succeeded', 'applied', 'swapped'] as const;
-
-function isRefusal(value: Json): boolean {
-  return value === false || (isObject(value) && names.some((name) => value[name] === false));
 }
 
 /** Buffers events while an invocation waits for its input. */

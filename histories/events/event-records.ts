@@ -4,13 +4,7 @@ import { BadInput, type SourceLocation } from '../bad-input.ts';
 import { pairOfKey } from './keyed.ts';
 import { type Lane, createLanes } from './lanes.ts';
 import type { LooseEvent, LooseItem, NemesisLine } from './loose-event.ts';
-import {
-  type EventType,
-  isPlainNegative,
-  nonEventTypes,
-  parseEventType,
-} from '../mapping/conventions.ts';
-import { readPath, translateValue } from '../mapping/layout.ts';
+import { type EventType, nonEventTypes } from '../mapping/conventions.ts';
 import { formatValue } from '../mapping/mapping.ts';
 import type { Invocation } from '../mapping/record-decoder.ts';
 import { ProcessMap } from './process-map.ts';
@@ -80,16 +74,10 @@ export function createEventReader(pass: FilePass): EventReader {
 
 function readType(record: HistoryRecord, pass: FilePass): EventType | null {
   const { fields, where } = record;
-  const { get, findings } = pass.decoder;
-  const written = get.type(fields) ?? undefined;
-  const type = parseEventType(written);
-  const [field] = pass.layout.fields.type;
-  if (type === 'fail' && field !== undefined) {
-    if (isPlainNegative(written)) findings.doubtFailure(field.path, written, where.line);
-    else if (translateValue(field, readPath(fields, field.segments)) === undefined)
-      findings.noteFailure(field.path, written, where.line);
-  }
+  const type = pass.decoder.readType(fields, where.line);
   if (type !== undefined) return type;
+  const { get } = pass.decoder;
+  const written = get.type(fields) ?? undefined;
   const parts = [get.process, get.operation, get.input].filter(
     (read) => read(fields) !== undefined,
   );

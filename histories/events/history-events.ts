@@ -46,14 +46,14 @@ export function convertRecords(
       const { by, items, note } = arrange(readAll(all, readEvent));
       const conflicts = new TimeConflicts(by === 'index' ? 'indexes' : 'lines');
       for (const item of items) if (!isNemesisLine(item)) conflicts.take(item);
-      for (const rival of conflicts.rivals) options.onRival?.(rival);
+      for (const each of conflicts.ambiguities) options.onAmbiguity?.(each);
       return pairOrdered(items, note);
     }
     const conflicts = new TimeConflicts('lines');
     const read = watch === undefined ? readEvent : watchOrder(watch, conflicts, readEvent);
     const end = (): readonly string[] => {
       watch?.end();
-      for (const rival of conflicts.rivals) options.onRival?.(rival);
+      for (const each of conflicts.ambiguities) options.onAmbiguity?.(each);
       const doubt = watch?.doubt() ?? null;
       if (doubt === null) return [];
       options.onDoubt?.(doubt);

@@ -1,16 +1,12 @@
 import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
 import { Batches } from '../batches.ts';
 import { type CompletionOptions, interpretCompletions } from './completions.ts';
-import type { ReadOptions } from './read-options.ts';
-import { createIncrementConverter } from './increments.ts';
 import { type EventTransform, type Keyed, findKeyedConflict, createKeySplitter } from './keyed.ts';
 import { lazily } from '../record.ts';
 import { createTransactionRenamer } from './transactions.ts';
 
 export interface NormalizeOptions extends CompletionOptions {
   readonly keyed: Keyed;
-  readonly hasCustomModel?: boolean | undefined;
-  readonly onUnrecognized?: ReadOptions['onUnrecognized'];
 }
 
 /** The meaning of the values is inferred from this many events. */
@@ -35,11 +31,9 @@ export function normalizeEvents(
       const conflict = findKeyedConflict(beginning);
       if (conflict !== null) options.onUnrecognized?.(conflict);
     }
-    const counter = options.hasCustomModel === true ? null : createIncrementConverter(beginning);
-    const change = split ?? counter ?? createTransactionRenamer(beginning);
+    const change = split ?? createTransactionRenamer(beginning);
     if (change === null) return interpretCompletions(all, beginning, options);
-    if (change === counter) onNote?.('guessed that an increment without an amount adds 1');
-    else if (split === null)
+    if (split === null)
       onNote?.(
         'all operations are treated as transactions, because their values are micro-operations',
       );

@@ -1,10 +1,10 @@
-import type { Json } from '../../core/json.ts';
 import type { LooseEvent } from './loose-event.ts';
 import type { MappingFunction } from '../mapping/mapping-function.ts';
-import type { Rival, Unrecognized } from '../mapping/findings.ts';
+import type { Unrecognized } from '../mapping/findings.ts';
 import type { Layout } from '../mapping/layout.ts';
 import type { Mapping } from '../mapping/mapping.ts';
-import type { OpNaming } from '../mapping/op-names.ts';
+import type { Ambiguity } from '../mapping/ambiguity.ts';
+import type { DecodeOptions } from '../mapping/record-decoder.ts';
 import type { OrderWatch } from './order/order-watch.ts';
 import type { HistoryRecord } from '../record.ts';
 
@@ -14,7 +14,7 @@ import type { HistoryRecord } from '../record.ts';
  */
 export type ReadingOrder = 'file' | 'arranged' | 'time';
 
-export interface ReadOptions extends OpNaming {
+export interface ReadOptions extends DecodeOptions {
   /** The file's name, for messages. */
   readonly file: string;
   readonly order?: ReadingOrder | undefined;
@@ -29,14 +29,10 @@ export interface ReadOptions extends OpNaming {
   readonly mapping?: Mapping | undefined;
   /** Replaces the inference of fields. */
   readonly mappingFunction?: MappingFunction | undefined;
-  /** The value of an object before any write, if the user gave one. */
-  readonly init?: Json | undefined;
-  /** Whether a custom model interprets inputs and outputs. */
-  readonly hasCustomModel?: boolean | undefined;
   /** Called with each field or value that could change the verdict, at the latest when reading ends. */
   readonly onUnrecognized?: ((unrecognized: Unrecognized) => void) | undefined;
-  /** Called with each other reading that a signal in the file suggests, when reading ends. */
-  readonly onRival?: ((rival: Rival) => void) | undefined;
+  /** Called with each question that the file leaves open, at the latest when reading ends. */
+  readonly onAmbiguity?: ((ambiguity: Ambiguity) => void) | undefined;
   /** Called once with the complete mapping, in formats whose records have named fields. */
   readonly onLayout?: ((layout: Layout) => void) | undefined;
   /** Called with each client record and the events that it became. */

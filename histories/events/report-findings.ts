@@ -4,7 +4,7 @@ import type { Layout } from '../mapping/layout.ts';
 import { formatValue, roles } from '../mapping/mapping.ts';
 
 /**
- * Reports the guesses, notes, rival readings and unrecognized input found while reading a file to the
+ * Reports the guesses, notes, ambiguities and unrecognized input found while reading a file to the
  * callbacks in `options`.
  */
 export function reportFindings(findings: Findings, options: ReadOptions): void {
@@ -14,7 +14,7 @@ export function reportFindings(findings: Findings, options: ReadOptions): void {
   listGuesses('guessed fields (change with --map)', findings.guessedFields);
   listGuesses('guessed values (change with --map-value)', findings.guessedValues);
   for (const note of findings.notes) options.onNote?.(note);
-  for (const rival of findings.rivals.values()) options.onRival?.(rival);
+  for (const each of findings.ambiguities.values()) options.onAmbiguity?.(each);
   // An unknown field often explains the other problems, so those come second.
   const { true: fields = [], false: others = [] } = Object.groupBy(
     findings.unrecognized,

@@ -14,6 +14,7 @@ const known = (name: string): Guess => ({ kind: 'known', name });
 export function guessFormat(fileName: string, beginning: string): Guess {
   const text = beginning.trimStart();
   if (text === '') return fileName.endsWith('.edn') ? known('jepsen-edn') : known('dtest-jsonl');
+  if (/^<(?:!doctype )?html/i.test(text)) return { kind: 'unknown', reason: webPageReason };
   const found = signatures.find(([, pattern]) => pattern.test(text));
   if (found !== undefined) return known(found[0]);
   const firstLine = text.split('\n', 1)[0] ?? '';
@@ -29,6 +30,9 @@ export function guessFormat(fileName: string, beginning: string): Guess {
       `it is ${JSON.stringify(firstLine.slice(0, 60))}; use --write-mapping, or name a format with --format`,
   };
 }
+
+const webPageReason =
+  "expected a history, got a web page; Porcupine's visualization has only descriptions of the operations, so save the operations themselves as JSON";
 
 const signatures: readonly (readonly [string, RegExp])[] = [
   ['jepsen-text', /^:?[^\s:]+[\t ]+:(?:invoke|ok|fail|info)[\t ]/],

@@ -8,6 +8,7 @@ import { parseJson } from '../json.ts';
 import { LineSplitter } from './lines.ts';
 import { quote } from '../mapping/findings.ts';
 import { type HistoryRecord, lazily } from '../record.ts';
+import { ifSo } from '../mapping/ambiguity.ts';
 
 /**
  * Reads JSON objects: one per line (the fastest), in one array, or concatenated over several lines,
@@ -72,16 +73,16 @@ function unwrap(records: Batches<HistoryRecord>, options: ReadOptions): Batches<
 /** A number beside the history, or a scalar that is named like `--init`, may be its value. Null is the default. */
 function reportInitialValues(fields: JsonObject, options: ReadOptions): void {
   if (options.init !== undefined) return;
-  for (const [name, init] of Object.entries(fields)) {
+  for (const [name, init = null] of Object.entries(fields)) {
     if (isObject(init)) reportInitialValues(init, options);
     const isNamed = name.toLowerCase().startsWith('init');
     if (typeof init === 'object' || (!isNamed && typeof init !== 'number')) continue;
-    options.onRival?.({
-      problem: `${quote(name)}: ${quote(init)} beside the history may be the initial value`,
-      remedy: { init },
+    options.onAmbiguity?.({
+      question: `is ${quote(name)}: ${quote(init)} beside the history the initial value?`,
+      assumed: { options: { init: null } },
+      alternatives: ifSo({ options: { init } }),
       threatens: isNamed ? 'either' : 'invalid',
-      isSpeculative: !isNamed,
-      choice: { condition: `if ${quote(name)} is the initial value`, otherwise: { init: null } },
+      kind: isNamed ? 'independent' : 'unlikely',
     });
   }
 }

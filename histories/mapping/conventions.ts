@@ -1,7 +1,8 @@
 // The built-in mapping: conventional field names and values. Names are compared after
 // `normalizeName`, and the likelier name comes first.
-import type { Json } from '../../core/json.ts';
+import { type Json, isObject } from '../../core/json.ts';
 import { type Role, formatValue } from './mapping.ts';
+import { isZero } from './layout.ts';
 
 /** Removes letter case and punctuation, so that `clientId`, `client_id` and `Client ID` are equal. */
 export function normalizeName(name: string): string {
@@ -153,10 +154,11 @@ function tabulate<Meaning extends string>(
   );
 }
 
+const errorWords = 'error err exception';
 const outcomeWords = {
   ok: 'ok okay success succeed succeeded successful ack acked committed',
   fail: 'fail failed failure reject rejected refused nack aborted abort assumed-fail',
-  info: 'info unknown timeout timed-out crash crashed indeterminate maybe error err exception ambiguous pending',
+  info: `info unknown timeout timed-out crash crashed indeterminate maybe ambiguous pending ${errorWords}`,
 };
 const returnWords =
   'return returned ret response responded resp respond reply replied complete completed completion done end ended finish finished result';
@@ -187,8 +189,9 @@ export const errorValues: SignalTable = tabulate<OutcomeSignal>({
   'not-found': notFoundWords,
 });
 
-export const mayMeanNotFound =
-  /no.?key|not.?found|no.?such|not.?exist|missing|absent|empty|\b(?:nil|null|none|undefined)\b|\D404\b/i;
+/** An error that says that no answer arrived. Any other error of a read may be an answer: "no such key". */
+export const transportError =
+  /timed?.?out|deadline|cancel|unavailable|unreachable|connection (?:refused|reset|closed|lost)|econn|broken pipe|\beof\b/i;
 
 /** The boolean fields that report an outcome, with what `true` asserts. */
 export const outcomeFlags = tabulate({
@@ -246,7 +249,7 @@ export const operationsWithInput: ReadonlySet<string> = new Set(
   splitWords('write put append add remove enqueue push cas transfer txn broadcast'),
 );
 
-/** Operations whose output the built-in checkers ignore. */
+/** Operations whose output is usually only an acknowledgement. */
 export const updates: ReadonlySet<string> = new Set(
   splitWords('write put append add remove enqueue push cas delete'),
 );
@@ -289,9 +292,11 @@ export function isPlainNegative(value: Json | undefined): boolean {
   return /^(?:false|failed|failure|assumed-fail)$/i.test(formatValue(value));
 }
 
-/** Whether a value is a placeholder such as `NotFound`, `(nil)` or `<empty>`. */
-export function isNotFoundWord(value: Json): value is string {
-  return typeof value === 'string' && value.length < 30 && mayMeanNotFound.test(value);
+/** Whether an outcome says that something went wrong, but not what. */
+export function isVagueFailure(value: Json | undefined): boolean {
+  return (
+    isPlainNegative(value) || splitWords(errorWords).includes(formatValue(value).toLowerCase())
+  );
 }
 
 /** After a server error, the outcome is indeterminate. Other statuses mean what the service decides. */
@@ -302,4 +307,18 @@ export function guessHttpOutcome(
   const status = formatValue(value);
   if (status === '404' && queries.has(op)) return 'not-found';
   return /^5\d\d$/.test(status) ? 'info' : undefined;
+}
+
+/** Whether the output of an update says no more than that it succeeded. */
+export function isAcknowledgement(output: Json): boolean {
+  return (
+    isZero(output) || (lookUpValue(statusValues, output) === 'ok' && typeof output !== 'number')
+  );
+}
+
+const successFlags = ['ok', 'success', 'succeeded', 'applied', 'swapped'] as const;
+
+/** Whether the result of an update is a negative response. */
+export function isRefusal(value: Json): boolean {
+  return value === false || (isObject(value) && successFlags.some((name) => value[name] === false));
 }

@@ -1,11 +1,6 @@
 import type { Json } from '../../core/json.ts';
-import { type Mapping, formatValue } from './mapping.ts';
-
-/** Options with which a file is read differently. */
-export interface Remedy extends Pick<Mapping, 'fields' | 'values'> {
-  readonly sort?: 'time' | 'no' | undefined;
-  readonly init?: Json | undefined;
-}
+import { type Ambiguity, type Reading, ifSo, translate } from './ambiguity.ts';
+import { formatValue } from './mapping.ts';
 
 /** A field or value that dtest does not understand and that could change the verdict. */
 export interface Unrecognized {
@@ -13,30 +8,21 @@ export interface Unrecognized {
   /** The first line that shows the problem. */
   readonly line?: number;
   readonly problem: string;
-  /** Remedies that the data may confirm. None is shown before it has been tested. */
-  readonly candidates?: readonly Remedy[];
-}
-
-/** A second reading of the file, for which another signal speaks. It matters if it changes the verdict. */
-export interface Rival {
-  readonly problem: string;
-  readonly remedy: Remedy;
-  /** The verdict that it could overturn. */
-  readonly threatens: 'valid' | 'invalid' | 'either';
-  /** No signal speaks for it, so it is mentioned only if it makes an invalid history valid. */
-  readonly isSpeculative?: boolean;
-  /** If only the user can decide: when the remedy is right, and what confirms the first reading. */
-  readonly choice?: { readonly condition: string; readonly otherwise: Remedy };
+  /** The value, if it is an unknown outcome. */
+  readonly value?: Json | undefined;
+  /** Whether the operations concerned were made indeterminate, so that they cannot cause a violation. */
+  readonly isContained?: boolean;
+  /** Readings that the data may confirm. None is shown before it has been tested. */
+  readonly candidates?: readonly Reading[];
 }
 
 const maxUnrecognized = 20;
-const maxRivals = 100;
 const maxGuessedValues = 12;
 
 /** Collects the problems and guesses of one pass through a file, each once. */
 export class Findings {
   readonly unrecognized = new Map<string, Unrecognized>();
-  readonly rivals = new Map<string, Rival>();
+  readonly ambiguities = new Map<string, Ambiguity>();
   /** `ROLE=FIELD`, as `--map` takes it. */
   readonly guessedFields = new Set<string>();
   /** `FIELD:VALUE=MEANING`, as `--map-value` takes it. */
@@ -48,24 +34,28 @@ export class Findings {
 
   /** Keeps the first problem of each `kind`. */
   report(kind: string, problem: Unrecognized): void {
-    if (this.unrecognized.has(kind) || this.unrecognized.size >= maxUnrecognized) return;
-    this.unrecognized.set(kind, problem);
+    if (this.unrecognized.has(kind)) return;
+    if (this.unrecognized.size < maxUnrecognized) this.unrecognized.set(kind, problem);
+    // The limit must not hide the only problem that could cause a violation.
+    else if (problem.isContained !== true) this.unrecognized.set('last', problem);
   }
 
-  addRival(rival: Rival, id = JSON.stringify(rival.remedy)): void {
-    if (!this.rivals.has(id) && this.rivals.size < maxRivals) this.rivals.set(id, rival);
+  addAmbiguity(ambiguity: Ambiguity, id = JSON.stringify(ambiguity.alternatives)): void {
+    if (!this.ambiguities.has(id)) this.ambiguities.set(id, ambiguity);
   }
 
   /** Recorders also write a plain negative, such as `"ok": false`, after a timeout. */
   doubtFailure(path: string, value: Json | undefined, line: number, op?: string): void {
     const field = op === undefined ? path : `${path}@${op}`;
     const id = `${field}:${formatValue(value)}`;
-    if (this.rivals.has(id) || this.definiteFailures.has(id)) return;
-    const problem = `line ${line}: ${quote(path)}: ${quote(value)} was taken for a definite failure`;
-    const condition = 'if such an operation may have taken effect, as after a timeout';
-    const choice = { condition, otherwise: translate(field, value, 'fail') };
-    const remedy = translate(field, value, 'info');
-    this.addRival({ problem, remedy, threatens: 'invalid', choice }, id);
+    if (this.ambiguities.has(id) || this.definiteFailures.has(id)) return;
+    this.ambiguities.set(id, {
+      question: `line ${line}: can an operation with ${quote(path)}: ${quote(value)} have taken effect, as after a timeout?`,
+      assumed: translate(field, value, 'fail'),
+      alternatives: ifSo(translate(field, value, 'info')),
+      threatens: 'invalid',
+      kind: 'dominant',
+    });
   }
 
   noteFailure(path: string, value: Json | undefined, line: number): void {
@@ -76,7 +66,7 @@ export class Findings {
   trustFailure(path: string, value: Json | undefined, op?: string): void {
     const id = `${op === undefined ? path : `${path}@${op}`}:${formatValue(value)}`;
     this.definiteFailures.add(id);
-    this.rivals.delete(id);
+    this.ambiguities.delete(id);
   }
 
   guessValue(field: string, value: Json | undefined, meaning: string): void {
@@ -96,9 +86,4 @@ function shorten(text: string): string {
 /** Formats a value or field name as JSON for a message, shortened if it is long. */
 export function quote(value: Json | undefined): string {
   return shorten(JSON.stringify(value ?? null));
-}
-
-/** The remedy that gives one value of a field a meaning. */
-export function translate(field: string, value: Json | undefined, meaning: string): Remedy {
-  return { values: { [field]: { [formatValue(value)]: meaning } } };
 }

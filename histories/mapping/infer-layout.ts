@@ -11,13 +11,18 @@ import { type Mapping, formatValue, splitScope } from './mapping.ts';
 
 /**
  * Infers a file's layout from its first records and the user's mapping: whether records are events
- * or whole operations, and what each field means. Throws `BadInput` if the records are neither.
+ * or whole operations, and what each field means. Throws `BadInput` if the records are neither,
+ * unless there is a `defaultShape`.
  */
-export function inferLayout(beginning: readonly HistoryRecord[], mapping: Mapping): Layout {
+export function inferLayout(
+  beginning: readonly HistoryRecord[],
+  mapping: Mapping,
+  defaultShape: Layout['shape'] | null = null,
+): Layout {
   const all = beginning.map(({ fields }) => fields);
   const clients = all.filter(({ process }) => process !== 'nemesis');
   const finder = new FieldFinder(clients.length === 0 ? all : clients, mapping);
-  const shape = inferShape(finder);
+  const shape = inferShape(finder) ?? defaultShape;
   if (shape === null) throw describeUnknownLayout(beginning);
   const isEtcd = inferEtcd(finder);
   const envelopes: Envelopes = isEtcd ? {} : inferValues(finder);

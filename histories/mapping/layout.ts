@@ -40,6 +40,11 @@ export interface Layout {
   readonly mapping: Mapping;
 }
 
+/** In the layouts of dtest, Jepsen and etcd, conventions answer most questions that a custom one leaves open. */
+export function isCustomLayout(layout: Layout | undefined): boolean {
+  return layout?.dialect === 'custom' || layout?.dialect === 'function';
+}
+
 /** Returns the value at a path of nested fields, or undefined if it is missing. */
 export function readPath(record: JsonObject, segments: readonly string[]): Json | undefined {
   let value: Json | undefined = record;
@@ -54,7 +59,8 @@ export function readPath(record: JsonObject, segments: readonly string[]): Json 
 
 /**
  * Returns what the field's value mapping translates a value to, or undefined if it has no entry for
- * the value. Unless the value is data, entries that differ only in letter case match too, if they agree.
+ * the value. Unless the value is data, entries that differ only in letter case match too, if they agree,
+ * and `*` in an entry matches any text.
  */
 export function translateValue(
   { values, isData }: Pick<Field, 'values' | 'isData'>,
@@ -66,8 +72,25 @@ export function translateValue(
   if (isData === true) return undefined;
   const lower = text.toLowerCase();
   const [first, ...others] = Object.keys(values).filter((each) => each.toLowerCase() === lower);
-  const translation = first === undefined ? undefined : values[first];
+  if (first === undefined) {
+    if (isBlank(value)) return undefined;
+    return Object.entries(values).find(([pattern]) => matchesPattern(text, pattern))?.[1];
+  }
+  const translation = values[first];
   return others.every((other) => values[other] === translation) ? translation : undefined;
+}
+
+function matchesPattern(text: string, pattern: string): boolean {
+  const [prefix = '', ...parts] = pattern.split('*');
+  const suffix = parts.pop();
+  if (suffix === undefined || !text.startsWith(prefix)) return false;
+  let position = prefix.length;
+  for (const part of parts) {
+    const found = text.indexOf(part, position);
+    if (found < 0) return false;
+    position = found + part.length;
+  }
+  return text.slice(position).endsWith(suffix);
 }
 
 /** Whether the user has given a value an outcome for some operation. */

@@ -34,7 +34,7 @@ export interface Mapping {
    * elements. Of several fields, the first that a record has is used; outcome fields are combined.
    */
   readonly fields?: Readonly<Partial<Record<Role, string | readonly string[]>>> | undefined;
-  /** Translations by field, such as `{ status: { 504: 'info' } }`. `result@cas` gives the outcomes of cas only. */
+  /** Translations by field, such as `{ status: { 504: 'info' } }`. `result@cas` gives the outcomes of cas only. In an error or an outcome, `*` matches any text. */
   readonly values?: Readonly<Record<string, ValueMap>> | undefined;
   /** The unit of numeric times. Default: inferred from the field's name or magnitude. */
   readonly timeUnit?: TimeUnit | undefined;

@@ -1,10 +1,9 @@
 // A mapping function may use a field for the results of reads, and drop what updates return in it.
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
-import { queries, updates } from './conventions.ts';
+import { isAcknowledgement, queries, updates } from './conventions.ts';
 import { quote } from './findings.ts';
 import { isBlank, readPath } from './layout.ts';
 import { formatValue } from './mapping.ts';
-import { isAcknowledgement } from './value-audit.ts';
 import { findStandardOpName } from './op-names.ts';
 
 /** The fields of a record, and the successful operation or completion that a mapping made of them. */

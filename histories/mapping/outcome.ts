@@ -5,28 +5,35 @@ import {
   type SignalTable,
   conventionalNames,
   decidePhase,
+  definiteRefusals,
   errorValues,
   findSignalTable,
   guessHttpOutcome,
   isOutcomeField,
   isPlainNegative,
+  isVagueFailure,
   lookUpValue,
-  mayMeanNotFound,
   normalizeName,
   outcomes,
   queries,
   statusValues,
+  transportError,
 } from './conventions.ts';
-import { type Findings, quote, translate } from './findings.ts';
+import { type Findings, quote } from './findings.ts';
 import {
   type Field,
   type Getter,
   type Layout,
+  compileGetter,
   compileRawGetter,
   isBlank,
+  isCustomLayout,
   translateValue,
 } from './layout.ts';
 import { formatValue } from './mapping.ts';
+import { type Ambiguity, type Reading, ifSo, translate } from './ambiguity.ts';
+import { ReadErrors, maxPatterns, toErrorPattern } from './read-errors.ts';
+import type { FileTotals } from './unknown-field.ts';
 
 export interface DecodedOutcome {
   readonly phase: 'ok' | 'fail' | 'info';
@@ -35,6 +42,10 @@ export interface DecodedOutcome {
   /** No field states the outcome, so success is assumed. */
   readonly isAssumed: boolean;
   readonly error: string | undefined;
+  /** Whether the outcome is `not-found`. */
+  readonly isAbsent: boolean;
+  /** The path of the field that decided, unless the type did. */
+  readonly decidedBy: string | undefined;
 }
 
 interface Completion {
@@ -76,10 +87,13 @@ interface KnownOutcome extends Omit<Completion, 'line'> {
 
 const maxKnownOutcomes = 16;
 
-const uncheckedAbsence =
-  'a delete that found nothing counts as a successful delete; whether its key was absent is not checked';
-
-const plain = { hasNoOutput: false, isAssumed: false, error: undefined };
+const plain = {
+  hasNoOutput: false,
+  isAssumed: false,
+  error: undefined,
+  isAbsent: false,
+  decidedBy: undefined,
+};
 const unqualified: Readonly<Record<Completion['type'], DecodedOutcome>> = {
   ok: { ...plain, phase: 'ok' },
   fail: { ...plain, phase: 'fail' },
@@ -95,10 +109,15 @@ export class OutcomeDecoder {
   private readonly errorSources: Source[];
   private readonly scopedSources: readonly Source[];
   private readonly known: KnownOutcome[] = [];
+  private readonly getKey: Getter;
+  private readonly readErrors = new ReadErrors();
+  /** Questions about reads that failed without an error text. */
+  private readonly unexplainedFailures = new Map<Json | undefined, Ambiguity>();
 
   constructor(layout: Layout, findings: Findings) {
     this.layout = layout;
     this.findings = findings;
+    this.getKey = compileGetter(layout.fields.key);
     this.sources = layout.fields.outcome.map((field) => createSource(field));
     this.errorSources = layout.fields.error.map((field) => createSource(field, errorValues));
     this.scopedSources = (layout.scoped ?? []).map((field) => createSource(field));
@@ -124,6 +143,10 @@ export class OutcomeDecoder {
       if (source.field.op !== completion.op) continue;
       const given = this.readGiven({ source, value: source.get(record), completion });
       if (given === undefined) continue;
+      // A flag is also false after an error, so the other fields still count.
+      const isFlag = given.value === false && !definiteRefusals.has(completion.op);
+      if (isFlag && this.sources.some(({ field }) => field.path === source.field.path))
+        return this.combine(record, completion, this.readError(record, completion), given);
       // A read that timed out may have the same placeholder as one that found nothing.
       const isPlaceholder =
         given.signal === 'not-found' &&
@@ -159,10 +182,14 @@ export class OutcomeDecoder {
     record: JsonObject,
     completion: Completion,
     error: Statement | undefined,
+    scoped?: Statement,
   ): DecodedOutcome {
     const statements: Statement[] = [];
     for (const source of this.sources) {
-      const statement = this.readStatement({ source, value: source.get(record), completion });
+      const statement =
+        scoped?.source.field.path === source.field.path
+          ? { ...scoped, source }
+          : this.readStatement({ source, value: source.get(record), completion });
       if (statement?.signal === 'ok') source.confirmed.add(completion.op);
       if (statement !== undefined) statements.push(statement);
       else if (error === undefined && completion.type === 'return') {
@@ -173,11 +200,78 @@ export class OutcomeDecoder {
     const decisive = chooseStatement(statements, error, completion.op);
     const isDeclared = completion.type !== 'return' && decisive?.isGiven !== true;
     if (decisive === undefined || (isDeclared && !this.overridesType(decisive))) {
+      if (completion.type !== 'ok') this.reviewError(record, error, statements);
       return { ...unqualified[completion.type], error: text };
     }
-    this.compareSignals(decisive, error === undefined ? statements : [...statements, error]);
+    this.compareSignals(
+      record,
+      decisive,
+      error === undefined ? statements : [...statements, error],
+    );
     for (const statement of statements) this.reviewFailure(statement, decisive);
+    if (!decisive.isGiven && decisive.signal !== 'not-found') {
+      this.reviewError(record, error, statements);
+      if (error === undefined) this.reviewNegative(decisive, statements);
+    }
     return this.resolve(decisive, text);
+  }
+
+  private reviewError(
+    record: JsonObject,
+    error: Statement | undefined,
+    others: readonly Statement[],
+  ): void {
+    const isTimeout = ({ signal, value }: Statement): boolean =>
+      signal === 'info' && (value === true || transportError.test(formatValue(value)));
+    if (error === undefined || error.signal === 'fail' || others.some(isTimeout)) return;
+    const { source, value, completion } = error;
+    this.readErrors.take({
+      ...completion,
+      path: source.field.path,
+      value,
+      key: this.getKey(record),
+    });
+  }
+
+  /** A bare "no" is read in the weakest way, as indeterminate. It may say more. */
+  private reviewNegative(decisive: Statement, all: readonly Statement[]): void {
+    const { source, value, signal, completion } = decisive;
+    const { op, line } = completion;
+    if (signal === 'ok' || this.layout.dialect === 'function') return;
+    const mean = (outcome: string): Reading =>
+      translate(`${source.field.path}@${op}`, value, outcome);
+    const ask = (...alternatives: Ambiguity['alternatives']): Ambiguity => ({
+      question: `line ${line}: what does ${describe(decisive)} say about this ${op}?`,
+      assumed: mean('info'),
+      alternatives,
+      threatens: 'valid',
+      kind: alternatives.length === 1 ? 'dominant' : 'independent',
+    });
+    const absent = { condition: 'if it found nothing', reading: mean('not-found') };
+    if (signal !== 'refused') {
+      if (queries.has(op) && isVagueFailure(value) && !this.unexplainedFailures.has(value))
+        this.unexplainedFailures.set(value, ask(absent));
+      return;
+    }
+    if (decidePhase(signal, op) !== 'info') return;
+    const failed = { condition: 'if it certainly had no effect', reading: mean('fail') };
+    const succeeded = { condition: 'if it succeeded anyway', reading: mean('ok') };
+    const isConfirmed = completion.type === 'ok' || all.some((each) => each.signal === 'ok');
+    const others = [...(op === 'delete' ? [absent] : []), ...(isConfirmed ? [succeeded] : [])];
+    this.findings.addAmbiguity(ask(queries.has(op) ? absent : failed, ...others));
+  }
+
+  /** The flag such as `found`, if the records have one. */
+  findPresenceFlag(): Field | undefined {
+    return this.sources.find(({ signals }) => signals.get('false') === 'not-found')?.field;
+  }
+
+  /** The fields that report outcomes and errors, including those that were adopted. */
+  listFields(): Record<'outcome' | 'error', readonly Field[]> {
+    return {
+      outcome: this.sources.map(({ field }) => field),
+      error: this.errorSources.map(({ field }) => field),
+    };
   }
 
   private reviewFailure(statement: Statement, decisive: Statement): void {
@@ -197,7 +291,7 @@ export class OutcomeDecoder {
   }
 
   /** Reports a second field that contradicts the one that decides the outcome. */
-  private compareSignals(decisive: Statement, all: readonly Statement[]): void {
+  private compareSignals(record: JsonObject, decisive: Statement, all: readonly Statement[]): void {
     const { signal, value, isGiven, completion } = decisive;
     if (isGiven || (signal !== 'fail' && signal !== 'info')) return;
     const success = all.find((each) => each.signal === 'ok');
@@ -209,14 +303,18 @@ export class OutcomeDecoder {
     const other = success ?? all.find((each) => each.signal === 'info' && signal === 'fail');
     if (other === undefined || lookUpValue(statusValues, other.value) === signal) return;
     const { source, value: changed } = success === undefined ? other : decisive;
-    const problem =
-      success === undefined
-        ? `${describe(decisive)} may not be definite, given ${describe(other)}`
-        : `${describe(decisive)} and ${describe(other)} disagree`;
-    this.findings.addRival({
-      problem: `line ${completion.line}: ${problem}`,
-      remedy: translate(source.field.path, changed, other.signal),
+    // A read has no effect either way.
+    if (success === undefined && queries.has(completion.op)) return;
+    const isOverflow =
+      this.findings.ambiguities.size >= maxPatterns && this.errorSources.includes(source);
+    const pattern = isOverflow ? '*' : toErrorPattern(changed, this.getKey(record));
+    const doubt = success === undefined ? 'can it have taken effect?' : 'did it succeed?';
+    this.findings.addAmbiguity({
+      question: `line ${completion.line}: this operation has ${describe(decisive)}, but also ${describe(other)}; ${doubt}`,
+      assumed: translate(decisive.source.field.path, value, signal),
+      alternatives: ifSo(translate(source.field.path, pattern, other.signal)),
       threatens: success === undefined ? 'invalid' : 'valid',
+      kind: 'dominant',
     });
   }
 
@@ -228,8 +326,12 @@ export class OutcomeDecoder {
     });
   }
 
-  /** Reports outcome fields that are `ok` in some records and missing in others. */
-  finish(): void {
+  /** Reports the failed reads that may be answers, and outcome fields that only some successes have. */
+  finish({ hasEmptyResults }: FileTotals): void {
+    this.readErrors.finish(this.findings, isCustomLayout(this.layout));
+    // A recorder that reports an absent key as a success does not also report it as a failure.
+    if (!hasEmptyResults)
+      for (const each of this.unexplainedFailures.values()) this.findings.addAmbiguity(each);
     for (const { field, confirmed, omitted } of this.sources) {
       for (const [op, line] of omitted) {
         // Go omits `"ok": false`, possibly in every cas of a file.
@@ -251,10 +353,6 @@ export class OutcomeDecoder {
       const signal = lookUpValue(source.signals, value) ?? 'info';
       const statement = this.readGiven(observed) ?? { ...observed, signal, isGiven: false };
       if (statement.signal === 'none' || statement.signal === 'ok') continue;
-      const isOpen = !statement.isGiven && signal === 'info' && completion.type === 'return';
-      if (isOpen && queries.has(completion.op) && mayMeanNotFound.test(formatValue(value))) {
-        this.reportValue(statement, 'may mean that the key has no value');
-      }
       return statement;
     }
     return undefined;
@@ -272,7 +370,7 @@ export class OutcomeDecoder {
     // Jepsen's type is the outcome; only an HTTP error status casts doubt on it.
     if (this.layout.dialect === 'jepsen' && !/^[45]\d\d$/.test(formatValue(value)))
       return undefined;
-    this.reportValue(observed, 'is not a known outcome');
+    this.reportValue(observed, 'is not a known outcome', true);
     return { ...observed, signal: 'info', isGiven: true };
   }
 
@@ -300,21 +398,27 @@ export class OutcomeDecoder {
   private resolve(statement: Statement, error: string | undefined): DecodedOutcome {
     const { source, value, signal, isGiven, completion } = statement;
     const { op } = completion;
-    const isAmbiguous = signal === 'refused' && (queries.has(op) || op === 'contains');
+    const isAmbiguous = signal === 'refused' && op === 'contains';
     if (isAmbiguous) {
-      this.reportValue(statement, `may mean that the ${op} failed or found nothing`);
+      this.reportValue(statement, `may mean that the ${op} failed or found nothing`, true);
     }
     const phase = decidePhase(signal, op);
     const meaning = signal === 'not-found' ? signal : phase;
     if (!isGiven && !isAmbiguous && value !== meaning)
       this.findings.guessValue(source.field.path, value, meaning);
-    if (signal === 'not-found' && op === 'delete') this.findings.notes.add(uncheckedAbsence);
     const explanation = phase === 'ok' ? undefined : `${source.field.path}: ${formatValue(value)}`;
     const hasNoOutput = queries.has(op) ? signal === 'not-found' : source.field.op !== undefined;
-    return { phase, hasNoOutput, isAssumed: false, error: error ?? explanation };
+    return {
+      phase,
+      hasNoOutput,
+      isAssumed: false,
+      error: error ?? explanation,
+      isAbsent: signal === 'not-found',
+      decidedBy: source.field.path,
+    };
   }
 
-  private reportValue(observed: Observation, problem: string): void {
+  private reportValue(observed: Observation, problem: string, isContained = false): void {
     const { source, value, completion } = observed;
     const { path } = source.field;
     const meaning = guessHttpOutcome(value, completion.op);
@@ -322,6 +426,8 @@ export class OutcomeDecoder {
       field: path,
       line: completion.line,
       problem: `${describe(observed)} ${problem}`,
+      value,
+      isContained,
       candidates: meaning ? [translate(path, value, meaning)] : [],
     });
   }
@@ -350,7 +456,9 @@ function chooseStatement(
   }
   // `"found": false` on an update is only the zero value of a field that is meant for reads.
   const notFound = statements.find(
-    ({ signal, value }) => signal === 'not-found' && (queries.has(op) || value !== false),
+    ({ signal, value, isGiven }) =>
+      signal === 'not-found' &&
+      (queries.has(op) || value !== false || (isGiven && op === 'delete')),
   );
   return find('info') ?? find('fail') ?? error ?? notFound ?? find('refused') ?? find('ok');
 }

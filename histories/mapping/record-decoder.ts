@@ -2,10 +2,17 @@ import type { Key } from '../../core/event.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { sameData } from '../../core/same-data.ts';
 import { BadInput } from '../bad-input.ts';
-import type { ReadOptions } from '../events/read-options.ts';
-import { type OpNames, createOpNames } from './op-names.ts';
+import { ifSo } from './ambiguity.ts';
+import { type OpNames, type OpNaming, createOpNames } from './op-names.ts';
 import { type HistoryRecord, minRecordedOperations } from '../record.ts';
-import { type EventType, operationsWithInput, queries, updates } from './conventions.ts';
+import {
+  type EventType,
+  isPlainNegative,
+  operationsWithInput,
+  parseEventType,
+  queries,
+  updates,
+} from './conventions.ts';
 import { FieldAudit } from './field-audit.ts';
 import { Findings, quote } from './findings.ts';
 import {
@@ -17,6 +24,8 @@ import {
   isBlank,
   isZero,
   nameField,
+  readPath,
+  translateValue,
 } from './layout.ts';
 import { type Role, formatValue, roles } from './mapping.ts';
 import { type DecodedOutcome, OutcomeDecoder } from './outcome.ts';
@@ -39,6 +48,13 @@ export interface DecodedRecord {
   readonly outcome: DecodedOutcome | undefined;
 }
 
+export interface DecodeOptions extends OpNaming {
+  /** The value of an object before any write, if the user gave one. */
+  readonly init?: Json | undefined;
+  /** Whether a custom model interprets inputs and outputs. */
+  readonly hasCustomModel?: boolean | undefined;
+}
+
 /** The invocation that a completion belongs to. */
 export type Invocation = Pick<DecodedRecord, 'op' | 'key' | 'input'>;
 
@@ -49,12 +65,14 @@ export class RecordDecoder {
   readonly get: Readonly<Record<Role, Getter>>;
   private readonly layout: Layout;
   private readonly init: Json | undefined;
-  private readonly names: OpNames;
+  readonly names: OpNames;
   private readonly fieldAudit: FieldAudit;
   /** A custom model defines its own inputs and outputs. */
   private readonly valueAudit: ValueAudit | undefined;
   /** Reads the output of an update, which is its input field only if no other field is an output. */
   private readonly getOwnOutput: Getter;
+  /** The operations whose output the user ignores. */
+  private readonly ignoredOutputs: readonly string[];
   private readonly nodes = new Set<Json | undefined>();
   private readonly totals = new FileTotals();
   private completions = 0;
@@ -63,7 +81,7 @@ export class RecordDecoder {
   /** Whether an operation failed for which, unlike for a cas, that is no ordinary result. */
   private hasError = false;
 
-  constructor(layout: Layout, options: ReadOptions) {
+  constructor(layout: Layout, options: DecodeOptions) {
     this.layout = layout;
     this.init = options.init;
     this.names = createOpNames(options);
@@ -72,6 +90,11 @@ export class RecordDecoder {
     const { input, output } = layout.fields;
     const isOwn = ({ path }: Field): boolean => input.every((field) => field.path !== path);
     this.getOwnOutput = compileGetter(output.some(isOwn) ? output.filter(isOwn) : output);
+    const suffix = `:${nameField(layout, 'output')}`;
+    this.ignoredOutputs = (layout.mapping.ignore ?? [])
+      .filter((name) => name.endsWith(suffix) && options.hasCustomModel !== true)
+      .map((name) => name.slice(0, -suffix.length))
+      .filter((op) => updates.has(op));
     this.outcomes = new OutcomeDecoder(layout, this.findings);
     this.fieldAudit = new FieldAudit({
       dialect: layout.dialect,
@@ -112,11 +135,7 @@ export class RecordDecoder {
       op: named === undefined ? undefined : op,
       key: get.key(fields) ?? undefined,
       input,
-      output:
-        outcome &&
-        (outcome.hasNoOutput
-          ? this.readNothing(fields, op)
-          : this.readOutput(fields, op, invocation)),
+      output: outcome && this.readResult(fields, op, outcome, invocation),
       missingTime: this.findMissingTime(fields, kind),
     };
     const key = expectKey(context.key, record);
@@ -144,18 +163,34 @@ export class RecordDecoder {
     };
   }
 
+  /** Returns the type of an event, or undefined if it has no known one. */
+  readType(fields: JsonObject, line: number): EventType | undefined {
+    const written = this.get.type(fields);
+    const type = parseEventType(written);
+    const field = this.layout.fields.type[0];
+    if (type !== 'fail' || field === undefined) return type;
+    if (isPlainNegative(written)) this.findings.doubtFailure(field.path, written, line);
+    else if (translateValue(field, readPath(fields, field.segments)) === undefined)
+      this.findings.noteFailure(field.path, written, line);
+    return type;
+  }
+
   /** Completes the findings. */
   finish(): void {
     this.fieldAudit.finish(this.totals, this.findings);
-    this.outcomes.finish();
+    this.outcomes.finish(this.totals);
     this.valueAudit?.finish(this.totals);
     this.doubtStatedFailures();
     const [node] = this.layout.fields.node;
     if (node === undefined || node.source === 'given' || this.totals.hasKeys) return;
     if (this.layout.dialect !== 'custom' || this.nodes.size < 2) return;
-    const problem = `no field is the key, and ${quote(node.path)} was taken for a server`;
-    const remedy = { fields: { key: node.path } };
-    this.findings.addRival({ problem, remedy, threatens: 'invalid' });
+    this.findings.addAmbiguity({
+      question: `no field is named as the key; is it ${quote(node.path)}?`,
+      assumed: { fields: { node: node.path } },
+      alternatives: ifSo({ fields: { key: node.path } }),
+      threatens: 'invalid',
+      kind: 'independent',
+    });
   }
 
   /** A recorder that never reports an indeterminate outcome may call a timeout a failure. */
@@ -169,7 +204,8 @@ export class RecordDecoder {
 
   /** Whether the input field of a read contains its output or a zero value, not an argument. */
   private isPlaceholder(input: Json, op: string, kind: RecordKind): boolean {
-    if (this.layout.dialect !== 'custom' || !queries.has(op)) return false;
+    if (input === null || this.layout.dialect !== 'custom') return false;
+    if (!queries.has(op) && !this.isBuiltInDelete(op)) return false;
     return isZero(input) || (kind !== 'invoke' && !hasSeparateOutput(this.layout));
   }
 
@@ -221,6 +257,27 @@ export class RecordDecoder {
     return input ?? (isZero(replacement) ? input : replacement);
   }
 
+  private isBuiltInDelete(op: string): boolean {
+    return op === 'delete' && this.valueAudit !== undefined;
+  }
+
+  private readResult(
+    fields: JsonObject,
+    op: string,
+    outcome: DecodedOutcome,
+    invocation?: Invocation,
+  ): Json | undefined {
+    const isDelete = this.isBuiltInDelete(op);
+    if (isDelete && outcome.isAbsent) return { existed: false };
+    if (outcome.hasNoOutput) return this.readNothing(fields, op);
+    const output = this.readOutput(fields, op, invocation);
+    // The result false is a refusal, which is a part of the outcome.
+    if (this.ignoredOutputs.includes(op) && output !== false) return null;
+    const flag = isDelete && isZero(output) ? this.outcomes.findPresenceFlag() : undefined;
+    const isPresent = flag && readPath(fields, flag.segments);
+    return typeof isPresent === 'boolean' ? Number(isPresent) : output;
+  }
+
   private readOutput(fields: JsonObject, op: string, invocation?: Invocation): Json | undefined {
     // A client that chooses the value itself records it in the completion.
     if (invocation?.input === null && operationsWithInput.has(op))
@@ -232,6 +289,7 @@ export class RecordDecoder {
   private readNothing(fields: JsonObject, op: string): Json {
     const placeholder = queries.has(op) ? (this.get.output(fields) ?? null) : null;
     if (sameData(placeholder, this.init ?? null)) return placeholder;
+    if (this.init === '' && queries.has(op)) return '';
     if (!this.hasPlaceholder && placeholder !== null && this.layout.dialect === 'function') {
       this.hasPlaceholder = true;
       this.reportPlaceholder(op, placeholder);
@@ -244,12 +302,13 @@ export class RecordDecoder {
     const problem = `the mapping takes a ${op} of ${quote(init)} for 'not-found', which is checked as null`;
     if (!isBlank(init)) this.findings.notes.add(problem);
     if (this.init !== undefined) return;
-    const choice = {
-      condition: `if ${quote(init)} is the value of an absent key`,
-      otherwise: { init: null },
-    };
-    const remedy = { init };
-    this.findings.addRival({ problem, remedy, choice, threatens: 'invalid', isSpeculative: true });
+    this.findings.addAmbiguity({
+      question: `is ${quote(init)} the value of an absent key?`,
+      assumed: { options: { init: null } },
+      alternatives: ifSo({ options: { init } }),
+      threatens: 'invalid',
+      kind: 'independent',
+    });
   }
 
   private inspect(fields: JsonObject, context: RecordContext): void {

@@ -21,7 +21,7 @@ export class TimeFields {
   private readonly layout: Layout;
   private readonly findings: Findings;
   private readonly clock: Clock;
-  private readonly units: Readonly<Record<TimeRole | 'duration', TimeUnit>>;
+  readonly units: Readonly<Record<TimeRole | 'duration', TimeUnit>>;
 
   constructor(layout: Layout, sample: readonly JsonObject[], findings: Findings) {
     this.layout = layout;

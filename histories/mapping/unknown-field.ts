@@ -64,6 +64,7 @@ class Counts {
 export class FileTotals extends Counts {
   hasTimes = false;
   hasResults = false;
+  hasEmptyResults = false;
   hasNumberKeys = false;
   hasStringKeys = false;
 
@@ -80,6 +81,7 @@ export class FileTotals extends Counts {
     if (input !== null) tally.input.isFilled = true;
     if (output !== null) tally.output.isFilled = true;
     this.hasResults ||= queries.has(op ?? '') && !isZero(output);
+    this.hasEmptyResults ||= context.isOk && isZero(output) && queries.has(op ?? '');
   }
 }
 

@@ -2,27 +2,26 @@ import type { Json, JsonObject } from '../../core/json.ts';
 import { sameData } from '../../core/same-data.ts';
 import {
   definiteRefusals,
-  isNotFoundWord,
-  lookUpValue,
+  isAcknowledgement,
   operationsWithInput,
   porcupineOperations,
   queries,
-  statusValues,
   updates,
 } from './conventions.ts';
-import { type Findings, type Unrecognized, quote, translate } from './findings.ts';
+import { type Findings, type Unrecognized, quote } from './findings.ts';
 import {
   type Getter,
   type Layout,
   compileGetter,
   hasSeparateOutput,
   isBlank,
-  isTranslated,
+  isCustomLayout,
   isZero,
   nameField,
 } from './layout.ts';
 import type { Role } from './mapping.ts';
 import type { FileTotals, RecordContext } from './unknown-field.ts';
+import { hasInterpretedResult } from './result-meanings.ts';
 
 /** Finds inputs and outputs that the built-in checkers would drop or misread. */
 export class ValueAudit {
@@ -38,14 +37,12 @@ export class ValueAudit {
   private writesScalars = false;
   private writesStructures = false;
   private structuredRead: RecordContext | undefined;
-  private readonly writtenWords = new Set<string>();
-  /** Each with the operation that returned it. */
-  private readonly readWords = new Map<string, string>();
+  private readsScalars = false;
 
   constructor(layout: Layout, findings: Findings) {
     this.layout = layout;
     this.findings = findings;
-    this.isCustom = layout.dialect === 'custom' || layout.dialect === 'function';
+    this.isCustom = isCustomLayout(layout);
     const isSeparate = hasSeparateOutput(layout);
     this.updatesHaveOutput = isSeparate || layout.shape === 'events';
     const isGuessed = isSeparate && layout.fields.output[0]?.source !== 'given';
@@ -82,8 +79,6 @@ export class ValueAudit {
       if (typeof input !== 'object') this.writesScalars = true;
       else if (input !== null) this.writesStructures = true;
     }
-    if (!queries.has(op))
-      for (const word of [input].flat()) if (isWord(word)) this.writtenWords.add(word);
     // Porcupine's numbers are only a convention: 2 may be a get or a delete.
     const isMisnumbered = op === 'get' ? !isZero(input) : op === 'append' && isBlank(input);
     if (isMisnumbered && this.layout.fields.operation[0]?.values === porcupineOperations) {
@@ -106,19 +101,18 @@ export class ValueAudit {
       this.report('input', 'argument', { line, problem, candidates });
     }
     if (!this.isCustom || output === null) return;
-    if (isWord(output)) this.readWords.set(output, op);
-    else if (typeof output === 'object' && (op === 'read' || op === 'get'))
-      this.structuredRead ??= context;
+    if (typeof output !== 'object') this.readsScalars ||= !isZero(output);
+    else if (op === 'read' || op === 'get') this.structuredRead ??= context;
   }
 
   private checkUpdate(op: string, { input = null, output = null, line }: RecordContext): void {
-    if (output === input || (input === null && op !== 'delete')) return;
+    if (output === null || output === input || input === null) return;
+    if (hasInterpretedResult(op, this.layout)) return;
     if (isAcknowledgement(output) || sameData(input, output)) return;
     // If the expected value has its own field, the completion of a cas repeats only the new one here.
     const isSplit = this.layout.fields.expected.length > 0 && !hasSeparateOutput(this.layout);
     if (op === 'cas' && isSplit && Array.isArray(input) && sameData(input[1], output)) return;
     const field = nameField(this.layout, 'output');
-    if (this.layout.mapping.ignore?.includes(`${op}:${field}`) === true) return;
     const isSum = op === 'add' && typeof output === 'number';
     if (!this.isCustom && !isSum) {
       this.findings.notes.add(`the output of ${op} differs from its input and is not checked`);
@@ -142,24 +136,15 @@ export class ValueAudit {
       if (input?.isFilled || (layout.shape === 'events' && output?.isFilled)) continue;
       this.report('input', 'missing', { line, problem: `no field contains the input of ${op}` });
     }
-    if (structuredRead !== undefined && this.writesScalars && !this.writesStructures) {
+    if (
+      structuredRead !== undefined &&
+      this.writesScalars &&
+      !this.writesStructures &&
+      !this.readsScalars
+    ) {
       const { op, output, line } = structuredRead;
       const problem = `this ${op} returns ${quote(output)}, but only single values are written`;
       this.report('output', 'structured', { line, problem });
-    }
-    const field = nameField(layout, 'output');
-    for (const [word, op] of this.readWords) {
-      if (this.writtenWords.has(word) || isTranslated(layout, word)) continue;
-      const isNothing = isNotFoundWord(word);
-      this.findings.addRival({
-        problem: `${op} returned ${quote(word)}, which was never written and may not be a value`,
-        remedy: translate(`${field}@${op}`, word, isNothing ? 'not-found' : 'info'),
-        threatens: 'invalid',
-        choice: {
-          condition: `if ${quote(word)} means ${isNothing ? '"nothing"' : 'an error'}`,
-          otherwise: translate(`${field}@${op}`, word, 'ok'),
-        },
-      });
     }
   }
 
@@ -173,19 +158,3 @@ const casFlags = [
   { 0: 'fail', 1: 'ok' },
   { 0: 'ok', 1: 'fail' },
 ];
-
-/** Whether a value may be a placeholder for "nothing" or for an error. */
-function isWord(value: Json): value is string {
-  if (typeof value !== 'string' || value.length >= 30 || /\d$/.test(value))
-    return isNotFoundWord(value);
-  const [first] = /^\W*[A-Za-z]+/.exec(value) ?? [];
-  const signal = lookUpValue(statusValues, value) ?? lookUpValue(statusValues, first);
-  return signal === 'info' || signal === 'fail' || isNotFoundWord(value);
-}
-
-/** Whether the output of an update says no more than that it succeeded. */
-export function isAcknowledgement(output: Json): boolean {
-  return (
-    isZero(output) || (lookUpValue(statusValues, output) === 'ok' && typeof output !== 'number')
-  );
-}

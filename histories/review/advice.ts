@@ -1,10 +1,10 @@
 // Finds flags that resolve unrecognized input. A flag is advised only if the history supports it.
-import { type Access, isRecentWrite } from '../mapping/draft/read-back.ts';
-import type { Remedy, Unrecognized } from '../mapping/findings.ts';
-import { formatValue, mergeMappings } from '../mapping/mapping.ts';
+import { type Reading, mergeReadings } from '../mapping/ambiguity.ts';
+import type { Unrecognized } from '../mapping/findings.ts';
+import { formatValue } from '../mapping/mapping.ts';
 import { type Operation, operationsOf } from '../../core/history.ts';
 import type { Json } from '../../core/json.ts';
-import { shellQuote } from '../../core/shell-quote.ts';
+import { listFlags } from './reading-flags.ts';
 import { isRead } from '../check/accesses.ts';
 import { ensureOrdered } from '../check/in-order.ts';
 import { isInputError } from '../check/input-errors.ts';
@@ -12,7 +12,7 @@ import type { OpenedHistory } from '../check/opened-history.ts';
 
 /** How plausible a history is if it is read in one way. */
 interface Trial {
-  readonly remedy: Remedy;
+  readonly reading: Reading;
   readonly problems: readonly Unrecognized[];
   readonly reads: number;
   /** The reads that return the latest or a concurrent write, or nothing before the first write. */
@@ -22,10 +22,19 @@ interface Trial {
   readonly isWipedOut: boolean;
 }
 
+/** A read or a write, with its key and its value as text. */
+interface Access {
+  readonly key: string;
+  readonly value: string;
+  readonly start: number;
+  readonly end: number;
+}
+
 /** Each trial reads the whole file. */
 const maxBytes = 20_000_000;
 const maxTrials = 16;
 const maxFlags = 3;
+const maxRecentWrites = 40;
 /** The rest leaves room for the violations that the check is meant to find. */
 const minHitRate = 0.8;
 const minSuccessRate = 0.2;
@@ -37,41 +46,15 @@ export function findAdvice(history: OpenedHistory, signal?: AbortSignal): readon
     if (signal?.aborted === true) break;
     current = improve(history, current);
     if (current?.problems.length !== 0) continue;
-    const { hits, reads, isReadBack, isWipedOut, remedy } = current;
-    if (isReadBack && !isWipedOut && hits >= minHitRate * reads) return formatRemedy(remedy);
+    const { hits, reads, isReadBack, isWipedOut, reading } = current;
+    if (isReadBack && !isWipedOut && hits >= minHitRate * reads) return listFlags(reading);
     break;
   }
   return ['--write-mapping'];
 }
 
-/** Counts the reads that return no recent write of their key. Undefined if the file is too large or unreadable. */
-export function countUnexplainedReads(history: OpenedHistory): number | undefined {
-  const trial = history.bytes <= maxBytes ? runTrial(history, {}) : undefined;
-  return trial && countMisses(trial);
-}
-
 function countMisses({ reads, hits }: Trial): number {
   return reads - hits;
-}
-
-export function mergeRemedies(base: Remedy, added: Remedy): Remedy {
-  const { fields, values } = mergeMappings(base, added);
-  return { ...base, ...added, fields, values, sort: added.sort ?? base.sort };
-}
-
-/** The flags of a remedy, quoted for a shell. */
-export function formatRemedy({ fields = {}, values = {}, sort, init }: Remedy): readonly string[] {
-  const roles = Object.entries(fields).map(([role, path]) => `${role}=${[path].flat().join()}`);
-  const translations = Object.entries(values).map(([field, meanings]) => {
-    const pairs = Object.entries(meanings).map(([from, to]) => `${from}=${formatValue(to)}`);
-    return `${field}:${pairs.join(',')}`;
-  });
-  return [
-    ...roles.map((role) => `--map ${shellQuote(role)}`),
-    ...translations.map((translation) => `--map-value ${shellQuote(translation)}`),
-    ...(sort === undefined ? [] : [`--sort ${sort}`]),
-    ...(init === undefined ? [] : [`--init ${shellQuote(JSON.stringify(init))}`]),
-  ];
 }
 
 /** Adds the candidate that explains more reads than any other. */
@@ -80,7 +63,7 @@ function improve(history: OpenedHistory, current: Trial): Trial | undefined {
     .flatMap(({ candidates = [] }) => candidates.map((candidate) => ({ candidate, candidates })))
     .slice(0, maxTrials)
     .flatMap(({ candidate, candidates }) => {
-      const trial = runTrial(history, mergeRemedies(current.remedy, candidate));
+      const trial = runTrial(history, mergeReadings(current.reading, candidate));
       // The meaning of an outcome follows from its words. Any other role needs evidence.
       const isOutcome = candidate.fields === undefined || 'outcome' in candidate.fields;
       const isBetter = trial !== undefined && trial.isReadBack && trial.hits > current.hits;
@@ -99,21 +82,21 @@ function improve(history: OpenedHistory, current: Trial): Trial | undefined {
   return isTied ? undefined : best?.trial;
 }
 
-/** Returns undefined if the file cannot be read with the remedy. */
-function runTrial(history: OpenedHistory, remedy: Remedy): Trial | undefined {
+/** Returns undefined if the file cannot be read with the reading. */
+function runTrial(history: OpenedHistory, reading: Reading): Trial | undefined {
   const problems: Unrecognized[] = [];
   const onUnrecognized = (problem: Unrecognized): void => void problems.push(problem);
   try {
-    const ordered = ensureOrdered(history.reread(remedy));
+    const ordered = ensureOrdered(history.reread(reading));
     const operations = operationsOf({ events: () => ordered.events({ onUnrecognized }) });
-    return { remedy, problems, ...measure(operations) };
+    return { reading, problems, ...measure(operations) };
   } catch (error) {
     if (isInputError(error)) return undefined;
     throw error;
   }
 }
 
-function measure(operations: readonly Operation[]): Omit<Trial, 'remedy' | 'problems'> {
+function measure(operations: readonly Operation[]): Omit<Trial, 'reading' | 'problems'> {
   const reads: Access[] = [];
   const writes: Access[] = [];
   for (const { invoke, complete: completion } of operations) {
@@ -129,7 +112,7 @@ function measure(operations: readonly Operation[]): Omit<Trial, 'remedy' | 'prob
   for (const [key, all] of byKey) all.unshift({ key, value: nothing, start: -1, end: -1 });
   const hits = reads.filter((read) => {
     const all = byKey.get(read.key);
-    return all === undefined ? read.value === nothing : isRecentWrite(read, all, 0);
+    return all === undefined ? read.value === nothing : isRecentWrite(read, all);
   });
   const isWipedOut = [...Map.groupBy(operations, ({ invoke }) => invoke.op)].some(([op, all]) => {
     const successes = all.filter(({ complete }) => complete?.phase === 'ok').length;
@@ -146,4 +129,18 @@ const nothing = 'null';
 
 function formatResult(value: Json): string {
   return value === '' ? nothing : JSON.stringify(value);
+}
+
+/** Whether a read returns a write that no other had replaced. The writes are those of its key, sorted by their start. */
+function isRecentWrite(read: Access, writes: readonly Access[]): boolean {
+  let low = 0;
+  for (let high = writes.length; low < high;) {
+    const middle = (low + high) >> 1;
+    if ((writes[middle] as Access).start <= read.end) low = middle + 1;
+    else high = middle;
+  }
+  const recent = writes.slice(Math.max(0, low - maxRecentWrites), low);
+  const countLater = ({ end }: Access): number =>
+    recent.filter((write) => write.start > end && write.end < read.start).length;
+  return recent.some((write) => write.value === read.value && countLater(write) === 0);
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { MappingFunction } from '../mapping/mapping-function.ts';
-import { checkRecords } from '../../api/testing/check-text.ts';
+import { checkRecords, followChoices } from '../../api/testing/check-text.ts';
 import { type Row, get, put, read, sequence, write } from '../../api/testing/records.ts';
 import type { CheckOptions } from '../../api/check/check.ts';
 
@@ -38,17 +38,17 @@ describe('a number with any name beside the history', () => {
     checkRecords([{ ...fields, operations: sequence({ f: 'add', value: 1 }, read(11)) }]);
   const others = { seed: 1, nodes: 3, clients: 4, seconds: 60 };
 
-  it('needs a decision if it makes the history valid', async () => {
+  it('is a hint if it makes the history valid', async () => {
     expect((await check({ ...others, start_value: 10, limit: 5 })).verdict).toMatchObject({
-      valid: 'unknown',
-      details: { choices: [{ flags: '--init 10' }, { flags: '--init null' }] },
+      valid: 'invalid',
+      details: { choices: [{ flags: '--init 10' }] },
     });
   });
 
   it('gets no note otherwise', async () => {
     const { verdict, notes } = await check(others);
     expect(verdict.valid).toBe('invalid');
-    expect(notes.join()).not.toContain('may be the initial value');
+    expect(notes.join()).not.toContain('the initial value');
   });
 });
 
@@ -56,10 +56,7 @@ it('says if the evidence comes from another reading', async () => {
   const ok = { status: 'ok' };
   const failed = put(2, { status: 'failed', error: 'no reply' });
   const { notes } = await checkRecords(sequence(put(1, ok), failed, get(3, ok)));
-  expect(notes.slice(-2)).toEqual([
-    expect.stringContaining('the verdict is the same with --map-value'),
-    expect.stringContaining('the evidence below shows the history as read with those flags'),
-  ]);
+  expect(notes.at(-1)).toContain('the evidence shows it as read with --map-value');
 });
 
 describe('advice', () => {
@@ -133,17 +130,17 @@ describe('two signals that disagree', () => {
   it.each<[readonly Row[], RegExp, readonly Row[], string]>([
     [
       sequence(put(1, ok), failed, get(2, ok)),
-      /"status": "failed" may not be definite, given "error": "no reply"/,
+      /"status": "failed", but also "error": "no reply"/,
       sequence(put(1, ok), failed, get(3, ok)),
       'invalid',
     ],
     [
       sequence(put(1, ok), put(2, { ...ok, unknown: true }), get(1, ok)),
-      /"unknown": true and "status": "ok" disagree/,
+      /"unknown": true, but also "status": "ok"/,
       sequence(put(1, ok), put(2, { ...ok, unknown: true }), get(2, ok)),
       'valid',
     ],
-    [late(1), /lines and the times disagree.*--sort no.*--sort time/, late(2), 'valid'],
+    [late(1), /lines and the times disagree.*--sort time.*--sort no/, late(2), 'valid'],
     [
       late(1)
         .map((row, index) => ({ ...row, index }))
@@ -159,19 +156,6 @@ describe('two signals that disagree', () => {
     expect((await checkRecords(settled)).verdict.valid).toBe(valid);
   });
 });
-
-/** The verdict, and then the verdict after each choice that it offers. */
-async function followChoices(records: readonly Row[], call: CheckOptions = {}): Promise<string[]> {
-  const { verdict } = await checkRecords(records, call);
-  const verdicts: string[] = [verdict.valid];
-  for (const { flags } of (verdict.details?.choices ?? []) as readonly { flags: string }[]) {
-    const mapValue = flags
-      .split(/ (?=--)/)
-      .map((flag) => flag.replace(/^--map-value '?(.*?)'?$/, '$1'));
-    verdicts.push((await checkRecords(records, { ...call, mapValue })).verdict.valid);
-  }
-  return verdicts;
-}
 
 describe('a failure whose effect is read', () => {
   const cas = (more: Row): Row => ({ op: 'cas', key: 'k', old: 1, new: 2, ...more });
@@ -242,20 +226,17 @@ describe('a failure whose effect is read', () => {
 
 describe('a result that was never written', () => {
   it.each<[unknown, CheckOptions, readonly string[]]>([
-    ['timeout', {}, ['unknown', 'valid', 'invalid']],
-    ['E_GONE', {}, ['unknown', 'valid', 'invalid', 'invalid']],
-    [-1, { model: 'kv' }, ['unknown', 'valid', 'invalid', 'invalid']],
+    ['timeout', {}, ['unknown', 'valid', 'invalid', 'invalid']],
+    ['E_GONE', {}, ['invalid', 'valid']],
+    [-1, { model: 'kv' }, ['invalid', 'valid']],
     [99, {}, ['invalid']],
-  ])('is a question only if it is unlike the values: %s', async (result, call, verdicts) => {
-    const records = sequence(put(1), get(1), get(result), put(2), get(2));
-    expect(await followChoices(records, call)).toEqual(verdicts);
-  });
-
-  it('is a question if it is also the input of a write to another key', async () => {
-    const values = Array.from({ length: 8 }, (_, n) => put(n));
-    const records = sequence(...values, put('E_GONE', { key: 'other' }), get('E_GONE'), get(7));
-    expect(await followChoices(records)).toEqual(['unknown', 'valid', 'invalid', 'invalid']);
-  });
+  ])(
+    'is a question if it names an error, and a hint if it may be a marker: %s',
+    async (result, call, verdicts) => {
+      const records = sequence(put(1), get(1), get(result), put(2), get(2));
+      expect(await followChoices(records, call)).toEqual(verdicts);
+    },
+  );
 
   it('does not turn a read that timed out into one that found nothing', async () => {
     const records = sequence(get(-1), put(1), get(-1, { error: 'timeout' }), get(1));
@@ -314,4 +295,76 @@ describe('events with one field for starts and another for ends', () => {
     const { notes } = await checkRecords(record((id) => id, ['invocation', 'completion']));
     expect(notes.join()).not.toContain('time=');
   });
+});
+
+describe('an error of a read', () => {
+  const lose = (more: Row): readonly Row[] => sequence(put(1), get(1), get(null, more));
+
+  it.each<Row>([
+    { error: 'mongo: no documents in result' },
+    { exception: "KeyError: 'k'" },
+    { err: { code: 5, text: 'code=5, request 8f3a21' } },
+    { error: 100 },
+    { status: 'error', error: 'Zeile fehlt' },
+    { status: 'error' },
+    { ok: false },
+    { ok: false, error: 'cache miss' },
+  ])('is a question if it may be the only sign of a lost write: %j', async (more) => {
+    expect(await followChoices(lose(more))).toEqual(['unknown', 'invalid', 'valid']);
+    expect(await followChoices(sequence(get(null, more), put(1), get(1)))).toEqual(['valid']);
+    expect(await followChoices(sequence(put(1), get(null, more), put(2), get(1)))).toEqual([
+      'invalid',
+    ]);
+  });
+
+  it.each<[string, readonly Row[]]>([
+    ['says that no answer came', lose({ error: 'read tcp: i/o timeout' })],
+    ['comes with such a status', lose({ status: 'timeout', error: 'gave up' })],
+    [
+      'also ends a write',
+      sequence(put(1), get(1), get(null, { error: 'shed' }), put(2, { error: 'shed' })),
+    ],
+  ])('is no question if it %s', async (_, records) => {
+    expect(await followChoices(records)).toEqual(['valid']);
+  });
+
+  it('is one question for all keys that it names, and the one that matters', async () => {
+    const rows = Array.from({ length: 150 }, (_, n) => {
+      const key = `user/${n}`;
+      return [
+        get(null, { key, error: 'warming up' }),
+        put(n, { key }),
+        get(n, { key }),
+        get(null, { key, error: `${key} is gone` }),
+      ];
+    });
+    expect(await followChoices(sequence(...rows.flat()))).toEqual(['unknown', 'invalid', 'valid']);
+  });
+
+  it('is not taken for an answer together with the flag that it sets', async () => {
+    const rows = [
+      get(null, { ok: false }),
+      put(1),
+      get(null, { ok: false, error: 'timeout' }),
+      get(1, { ok: true }),
+    ];
+    expect(await followChoices(sequence(...rows))).toEqual(['valid']);
+  });
+});
+
+it('asks about a flag that is false in every successful write', async () => {
+  const more = { status: 'ok', applied: false };
+  const records = sequence(put(1, more), put(2, more), get(1, { status: 'ok' }));
+  expect(await followChoices(records)).toEqual(['unknown', 'invalid', 'invalid', 'valid']);
+});
+
+it.each<[string, Row]>([
+  ['an unknown status', put(9, { status: 'wobbly' })],
+  ['an unknown result of a write', put(9, { result: 'E_SHED' })],
+])('%s prevents a valid verdict, but hides no violation', async (_, odd) => {
+  const record = (result: number) => sequence(put(1), put(2), odd, get(undefined, { result }));
+  for (const stream of [false, true]) {
+    expect(await followChoices(record(2), { stream })).toEqual(['unknown']);
+    expect(await followChoices(record(1), { stream })).toEqual(['invalid']);
+  }
 });

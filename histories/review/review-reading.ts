@@ -1,231 +1,173 @@
-// Checks a history, and then what its reader left open: unrecognized input and signals that disagree.
-import { type Remedy, type Rival, translate } from '../mapping/findings.ts';
-import type { Validity, Verdict } from '../../core/verdict.ts';
+// Checks a history under each of its plausible readings, and describes the result.
+import { models } from '../../checkers/models/index.ts';
+import type { Verdict } from '../../core/verdict.ts';
+import { explain } from '../../reports/explanation/explain.ts';
+import type { Explanation } from '../../reports/explanation/explanation.ts';
 import { checkHistory } from '../check/check-history.ts';
 import type { CheckOutcome, CheckRequest } from '../check/check-request.ts';
-import { checkerOptions } from '../check/checker-options.ts';
 import { isInputError } from '../check/input-errors.ts';
 import type { OpenedHistory } from '../check/opened-history.ts';
-import { confirmsViolation, maxAlternativeSteps } from './try-alternatives.ts';
 import { addAdvice } from '../check/unrecognized.ts';
+import type { Ambiguity, Answer, Reading } from '../mapping/ambiguity.ts';
+import { listAmbiguities } from './ambiguities.ts';
+import {
+  type Agreement,
+  type Disagreement,
+  type Trial,
+  combine,
+  compareReadings,
+} from './compare-readings.ts';
+import { listFlags } from './reading-flags.ts';
+import { describeUnwrittenReads } from './unwritten-reads.ts';
 
-/** Each one costs a check of the whole history. */
-const maxSeparateQuestions = 3;
-const maxSpeculations = 32;
+export interface ReviewedOutcome extends CheckOutcome {
+  readonly explanation?: Explanation;
+}
 
-const rivalEvidenceNote =
-  'the evidence below shows the history as read with those flags, so it may differ from the file';
+/** A hint cannot change the verdict, so its search gets a fraction of the default limit. */
+const maxHintSteps = 2_000_000;
 
-/** Like `checkHistory`, but the verdict is unknown if another reading of the file overturns it. */
+/** Like `checkHistory`, but the verdict is unknown if another plausible reading of the file overturns it. */
 export async function checkAndReview(
   history: OpenedHistory,
   request: CheckRequest,
-): Promise<CheckOutcome> {
-  const rivals: Rival[] = [];
-  const first = await checkHistory(collectRivals(history, rivals), request);
-  const { true: speculations = [], false: supported = [] } = Object.groupBy(
-    rivals,
-    ({ isSpeculative = false }) => `${isSpeculative}`,
-  );
-  let outcome = await reviewReading(history, request, { outcome: first, rivals: supported });
-  if (outcome.verdict.checker !== 'input' && findValidity(outcome) === 'invalid') {
-    const verdict = await trySpeculations(history, request, speculations);
-    if (verdict !== undefined) outcome = { ...first, verdict };
+): Promise<ReviewedOutcome> {
+  const first = await runTrial(history, request);
+  const outcome = first.result;
+  if (outcome.verdict.checker === 'input') {
+    const { findAdvice } = await import('./advice.ts');
+    const isMapped = history.flags.mappingFunction !== undefined;
+    return addAdvice(outcome, isMapped ? [] : findAdvice(history, request.signal));
   }
-  if (outcome.verdict.valid === 'invalid') return outcome;
-  // A later doubt withdraws the verdict that this note is about.
-  return { ...outcome, notes: outcome.notes.filter((note) => !confirmsViolation(note)) };
-}
-
-async function reviewReading(
-  history: OpenedHistory,
-  request: CheckRequest,
-  { outcome, rivals }: { readonly outcome: CheckOutcome; readonly rivals: readonly Rival[] },
-): Promise<CheckOutcome> {
-  const doubt =
-    (await doubtKeys(history, request, outcome)) ??
-    (await doubtRefusals(history, request, outcome));
-  if (doubt !== undefined) return { ...outcome, verdict: doubt };
-  const { checker } = outcome.verdict;
-  const valid = findValidity(outcome);
-  const threats = rivals.filter(
-    ({ threatens }) => threatens === valid || (threatens === 'either' && valid !== 'unknown'),
-  );
-  if (checker !== 'input' && threats.length === 0) return outcome;
-  const { findAdvice, formatRemedy, mergeRemedies } = await import('./advice.ts');
-  if (threats.length === 0) {
-    return addAdvice(
-      outcome,
-      history.mappingFunction === undefined ? findAdvice(history, request.signal) : [],
-    );
-  }
-  const format = (remedies: readonly Remedy[]): string =>
-    formatRemedy(remedies.reduce(mergeRemedies, {})).join(' ');
-  // Sorting needs the whole history in memory, which a stream is meant to avoid.
-  const { tried = [], skipped = [] } = Object.groupBy(threats, ({ remedy }) =>
-    request.stream && remedy.sort !== undefined ? 'skipped' : 'tried',
-  );
-  const notes = [
-    ...outcome.notes,
-    ...skipped.map(({ problem, remedy }) => `${problem}; ${format([remedy])} was not tried`),
-  ];
-  let result: CheckOutcome = { ...outcome, notes };
-  for (const group of groupRivals(tried)) {
-    const { problem } = group[0] as Rival;
-    const remedy = group.map((rival) => rival.remedy).reduce(mergeRemedies);
-    const flags = format([remedy]);
-    const other = await checkWithRemedy(history, request, remedy);
-    if (other === undefined) continue;
-    if (findValidity(other) === valid) {
-      // The open question may be about yet another initial value.
-      if (remedy.init !== undefined && outcome.verdict.valid === 'unknown') continue;
-      // A violation that does not depend on the doubt is the better evidence.
-      const { verdict, explanation } = valid === 'invalid' ? other : outcome;
-      const note = `${problem}; the verdict is the same with ${flags}`;
-      result = {
-        ...outcome,
-        verdict,
-        ...(explanation && { explanation }),
-        notes: [...notes, note, ...(valid === 'invalid' ? [rivalEvidenceNote] : [])],
-      };
-      continue;
+  const skipped = new Set<string>();
+  const comparison = await compareReadings(first, async (reading, purpose) => {
+    // Sorting and other checkers need the whole history in memory, which a stream is meant to avoid.
+    if (outcome.basis?.isStreamed === true && (reading.sort ?? reading.checker) !== undefined) {
+      skipped.add(`${formatFlags(reading)} may change the verdict, but was not tried on a stream`);
+      return null;
     }
-    const open = group.flatMap(({ choice }) => choice ?? []);
-    const confirmation = format(open.map(({ otherwise }) => otherwise));
-    const isChoice = open.length === group.length;
-    const own = isChoice ? `with ${confirmation}` : 'as it was read';
-    const summary = `${problem}; the history is ${valid} ${own}, but ${other.verdict.valid} with ${flags}`;
-    const choices = [
-      { condition: [...new Set(open.map(({ condition }) => condition))].join(', and '), flags },
-      { condition: 'otherwise', flags: confirmation },
-    ];
-    const next = isChoice ? { advice: [], choices } : { advice: ['--write-mapping'] };
-    const details = { unrecognized: [], ...next };
-    return { ...outcome, verdict: { checker: 'input', valid: 'unknown', summary, details } };
-  }
-  return result;
+    const budget = { ...(purpose === 'hint' && { maxSteps: maxHintSteps }), ...request.budget };
+    const trial = await tryReading(history, { ...request, budget }, reading);
+    // A hint need only remove the violation, even if the rest proves nothing.
+    return purpose === 'hint' && trial?.result.basis?.isViolated === false
+      ? { ...trial, valid: 'valid' }
+      : trial;
+  });
+  const noted = { ...outcome, notes: [...outcome.notes, ...skipped] };
+  if (comparison.kind === 'disagreement') return askQuestion(noted, comparison, request);
+  return first.valid === 'invalid' ? explainViolation(noted, comparison, request) : noted;
 }
 
-/** Returns an unknown verdict if one of these readings makes an invalid history valid. */
-async function trySpeculations(
+async function runTrial(
   history: OpenedHistory,
   request: CheckRequest,
-  rivals: readonly Rival[],
-): Promise<Verdict | undefined> {
-  const silent = { ...request, omitsEvidence: true, onVerdict: undefined };
-  const distinct = Map.groupBy(rivals, ({ remedy }) => JSON.stringify(remedy));
-  for (const group of [...distinct.values()].slice(0, maxSpeculations)) {
-    const { problem, remedy, choice } = group[0] as Rival;
-    if (choice === undefined) continue;
-    if ((await checkWithRemedy(history, silent, remedy))?.verdict.valid !== 'valid') continue;
-    const { formatRemedy } = await import('./advice.ts');
-    const flags = formatRemedy(remedy).join(' ');
-    const confirmation = formatRemedy(choice.otherwise).join(' ');
-    const summary = `${problem}; the history is invalid with ${confirmation}, but valid with ${flags}`;
-    const choices = [
-      { condition: choice.condition, flags },
-      { condition: 'otherwise', flags: confirmation },
-    ];
-    const details = { unrecognized: [], advice: [], choices };
-    return { checker: 'input', valid: 'unknown', summary, details };
-  }
-  return undefined;
+): Promise<Trial<CheckOutcome>> {
+  const result = await checkHistory(history, request);
+  return {
+    result,
+    valid: result.verdict.valid,
+    listAmbiguities: () => listAmbiguities(history, request.selection, result),
+  };
 }
 
-/** Returns undefined if the file or the model does not allow the remedy. */
-async function checkWithRemedy(
+/** Returns null if the file or the model does not allow the reading. */
+async function tryReading(
   history: OpenedHistory,
   request: CheckRequest,
-  remedy: Remedy,
-): Promise<CheckOutcome | undefined> {
-  const { init } = remedy;
-  const options = { ...request.selection.options, ...(init !== undefined && { init }) };
-  const selection = { ...request.selection, options };
+  reading: Reading,
+): Promise<Trial<CheckOutcome> | null> {
+  const { checkers, model, options } = request.selection;
+  const selection = {
+    checkers: reading.checker === undefined ? checkers : [reading.checker],
+    model: reading.model === undefined ? model : models[reading.model],
+    options: { ...options, ...reading.options },
+  };
   try {
-    return await checkHistory(history.reread(remedy), { ...request, selection });
+    const trial = await runTrial(history.reread(reading), { ...request, selection });
+    const { verdict, chosen } = trial.result;
+    // A search that gives up has details. A model that rejects the operations has none.
+    const isRejected =
+      chosen !== null && verdict.valid === 'unknown' && verdict.details === undefined;
+    return isRejected && reading.model !== undefined ? null : trial;
   } catch (error) {
-    if (isInputError(error)) return undefined;
+    if (isInputError(error)) return null;
     throw error;
   }
 }
 
-/** Returns an unknown verdict if the violation disappears when a mapping's key gets another field. */
-async function doubtKeys(
-  history: OpenedHistory,
-  request: CheckRequest,
-  { verdict, chosen }: CheckOutcome,
-): Promise<Verdict | undefined> {
-  const { mappingFunction } = history;
-  if (verdict.valid !== 'invalid' || chosen?.guessed !== true || chosen.model === null) return;
-  if (mappingFunction === undefined || request.stream) return;
-  const { findOmittedKey } = await import('./omitted-key.ts');
-  const found = findOmittedKey(history, mappingFunction);
-  if (found === undefined) return;
-  if ((await checkHistory(found.history, request)).verdict.valid !== 'valid') return;
-  const summary = `the history is invalid as it was mapped, but valid if ${found.code} is the key or a part of it`;
-  const choices = [{ condition: 'if so', flags: '--write-mapping' }];
-  const details = { unrecognized: [], advice: [], choices };
-  return { checker: 'input', valid: 'unknown', summary, details };
-}
-
-/**
- * Returns an unknown verdict if a history is valid only because its refused cas operations were dropped.
- * If the mapping gives other operations the outcome `fail` too, that is an error rather than a refusal.
- */
-async function doubtRefusals(
-  history: OpenedHistory,
-  request: CheckRequest,
-  { verdict, chosen, counts }: CheckOutcome,
-): Promise<Verdict | undefined> {
-  const { selection, budget } = request;
-  if (verdict.valid !== 'valid' || (counts?.cas?.fail ?? 0) === 0) return;
-  if (history.mappingFunction === undefined || request.stream) return;
-  const checkers = checkerOptions['failed-cas']?.checkers ?? [];
-  if ('failedCas' in selection.options || !checkers.some((name) => chosen?.names.includes(name)))
-    return;
-  const strict = await checkHistory(history.reread(translate('outcome', 'assumed-fail', 'info')), {
-    ...request,
-    selection: { ...selection, options: { ...selection.options, failedCas: 'assert' } },
-    budget: { maxSteps: maxAlternativeSteps, ...budget },
-    onVerdict: undefined,
-  });
-  const { cas, ...others } = strict.counts ?? {};
-  if (strict.verdict.valid !== 'invalid' || Object.values(others).some(({ fail }) => fail > 0))
-    return;
-  const summary =
-    'a cas failed although its key had the expected value; the history is valid with --failed-cas drop, but invalid with --failed-cas assert';
-  // An assumed failure may be an error, which says nothing about the value.
-  const rest = cas?.fail === counts?.cas?.fail ? '' : ' --map-value outcome:assumed-fail=info';
-  const choices = [
-    {
-      condition: "if 'fail' means that the comparison failed",
-      flags: `--failed-cas assert${rest}`,
-    },
-    { condition: 'otherwise', flags: '--failed-cas drop' },
+function askQuestion(
+  outcome: CheckOutcome,
+  { choice, trial }: Disagreement<CheckOutcome>,
+  { onVerdict }: CheckRequest,
+): CheckOutcome {
+  const { question, alternatives, assumed } = choice.ambiguity;
+  const cases = [
+    { condition: choice.condition, verdict: trial?.result.verdict },
+    { condition: 'as it was read', verdict: outcome.verdict },
   ];
+  const consequences = cases.map(({ condition, verdict }) => {
+    if (verdict === undefined) return `${condition}, the history has not been checked`;
+    onVerdict?.(verdict);
+    return `${condition}, the history is ${verdict.valid}${verdict.valid === 'valid' ? '' : `: ${verdict.summary}`}`;
+  });
+  const choices = [...alternatives, { condition: 'otherwise', reading: assumed }].map(
+    publishAnswer,
+  );
+  const summary = `${question} The verdict depends on it: use ${choices.map(({ flags }) => flags).join(' or ')}`;
   const details = { unrecognized: [], advice: [], choices };
-  return { checker: 'input', valid: 'unknown', summary, details };
-}
-
-/** Each question is tried alone, so that the user is asked only what matters, and then all together. */
-function groupRivals(rivals: readonly Rival[]): readonly (readonly Rival[])[] {
-  const groups = [...Map.groupBy(rivals, ({ choice }) => choice?.condition).values()];
-  if (groups.length <= 1) return groups;
-  return groups.length > maxSeparateQuestions ? [rivals] : [...groups, rivals];
-}
-
-/** A violation that an alternative would explain is still one, for the comparison of two readings. */
-function findValidity({ verdict }: CheckOutcome): Validity {
-  return verdict.details?.choices === undefined ? verdict.valid : 'invalid';
-}
-
-function collectRivals(history: OpenedHistory, rivals: Rival[]): OpenedHistory {
   return {
-    ...history,
-    events: (listeners) => history.events({ ...listeners, onRival: (each) => rivals.push(each) }),
-    arranged() {
-      rivals.length = 0;
-      return collectRivals(history.arranged(), rivals);
-    },
+    ...outcome,
+    verdict: { checker: 'input', valid: 'unknown', summary, details },
+    notes: [...outcome.notes, ...consequences],
   };
+}
+
+/** Finds the evidence of a violation that every reading has, unless the request omits it. */
+function explainViolation(
+  outcome: CheckOutcome,
+  { result, dominant, checked, hint }: Agreement<CheckOutcome>,
+  { omitsEvidence = false, onVerdict }: CheckRequest,
+): ReviewedOutcome {
+  const { checker, valid } = result.verdict;
+  if (omitsEvidence && checker === 'linearizable' && hint === undefined) {
+    const summary = 'not linearizable; check this file alone to see why';
+    return { ...outcome, verdict: { checker, valid, summary } };
+  }
+  onVerdict?.(result.verdict);
+  const notes = [...outcome.notes, ...describeUnwrittenReads(result)];
+  let verdict: Verdict = result.verdict;
+  if (dominant[0] !== undefined) {
+    notes.push(
+      `${dominant[0].ambiguity.question} The history is invalid either way; the evidence shows it as read with ${formatFlags(combine(dominant))}`,
+    );
+  }
+  const other = checked.find(({ reading }) => reading.model !== undefined)?.reading;
+  if (other?.model !== undefined) {
+    notes.push(
+      `the history is invalid as ${other.model} too, but the evidence applies only to the guessed model`,
+    );
+    const sibling = { model: other.model, flags: formatFlags(other) };
+    verdict = { ...verdict, details: { ...verdict.details, sibling } };
+  }
+  if (hint !== undefined) {
+    notes.push(describeHint(hint.ambiguity));
+    const choices = hint.ambiguity.alternatives.map(publishAnswer);
+    verdict = { ...verdict, details: { ...verdict.details, choices } };
+  }
+  const { basis } = result;
+  const hasEvents = basis !== undefined && !basis.isStreamed && !omitsEvidence;
+  const explanation = hasEvents ? explain({ history: basis, results: { verdict } }) : null;
+  return { ...outcome, verdict, notes, ...(explanation && { explanation }) };
+}
+
+function describeHint({ question, alternatives: [{ reading }] }: Ambiguity): string {
+  return `${question} The violation disappears with ${formatFlags(reading)}`;
+}
+
+function publishAnswer({ condition, reading }: Answer): Record<'condition' | 'flags', string> {
+  return { condition, flags: formatFlags(reading) };
+}
+
+function formatFlags(reading: Reading): string {
+  return listFlags(reading).join(' ');
 }

@@ -20,7 +20,7 @@ interface StricterRule {
 const stricterRules: readonly StricterRule[] = [
   {
     applies: ({ verdict }) => hasFinding(verdict, 'set-full', 'duplicated'),
-    note: 'a read must not return an element twice',
+    note: 'a read must not return an element twice; --delivery at-least-once accepts it',
   },
   {
     applies: ({ verdict }) => hasFinding(verdict, 'set-full', 'unexpected'),

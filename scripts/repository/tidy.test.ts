@@ -109,13 +109,18 @@ const apiLayers = [
   'try',
 ];
 
-it('imports within api/ point one way', () => {
-  const layerOf = (path: string): number => apiLayers.indexOf(path.split('/')[1] ?? '');
-  const wrong = sources(join(root, 'api'))
+const historiesLayers = ['mapping', 'events', 'formats', 'check', 'review'];
+
+it.each([
+  ['api', apiLayers],
+  ['histories', historiesLayers],
+])('imports within %s/ point one way', (directory, layers) => {
+  const layerOf = (path: string): number => layers.indexOf(path.split('/')[1] ?? '');
+  const wrong = sources(join(root, directory))
     .filter(isProduct)
     .flatMap((path) =>
       importsOf(path)
-        .filter((target) => target.startsWith('api/'))
+        .filter((target) => target.startsWith(`${directory}/`))
         .filter((target) => layerOf(target) > layerOf(relative(root, path)))
         .map((target) => `${relative(root, path)} imports ${target}`),
     );

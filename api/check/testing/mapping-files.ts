@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
-import { createSettings } from '../settings.ts';
+import { type HistoryOptions, createSettings } from '../settings.ts';
 import { generateMapping } from '../write-mapping.ts';
 
 /** Returns a function that saves a text under a new path, because a mapping's module is cached by its path. */
@@ -16,6 +16,8 @@ export function createFileSaver(): (name: string, text: string) => string {
 }
 
 /** Returns the source that `--write-mapping` generates for a file. */
-export async function generateForFile(path: string): Promise<string> {
-  return generateMapping({ name: path, path, bytes: 0 }, await createSettings({}), { command: '' });
+export async function generateForFile(path: string, options: HistoryOptions = {}): Promise<string> {
+  return generateMapping({ name: path, path, bytes: 0 }, await createSettings(options), {
+    command: '',
+  });
 }

@@ -1,12 +1,12 @@
 import type { LooseEvent } from '../loose-event.ts';
-import type { Rival } from '../../mapping/findings.ts';
+import { type Ambiguity, ifSo } from '../../mapping/ambiguity.ts';
 
 /**
  * Finds invocations and completions whose times contradict the order in which they are read. Other
  * contradictions do not change which operations overlap.
  */
 export class TimeConflicts {
-  readonly rivals: Rival[] = [];
+  readonly ambiguities: Ambiguity[] = [];
   private readonly order: string;
   private latestCall: LooseEvent | undefined;
   private latestReturn: LooseEvent | undefined;
@@ -31,10 +31,13 @@ export class TimeConflicts {
   /** An earlier invocation can only remove a violation, and an earlier completion can only add one. */
   private report({ phase, where }: LooseEvent, other: LooseEvent): void {
     const threatens = phase === 'invoke' ? 'invalid' : 'valid';
-    if (this.rivals.some((rival) => rival.threatens === threatens)) return;
-    const problem = `the order of the ${this.order} and the times disagree: line ${where.line} comes after line ${other.where.line}, but has an earlier time`;
-    const condition = 'if all times come from one clock';
-    const choice = { condition, otherwise: { sort: 'no' } } as const;
-    this.rivals.push({ problem, threatens, remedy: { sort: 'time' }, choice });
+    if (this.ambiguities.some((each) => each.threatens === threatens)) return;
+    this.ambiguities.push({
+      question: `the order of the ${this.order} and the times disagree: line ${where.line} comes after line ${other.where.line}, but has an earlier time; do all times come from one clock?`,
+      assumed: { sort: 'no' },
+      alternatives: ifSo({ sort: 'time' }),
+      threatens,
+      kind: 'independent',
+    });
   }
 }

@@ -1,18 +1,16 @@
-import type { LooseEvent } from '../../histories/events/loose-event.ts';
-import { type Field, type Layout, readPath } from '../../histories/mapping/layout.ts';
-import { type Role, roles } from '../../histories/mapping/mapping.ts';
-import { OutOfOrder } from '../../histories/events/order/order-watch.ts';
-import type { HistoryRecord } from '../../histories/record.ts';
+import type { LooseEvent } from '../events/loose-event.ts';
+import { type Field, type Layout, readPath } from '../mapping/layout.ts';
+import { type Role, roles } from '../mapping/mapping.ts';
+import { OutOfOrder } from '../events/order/order-watch.ts';
+import type { HistoryRecord } from '../record.ts';
 import { type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { messageOf } from '../../core/failure.ts';
-import { findAdvice } from '../../histories/review/advice.ts';
-import { type CheckSettings, openUncheckedHistory } from './check-source.ts';
-import { isInputError } from '../../histories/check/input-errors.ts';
-import type { PlainSource } from '../../histories/check/history-source.ts';
-import { collectDiagnostics } from '../../histories/check/check-request.ts';
-import type { OpenedHistory } from '../../histories/check/opened-history.ts';
-import { publishProblem } from '../../histories/check/unrecognized.ts';
+import { findAdvice } from './advice.ts';
+import { isInputError } from '../check/input-errors.ts';
+import { collectDiagnostics } from '../check/check-request.ts';
+import type { OpenedHistory } from '../check/opened-history.ts';
+import { publishProblem } from '../check/unrecognized.ts';
 
 export type ExplainedEvent = Pick<OpEvent, 'process' | 'phase' | 'value'> &
   Pick<LooseEvent, 'op' | 'key' | 'timeNs' | 'error'>;
@@ -44,11 +42,7 @@ const maxRecords = 8;
  * Describes how the contents of a history file are interpreted, without checking it. Reads the
  * whole file, because a field may first appear at its end.
  */
-export async function explainInput(
-  source: PlainSource,
-  settings: CheckSettings,
-): Promise<ExplainedInput> {
-  const history = await openUncheckedHistory(source, settings);
+export function explainInput(history: OpenedHistory): ExplainedInput {
   try {
     return explainHistory(history);
   } catch (error) {
@@ -59,7 +53,6 @@ export async function explainInput(
 
 function explainHistory(history: OpenedHistory): ExplainedInput {
   const diagnostics = collectDiagnostics();
-  const layouts: Layout[] = [];
   const records: ExplainedInput['records'][number][] = [];
   const events: ExplainedEvent[] = [];
   const onRecord = ({ fields, where }: HistoryRecord, made: readonly LooseEvent[]): void => {
@@ -71,10 +64,6 @@ function explainHistory(history: OpenedHistory): ExplainedInput {
     for (const event of history.events({
       ...diagnostics,
       onRecord,
-      onRival: ({ problem, isSpeculative = false }) => {
-        if (!isSpeculative) diagnostics.onDoubt(problem);
-      },
-      onLayout: (each) => void layouts.push(each),
     })) {
       if (events.length === maxRecords || isFaultEvent(event)) continue;
       // In a history without times, the index stands in for the time.
@@ -87,9 +76,13 @@ function explainHistory(history: OpenedHistory): ExplainedInput {
     if (!isInputError(thrown)) throw thrown;
     error = messageOf(thrown);
   }
-  const needsAdvice = diagnostics.unrecognized.length > 0 && history.mappingFunction === undefined;
+  const needsAdvice =
+    diagnostics.unrecognized.length > 0 && history.flags.mappingFunction === undefined;
   const options = needsAdvice ? [findAdvice(history).join(' ')] : [];
-  const [layout] = layouts;
+  const layout = diagnostics.getLayout();
+  const questions = diagnostics.ambiguities
+    .filter(({ kind }) => kind !== 'unlikely')
+    .map(({ question }) => question);
   // A standard field has its role even if the file does not use it.
   const isPresent = ({ source, segments }: Field): boolean =>
     source !== 'standard' || records.some(({ record }) => readPath(record, segments) !== undefined);
@@ -105,7 +98,7 @@ function explainHistory(history: OpenedHistory): ExplainedInput {
     fields,
     records,
     events,
-    notes: [...diagnostics.notes, ...diagnostics.doubts],
+    notes: [...diagnostics.notes, ...diagnostics.doubts, ...questions],
     unrecognized: diagnostics.unrecognized.map((problem) => publishProblem(problem, options)),
     error,
   };

@@ -110,18 +110,12 @@ describe('a violation that another interpretation explains', () => {
       'as the string "4"',
     ],
     ['a nested result', [['write', 4], read({ n: 1, body: 4 })], 'unknown', 'part of a result'],
-    [
-      'results of which none was written',
-      tenToOne.flatMap((n): Row[] => [['write', `in ${n}`], read(`out ${n}`)]),
-      'unknown',
-      'was never written',
-    ],
     ['a nested input', [['write', { body: 4 }], read(4)], 'unknown', 'part of an input'],
   ])('is never valid, and names it: %s', async (...[, rows, valid, advice, options]) => {
     for (const stream of [false, true]) {
-      const { verdict } = await checkRows(rows, { format: 'jepsen-json', stream });
+      const { verdict, notes } = await checkRows(rows, { format: 'jepsen-json', stream });
       expect(verdict.valid).toBe(valid);
-      expect(verdict.summary.split('; otherwise ')[0]).toContain(advice);
+      expect(valid === 'unknown' ? verdict.summary : notes.join()).toContain(advice);
     }
     if (options !== undefined) expect((await checkRows(rows, options)).verdict.valid).toBe('valid');
   });
@@ -190,7 +184,7 @@ describe('a history of push and pop', () => {
     const { verdict, notes } = await checkRows(rows, { stream });
     expect(verdict).toMatchObject({
       valid: 'invalid',
-      details: { sibling: { flags: '--rename push=enqueue,pop=dequeue' } },
+      details: { sibling: { flags: '--rename push=enqueue,pop=dequeue --model fifo-queue' } },
     });
     expect(notes).toEqual([expect.stringContaining('invalid as fifo-queue too')]);
     expect((await checkRows(rows, { model: 'stack' })).notes).toEqual([]);
@@ -213,10 +207,17 @@ it('gives no advice that would leave the history invalid', async () => {
 it.each<[string, readonly Row[], string, string]>([
   ['an initial value', [read(9), ['write', 4], read(4)], 'unknown', '--init 9'],
   ['an initial value that only a cas saw', [['cas', [0, 4]], read(4)], 'unknown', '--init 0'],
-  ['an omitted zero', [read(0), ['cas', [null, 4]], read(4)], 'unknown', 'expects 0'],
+  ['an omitted zero', [read(0), ['cas', [null, 4]], read(4)], 'unknown', 'read as 0'],
   ['a zero for an absent key', [read(null), ['cas', [0, 4]], read(4)], 'unknown', 'absent key'],
   ['a value from the future', [read(9), ['write', 9]], 'invalid', '--init 9'],
-  ['a marker for an error', [['write', 4], read(-1), read(4)], 'unknown', '-1 was read'],
+  ['a marker for an error', [['write', 4], read(-1), read(4)], 'invalid', ':-1=info'],
+  [
+    'encoded results',
+    [['write', 'a1'], read('YTE='), read('YTE9')],
+    'invalid',
+    'no read returned a written value',
+  ],
+  ['an early value', [put(1), get(2), put(2)], 'invalid', 'different clocks'],
   [
     'a marker for an empty queue',
     [
@@ -225,7 +226,7 @@ it.each<[string, readonly Row[], string, string]>([
       ['dequeue', null, 'VOID'],
     ],
     'unknown',
-    '"VOID" was read',
+    'VOID=not-found',
   ],
   ['a value like the written ones', [['write', 4], read(4), read(7)], 'invalid', ''],
   ['increments', [put(4), increment(null, 5), remove, increment(2, '2'), get(2)], 'valid', ''],
@@ -233,7 +234,7 @@ it.each<[string, readonly Row[], string, string]>([
   ['a repeated sum', [put(4), increment(null, 5), increment(null, 5)], 'invalid', ''],
   ['increments without results', [put(4), increment(3, null), get(7)], 'valid', ''],
   ['the value before an increment', [put(4), increment(3, 4), get(7)], 'unknown', 'previous value'],
-  ['a sum in place of an amount', [put(4), increment(5, 5), get(5)], 'unknown', 'not its amount'],
+  ['a sum in place of an amount', [put(4), increment(5, 5), get(5)], 'unknown', 'increment=input'],
   ['a zero after a deletion', [put(0), put(4), remove, get(0)], 'unknown', '--init 0'],
   ['a number read as a string', [put(4), get('4')], 'unknown', 'as the string'],
   [
@@ -257,9 +258,9 @@ it.each<[string, readonly Row[], string, string]>([
   ],
 ])('in a custom layout, judges %s', async (_, rows, valid, advice) => {
   for (const stream of [false, true]) {
-    const { verdict } = await checkCustomRows(rows, { stream });
+    const { verdict, notes } = await checkCustomRows(rows, { stream });
     expect(verdict.valid, verdict.summary).toBe(valid);
-    expect(verdict.summary.split('; otherwise ')[0]).toContain(advice);
+    expect(valid === 'unknown' ? verdict.summary : notes.join()).toContain(advice);
   }
 });
 
@@ -273,7 +274,7 @@ it('takes a read of "" during the first append for the initial value', async () 
   const { verdict } = await checkOne({ events });
   expect(verdict).toMatchObject({
     valid: 'unknown',
-    details: { choices: [{ flags: `--init '""'` }] },
+    details: { choices: [{ flags: `--init '""'` }, { flags: '--init null' }] },
   });
 });
 
@@ -293,7 +294,9 @@ it('shows the violation that remains if the registers start as zero', async () =
   const { verdict, notes } = await checkRows([read(0), ['write', 4], ['write', 5], read(4)]);
   expect(verdict.valid).toBe('invalid');
   expect(verdict.summary).toContain('stale read');
-  expect(notes).toEqual([expect.stringContaining('--init 0; the history is invalid either way')]);
+  expect(notes).toEqual([
+    expect.stringContaining('either way; the evidence shows it as read with --init 0'),
+  ]);
 });
 
 it.each<[string, readonly Row[], string, string | null]>([

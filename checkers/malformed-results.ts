@@ -1,0 +1,169 @@
+// A checker gives up on a result that it cannot parse. But if other results of the same operation are
+// well-formed, the checker fits the history, and the system has returned something impossible.
+import type { CheckContext, Checker } from '../core/checker.ts';
+import { type OpEvent, isFaultEvent } from '../core/event.ts';
+import { isLargeInteger } from '../core/exact-json.ts';
+import { type History, operationsOf } from '../core/history.ts';
+import type { Json } from '../core/json.ts';
+import type { Verdict } from '../core/verdict.ts';
+import {
+  createEventTimeFormatter,
+  createTally,
+  createVerdict,
+  formatKeySuffix,
+  truncateValue,
+} from './findings.ts';
+import { formatValue } from './models/value.ts';
+
+/** What the successful results of some operations must look like. */
+interface ResultShape {
+  readonly ops: readonly string[];
+  readonly expected: string;
+  readonly accepts: (value: Json) => boolean;
+}
+
+const isList = (value: Json | undefined): value is readonly Json[] => Array.isArray(value);
+/** A number that a checker cannot represent is its own limit, and no evidence. */
+const isNumber = (value: unknown): boolean => typeof value === 'number' || isLargeInteger(value);
+
+const list: ResultShape = { ops: ['read', 'drain'], expected: 'a list', accepts: isList };
+const number: ResultShape = { ops: ['read', 'acquire'], expected: 'a number', accepts: isNumber };
+const flag: ResultShape = {
+  ops: ['add', 'remove'],
+  expected: 'true or false',
+  accepts: (value) => typeof (isList(value) ? value[1] : value) === 'boolean',
+};
+const steps: ResultShape = {
+  ops: ['txn', 'read'],
+  expected: 'the steps of a transaction',
+  accepts: (value) => isList(value) && value.every(isList),
+};
+const listSteps: ResultShape = {
+  ops: ['txn'],
+  expected: 'steps whose reads return lists',
+  accepts: (value) =>
+    isList(value) &&
+    value.every(
+      (step) => isList(step) && ((step[0] !== 'r' && step[0] !== 'read') || isList(step[2] ?? [])),
+    ),
+};
+const balances: ResultShape = {
+  ops: ['read', 'read-accounts'],
+  expected: 'a balance for each account',
+  accepts: (value) => typeof value === 'object' && Object.values(value ?? {}).every(isNumber),
+};
+
+/** By checker or model. The others accept any value, or already treat a strange one as a violation. */
+const resultShapes: Readonly<Record<string, readonly ResultShape[]>> = {
+  bank: [balances],
+  'set-full': [list],
+  'total-queue': [list],
+  'unordered-queue': [list],
+  'counter-bounds': [number],
+  'convergent-counter': [number],
+  monotonic: [number],
+  'list-append': [listSteps],
+  'rw-register': [steps],
+  isolation: [steps],
+  'long-fork': [steps],
+  watch: [{ ...steps, ops: ['watch'], expected: 'a list of changes' }],
+  'append-list': [list],
+  'whole-set': [list],
+  'boolean-set': [flag],
+  'boolean-whole-set': [flag, list],
+  'fenced-mutex': [number],
+  'multi-register': [steps],
+};
+
+/** Makes a malformed result a violation that hides no other one. `name` is that of the checker or its model. */
+export function withMalformedResults(checker: Checker, name = checker.name): Checker {
+  const shapes = resultShapes[name];
+  if (shapes === undefined) return checker;
+  return {
+    ...checker,
+    check(history, context) {
+      const review = (verdict: Verdict): Verdict | Promise<Verdict> => {
+        const odd = verdict.valid === 'unknown' ? findOddResults(history, shapes) : [];
+        return odd.length === 0
+          ? verdict
+          : checkOthers(checker, { history, context, odd, verdict });
+      };
+      const verdict = checker.check(history, context);
+      return verdict instanceof Promise ? verdict.then(review) : review(verdict);
+    },
+  };
+}
+
+interface OddResult {
+  readonly event: OpEvent;
+  readonly expected: string;
+}
+
+function findOddResults(history: History, shapes: readonly ResultShape[]): readonly OddResult[] {
+  return shapes.flatMap(({ ops, expected, accepts }) => {
+    const odd: OddResult[] = [];
+    let isConfirmed = false;
+    for (const event of history.events()) {
+      if (isFaultEvent(event) || event.phase !== 'ok' || !ops.includes(event.op)) continue;
+      if (accepts(event.value)) isConfirmed ||= showsData(event);
+      // An empty collection or counter may be read as null.
+      else if (event.value !== null || event.op !== 'read') odd.push({ event, expected });
+    }
+    return isConfirmed ? odd : [];
+  });
+}
+
+/** Results without data have the same shape in many workloads. */
+function showsData({ op, value }: OpEvent): boolean {
+  if (op !== 'txn' || !isList(value)) return value !== null;
+  return value.some(
+    (step) => isList(step) && (step[0] === 'r' || step[0] === 'read') && step[2] !== null,
+  );
+}
+
+interface UndecidedCheck {
+  readonly history: History;
+  readonly context: CheckContext | undefined;
+  readonly odd: readonly OddResult[];
+  readonly verdict: Verdict;
+}
+
+/** Checks the history with the odd operations as indeterminate, and adds them to its violations. */
+async function checkOthers(
+  checker: Checker,
+  { history, context, odd, verdict }: UndecidedCheck,
+): Promise<Verdict> {
+  const indexes = new Set(odd.map(({ event }) => event.index));
+  const events = Array.from(history.events(), (event) =>
+    isFaultEvent(event) || !indexes.has(event.index)
+      ? event
+      : { ...event, phase: 'info' as const, value: null },
+  );
+  const others = await checker.check({ events: () => events }, context);
+  const at = createEventTimeFormatter(operationsOf(history));
+  const malformed = createTally();
+  // Null may only mean that the client did not record the result.
+  for (const { event, expected } of odd.filter((each) => each.event.value !== null)) {
+    const { process, op, value, index } = event;
+    malformed.add({
+      severity: -index,
+      message: `the ${op}${formatKeySuffix(event)} by process ${process} returned ${formatValue(value)} at ${at(event)}, instead of ${expected}`,
+      events: [event],
+      evidence: { index, value: truncateValue(value) },
+    });
+  }
+  const first = malformed.worst();
+  if (first === undefined) return others.valid === 'invalid' ? others : verdict;
+  if (others.valid !== 'invalid') {
+    return createVerdict({
+      checker: checker.name,
+      violations: { malformed },
+      inconclusiveReasons: [],
+      validSummary: '',
+    });
+  }
+  // No isolation level allows a malformed result.
+  const { levels: _, ...details } = others.details ?? {};
+  const summary = `${first.message}; without that, ${others.summary}`;
+  return { ...others, summary, details: { ...details, malformed: malformed.details() } };
+}
