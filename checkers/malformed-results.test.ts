@@ -37,7 +37,7 @@ describe.each<[string, CheckerOptions, string, readonly string[]]>([
   });
 
   it('hides no other violation', async () => {
-    const { summary } = await check(right, right, wrong);
+    const { summary } = await check(right, right?.replace(' ok ', ' info '), wrong);
     expect((await check(right, malformed, wrong)).summary).toContain(summary);
   });
 
