@@ -2,6 +2,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readPackageJson } from '../api/package-root.ts';
+import { simulate } from '../api/plan/simulate.ts';
+import { getBundledParts } from '../api/registry/parts.ts';
+import { planBundled } from '../api/testing/plans.ts';
+import { noPhaseFinished } from '../runner/phases/outcomes.ts';
+import { evaluateRun } from '../runner/verdict/evaluate.ts';
 import { createSuiteDirectory } from '../core/testing/temporary-directory.ts';
 import type { CampaignSummary } from '../reports/campaign/campaign-summary.ts';
 import { renderCampaignJunit } from '../reports/campaign/junit.ts';
@@ -12,6 +17,7 @@ import { campaign } from './campaign.ts';
 import { campaignConditions } from './conditions.ts';
 import {
   type Digest,
+  createDigest,
   createHarnessErrorDigest,
   createNondeterminismDigest,
   createTimeoutDigest,
@@ -31,7 +37,24 @@ const passed: Digest = {
   events: 50,
 };
 const failed: Digest = { ...passed, outcome: 'invalid', kind: 'stale read' };
-const weak: Digest = { ...passed, outcome: 'unknown', kind: 'no fault had an effect' };
+const plan = planBundled({
+  nodes: 3,
+  rate: 50,
+  time: '2s',
+  nemesis: 'kill',
+  nemesisInterval: '1h',
+  seed: 1,
+});
+const run = await simulate(plan);
+const ended = { ...run, history: run.execution.history };
+const weak = createDigest(ended, null);
+const cutOff = await evaluateRun(
+  plan,
+  { ...run.execution, phases: noPhaseFinished },
+  getBundledParts(plan.workload, plan.system).workload.checker(plan),
+  {},
+);
+const incomplete = createDigest({ ...ended, results: cutOff }, null);
 const unrepeated = createNondeterminismDigest(failed, 'event 7 differs');
 const hung = createTimeoutDigest(1000);
 const aborted = createHarnessErrorDigest(new Error('out of memory'));
@@ -79,8 +102,9 @@ const withoutEvidence: Readonly<Record<string, readonly [Digest[], string, strin
   'every-failure-repeated': [[passed, passed, unrepeated], 'unknown', 'not repeatably'],
   'no-run-hung': [[passed, passed, hung], 'unknown', 'did not end'],
   'no-harness-error': [[passed, passed, aborted], 'unknown', 'with an error'],
+  'every-run-was-complete': [[passed, passed, incomplete], 'unknown', 'checked completely'],
   'every-seed-ran': [[passed, passed], 'unknown', 'only 2 of 3 runs'],
-  'every-combination-passed': [[weak, weak, weak], 'unknown', 'no fault had an effect'],
+  'every-combination-passed': [[weak, weak, weak], 'unknown', 'was conclusive'],
   'most-runs-conclusive': [[passed, weak, weak], 'unknown', '2 of 3 runs were inconclusive'],
 };
 

@@ -33,6 +33,7 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
   ),
   forbidGap('no-run-hung', 'hang', 'did not end'),
   forbidGap('no-harness-error', 'harness-error', 'ended with an error instead of a verdict'),
+  forbidGap('every-run-was-complete', 'incomplete-run', 'could not be checked completely'),
   {
     id: 'every-seed-ran',
     assess: ({ done, total, reachedTimeLimit }) =>

@@ -3,6 +3,7 @@ import { type HistoryEvent, isFaultEvent } from '../core/event.ts';
 import type { History } from '../core/history.ts';
 import type { Topology } from '../core/roles.ts';
 import type { Results } from '../core/run.ts';
+import type { Verdict } from '../core/verdict.ts';
 import type { Outcome } from '../reports/campaign/campaign-summary.ts';
 import { createNodeNamer } from '../reports/node-names.ts';
 import { exceptionsChecker } from '../runner/verdict/exceptions.ts';
@@ -10,7 +11,7 @@ import { classifyFailure, classifyReason } from '../runner/verdict/failure-kind.
 import { messageOf } from '../core/failure.ts';
 
 /** Why a run that may have failed has no verdict. */
-export type Gap = 'unrepeated-failure' | 'hang' | 'harness-error';
+export type Gap = 'unrepeated-failure' | 'hang' | 'harness-error' | 'incomplete-run';
 
 /** A summary of one run, small enough to keep for a million runs. */
 export interface Digest {
@@ -84,7 +85,31 @@ export function createDigest(ended: CompletedRun, threw: string | null): Digest 
   if (threw !== null) return { ...describeCrash(threw), ...metrics };
   if (results.valid === 'valid') return { outcome: 'valid', ...metrics };
   const reason = truncateReason(nameNodes(results.reason));
-  return { outcome: 'unknown', kind: classifyReason(results.reason), reason, ...metrics };
+  const digest: Digest = {
+    outcome: 'unknown',
+    kind: classifyReason(results.reason),
+    reason,
+    ...metrics,
+  };
+  return results.verdict.parts?.some(isIncomplete) === true
+    ? { ...digest, gap: 'incomplete-run' }
+    : digest;
+}
+
+/** The conditions of a run that a seed can miss by chance. */
+const chanceConditions: ReadonlySet<unknown> = new Set([
+  'every-operation-succeeded',
+  'reads-saw-writes',
+  'faults-had-effect',
+]);
+
+/** Whether a part of a verdict says that evidence was not collected, and so may hide a failure. */
+function isIncomplete({ checker, valid, details }: Verdict): boolean {
+  if (checker === 'baseline') return valid === 'unknown';
+  const unmet = details?.unmet;
+  return (
+    checker === 'vacuity' && Array.isArray(unmet) && unmet.some((id) => !chanceConditions.has(id))
+  );
 }
 
 const emptyMetrics = { ok: 0, fail: 0, info: 0, faults: {}, virtualMs: 0, events: 0 } as const;

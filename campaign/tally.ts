@@ -40,7 +40,7 @@ type Counter = Record<Outcome, number>;
 /** Creates an accumulator of statistics over a campaign's runs. */
 export function createTally(combinations: number): Tally {
   const counts = zeroCounts();
-  const gaps = { 'unrepeated-failure': 0, hang: 0, 'harness-error': 0 };
+  const gaps = { 'unrepeated-failure': 0, hang: 0, 'harness-error': 0, 'incomplete-run': 0 };
   const parts = Array.from({ length: combinations }, () => ({
     counts: zeroCounts(),
     wallMs: 0,
