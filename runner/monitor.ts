@@ -100,13 +100,14 @@ export async function listLifetimes(
   return (await Promise.all(nodes.filter(isMonitored).map(list))).flat();
 }
 
-/** Lists the exits of nodes that no nemesis has touched: before a workload, or in an exploration. */
+/** Lists the exits of nodes. With only declarations, as before a workload, no fault excuses one. */
 export async function findExits(
-  declarations: Declarations,
+  context: Declarations | ExcuseContext,
   nodes: readonly Node[],
+  nowNs: () => number = () => 0,
 ): Promise<Crash[]> {
-  const lifetimes = await listLifetimes(nodes, () => 0);
-  return listExits(lifetimes, { ...declarations, nemeses: new Map(), windows: [] });
+  const lifetimes = await listLifetimes(nodes, nowNs);
+  return listExits(lifetimes, { nemeses: new Map(), windows: [], ...context });
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { BenchCell, BenchRound, FaultCost, OperationCosts } from '../../core/bench.ts';
 import type { FaultEvent } from '../../core/event.ts';
 import type { Fault } from '../../core/nemesis.ts';
+import type { Crash } from '../../runner/verdict/crashes.ts';
 import { summarizeHealth } from '../load/metrics/generator-health.ts';
 import { type Latencies } from '../load/metrics/latencies.ts';
 import { measurePeriod } from '../load/metrics/measurement.ts';
@@ -22,6 +23,7 @@ export interface RoundRecord {
   readonly costs: OperationCosts | null;
   readonly cpuUsage: CpuUsage | null;
   readonly events: readonly FaultEvent[];
+  readonly exits: readonly Crash[];
   /** Start of the load. */
   readonly fromNs: number;
   readonly roundMs: number;
@@ -79,6 +81,7 @@ export async function analyzeRound(options: AnalyzeRoundOptions): Promise<BenchR
     faults,
     verdict: decideRound({
       ...measured,
+      exits: options.exits,
       shares: cell.mix.shares,
       history: await checkHistory(options),
     }),

@@ -62,6 +62,24 @@ export default {
 }
 
 describe('bench', () => {
+  it('is invalid if a node crashes during a round', async () => {
+    const file = join(store, 'crashing.mjs');
+    const crash =
+      "if (ID === 'n2' && (globalThis.served = (globalThis.served ?? 0) + 1) > 30) process.exit(7);";
+    writeFileSync(file, redirectingSystem.replace("if (ID !== 'n1')", `${crash} $&`));
+    const { valid, rounds } = await bench({
+      ...short,
+      systems: file,
+      world: 'local',
+      time: '2s',
+      keys: 2,
+    });
+    expect([valid, rounds[0]?.verdict.reason]).toEqual([
+      'invalid',
+      expect.stringContaining('n2 exited with code 7'),
+    ]);
+  });
+
   it('returns the results and reports progress only through callbacks', async () => {
     const steps: BenchStep[] = [];
     const notes: string[] = [];

@@ -8,11 +8,15 @@ const facts: RoundFacts = {
   latencies: { read: { count: 50 }, write: { count: 40 } },
   shares: { read: 0.5, write: 0.5 },
   history: { valid: 'valid', reason: 'every value had been put', isLinearizable: false },
+  exits: [],
 };
+
+const exit = { node: 'n2', atNs: 1e9, code: 1, signal: null, cause: '', log: [] };
 
 const withoutEvidence: Readonly<Record<string, Partial<RoundFacts>>> = {
   'load-was-served': { counts: { ok: 0, fail: 3, info: 0 }, latencies: {} },
   'history-is-correct': { history: { valid: 'unknown', reason: 'not checked' } },
+  'no-node-crashed': { exits: [{ ...exit, failedAfterHealing: true }] },
   'every-kind-was-served': { latencies: { write: { count: 90 } } },
 };
 

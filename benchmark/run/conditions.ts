@@ -6,6 +6,7 @@ import {
   notEstablished,
   violated,
 } from '../../core/decision.ts';
+import { type Crash, checkCrashes } from '../../runner/verdict/crashes.ts';
 import type { RoundVerdict } from '../load/check/check-columns.ts';
 import type { Measurement } from '../load/metrics/measurement.ts';
 
@@ -16,6 +17,7 @@ export interface RoundFacts extends Pick<Measurement, 'counts' | 'commonestError
   readonly shares: Readonly<Record<string, number>>;
   /** The verdict on the history, including the warm-up. */
   readonly history: RoundVerdict;
+  readonly exits: readonly Crash[];
 }
 
 /** With this many expected attempts, an operation is not missing by chance. */
@@ -32,6 +34,16 @@ export const roundConditions: readonly Condition<RoundFacts>[] = [
     assess({ history: { valid, reason } }) {
       if (valid === 'valid') return met;
       return valid === 'invalid' ? violated(reason) : notEstablished(reason);
+    },
+  },
+  {
+    id: 'no-node-crashed',
+    assess({ exits }) {
+      // A round does not retry a restart that failed, so it cannot tell whether the node would recover.
+      const crash = checkCrashes(exits.filter(({ failedAfterHealing }) => !failedAfterHealing));
+      if (crash !== null) return violated(crash.summary);
+      const failedStart = checkCrashes(exits);
+      return failedStart === null ? met : notEstablished(failedStart.summary);
     },
   },
   {

@@ -17,6 +17,8 @@ import type { PlannedRound } from '../analysis/cells.ts';
 import { type Statuses, computeOperationCosts } from '../analysis/node-costs.ts';
 import { minWarmUpFraction } from '../analysis/warm-up.ts';
 import { type FaultLoop, createFaultLoop } from '../../runner/faults/fault-loop.ts';
+import { listFaultWindows } from '../../runner/faults/fault-windows.ts';
+import { findExits } from '../../runner/monitor.ts';
 import { observe } from '../../runner/observer.ts';
 import { waitUntilReady } from '../../runner/phases/prepare-cluster.ts';
 import { type Recorder, createRecorder } from '../../runner/recorder.ts';
@@ -212,7 +214,14 @@ async function runLoad(cluster: Cluster, loadContext: LoadContext): Promise<Roun
     if (events.length > 0 && job.journalDir !== null) {
       await writeJson(join(job.journalDir, faultsFile), events);
     }
-    return { generated, costs, cpuUsage, events, fromNs, roundMs };
+    const excuses = {
+      system,
+      plan: { settings: job.settings },
+      nemeses: new Map(fault === null ? [] : [[fault.planned.kind, fault.nemesis]]),
+      windows: listFaultWindows(recorder.history()),
+    };
+    const exits = await findExits(excuses, cluster.nodes, recorder.nowNs);
+    return { generated, costs, cpuUsage, events, exits, fromNs, roundMs };
   } finally {
     ended.abort();
     signal.removeEventListener('abort', stop);
