@@ -13,6 +13,7 @@ const opFields: { readonly [Name in keyof OpEvent]-?: fc.Arbitrary<OpEvent[Name]
   index: rarely(7),
   timeNs: numbers,
   dueNs: rarely(5),
+  timedOutNs: rarely(7),
   process: numbers,
   phase: fc.constantFrom('invoke', 'ok', 'fail', 'info'),
   op: fc.constantFrom('read', 'write'),

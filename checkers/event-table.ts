@@ -115,6 +115,12 @@ function createBlock(): Block {
   };
 }
 
-function fitsRow({ index, dueNs, stage, raw }: OpEvent, place: number): boolean {
-  return index === place && dueNs === undefined && stage === undefined && raw === undefined;
+function fitsRow({ index, dueNs, timedOutNs, stage, raw }: OpEvent, place: number): boolean {
+  return (
+    index === place &&
+    dueNs === undefined &&
+    timedOutNs === undefined &&
+    stage === undefined &&
+    raw === undefined
+  );
 }

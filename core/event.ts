@@ -86,6 +86,8 @@ export interface OpEvent {
   readonly final?: true;
   /** Absent in the main phase. */
   readonly stage?: OpStage;
+  /** On completions: when the client timed out and moved on, if dtest kept listening after that. */
+  readonly timedOutNs?: number;
   /** On completions, if the client records its exchanges. */
   readonly raw?: RawExchange;
 }
@@ -113,4 +115,14 @@ export type HistoryEvent = OpEvent | FaultEvent;
 /** Whether an event is that of a fault, and not of a client. */
 export function isFaultEvent(event: HistoryEvent): event is FaultEvent {
   return event.process === 'nemesis';
+}
+
+/**
+ * Returns an event as its client experienced it: a completion after the timeout becomes that timeout.
+ * Checkers need the response, but measures of availability must not count it.
+ */
+export function withoutLateResponse(event: OpEvent): OpEvent {
+  if (event.timedOutNs === undefined) return event;
+  const phase = event.op === 'read' ? 'fail' : 'info';
+  return { ...event, timeNs: event.timedOutNs, phase, reason: 'timeout' };
 }

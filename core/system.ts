@@ -386,6 +386,20 @@ export interface ConnectOptions {
   readonly clock: Clock;
   /** Identifies the client, so that each one has a separate random stream in the simulator. */
   readonly name?: string;
+  /**
+   * @internal A client that can keep waiting for a response calls this at its timeout, instead of
+   * ending the operation. Unless it is aborted at once, the client gets no further operation.
+   */
+  readonly onTimeout?: (timeout: Timeout) => void;
+}
+
+/** @internal An operation that has reached its timeout. */
+export interface Timeout {
+  readonly op: Op;
+  /** Whether the system may tie state to the client's connection, such as a lock or a transaction. */
+  readonly hasSession: boolean;
+  /** Makes the client stop waiting, and report the outcome. */
+  readonly abort: () => void;
 }
 
 export interface LoadClientOptions {

@@ -98,7 +98,10 @@ it('an error during the repetition of a failure does not discard it', async () =
 });
 
 it('the limit for the start can be set', async () => {
-  const started = run(() => undefined, { ready: () => Promise.reject(new Error('loading')), startTimeoutMs: 100 });
+  const started = run(() => undefined, {
+    ready: () => Promise.reject(new Error('loading')),
+    startTimeoutMs: 100,
+  });
   await expect(started).rejects.toThrow('within 0.1 s of the start');
 });
 

@@ -180,7 +180,13 @@ async function runClients(
   }
   const { firstKey, readsAbsentKeys, isUnused } = keys;
   const guarded = readsAbsentKeys ? createKeyGuard(firstKey, isUnused) : undefined;
-  await using workers = createWorkers({ ...clientOptions, concurrency, firstKey, guarded });
+  await using workers = createWorkers({
+    ...clientOptions,
+    concurrency,
+    firstKey,
+    guarded,
+    workload: test.workload,
+  });
   // In real time, some clients take seconds to start, which must not count as the system's latency.
   if (test.world.time === undefined) await workers.connect();
   // Must finish before the workload, or a crash in its first operations would count as part of startup.
@@ -246,6 +252,7 @@ async function runPhases(
   const { mainEndNs, unissued, unhealed, driver } = await runMainPhase(context);
   const healing = await verifyHealingIfPossible(context, unhealed);
   const notRecovered = await waitUntilHealthy(context, unhealed);
+  await context.workers.awaitLateResponses(stopConditions.signal);
   const { phases, recovery, settling } = await checkRecovery(context, {
     driver,
     mainEndNs,

@@ -19,7 +19,7 @@ export interface Recorder {
   /** Nanoseconds since the run's start. */
   readonly nowNs: () => number;
   invocation(call: Call, dueNs: number | undefined): OpEvent;
-  completion(call: Call, outcome: Outcome): OpEvent;
+  completion(call: Call, outcome: Outcome, timedOutNs?: number): OpEvent;
   /** Adds an event that was recorded elsewhere, with its time. It must not precede the last one. */
   append(event: OpEvent): void;
   fault(event: Omit<FaultEvent, 'index' | 'timeNs' | 'process'>): FaultEvent;
@@ -70,7 +70,7 @@ export function createRecorder(
       if (dueNs !== undefined) event.dueNs = Math.round(dueNs);
       return keep(event);
     },
-    completion(call, outcome) {
+    completion(call, outcome, timedOutNs) {
       const event = beginEvent(events.length, nowNs(), call);
       event.phase = outcome.phase;
       event.value = outcome.phase === 'ok' ? outcome.value : call.op.value;
@@ -78,6 +78,7 @@ export function createRecorder(
         event.reason = outcome.reason;
         event.error = outcome.error;
       }
+      if (timedOutNs !== undefined) event.timedOutNs = timedOutNs;
       if (outcome.raw !== undefined) event.raw = outcome.raw;
       count(event);
       return keep(maskData(event));

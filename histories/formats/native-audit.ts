@@ -11,6 +11,7 @@ const eventFields: Readonly<Record<keyof OpEvent, true>> = {
   index: true,
   timeNs: true,
   dueNs: true,
+  timedOutNs: true,
   process: true,
   phase: true,
   op: true,

@@ -6,10 +6,17 @@ import { messageOf } from '../../core/message-of.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { listClientNodes } from '../../core/roles.ts';
 import type { Settings } from '../../core/settings.ts';
-import type { Client, System } from '../../core/system.ts';
+import type { Client, System, Timeout } from '../../core/system.ts';
 import type { GuardedSend } from './key-guard.ts';
+import {
+  type LateResponses,
+  type WorkloadTraits,
+  createLateResponses,
+  mayCompleteLate,
+  missedDeadline,
+} from './late-responses.ts';
 import type { OpSource } from './op-source.ts';
-import type { Recorder } from '../recorder.ts';
+import type { Call, Recorder } from '../recorder.ts';
 
 /** Gives workers their operations and receives the events. */
 export type WorkSource = Pick<OpSource, 'take' | 'update'>;
@@ -22,6 +29,11 @@ export interface Workers extends AsyncDisposable {
   connect(): Promise<void>;
   /** Performs and records the operations of a source; resolves when every worker has finished. */
   work(source: WorkSource, recorder: Recorder, stage?: OpStage): Promise<void>;
+  /**
+   * Completes the operations that timed out in the main phase or in `resume`, and are still open.
+   * Their responses get a little more time, unless the run has been stopped.
+   */
+  awaitLateResponses(stopped: AbortSignal): Promise<void>;
   /** Performs one operation without recording it. The worker must be idle. */
   send(worker: number, op: Op): Promise<Outcome>;
   nodeOf(worker: number): NodeId;
@@ -45,6 +57,8 @@ export interface WorkersOptions {
   readonly firstKey?: number;
   /** Sends operations if keys may hold existing data. */
   readonly guarded?: GuardedSend | undefined;
+  /** Decides which operations may complete after their timeout. Default: none may. */
+  readonly workload?: WorkloadTraits;
 }
 
 interface Worker {
@@ -56,9 +70,13 @@ interface Worker {
   failuresInRow: number;
   /** Whether its last recorded operation was an error, which a mismatch is not. */
   hadError: boolean;
+  /** Handles the timeout of its current operation. */
+  onTimeout: (timeout: Timeout) => void;
 }
 
 const extendedTimeoutMs = 2000;
+/** Once the cluster is healthy, a response that is still to come rarely takes longer. */
+const lateGraceMs = 2000;
 
 /** Creates the client workers of a run. */
 export function createWorkers(options: WorkersOptions): Workers {
@@ -73,8 +91,10 @@ export function createWorkers(options: WorkersOptions): Workers {
       client: undefined,
       failuresInRow: 0,
       hadError: false,
+      onTimeout: abortAtTimeout,
     };
   });
+  const late = createLateResponses(options.clock);
   const dropClients = async (): Promise<void> => {
     await Promise.all(workers.map((worker) => dropClient(worker)));
   };
@@ -92,9 +112,10 @@ export function createWorkers(options: WorkersOptions): Workers {
       );
     },
     async work(source, recorder, stage) {
-      const work = { ...options, timeoutMs, recorder, stage };
+      const work = { ...options, timeoutMs, recorder, stage, late };
       await Promise.all(workers.map((worker) => runWorker(worker, source, work)));
     },
+    awaitLateResponses: (stopped) => late.finish(stopped.aborted ? 0 : lateGraceMs),
     async send(index, op) {
       const worker = workers[index] as Worker;
       const outcome = await invoke(worker, { op }, { ...options, timeoutMs });
@@ -114,13 +135,17 @@ export function createWorkers(options: WorkersOptions): Workers {
       timeoutMs = extendedTimeoutMs;
       await dropClients();
     },
-    [Symbol.asyncDispose]: dropClients,
+    async [Symbol.asyncDispose]() {
+      // Operations are pending here only after an error, which is the one to report.
+      await Promise.allSettled([late.finish(0), dropClients()]);
+    },
   };
 }
 
 interface Work extends WorkersOptions {
   readonly recorder: Recorder;
   readonly stage: OpStage | undefined;
+  readonly late: LateResponses;
 }
 
 async function runWorker(worker: Worker, source: WorkSource, options: Work): Promise<void> {
@@ -151,25 +176,83 @@ async function perform(
   const { recorder, concurrency, stage } = options;
   const node = options.system.traits?.asksAllNodes === true ? undefined : worker.node.id;
   const call = { process: worker.process, op: draw.op, node, stage };
-  source.update(recorder.invocation(call, draw.dueNs));
-  const outcome = await invoke(worker, draw, options);
+  const invocation = recorder.invocation(call, draw.dueNs);
+  source.update(invocation);
+  const outcome = await invoke(worker, draw, options, (timeout, pending) =>
+    keepListening(worker, { call, timeout, outcome: pending }, options),
+  );
   worker.hadError = outcome.phase !== 'ok' && outcome.reason !== 'mismatch';
   if (outcome.phase === 'info') {
     worker.process += concurrency;
     await dropClient(worker);
   }
-  source.update(recorder.completion(call, outcome));
+  // A generator tracks workers, so it would attribute a late completion to the next operation.
+  source.update(
+    outcome === stillPending
+      ? { ...invocation, ...stillPending, timeNs: recorder.nowNs() }
+      : recorder.completion(call, outcome),
+  );
   return outcome;
 }
 
-function open(
-  { node, index }: Worker,
-  { system, settings, timeoutMs, clock }: WorkersOptions,
-): Promise<Client> {
-  return system.driver.connect(node, { timeoutMs, settings, clock, name: `worker ${index}` });
+/** What a worker and its generator see of an operation that stays open. It is not recorded. */
+const stillPending = {
+  phase: 'info',
+  reason: 'timeout',
+  error: 'no answer within the timeout',
+} as const;
+
+interface OverdueCall {
+  readonly call: Call;
+  readonly timeout: Timeout;
+  readonly outcome: Promise<Outcome>;
 }
 
-async function invoke(worker: Worker, { op }: Draw, options: WorkersOptions): Promise<Outcome> {
+/** Takes over a worker's client until the response arrives. Returns false if the operation must end now. */
+function keepListening(
+  worker: Worker,
+  { call, timeout, outcome }: OverdueCall,
+  { late, recorder, stage, workload }: Work,
+): boolean {
+  // The other stages are judged as soon as their workers finish, and repeat what has timed out.
+  if (stage !== undefined && stage !== 'resume') return false;
+  if (workload === undefined || late.isFull() || !mayCompleteLate(timeout, workload)) return false;
+  const timedOutNs = recorder.nowNs();
+  const detached = { client: worker.client };
+  worker.client = undefined;
+  late.listen({
+    outcome,
+    abort: timeout.abort,
+    async complete(result) {
+      try {
+        recorder.completion(call, result, timedOutNs);
+      } finally {
+        await dropClient(detached);
+      }
+    },
+  });
+  return true;
+}
+
+function open(
+  worker: Worker,
+  { system, settings, timeoutMs, clock }: WorkersOptions,
+): Promise<Client> {
+  return system.driver.connect(worker.node, {
+    timeoutMs,
+    settings,
+    clock,
+    name: `worker ${worker.index}`,
+    onTimeout: (timeout) => worker.onTimeout(timeout),
+  });
+}
+
+async function invoke(
+  worker: Worker,
+  { op }: Draw,
+  options: WorkersOptions,
+  takeOver?: (timeout: Timeout, outcome: Promise<Outcome>) => boolean,
+): Promise<Outcome> {
   const { timeoutMs, clock } = options;
   try {
     if (mayBeDown(worker, options)) await assertAcceptsConnections(worker.node);
@@ -186,25 +269,36 @@ async function invoke(worker: Worker, { op }: Draw, options: WorkersOptions): Pr
   let cancel = (): void => undefined;
   try {
     return await new Promise<Outcome>((resolve, reject) => {
-      const overdue: Outcome = {
-        phase: 'info',
-        reason: 'timeout',
-        error: 'the client did not keep its deadline',
-      };
-      cancel = clock.after(2 * timeoutMs + 1000, () => resolve(overdue));
+      cancel = clock.after(2 * timeoutMs + 1000, () => resolve(missedDeadline));
       const kept = toStoredKey(op, options);
       const sent = options.guarded?.(client, kept) ?? client.invoke(kept);
       sent.then(resolve, reject);
+      worker.onTimeout = (timeout) => {
+        // Any other operation is a read of the key guard, for which other workers may be waiting.
+        const isOwn = timeout.op === kept;
+        if (isOwn && takeOver?.(timeout, sent.catch(toThrownOutcome)) === true)
+          resolve(stillPending);
+        else timeout.abort();
+      };
     });
   } catch (error) {
-    return {
-      phase: 'info',
-      reason: 'unclear',
-      error: `the client threw an error: ${messageOf(error)}`,
-    };
+    return toThrownOutcome(error);
   } finally {
     cancel();
+    worker.onTimeout = abortAtTimeout;
   }
+}
+
+function abortAtTimeout({ abort }: Timeout): void {
+  abort();
+}
+
+function toThrownOutcome(error: unknown): Outcome {
+  return {
+    phase: 'info',
+    reason: 'unclear',
+    error: `the client threw an error: ${messageOf(error)}`,
+  };
 }
 
 /** Whether a proxy may be hiding that the worker's node is down. */
@@ -227,7 +321,7 @@ function toStoredKey(op: Op, { cluster: { keyPrefix }, firstKey = 0 }: WorkersOp
   return typeof key === 'number' && firstKey > 0 ? { ...op, key: key + firstKey } : op;
 }
 
-async function dropClient(worker: Worker): Promise<void> {
+async function dropClient(worker: Pick<Worker, 'client'>): Promise<void> {
   const { client } = worker;
   worker.client = undefined;
   try {

@@ -84,6 +84,7 @@ export async function resumeWorkload(
     endNs += await drainBacklog(context);
     overloadedTurns++;
   }
+  await workers.awaitLateResponses(stopConditions.signal);
   return tally.result(workers.nodes);
 }
 
@@ -116,7 +117,8 @@ class Tally {
       if (timeNs >= this.#sinceNs) this.#counting.add(process);
       return;
     }
-    if (phase === 'ok') this.#expected.add(op);
+    // A kind that has only ever succeeded late is slow, and cannot be expected to succeed in time now.
+    if (phase === 'ok' && event.timedOutNs === undefined) this.#expected.add(op);
     if (!this.#counting.delete(process)) return;
     if (!isError(event)) {
       this.#succeeded.add(op);

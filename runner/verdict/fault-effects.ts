@@ -2,7 +2,7 @@
 // nothing about how the system behaves under faults.
 
 import type { ImpairmentCounts } from '../../core/cluster.ts';
-import { type OpEvent, isFaultEvent } from '../../core/event.ts';
+import { type OpEvent, isFaultEvent, withoutLateResponse } from '../../core/event.ts';
 import type { History } from '../../core/history.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
@@ -231,9 +231,10 @@ function listCompletions(history: History, includesDelay: boolean): Completion[]
     const invoke = open.get(event.process);
     open.delete(event.process);
     if (invoke === undefined) continue;
-    const { timeNs, phase } = event;
+    const seen = withoutLateResponse(event);
+    const { timeNs, phase } = seen;
     const latencyNs = timeNs - ((includesDelay ? invoke.dueNs : undefined) ?? invoke.timeNs);
-    completions.push({ timeNs, phase, isError: isError(event), node: invoke.node, latencyNs });
+    completions.push({ timeNs, phase, isError: isError(seen), node: invoke.node, latencyNs });
   }
   return completions;
 }

@@ -21,6 +21,12 @@ describe('the metrics of a run', () => {
     expect(stats.throughput).toBe(1);
   });
 
+  it('count a late response as the timeout that its client saw', () => {
+    const events = [op(0, 'invoke', 10), op(0, 'ok', 900, { timedOutNs: 500e6 })];
+    const stats = computeRunStats(historyOf(events), 1e9);
+    expect(stats).toMatchObject({ counts: { ok: 0, fail: 1 }, reasons: { timeout: 1 } });
+  });
+
   it('exclude operations after the main phase, and count unfinished ones as indeterminate', () => {
     const events = [op(0, 'invoke', 10), op(1, 'invoke', 1500), op(1, 'ok', 1501)];
     const stats = computeRunStats(historyOf(events), 1e9);

@@ -1,5 +1,5 @@
 import { reasonCounts } from '../../core/errors.ts';
-import { type OpEvent, isFaultEvent } from '../../core/event.ts';
+import { type OpEvent, isFaultEvent, withoutLateResponse } from '../../core/event.ts';
 import type { History } from '../../core/history.ts';
 import { type Reason, reasonOf } from '../../core/reason.ts';
 import type { OpStats, RunStats } from '../../core/run.ts';
@@ -48,7 +48,7 @@ export function computeRunStats(history: History, untilNs: number, unissued = 0)
     open.delete(event.process);
     const own = byOp.get(event.op) ?? newTally(isOpenLoop);
     byOp.set(event.op, own);
-    for (const tally of [all, own]) count(tally, invoke, event);
+    for (const tally of [all, own]) count(tally, invoke, withoutLateResponse(event));
   }
   // An operation that never completed is indeterminate, like one that timed out.
   for (const { op } of open.values()) {

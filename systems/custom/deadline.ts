@@ -1,4 +1,5 @@
 import type { Clock } from '../../core/clock.ts';
+import type { ConnectOptions, Timeout } from '../../core/system.ts';
 
 /** A signal that aborts after a timeout. Dispose of it to cancel the timer. */
 export interface Deadline extends Disposable {
@@ -12,4 +13,19 @@ export function createDeadline(clock: Pick<Clock, 'after'>, timeoutMs: number): 
     controller.abort(new Error(`no answer within ${timeoutMs} ms`));
   });
   return { signal: controller.signal, [Symbol.dispose]: cancelTimer };
+}
+
+interface TimeoutOptions extends Pick<ConnectOptions, 'timeoutMs' | 'onTimeout'> {
+  readonly clock: Pick<Clock, 'after'>;
+}
+
+/** Creates the deadline of a client's operation, which `onTimeout` may postpone to get a late response. */
+export function createOperationDeadline(
+  { clock, timeoutMs, onTimeout }: TimeoutOptions,
+  operation: Omit<Timeout, 'abort'>,
+): Deadline {
+  if (onTimeout === undefined) return createDeadline(clock, timeoutMs);
+  const after: Clock['after'] = (delayMs, abort) =>
+    clock.after(delayMs, () => onTimeout({ ...operation, abort }));
+  return createDeadline({ after }, timeoutMs);
 }

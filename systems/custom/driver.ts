@@ -39,7 +39,10 @@ export function createDriver(
 ): Driver & NodeKnowledge {
   const headers = findHttpClient(definition)?.options.headers ?? {};
   const createTarget = createTargetFactory(directory, headers);
-  const connect = (node: Node, options: Pick<ClientOptions, 'timeoutMs' | 'clock' | 'settings'>) =>
+  const connect = (
+    node: Node,
+    options: Pick<ClientOptions, 'timeoutMs' | 'onTimeout' | 'clock' | 'settings'>,
+  ) =>
     clients.connect({
       ...options,
       asksAllNodes: definition.asksAllNodes === true,

@@ -60,7 +60,7 @@ type StartingPeer = Peer & Pick<StartingNode, 'dataDir'>;
 
 /** The node to which a request is sent. */
 export interface Target extends Peer {
-  /** Aborts when the request times out. */
+  /** Aborts when dtest stops waiting: at the timeout, or later if it listens for a late response. */
   readonly signal: AbortSignal;
 }
 

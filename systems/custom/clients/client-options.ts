@@ -5,7 +5,7 @@ import type { ClusterPeer, Peer } from '../peer.ts';
 import type { Transport } from '../transport.ts';
 
 /** Options for creating a client of a custom system. */
-export interface ClientOptions extends Pick<ConnectOptions, 'timeoutMs'> {
+export interface ClientOptions extends Pick<ConnectOptions, 'timeoutMs' | 'onTimeout'> {
   /** Default: none. */
   readonly settings?: Settings;
   readonly clock: Pick<Clock, 'after'>;

@@ -3,7 +3,7 @@ import type { Client } from '../../../core/system.ts';
 import { maskExternalText } from '../../../core/secrets/mask.ts';
 import { decodeArguments, encodeResult } from './bigint-values.ts';
 import type { ClientOptions } from './client-options.ts';
-import { createDeadline } from '../deadline.ts';
+import { createDeadline, createOperationDeadline } from '../deadline.ts';
 import { type GuardedCall, runGuarded } from '../guarded.ts';
 import { KeyUse } from './key-use.ts';
 import { isDefiniteFailure } from '../../../core/definite-failure.ts';
@@ -61,7 +61,11 @@ export function createFunctionClient(
       const own = (operations as Readonly<Record<string, OperationFunction | undefined>>)[name];
       const work = own ?? createTransactionFunction(operations, op);
       if (work === undefined) return failOutcome('refused', `the client has no function ${name}`);
-      using deadline = createDeadline(options.clock, options.timeoutMs);
+      // A transaction holds its locks until it is aborted, even one that only reads.
+      using deadline =
+        own === undefined
+          ? createDeadline(options.clock, options.timeoutMs)
+          : createOperationDeadline(options, { op, hasSession: operations.open !== undefined });
       const { signal } = deadline;
       const problem = await connect(state, signal);
       if (problem !== null) return failOutcome('unreachable', problem);

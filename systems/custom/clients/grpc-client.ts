@@ -6,7 +6,7 @@ import { discoverInHeaders } from '../../../core/secrets/discover.ts';
 import { classifyResponse } from './classify.ts';
 import type { ClientOptions } from './client-options.ts';
 import type { ServiceResponse } from './conditions.ts';
-import { createDeadline } from '../deadline.ts';
+import { createOperationDeadline } from '../deadline.ts';
 import { checkCalls } from './grpc-check.ts';
 import {
   type CallError,
@@ -62,10 +62,8 @@ export function createGrpcConnector(client: GrpcClient, directory: string): Grpc
   };
 }
 
-function connect(
-  client: LoadedClient,
-  { node, clock, timeoutMs, transport }: ClientOptions,
-): Client {
+function connect(client: LoadedClient, options: ClientOptions): Client {
+  const { node, transport } = options;
   const tls = transport?.tls;
   const { service, calls } = client;
   let stub: Stub | null = null;
@@ -78,7 +76,7 @@ function connect(
       const { name, variables } = toClientCall(op);
       const call = calls[name];
       if (call === undefined) return failOutcome('refused', `the client has no call for ${name}`);
-      using deadline = createDeadline(clock, timeoutMs);
+      using deadline = createOperationDeadline(options, { op, hasSession: true });
       const { signal } = deadline;
       const method = call.path.slice(1);
       const { body = '{}' } = renderRequest(call, variables);

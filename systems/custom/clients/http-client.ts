@@ -4,7 +4,7 @@ import { type JsonObject, isObject } from '../../../core/json.ts';
 import type { Client } from '../../../core/system.ts';
 import { type Classification, type StatusMeaning, classifyResponse } from './classify.ts';
 import type { ClientOptions } from './client-options.ts';
-import { createDeadline } from '../deadline.ts';
+import { createOperationDeadline } from '../deadline.ts';
 import { isRouterPage } from './failure-signals.ts';
 import { grpcStatusNames, interpretGrpcStatus } from './grpc-status.ts';
 import { type Exchange, type HttpResponse, createAgent } from './http-exchange.ts';
@@ -27,10 +27,8 @@ import { toClientCall } from './client-call.ts';
  * Creates an HTTP client of one node. Its connection stays open as long as every response arrives
  * in time.
  */
-export function createHttpClient(
-  client: HttpClient,
-  { node, timeoutMs, clock, transport = {} }: ClientOptions,
-): Client {
+export function createHttpClient(client: HttpClient, options: ClientOptions): Client {
+  const { node, transport = {} } = options;
   const agent = createAgent(transport, 1);
   return {
     async invoke(op) {
@@ -39,7 +37,7 @@ export function createHttpClient(
       if (request === undefined) {
         return failOutcome('refused', `the client has no request for ${name}`);
       }
-      using deadline = createDeadline(clock, timeoutMs);
+      using deadline = createOperationDeadline(options, { op, hasSession: false });
       const { method } = request;
       const unique = createUniqueNumber();
       const { path, body } = renderRequest(request, { ...variables, unique });

@@ -2,6 +2,7 @@ import type { Op, Outcome } from '../../../core/event.ts';
 import type { Client } from '../../../core/system.ts';
 import { maskExternalText } from '../../../core/secrets/mask.ts';
 import type { ClientOptions } from './client-options.ts';
+import { createDeadline, createOperationDeadline } from '../deadline.ts';
 import { type Subprocess, type Reply, startSubprocess } from './subprocess.ts';
 import { suggestsIndeterminate } from './failure-signals.ts';
 import { createJsonCodec } from './json-codec.ts';
@@ -33,11 +34,13 @@ export function createProgramPool({ command }: ProgramClient, directory: string)
   const free: Subprocess[] = [];
   const codec = createJsonCodec();
   return {
-    async connect({ node, timeoutMs, clock }) {
-      const subprocess = free.pop() ?? startSubprocess({ command, directory, clock, codec });
+    async connect(options) {
+      const { node, timeoutMs, clock } = options;
+      const subprocess = free.pop() ?? startSubprocess({ command, directory, codec });
       const { id, host, port, ports, address, url } = node;
       const opening = { op: 'open', node: id, host, port, ports, address, url, timeoutMs };
-      const opened = await subprocess.ask(opening, openTimeoutMs);
+      using openDeadline = createDeadline(clock, openTimeoutMs);
+      const opened = await subprocess.ask(opening, openDeadline.signal);
       if (opened.kind !== 'answer' || !('ok' in opened.answer)) {
         subprocess.end();
         const hint = opened.kind === 'late' ? '; does it flush its output after each line?' : '';
@@ -48,7 +51,8 @@ export function createProgramPool({ command }: ProgramClient, directory: string)
       return {
         async invoke(op) {
           const { name, variables } = toClientCall(op);
-          const reply = await subprocess.ask({ op: name, ...variables }, timeoutMs);
+          using deadline = createOperationDeadline(options, { op, hasSession: true });
+          const reply = await subprocess.ask({ op: name, ...variables }, deadline.signal);
           return attachExchange(classifyReply(op, reply), {
             request: reply.request,
             ...(reply.kind === 'answer' ? { response: reply.response } : {}),

@@ -1,6 +1,5 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import type { Clock } from '../../../core/clock.ts';
 import type { JsonObject } from '../../../core/json.ts';
 import type { JsonCodec } from './json-codec.ts';
 import { formatError } from '../outcomes.ts';
@@ -11,7 +10,7 @@ import { killAfterExit } from '../../../core/watchdog.ts';
  */
 export interface Subprocess {
   /** Never rejects. A program that missed a deadline must not be used again. */
-  ask(request: JsonObject, withinMs: number): Promise<Reply>;
+  ask(request: JsonObject, deadline: AbortSignal): Promise<Reply>;
   /** Whether it is running and has no pending request. */
   isFree(): boolean;
   end(): void;
@@ -28,17 +27,11 @@ export interface SubprocessOptions {
   readonly command: readonly string[];
   /** The working directory. */
   readonly directory: string;
-  readonly clock: Pick<Clock, 'after'>;
   readonly codec: JsonCodec;
 }
 
 /** Starts a client program that exchanges requests and replies as JSON lines. */
-export function startSubprocess({
-  command,
-  directory,
-  clock,
-  codec,
-}: SubprocessOptions): Subprocess {
+export function startSubprocess({ command, directory, codec }: SubprocessOptions): Subprocess {
   const [file = ''] = command;
   const child = spawnDetached(command, directory);
   const waiting = new Map<number, (ending: RequestResult) => void>();
@@ -76,16 +69,17 @@ export function startSubprocess({
   );
 
   return {
-    ask(fields, withinMs) {
+    ask(fields, deadline) {
       const id = count++;
       const request = codec.stringify({ id, ...fields });
       if (gone !== null) return Promise.resolve({ ...gone, request });
       return new Promise((resolve) => {
-        const cancelTimer = clock.after(withinMs, () => {
-          resolve({ kind: 'late', why: `no answer within ${withinMs} ms`, request });
-        });
+        const onAbort = (): void => {
+          resolve({ kind: 'late', why: formatError(deadline.reason), request });
+        };
+        deadline.addEventListener('abort', onAbort, { once: true });
         waiting.set(id, (ending) => {
-          cancelTimer();
+          deadline.removeEventListener('abort', onAbort);
           resolve({ ...ending, request });
         });
         child.stdin.write(`${request}\n`);

@@ -7,7 +7,7 @@ import { type Classification, classifyResponse } from './classify.ts';
 import { toClientCall } from './client-call.ts';
 import type { ClientOptions } from './client-options.ts';
 import { parseCommand } from '../commands.ts';
-import { createDeadline } from '../deadline.ts';
+import { createOperationDeadline } from '../deadline.ts';
 import { isAcknowledgment, isMissingKeyText, isNotLeaderText } from './failure-signals.ts';
 import { type ParsedRequest, createUniqueNumber, renderRequest } from './http-requests.ts';
 import { failOutcome, hasResult, indeterminateOutcome } from '../outcomes.ts';
@@ -39,7 +39,8 @@ export function createTextClient(
   options: ClientOptions,
   directory: string,
 ): Client {
-  const { node, timeoutMs, clock } = options;
+  const { node } = options;
+  const hasSession = client.protocol === 'resp';
   const greeting: Greeting = {};
   const connections = createRespConnections();
   return {
@@ -49,7 +50,7 @@ export function createTextClient(
       if (request === undefined) {
         return failOutcome('refused', `the client has no request for ${name}`);
       }
-      using deadline = createDeadline(clock, timeoutMs);
+      using deadline = createOperationDeadline(options, { op, hasSession });
       const { signal } = deadline;
       const values = {
         ...variables,
