@@ -207,6 +207,11 @@ describe('statement faults', () => {
     expect(listResets(plan({ roles: { db: postgres(), web } }))).toEqual(['reset:web/db']);
   });
 
+  it('accept `close` for `fin`', () => {
+    const planned = planLocally({ db: postgres(), web }, { nemesis: 'statement:close:web' });
+    expect(planned.nemesis).toEqual(['statement:fin:web']);
+  });
+
   it('are not part of `all`', () => {
     const { nemesis } = planLocally({ db: postgres(), web }, { nemesis: 'all' });
     expect(nemesis.join()).not.toMatch(/statement|duplicate/);
