@@ -133,6 +133,8 @@ export interface SystemTraits {
   readonly targetsLeaderFirst?: boolean;
   /** A run begins with the baseline, which tests the client and the cluster without faults. */
   readonly needsBaseline?: boolean;
+  /** What to do if the baseline fails. Default: advice on the fields of a system file. */
+  readonly baselineAdvice?: string;
   /** False if the default faults must not restart all nodes at once. */
   readonly fullRestart?: boolean;
   /** Exits that are part of the system's design and do not make a run invalid. */

@@ -24,6 +24,8 @@ export interface NodeDefinition<State, Message> extends SimulatedSystemDefinitio
    * marks a module that is imported but never used.
    */
   readonly modules?: Readonly<Record<string, string | null>>;
+  /** Set to `false` to skip the write and read through each node before a run. Default: `true`. */
+  readonly baseline?: boolean;
 }
 
 /**
@@ -37,6 +39,7 @@ export function defineNode<State = unknown, Message = unknown>(
     required: { name: shapes.name, main: shapes.function },
     optional: {
       ...systemFields,
+      baseline: shapes.boolean,
       status: synchronous,
       modules: {
         expected: 'an object of paths, package names and nulls',

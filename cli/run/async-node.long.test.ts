@@ -52,9 +52,34 @@ it('an invariant sees the described state, and the explanation quotes the consol
 });
 
 it('a crash is the headline, not the anomaly that follows it', async () => {
-  const fields = `main(env) { env.serve(() => 'never written'); setTimeout(() => { throw new Error('first'); }, 500); }`;
+  const fields = `baseline: false, main(env) { env.serve(() => 'never written'); setTimeout(() => { throw new Error('first'); }, 500); }`;
   const { reason } = await json(`run -w sim ${briefly} --system`, saveNode('crashing', fields));
   expect(reason).toMatch(/^n\d threw Error: first/);
+});
+
+it.each([
+  ['failing', `throw new Error('not wired')`, 'unknown', /^baseline failed.*not wired.*env\.serve/],
+  [
+    'unconnected',
+    `return op === 'read' ? data.get(key) : void data.set(key, value)`,
+    'unknown',
+    /do not form one cluster/,
+  ],
+  ['throwing', `setImmediate(() => data.missing())`, 'invalid', /^n\d threw TypeError/],
+])('the baseline stops an adapter that is %s', async (name, body, valid, reason) => {
+  const fields = `main(env) { const data = new Map(); env.serve(({ op, key, value }) => { ${body}; }); }`;
+  const result = await json(`run -w sim ${briefly} --system`, saveNode(name, fields));
+  expect([result.valid, result.reason]).toEqual([valid, expect.stringMatching(reason)]);
+});
+
+it('a node that ignores keys is not blamed for the values of the baseline', async () => {
+  const fields = `nodes: 1, main(env) { let cell; env.serve(({ op, value }) => op === 'read' ? cell : void (cell = value)); }`;
+  const run = async (name: string, more: string) =>
+    (await json(`run -w sim --keys 1 ${briefly} --system`, saveNode(name, more + fields))).valid;
+  expect([await run('cell', ''), await run('bare-cell', 'baseline: false,')]).toEqual([
+    'unknown',
+    'valid',
+  ]);
 });
 
 it('the workload leader needs only a status', async () => {

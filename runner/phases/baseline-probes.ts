@@ -121,6 +121,22 @@ export class BaselineProbes {
     return this.#findVanishedWrite() ?? this.#findSplit();
   }
 
+  /** Finds a system that ignores keys, on which the run would read the values of the baseline. */
+  async findSharedKey(): Promise<Problem | undefined> {
+    const { read: op } = this.#nextProbe();
+    return this.#onEachNode(async (node) => {
+      const read = await this.#send(node, op);
+      const source = this.written.find(({ probe }) => hasResult(read, probe.after));
+      return (
+        source && {
+          what: 'an update of one key was observed under another key',
+          exchanges: [source.write, read],
+          advice: 'Check that the requests contain the key',
+        }
+      );
+    });
+  }
+
   /** Checks that the client notices a rejection, such as a compare-and-set that does not match. */
   async tryRejection(): Promise<Problem | undefined> {
     for (const written of this.written) {

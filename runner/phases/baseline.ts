@@ -57,7 +57,11 @@ export async function runBaseline(
     timeoutMs: Math.max(plan.timeoutMs, minTimeoutMs),
   };
   // A database beside the nodes keeps the keys of earlier runs, so these depend on the run's id.
-  const firstKey = rngOf(plan.seed, test.cluster.runId).int(firstKeys.min, firstKeys.max);
+  // A simulated run must depend only on its seed.
+  const firstKey = rngOf(plan.seed, plan.world === 'sim' ? 'baseline' : test.cluster.runId).int(
+    firstKeys.min,
+    firstKeys.max,
+  );
   if (workload.probe === undefined)
     return runSmokeBaseline(test, { ...clients, firstKey }, listener);
 
@@ -95,7 +99,7 @@ async function runSmokeBaseline(
       ? null
       : await checkEachNode(smokeTest, session, { system, plan }));
   if (signal?.aborted === true) throw new Error(interruptedMessage);
-  if (problem !== null) return { verdict: toVerdict(problem) };
+  if (problem !== null) return { verdict: toVerdict(system, problem) };
   const isSingle = system.driver.ignoresKeys?.(workload.operations) === true;
   const note = isSingle ? '; the run uses one object, since no request has a key' : '';
   const summary = `before any fault, a client could ${smokeTest.did}${note}`;
@@ -146,18 +150,20 @@ async function probeEachNode(
   for (let round = 0; ; round++) {
     const hadWrite = baseline.written.length > 0;
     const misread = (await baseline.writeThroughEachNode()) ?? (await baseline.readBack());
-    if (misread !== undefined) return toVerdict(misread);
+    if (misread !== undefined) return toVerdict(system, misread);
     if (!hadWrite && baseline.written.length > 0) endNs = clock.nowNs() + readDeadlineMs * 1e6;
     const problem = baseline.findProblem();
     if (problem === undefined) break;
     const [exchange] = problem.exchanges.slice(-1).map(formatExchange);
     onUnready?.(`waiting for the baseline to write and read back; ${exchange ?? ''}`, []);
     if (signal?.aborted === true) throw new Error(interruptedMessage);
-    if (clock.nowNs() > endNs) return toVerdict(problem);
+    if (clock.nowNs() > endNs) return toVerdict(system, problem);
     await clock.sleep(Math.min(1000, 50 * 2 ** round), signal);
   }
-  const unnoticed = await baseline.tryRejection();
-  return unnoticed === undefined ? baseline.summarize(isRouted) : toVerdict(unnoticed);
+  const shared =
+    system.driver.ignoresKeys === undefined ? await baseline.findSharedKey() : undefined;
+  const unnoticed = shared ?? (await baseline.tryRejection());
+  return unnoticed === undefined ? baseline.summarize(isRouted) : toVerdict(system, unnoticed);
 }
 
 /** The verdict on a cluster whose nodes never became ready. */
@@ -167,14 +173,16 @@ export function createNotReadyVerdict(why: string, { system }: Pick<Test, 'syste
     hasBackend && system.driver.reportsLeader === true
       ? '. If a role takes no part in the election, move `leader` into the roles that do'
       : '';
-  return toVerdict({
+  return toVerdict(system, {
     what: `the cluster never formed: ${why}`,
     exchanges: [],
     advice: `Check the logs of the nodes, and \`ready\`, \`leader\` and \`client\` in the system file${aboutRoles}`,
   });
 }
 
-function toVerdict({ what, exchanges, advice }: Problem): Verdict {
+function toVerdict(system: Test['system'], problem: Problem): Verdict {
+  const { what, exchanges } = problem;
+  const advice = system.traits?.baselineAdvice ?? problem.advice;
   const quoted = exchanges.slice(0, maxQuoted).map(formatExchange).join('; ');
   return {
     checker: 'baseline',

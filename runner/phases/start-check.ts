@@ -45,23 +45,32 @@ export async function checkStart(
     meter.say(message);
     monitor.update(message);
   };
+  const isSimulated = worldTraits[plan.world].hasControlledEnvironment;
+  // A violated invariant or an exception is a finding, which a failed baseline must not hide.
+  const hasViolation = (): boolean =>
+    isSimulated && (stopConditions.violated() || (cluster.thrown ?? []).length > 0);
   try {
     await prepareCluster(test, cluster, startListener, say);
   } catch (error) {
+    if (isSimulated && error instanceof SeveralLeaders) return { notReady: error.message };
+    if (hasViolation()) return { notReady: 'the cluster never became ready' };
     if (error instanceof NotReady && system.traits?.needsBaseline === true) {
       return { notReady: error.message, baseline: createNotReadyVerdict(error.message, test) };
     }
-    if (!worldTraits[plan.world].hasControlledEnvironment) throw error;
-    if (error instanceof SeveralLeaders) return { notReady: error.message };
-    if (!stopConditions.violated() && (cluster.thrown ?? []).length === 0) throw error;
-    return { notReady: 'the cluster never became ready' };
+    throw error;
   }
   // Operations that a stateful generator does not know of would make its state wrong.
   const { hasCustomGenerator, probe, smokeTest } = test.workload;
-  const hasNoBaseline = hasCustomGenerator === true && (probe ?? smokeTest) === undefined;
+  // So would a node that keeps one object for its own workload, unless the driver can tell.
+  const mayIgnoreKeys =
+    system.driver.ignoresKeys === undefined &&
+    system.extensions?.workloads?.some(({ name }) => name === test.workload.name) === true;
+  const hasNoBaseline =
+    (hasCustomGenerator === true || mayIgnoreKeys) && (probe ?? smokeTest) === undefined;
   if (system.traits?.needsBaseline !== true || hasNoBaseline) return { notReady: null };
   say('baseline: testing the client and the cluster without faults');
   const { verdict, events } = await runBaseline(test, cluster, startListener);
   const notReady = verdict.valid === 'unknown' ? verdict.summary : null;
+  if (notReady !== null && hasViolation()) return { notReady: 'the baseline did not finish' };
   return { notReady, baseline: verdict, baselineEvents: events };
 }

@@ -17,18 +17,21 @@ import { createHostedSystem } from '../hosted-system.ts';
 
 const realmUrl = entryUrl('bundled/async-node/simulated/realm/main.ts');
 
+const baselineAdvice =
+  'Check the logs of the nodes, that `main` connects them, and that `env.serve` handles each operation by its key. To test the node as it is, set `baseline: false`';
+
 /** Creates a `System` from the definition of an async node and the file that exports it. */
 export async function createNodeSystem(
   definition: NodeDefinition<unknown, unknown>,
   path: string,
 ): Promise<System> {
-  const { name, modules } = defineNode(definition);
+  const { name, modules, baseline = true } = defineNode(definition);
   const [realm, program] = await Promise.all([
     bundleNode(fileURLToPath(realmUrl)),
     bundleNode(path, modules),
   ]);
   const protocol = createSimulatedProtocol(name, realm, program);
-  return createHostedSystem(definition, path, {
+  const system = createHostedSystem(definition, path, {
     takesInvocations: true,
     simulation: {
       ...onDescribedStates(describeSimulation(definition)),
@@ -43,6 +46,7 @@ export async function createNodeSystem(
     main: 'bundle.cjs',
     files: toFiles(program, path),
   });
+  return { ...system, traits: { ...system.traits, needsBaseline: baseline, baselineAdvice } };
 }
 
 function toFiles({ code, map }: BundleSource, path: string): Readonly<Record<string, string>> {
