@@ -12,7 +12,7 @@ const transfer = run('transfer', '{"from":0,"to":1,"amount":1}');
 
 // The results are a right one, a malformed one and a wrong one.
 describe.each<[string, CheckerOptions, string, readonly string[]]>([
-  ['bank', { total: 9 }, transfer, ['[4,5]', '[4,null]', '[4,4]'].map(read)],
+  ['bank', { total: 9 }, transfer, ['[4,5]', 'null', '[4,4]'].map(read)],
   ['bank', { total: 9 }, transfer, ['[4,5]', '"busy"', '[4,4]'].map(read)],
   ['set-full', {}, run('add', '3'), ['[3]', '3', '[]'].map(read)],
   ['counter-bounds', {}, run('add', '3'), ['3', '[3]', '0'].map(read)],
@@ -44,6 +44,11 @@ describe.each<[string, CheckerOptions, string, readonly string[]]>([
   it('gives no verdict if all results have its form', async () => {
     expect((await check(malformed, malformed)).valid).toBe('unknown');
   });
+});
+
+it('a missing balance is a violation even in the only read', async () => {
+  const history = historyOf(brief(read('[4,null]')));
+  expect((await checkers.bank!.create().check(history)).valid).toBe('invalid');
 });
 
 it('a read of a set may repeat an element under at-least-once delivery', async () => {

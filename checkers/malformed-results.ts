@@ -20,6 +20,8 @@ interface ResultShape {
   readonly ops: readonly string[];
   readonly expected: string;
   readonly accepts: (value: Json) => boolean;
+  /** Whether a malformed result still shows that the checker fits. */
+  readonly resembles?: (value: Json) => boolean;
 }
 
 const isList = (value: Json | undefined): value is readonly Json[] => Array.isArray(value);
@@ -50,7 +52,12 @@ const listSteps: ResultShape = {
 const balances: ResultShape = {
   ops: ['read', 'read-accounts'],
   expected: 'a balance for each account',
-  accepts: (value) => typeof value === 'object' && Object.values(value ?? {}).every(isNumber),
+  accepts: (value) =>
+    value !== null && typeof value === 'object' && Object.values(value).every(isNumber),
+  resembles(value) {
+    const present = Object.values(value ?? {}).filter((balance) => balance !== null);
+    return present.length > 0 && present.every(isNumber);
+  },
 };
 
 /** By checker or model. The others accept any value, or already treat a strange one as a violation. */
@@ -97,19 +104,29 @@ export function withMalformedResults(checker: Checker, name = checker.name): Che
 interface OddResult {
   readonly event: OpEvent;
   readonly expected: string;
+  /** False if the recorder or the choice of checker may be at fault. */
+  readonly isViolation: boolean;
 }
 
 function findOddResults(history: History, shapes: readonly ResultShape[]): readonly OddResult[] {
-  return shapes.flatMap(({ ops, expected, accepts }) => {
-    const odd: OddResult[] = [];
+  return shapes.flatMap((shape) => {
+    const { ops, expected, accepts, resembles } = shape;
+    const odd: OpEvent[] = [];
     let isConfirmed = false;
     for (const event of history.events()) {
       if (isFaultEvent(event) || event.phase !== 'ok' || !ops.includes(event.op)) continue;
-      if (accepts(event.value)) isConfirmed ||= showsData(event);
       // An empty collection or counter may be read as null.
-      else if (event.value !== null || event.op !== 'read') odd.push({ event, expected });
+      if (event.value === null && event.op === 'read' && shape !== balances) continue;
+      const isWellFormed = accepts(event.value);
+      if (!isWellFormed) odd.push(event);
+      isConfirmed ||= isWellFormed ? showsData(event) : resembles?.(event.value) === true;
     }
-    return isConfirmed ? odd : [];
+    // After an update, null may only mean that the client did not record the result.
+    return odd.map((event) => ({
+      event,
+      expected,
+      isViolation: isConfirmed && (event.value !== null || shape === balances),
+    }));
   });
 }
 
@@ -142,8 +159,7 @@ async function checkOthers(
   const others = await checker.check({ events: () => events }, context);
   const at = createEventTimeFormatter(operationsOf(history));
   const malformed = createTally();
-  // Null may only mean that the client did not record the result.
-  for (const { event, expected } of odd.filter((each) => each.event.value !== null)) {
+  for (const { event, expected } of odd.filter(({ isViolation }) => isViolation)) {
     const { process, op, value, index } = event;
     malformed.add({
       severity: -index,

@@ -61,10 +61,10 @@ export interface CheckProcess extends AsyncDisposable {
 const gracePeriodMs = 400;
 
 /**
- * Reading allocates many short-lived objects. A small young generation stays in the CPU's cache, saves
- * over 100 MB, and is collected faster by one thread than by several.
+ * Reading allocates many short-lived objects. A young generation of this size needs less memory than the
+ * default and fewer collections than a smaller one, and is collected faster by one thread than by several.
  */
-const heapFlags = ['--max-semi-space-size=4', '--no-parallel-scavenge'];
+const heapFlags = ['--max-semi-space-size=16', '--no-parallel-scavenge'];
 
 /**
  * Creates a handle that runs checks and tasks in a child process, so that they can be killed. The

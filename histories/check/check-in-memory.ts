@@ -23,6 +23,7 @@ import type { OpenedHistory } from './opened-history.ts';
 import { areContained, describeContained, rejectUnrecognized } from './unrecognized.ts';
 import { createErrorVerdict, qualifyVerdict } from './qualify-verdict.ts';
 import { type OperationCounts, createWitness } from './witness.ts';
+import { createTraitCollector } from './guess-checker.ts';
 
 /** Below this size, the memory that a table saves is not worth its time. */
 const minTableBytes = 8_000_000;
@@ -37,6 +38,8 @@ export async function checkInMemory(
   // dtest's own events often have fields for which the table has no column.
   const usesTable = history.bytes >= minTableBytes && history.format !== 'dtest-jsonl';
   const collected = usesTable ? new EventTable() : new BlockList<HistoryEvent>();
+  const { savedRun, model, checkers: named } = request.selection;
+  const traits = (savedRun ?? model ?? named[0]) === undefined ? createTraitCollector() : undefined;
   const clients = new Set<number>();
   const visit = await visitEvents(
     history.events(diagnostics),
@@ -46,6 +49,7 @@ export async function checkInMemory(
       if (!isFaultEvent(event)) {
         if (clients.size < 2 && event.process !== initProcess) clients.add(event.process);
         witness.take(event);
+        traits?.take(event);
       }
       return true;
     },
@@ -61,7 +65,7 @@ export async function checkInMemory(
   if (refused !== null && !areContained(diagnostics)) return refused;
   if (operations === 0) return { chosen: null, verdict: emptyHistoryVerdict, operations, notes };
   const events = collected instanceof BlockList ? collected.takeAll() : collected;
-  const chosen = chooseChecker(request.selection, events, describeSource(history));
+  const chosen = chooseChecker(request.selection, traits ?? events, describeSource(history));
   const context = { ...request.budget, signal: request.signal };
   const step = { phase: 'judging', file: history.name, events: events.length, operations } as const;
   const onProgress = (share: number): void => request.onProgress({ ...step, share });

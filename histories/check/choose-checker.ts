@@ -1,12 +1,11 @@
 import { compose } from '../../checkers/compose.ts';
-import { type CheckerGuess, guessChecker, guessModel } from './guess-checker.ts';
+import { type CheckerGuess, type GuessBasis, guessChecker, guessModel } from './guess-checker.ts';
 import { formats } from '../formats/index.ts';
 import { type CheckerOptions, checkers } from '../../checkers/index.ts';
 import type { ModelEntry } from '../../checkers/models/model.ts';
 import { needsRealTime } from '../../checkers/transactions/levels.ts';
 import { weakLevels } from '../../checkers/transactions/weak-levels.ts';
 import type { Checker } from '../../core/checker.ts';
-import type { HistoryEvent } from '../../core/event.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { lookUp } from '../../core/lookup.ts';
 import { checkerOptions, modelledCheckers } from './checker-options.ts';
@@ -46,7 +45,7 @@ export interface HistoryInfo {
  */
 export function chooseChecker(
   flags: CheckerSelection,
-  events: Iterable<HistoryEvent>,
+  events: GuessBasis,
   about: HistoryInfo,
 ): ChosenChecker {
   if (flags.savedRun !== undefined) return flags.savedRun;
@@ -83,11 +82,7 @@ interface Names {
   readonly guessed: boolean;
 }
 
-function resolveNames(
-  flags: CheckerSelection,
-  events: Iterable<HistoryEvent>,
-  about: HistoryInfo,
-): Names {
+function resolveNames(flags: CheckerSelection, events: GuessBasis, about: HistoryInfo): Names {
   const named = flags.model?.name;
   if (flags.checkers.length > 0) {
     const names = [...new Set(flags.checkers)];

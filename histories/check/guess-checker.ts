@@ -18,7 +18,7 @@ export type CheckerGuess =
  * Infers the checker from the operation names and the types of some values. It consumes all of
  * `events`.
  */
-export function guessChecker(events: Iterable<HistoryEvent>): CheckerGuess {
+export function guessChecker(events: GuessBasis): CheckerGuess {
   const traits = collectTraits(events);
   return (
     byTransactions(traits) ??
@@ -34,7 +34,7 @@ export function guessChecker(events: Iterable<HistoryEvent>): CheckerGuess {
  * Infers which model (sequential specification) fits the operations of a history, for a checker
  * that was already selected and needs one.
  */
-export function guessModel(events: Iterable<HistoryEvent>): CheckerGuess {
+export function guessModel(events: GuessBasis): CheckerGuess {
   const traits = collectTraits(events);
   if (traits.microOperations.has('append')) {
     return noGuess('no model has transactions that append');
@@ -75,9 +75,25 @@ interface Traits {
 /** After this many distinct values, all writes are assumed to be unique. */
 const maxTrackedValues = 1_000_000;
 
-function collectTraits(events: Iterable<HistoryEvent>): Traits {
+/** Collects the traits of a history while it is read, which saves a pass over its events. */
+export interface TraitCollector {
+  take(event: OpEvent): void;
+  finish(): Traits;
+}
+
+/** The events of a history, or a collector that has seen them. */
+export type GuessBasis = Iterable<HistoryEvent> | TraitCollector;
+
+function collectTraits(basis: GuessBasis): Traits {
+  if ('finish' in basis) return basis.finish();
+  const collector = createTraitCollector();
+  for (const event of basis) if (!isFaultEvent(event)) collector.take(event);
+  return collector.finish();
+}
+
+export function createTraitCollector(): TraitCollector {
   const names = new Set<string>();
-  const reads = new Map<ValueKind, number>();
+  const reads = new Map<ValueKind, { count: number }>();
   const microOperations = new Set<string>();
   const written = new Set<string>();
   const transactionKeys = new Set<Key>();
@@ -94,12 +110,12 @@ function collectTraits(events: Iterable<HistoryEvent>): Traits {
     hasUniqueWrites = !written.has(pair);
     written.add(pair);
   };
-  for (const event of events) {
-    if (isFaultEvent(event)) continue;
-    names.add(event.op);
-    if (event.phase === 'ok' && readOps.has(event.op)) {
+  const take = (event: OpEvent): void => {
+    if (event.phase === 'ok' && (event.op === 'read' || event.op === 'get')) {
       const kind = classifyValue(event.value);
-      reads.set(kind, (reads.get(kind) ?? 0) + 1);
+      const tally = reads.get(kind);
+      if (tally === undefined) reads.set(kind, { count: 1 });
+      else tally.count++;
     }
     if (event.phase === 'ok' && event.op === 'acquire' && event.value !== null) hasTokens = true;
     if (event.op === 'add' || event.op === 'remove') {
@@ -113,20 +129,21 @@ function collectTraits(events: Iterable<HistoryEvent>): Traits {
         Array.isArray(value),
       );
     }
-    if (event.phase !== 'invoke') continue;
+    if (event.phase !== 'invoke') return;
+    names.add(event.op);
     if (event.final === true) hasFinalReads = true;
     if (event.op === 'txn' && event.key !== undefined && transactionKeys.size < 2)
       transactionKeys.add(event.key);
     if (event.op === 'add') write(event.key ?? null, event.value);
-    if (!Array.isArray(event.value)) continue;
+    if (!Array.isArray(event.value)) return;
     if (event.op === 'cas' && event.value[0] === null) expectsNull = true;
     if (event.op === 'write') hasListsWritten = true;
     for (const [kind, key, value] of listMicroOperations(event)) {
       microOperations.add(kind);
       if (kind === 'w' || kind === 'write') write(key, value);
     }
-  }
-  return {
+  };
+  const finish = (): Traits => ({
     names,
     reads: listUsualKinds(reads),
     microOperations,
@@ -138,18 +155,18 @@ function collectTraits(events: Iterable<HistoryEvent>): Traits {
     hasFinalReads,
     hasListsWritten,
     hasUniqueWrites,
-  };
+  });
+  return { take, finish };
 }
 
-const readOps: ReadonlySet<string> = new Set(['read', 'get']);
-
 /** A few results of another type are evidence against the system, and must not change the checker. */
-function listUsualKinds(counts: ReadonlyMap<ValueKind, number>): ReadonlySet<ValueKind> {
+function listUsualKinds(counts: ReadonlyMap<ValueKind, { count: number }>): ReadonlySet<ValueKind> {
   const rivals: readonly ValueKind[] = ['one', 'list', 'map'];
-  const max = Math.max(...rivals.map((kind) => counts.get(kind) ?? 0));
-  return new Set(
-    [...counts.keys()].filter((kind) => !rivals.includes(kind) || counts.get(kind) === max),
-  );
+  const ranked = [...counts]
+    .sort(([, one], [, other]) => other.count - one.count)
+    .map(([kind]) => kind);
+  const usual = ranked.find((kind) => rivals.includes(kind));
+  return new Set(ranked.filter((kind) => kind === usual || !rivals.includes(kind)));
 }
 
 function classifyValue(value: Json): ValueKind {

@@ -146,6 +146,7 @@ function createHistory(
         mappingFunction: flags.mappingFunction,
         init: model?.name === 'kv-string' ? (flags.init ?? '') : flags.init,
         hasCustomModel,
+        isFromJepsen: format.name.startsWith('jepsen'),
         ...listeners,
         onLayout(inferred) {
           layout = inferred;

@@ -29,7 +29,7 @@ export function trackUnreadKeys(): UnreadKeys {
     take(event) {
       if (event.phase !== 'ok') return;
       if (!hasMicroOperations(event)) {
-        record(event.key, !isBlindUpdate(event.op));
+        if (wasRead.get(event.key ?? '') !== true) record(event.key, !isBlindUpdate(event.op));
         return;
       }
       for (const { key } of listWrites(event)) record(key, false);

@@ -68,7 +68,8 @@ export function createWitness(init: Json = null): Witness {
       if (phase === 'invoke') count.info++;
       else if (phase !== 'info') {
         count.info--;
-        count[phase]++;
+        if (phase === 'ok') count.ok++;
+        else count.fail++;
       }
     },
     countOperations: () => Object.fromEntries(counts),

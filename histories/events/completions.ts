@@ -57,19 +57,24 @@ function* interpretBatches(
 ): Generator<readonly HistoryEvent[]> {
   const { onNote, onDoubt } = options;
   const results = options.hasCustomModel === true ? null : new UpdateResults(beginning, options);
-  const waiting = createInputBuffer(findOperationsWithoutInput(beginning));
+  const withoutInput = findOperationsWithoutInput(beginning);
+  const waiting = createInputBuffer(withoutInput);
   /** Processes whose open invocation has the input `false`, which the completion may repeat. */
   const hasFalseInput = new Set<number>();
   let refused = 0;
   const interpretBatch = (batch: readonly HistoryEvent[]): readonly HistoryEvent[] => {
+    const interpreted = batch.map((recorded) => {
+      if (isFaultEvent(recorded)) return recorded;
+      const converted = results === null ? recorded : results.convert(recorded);
+      const event = interpretRefusal(converted, hasFalseInput);
+      if (event !== converted) refused++;
+      return event;
+    });
+    if (withoutInput.size === 0) return interpreted;
     const ready: HistoryEvent[] = [];
-    for (const recorded of batch) {
-      const event =
-        results === null || isFaultEvent(recorded) ? recorded : results.convert(recorded);
-      const interpreted = isFaultEvent(event) ? event : interpretRefusal(event, hasFalseInput);
-      if (interpreted !== event) refused++;
-      if (waiting.concerns(interpreted)) pushAll(ready, waiting.take(interpreted));
-      else ready.push(interpreted);
+    for (const event of interpreted) {
+      if (waiting.concerns(event)) pushAll(ready, waiting.take(event));
+      else ready.push(event);
     }
     return ready;
   };
@@ -142,7 +147,7 @@ function createInputBuffer(operations: ReadonlySet<string>): InputBuffer {
   const needsValue = (event: HistoryEvent): event is OpEvent =>
     event.phase === 'invoke' && event.value === null && operations.has(event.op);
   return {
-    concerns: (event) => operations.size > 0 && (invocations.size > 0 || needsValue(event)),
+    concerns: (event) => invocations.size > 0 || needsValue(event),
     take(event) {
       if (!isFaultEvent(event)) settle(event);
       if (needsValue(event)) invocations.set(event.process, held.length);

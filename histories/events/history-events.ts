@@ -38,7 +38,7 @@ export function convertRecords(
       return pairEvents({ items, read: (item) => item, end, finish, isWatched: false }, options);
     };
     if (pass.layout.shape === 'operations')
-      return pairOrdered(new Batches(readWholeOperations(all, pass)));
+      return new Batches(readOperations(all, pass, finish, options));
     const readEvent = createEventReader(pass);
     const { order = 'file', watch } = options;
     if (order === 'time') return pairOrdered(sortByTime(readAll(all, readEvent)));
@@ -61,6 +61,21 @@ export function convertRecords(
     };
     return pairEvents({ items: all, read, end, finish, isWatched: watch !== undefined }, options);
   });
+}
+
+function* readOperations(
+  records: Batches<HistoryRecord>,
+  pass: FilePass,
+  finish: () => void,
+  { onNote }: ReadOptions,
+): Generator<readonly HistoryEvent[]> {
+  try {
+    yield* readWholeOperations(records, pass);
+  } finally {
+    finish();
+    const guesses = pass.decoder.names.guesses();
+    if (guesses !== null) onNote?.(guesses);
+  }
 }
 
 function watchOrder(watch: OrderWatch, conflicts: TimeConflicts, read: EventReader): EventReader {

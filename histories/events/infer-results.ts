@@ -118,8 +118,9 @@ export class ResultSample {
     const isEcho = replies.length > 0 && replies.every(({ input, output }) => input === output);
     if (isEcho && layout.dialect === 'custom' && hasSeparateOutput(layout))
       yield ask('new', 'valid');
-    if (op === 'increment' && replies.some(({ input }) => input !== 1))
-      yield ask('input', 'invalid');
+    if (op !== 'increment' || replies.every(({ input }) => input === 1)) return;
+    // Only a read can confirm that the inputs are amounts.
+    yield ask('input', this.replies.some((reply) => queries.has(reply.op)) ? 'invalid' : 'either');
   }
 }
 

@@ -18,5 +18,14 @@ it('returns the operations that were added, across several blocks', () => {
   }));
   const table = new OperationTable();
   for (const operation of operations) table.add(operation);
-  expect(operations.map((_, index) => table.take(index))).toEqual(operations);
+  const taken = operations.map((_, index) => {
+    const [process, line] = [table.getProcess(index), table.getLine(index)];
+    const [startNs, endNs] = [table.startsNs[index], table.endsNs[index]];
+    const { op, key, node, value: input } = table.takeEvent(index, true, 0, 0);
+    const pending = { ...operations[index], value: operations[index]?.output };
+    const { phase, error, value } =
+      endNs === Infinity ? pending : table.takeEvent(index, false, 0, 0);
+    return { process, op, phase, error, node, key, input, output: value, startNs, endNs, line };
+  });
+  expect(taken).toEqual(operations);
 });

@@ -1,4 +1,4 @@
-import type { Key } from '../../core/event.ts';
+import type { Key, OpEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { type ValueList, decodeValue, encodeValue } from '../../checkers/value-codes.ts';
 import { freeArray } from './free-array.ts';
@@ -8,7 +8,7 @@ import type { Client, Intervals } from './order/intervals.ts';
 /** The fields that many operations have in common. */
 interface SharedFields {
   readonly process: Json | undefined;
-  readonly op: string | undefined;
+  readonly op: string;
   readonly phase: LooseEvent['phase'];
   readonly error: string | undefined;
   readonly node: string | undefined;
@@ -32,10 +32,27 @@ export interface WholeOperation extends SharedFields {
 /** The places of an operation's integers in its row. `shared` is an index of shared fields. */
 const column = { line: 0, shared: 1, key: 2, input: 3, output: 4 } as const;
 const rowLength = 5;
-const rowsPerBlock = 4096;
+const blockBits = 12;
+const rowsPerBlock = 1 << blockBits;
 
 /** Limits the search for equal shared fields among those of one client. */
 const maxSharedPerClient = 32;
+
+/**
+ * The first events of a file are kept as a sample. If they came from an object literal, V8 would conclude that
+ * all of its objects live long, and allocate millions of short-lived events in the old generation.
+ */
+class TableEvent implements OpEvent {
+  declare index: number;
+  declare timeNs: number;
+  declare process: number;
+  declare phase: OpEvent['phase'];
+  declare op: string;
+  declare value: Json;
+  declare key?: Key;
+  declare node?: string;
+  declare error?: string;
+}
 
 interface Block {
   readonly rows: Int32Array;
@@ -78,30 +95,34 @@ export class OperationTable implements Intervals {
     rows[row + column.output] = encodeValue(operation.output, values);
   }
 
-  /** Removes an operation and returns it. A block is freed with its last operation. */
-  take(index: number): WholeOperation {
-    const row = findRow(index);
-    const block = this.findBlock(index);
+  /** Creates an operation's invocation or completion. The operation cannot be read after its last event. */
+  takeEvent(operation: number, isStart: boolean, index: number, process: number): TableEvent {
+    const block = this.findBlock(operation);
     const { rows, values } = block;
-    const shared = this.shared[rows[row + column.shared] as number] as SharedEntry;
-    const operation: WholeOperation = {
-      startNs: this.starts[index] as number,
-      endNs: this.ends[index] as number,
-      process: shared.process,
-      op: shared.op,
-      key: decodeValue(rows[row + column.key] as number, values) as Key | undefined,
-      input: decodeValue(rows[row + column.input] as number, values) as Json,
-      output: decodeValue(rows[row + column.output] as number, values) as Json,
-      phase: shared.phase,
-      error: shared.error,
-      node: shared.node,
-      line: rows[row + column.line] as number,
-    };
-    if (++block.released === rowsPerBlock) {
+    const row = findRow(operation);
+    const { op, phase, node, error } = this.shared[
+      rows[row + column.shared] as number
+    ] as SharedEntry;
+    const key = decodeValue(rows[row + column.key] as number, values) as Key | undefined;
+    const event = new TableEvent();
+    event.index = index;
+    event.timeNs = (isStart ? this.starts : this.ends)[operation] as number;
+    event.process = process;
+    event.phase = isStart ? 'invoke' : phase;
+    event.op = op;
+    event.value = decodeValue(
+      rows[row + (isStart ? column.input : column.output)] as number,
+      values,
+    ) as Json;
+    if (key !== undefined) event.key = key;
+    if (node !== undefined) event.node = node;
+    if (error !== undefined && !isStart) event.error = error;
+    const isLast = !isStart || this.ends[operation] === Infinity;
+    if (isLast && ++block.released === rowsPerBlock) {
       freeArray(rows);
-      this.blocks[Math.trunc(index / rowsPerBlock)] = undefined;
+      this.blocks[operation >> blockBits] = undefined;
     }
-    return operation;
+    return event;
   }
 
   /** Frees the times, after the last operation has been taken. */
@@ -111,13 +132,26 @@ export class OperationTable implements Intervals {
   }
 
   getClient(index: number): Client {
-    const entry = this.findBlock(index).rows[findRow(index) + column.shared] as number;
-    return (this.shared[entry] as SharedEntry).client;
+    return this.findShared(index).client;
+  }
+
+  getProcess(index: number): Json | undefined {
+    return this.findShared(index).process;
+  }
+
+  getLine(index: number): number {
+    return this.findBlock(index).rows[findRow(index) + column.line] as number;
   }
 
   getKey(index: number): Key | undefined {
     const { rows, values } = this.findBlock(index);
     return decodeValue(rows[findRow(index) + column.key] as number, values) as Key | undefined;
+  }
+
+  private findShared(index: number): SharedEntry {
+    return this.shared[
+      this.findBlock(index).rows[findRow(index) + column.shared] as number
+    ] as SharedEntry;
   }
 
   private addBlock(): void {
@@ -128,7 +162,7 @@ export class OperationTable implements Intervals {
   }
 
   private findBlock(index: number): Block {
-    return this.blocks[Math.trunc(index / rowsPerBlock)] as Block;
+    return this.blocks[index >> blockBits] as Block;
   }
 
   /** Returns the index of an entry of `shared` with these fields, and adds one if necessary. */
@@ -147,7 +181,7 @@ export class OperationTable implements Intervals {
 }
 
 function findRow(index: number): number {
-  return (index % rowsPerBlock) * rowLength;
+  return (index & (rowsPerBlock - 1)) * rowLength;
 }
 
 /** The unused part costs no memory until it is written, so a large factor is cheap. */

@@ -54,10 +54,12 @@ export class UpdateResults {
 
   convert(event: OpEvent): OpEvent {
     const { op, phase, process } = event;
+    if (phase === 'invoke') this.inputs.set(process, event.value);
+    if (op === 'get' || op === 'read') return this.isCounter ? { ...event, op: 'read' } : event;
+    if (phase !== 'ok' && op !== 'increment') return event;
     let rule = this.rules.get(op);
     if (rule === undefined) this.rules.set(op, (rule = this.createRule(op)));
-    if (rule === null) return this.isCounter && op === 'get' ? { ...event, op: 'read' } : event;
-    if (phase === 'invoke') this.inputs.set(process, event.value);
+    if (rule === null) return event;
     const converted = phase === 'ok' ? this.convertSuccess(event, rule) : event;
     return op === 'increment' ? this.convertIncrement(converted, rule) : converted;
   }

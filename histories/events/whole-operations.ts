@@ -9,15 +9,19 @@ import { orderIntervals } from './order/intervals.ts';
 import type { FilePass } from './file-pass.ts';
 import type { HistoryRecord } from '../record.ts';
 import { isNever } from '../mapping/times.ts';
+import type { OpEvent } from '../../core/event.ts';
 
 /** Times that all lie this close together are counters, not measurements. */
 const minSpanNs = 1_000;
 
-/** Reads records that have a start and an end, as Porcupine's operations do, and yields their events in order. */
+/**
+ * Reads records that have a start and an end, as Porcupine's operations do, and yields their events in order.
+ * They need no pairing.
+ */
 export function* readWholeOperations(
   records: Batches<HistoryRecord>,
   pass: FilePass,
-): Generator<readonly LooseEvent[]> {
+): Generator<readonly OpEvent[]> {
   const file = records.peek(1)[0]?.where.file ?? '';
   const operations = new OperationTable();
   for (const batch of records.arrays()) addOperations(operations, batch, pass);
@@ -26,44 +30,41 @@ export function* readWholeOperations(
     notes.add(exactTies);
     if (!isExact) notes.add(looseTies);
   });
-  const isTimed = measureSpan(operations.startsNs) >= minSpanNs;
+  const { startsNs } = operations;
+  const originNs = startsNs[order[0] ?? 0] ?? 0;
+  const isTimed = startsNs.some((startNs) => startNs - originNs >= minSpanNs);
   const acquireLane = createLanes(pass.onMissingClient);
   /** By operation, one more than the index of its lane; zero until it starts. */
   const laneNumbers = new Int32Array(operations.length);
-  /** By lane, its latest operation. */
-  const started: StartedOperation[] = [];
-  const start = (index: number): StartedOperation => {
-    const operation = operations.take(index);
-    const lane = acquireLane(operation.process);
-    const where = { file, line: operation.line };
-    const process = pass.numberProcess(lane.process, true, { where });
-    laneNumbers[index] = lane.index + 1;
-    return (started[lane.index] = { operation, lane, process, where });
+  const lanes: { readonly lane: Lane; readonly process: number }[] = [];
+  const assignLane = (operation: number): void => {
+    const lane = acquireLane(operations.getProcess(operation));
+    laneNumbers[operation] = lane.index + 1;
+    if (lane.index < lanes.length) return;
+    const where = { file, line: operations.getLine(operation) };
+    lanes.push({ lane, process: pass.numberProcess(lane.process, true, { where }) });
   };
-  const createNextEvent = (index: number): LooseEvent => {
-    const laneNumber = laneNumbers[index] as number;
-    const isStart = laneNumber === 0;
-    const current = isStart ? start(index) : (started[laneNumber - 1] as StartedOperation);
-    const { operation, lane, process, where } = current;
-    if (!isStart) lane.release();
-    return createEvent(operation, { process, isStart, isTimed, where });
-  };
-  const createBatch = (from: number): readonly LooseEvent[] => {
-    const events: LooseEvent[] = [];
+  const createBatch = (from: number): readonly OpEvent[] => {
+    const events: OpEvent[] = [];
     const to = Math.min(from + batchSize, order.length);
-    for (let place = from; place < to; place++)
-      events.push(createNextEvent(order[place] as number));
+    for (let index = from; index < to; index++) {
+      const operation = order[index] as number;
+      const isStart = laneNumbers[operation] === 0;
+      if (isStart) assignLane(operation);
+      const { lane, process } = lanes[
+        (laneNumbers[operation] as number) - 1
+      ] as (typeof lanes)[number];
+      if (!isStart) lane.release();
+      const event = operations.takeEvent(operation, isStart, index, process);
+      event.timeNs = isTimed ? Math.round(event.timeNs - originNs) : index;
+      events.push(event);
+    }
     return events;
   };
   for (let from = 0; from < order.length; from += batchSize) yield createBatch(from);
   freeArray(order);
   freeArray(laneNumbers);
   operations.free();
-}
-
-interface StartedOperation extends Pick<LooseEvent, 'process' | 'where'> {
-  readonly operation: WholeOperation;
-  readonly lane: Lane;
 }
 
 function addOperations(
@@ -77,16 +78,6 @@ function addOperations(
   }
 }
 
-function measureSpan(times: Float64Array): number {
-  let min = Infinity;
-  let max = -Infinity;
-  for (const time of times) {
-    min = Math.min(min, time);
-    max = Math.max(max, time);
-  }
-  return max - min;
-}
-
 const exactTies =
   'an operation that starts when the same client ends another is taken to follow it';
 const looseTies =
@@ -94,22 +85,22 @@ const looseTies =
 
 interface EventOptions extends Pick<LooseEvent, 'process' | 'where'> {
   readonly isStart: boolean;
-  readonly isTimed: boolean;
 }
 
+/** Describes an event for `onRecord`. */
 function createEvent(
   operation: WholeOperation,
-  { process, isStart, isTimed, where }: EventOptions,
+  { process, isStart, where }: EventOptions,
 ): LooseEvent {
   const { op, key, input, output, phase, error, startNs, endNs, node } = operation;
   return {
     process,
     isNamed: false,
     phase: isStart ? 'invoke' : phase,
-    op: op ?? 'txn',
+    op,
     key,
     value: isStart ? input : output,
-    timeNs: isTimed ? (isStart ? startNs : endNs) : undefined,
+    timeNs: isStart ? startNs : endNs,
     dueNs: undefined,
     reason: undefined,
     error: isStart ? undefined : error,
@@ -139,7 +130,7 @@ function readOperation(record: HistoryRecord, pass: FilePass): WholeOperation | 
     startNs,
     endNs: endNs ?? Infinity,
     process: decoded.process,
-    op: decoded.op,
+    op: decoded.standardOp,
     key: decoded.key,
     input: decoded.input,
     output: decoded.output,
@@ -152,7 +143,7 @@ function readOperation(record: HistoryRecord, pass: FilePass): WholeOperation | 
     const process = pass.numberProcess(decoded.process ?? 0, true, record);
     const ends = endNs === undefined ? [true] : [true, false];
     const events = ends.map((isStart) =>
-      createEvent(operation, { process, isStart, isTimed: true, where }),
+      createEvent({ ...operation, op: decoded.op ?? 'txn' }, { process, isStart, where }),
     );
     pass.onRecord(record, events);
   }

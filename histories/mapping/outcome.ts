@@ -3,6 +3,7 @@ import {
   type EventType,
   type OutcomeSignal,
   type SignalTable,
+  commentNames,
   conventionalNames,
   decidePhase,
   definiteRefusals,
@@ -34,6 +35,7 @@ import { formatValue } from './mapping.ts';
 import { type Ambiguity, type Reading, ifSo, translate } from './ambiguity.ts';
 import { ReadErrors, maxPatterns, toErrorPattern } from './read-errors.ts';
 import type { FileTotals } from './unknown-field.ts';
+import { parseReason } from '../../core/reason.ts';
 
 export interface DecodedOutcome {
   readonly phase: 'ok' | 'fail' | 'info';
@@ -211,7 +213,7 @@ export class OutcomeDecoder {
     for (const statement of statements) this.reviewFailure(statement, decisive);
     if (!decisive.isGiven && decisive.signal !== 'not-found') {
       this.reviewError(record, error, statements);
-      if (error === undefined) this.reviewNegative(decisive, statements);
+      if (error === undefined) this.reviewNegative(record, decisive, statements);
     }
     return this.resolve(decisive, text);
   }
@@ -224,6 +226,8 @@ export class OutcomeDecoder {
     const isTimeout = ({ signal, value }: Statement): boolean =>
       signal === 'info' && (value === true || transportError.test(formatValue(value)));
     if (error === undefined || error.signal === 'fail' || others.some(isTimeout)) return;
+    // dtest's export says why an operation failed.
+    if (parseReason(record.reason) !== undefined) return;
     const { source, value, completion } = error;
     this.readErrors.take({
       ...completion,
@@ -234,7 +238,7 @@ export class OutcomeDecoder {
   }
 
   /** A bare "no" is read in the weakest way, as indeterminate. It may say more. */
-  private reviewNegative(decisive: Statement, all: readonly Statement[]): void {
+  private reviewNegative(record: JsonObject, decisive: Statement, all: readonly Statement[]): void {
     const { source, value, signal, completion } = decisive;
     const { op, line } = completion;
     if (signal === 'ok' || this.layout.dialect === 'function') return;
@@ -249,7 +253,8 @@ export class OutcomeDecoder {
     });
     const absent = { condition: 'if it found nothing', reading: mean('not-found') };
     if (signal !== 'refused') {
-      if (queries.has(op) && isVagueFailure(value) && !this.unexplainedFailures.has(value))
+      if (!queries.has(op) || this.unexplainedFailures.has(value)) return;
+      if (isVagueFailure(value) || (signal === 'fail' && hasComment(record)))
         this.unexplainedFailures.set(value, ask(absent));
       return;
     }
@@ -327,8 +332,10 @@ export class OutcomeDecoder {
   }
 
   /** Reports the failed reads that may be answers, and outcome fields that only some successes have. */
-  finish({ hasEmptyResults }: FileTotals): void {
-    this.readErrors.finish(this.findings, isCustomLayout(this.layout));
+  finish({ hasEmptyResults }: FileTotals, isFromJepsen: boolean): void {
+    // Another recorder may borrow Jepsen's field names without its conventions.
+    const isBorrowed = !isFromJepsen && !hasEmptyResults;
+    this.readErrors.finish(this.findings, isCustomLayout(this.layout) || isBorrowed);
     // A recorder that reports an absent key as a success does not also report it as a failure.
     if (!hasEmptyResults)
       for (const each of this.unexplainedFailures.values()) this.findings.addAmbiguity(each);
@@ -436,6 +443,13 @@ export class OutcomeDecoder {
 function createSource(field: Field, table?: SignalTable): Source {
   const signals = table ?? findSignalTable(normalizeName(field.segments.at(-1) ?? ''));
   return { field, get: compileRawGetter(field), signals, confirmed: new Set(), omitted: new Map() };
+}
+
+/** A field of free text may give the reason for a failure. */
+function hasComment(record: JsonObject): boolean {
+  return Object.entries(record).some(
+    ([name, value]) => commentNames.has(normalizeName(name)) && !isBlank(value),
+  );
 }
 
 function describe({ source, value }: Observation): string {

@@ -41,6 +41,8 @@ export interface DecodedRecord {
   readonly process: Json | undefined;
   /** As the file names it. Undefined if the record does not. */
   readonly op: string | undefined;
+  /** As the checkers name it. */
+  readonly standardOp: string;
   readonly key: Key | undefined;
   readonly input: Json;
   readonly output: Json;
@@ -53,6 +55,8 @@ export interface DecodeOptions extends OpNaming {
   readonly init?: Json | undefined;
   /** Whether a custom model interprets inputs and outputs. */
   readonly hasCustomModel?: boolean | undefined;
+  /** Whether the file has one of the formats that Jepsen writes. */
+  readonly isFromJepsen?: boolean;
 }
 
 /** The invocation that a completion belongs to. */
@@ -69,10 +73,12 @@ export class RecordDecoder {
   private readonly fieldAudit: FieldAudit;
   /** A custom model defines its own inputs and outputs. */
   private readonly valueAudit: ValueAudit | undefined;
-  /** Reads the output of an update, which is its input field only if no other field is an output. */
-  private readonly getOwnOutput: Getter;
+  /** Reads the output of an update, if reads may also have theirs in the input field. */
+  private readonly getOwnOutput: Getter | undefined;
   /** The operations whose output the user ignores. */
   private readonly ignoredOutputs: readonly string[];
+  private readonly hasSeparateOutput: boolean;
+  private readonly isFromJepsen: boolean;
   private readonly nodes = new Set<Json | undefined>();
   private readonly totals = new FileTotals();
   private completions = 0;
@@ -84,12 +90,16 @@ export class RecordDecoder {
   constructor(layout: Layout, options: DecodeOptions) {
     this.layout = layout;
     this.init = options.init;
+    this.isFromJepsen = options.isFromJepsen ?? false;
+    this.hasSeparateOutput = hasSeparateOutput(layout);
     this.names = createOpNames(options);
     const getters = roles.map((role) => [role, compileGetter(layout.fields[role])]);
     this.get = Object.fromEntries(getters) as Record<Role, Getter>;
     const { input, output } = layout.fields;
     const isOwn = ({ path }: Field): boolean => input.every((field) => field.path !== path);
-    this.getOwnOutput = compileGetter(output.some(isOwn) ? output.filter(isOwn) : output);
+    const own = output.filter(isOwn);
+    this.getOwnOutput =
+      own.length > 0 && own.length < output.length ? compileGetter(own) : undefined;
     const suffix = `:${nameField(layout, 'output')}`;
     this.ignoredOutputs = (layout.mapping.ignore ?? [])
       .filter((name) => name.endsWith(suffix) && options.hasCustomModel !== true)
@@ -156,6 +166,7 @@ export class RecordDecoder {
         invocation?.op !== undefined && this.names.of(invocation.op) === op
           ? invocation.op
           : written,
+      standardOp: op,
       key,
       input: input === undefined || this.isPlaceholder(input, op, kind) ? null : input,
       output: context.output ?? null,
@@ -178,7 +189,7 @@ export class RecordDecoder {
   /** Completes the findings. */
   finish(): void {
     this.fieldAudit.finish(this.totals, this.findings);
-    this.outcomes.finish(this.totals);
+    this.outcomes.finish(this.totals, this.isFromJepsen);
     this.valueAudit?.finish(this.totals);
     this.doubtStatedFailures();
     const [node] = this.layout.fields.node;
@@ -205,8 +216,8 @@ export class RecordDecoder {
   /** Whether the input field of a read contains its output or a zero value, not an argument. */
   private isPlaceholder(input: Json, op: string, kind: RecordKind): boolean {
     if (input === null || this.layout.dialect !== 'custom') return false;
-    if (!queries.has(op) && !this.isBuiltInDelete(op)) return false;
-    return isZero(input) || (kind !== 'invoke' && !hasSeparateOutput(this.layout));
+    const mayBeOutput = kind !== 'invoke' && !this.hasSeparateOutput;
+    return (mayBeOutput || isZero(input)) && (queries.has(op) || this.isBuiltInDelete(op));
   }
 
   private findMissingTime(fields: JsonObject, kind: RecordKind): RecordContext['missingTime'] {
@@ -272,7 +283,8 @@ export class RecordDecoder {
     if (outcome.hasNoOutput) return this.readNothing(fields, op);
     const output = this.readOutput(fields, op, invocation);
     // The result false is a refusal, which is a part of the outcome.
-    if (this.ignoredOutputs.includes(op) && output !== false) return null;
+    if (this.ignoredOutputs.length > 0 && this.ignoredOutputs.includes(op) && output !== false)
+      return null;
     const flag = isDelete && isZero(output) ? this.outcomes.findPresenceFlag() : undefined;
     const isPresent = flag && readPath(fields, flag.segments);
     return typeof isPresent === 'boolean' ? Number(isPresent) : output;
@@ -282,7 +294,8 @@ export class RecordDecoder {
     // A client that chooses the value itself records it in the completion.
     if (invocation?.input === null && operationsWithInput.has(op))
       return this.get.output(fields) ?? this.get.input(fields);
-    return (updates.has(op) ? this.getOwnOutput : this.get.output)(fields);
+    if (this.getOwnOutput !== undefined && updates.has(op)) return this.getOwnOutput(fields);
+    return this.get.output(fields);
   }
 
   /** A read that found nothing returns null, unless its placeholder is the initial value. */

@@ -54,7 +54,8 @@ function isSuccessTag(tag: string): boolean {
 /** Returns the record with one field expanded, or the record itself if nothing changes. */
 export function expandField(record: JsonObject, name: string | undefined, side: Side): JsonObject {
   const value = name === undefined ? undefined : record[name];
-  if (name === undefined || value === undefined) return record;
+  if (name === undefined || value === undefined || value === null || typeof value === 'number')
+    return record;
   const expanded = side === 'request' ? expandRequest(value) : expandResponse(value);
   return expanded === value ? record : { ...record, [name]: expanded };
 }

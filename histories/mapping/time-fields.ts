@@ -52,7 +52,7 @@ export class TimeFields {
   readTime(role: TimeRole, value: Json | undefined, line: number): number | undefined {
     // Jepsen writes -1 for an event without a time.
     if (role === 'time' && typeof value === 'number' && value < 0) return undefined;
-    const timeNs = this.clock(value, this.units[role]);
+    const timeNs = this.clock(value, role === 'end' ? this.units.end : this.units.start);
     if (timeNs === undefined || !Number.isNaN(timeNs)) return timeNs;
     this.reportValue(role, value, line);
     return undefined;

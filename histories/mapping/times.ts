@@ -123,10 +123,11 @@ export function createClock(dateOrder?: DateOrder): Clock {
   let originTicks: bigint | null = null;
   // Set if the first time is a safe integer. Other such times in its unit then need no BigInt.
   let origin = 0;
+  let nsPerUnit = 1;
   let originUnit: TimeUnit | null = null;
   return (time, unit) => {
     if (unit === originUnit && Number.isSafeInteger(time)) {
-      return ((time as number) - origin) * timeUnits[unit];
+      return ((time as number) - origin) * nsPerUnit;
     }
     if (time === undefined || time === null || time === '') return undefined;
     if (typeof time !== 'number' && typeof time !== 'string') return NaN;
@@ -138,6 +139,7 @@ export function createClock(dateOrder?: DateOrder): Clock {
     if (originTicks === null && Number.isSafeInteger(time)) {
       origin = time as number;
       originUnit = unit;
+      nsPerUnit = timeUnits[unit];
     }
     originTicks ??= ticks;
     const elapsed = ticks - originTicks;
@@ -157,12 +159,18 @@ function parseDecimal(text: string, unit: TimeUnit): bigint | null {
   return BigInt(whole + fraction.slice(0, digits).padEnd(digits, '0'));
 }
 
-/** The largest 64-bit number of nanoseconds, in microseconds, milliseconds and seconds. */
-const convertedMaxTimes = [1e3, 1e6, 1e9].map((unit) => 2 ** 63 / unit);
+const maxTimeNs = 2 ** 63;
+
+const isNear = (one: number, other: number): boolean => Math.abs(one - other) < 1;
 
 /** Programs write the largest 64-bit integer for a return that never came, and may convert its unit. */
 export function isNever(time: Json | undefined): boolean {
   if (typeof time !== 'number' && typeof time !== 'string') return false;
   const number = Number(time);
-  return number >= 2 ** 62 || convertedMaxTimes.some((max) => Math.abs(number - max) < 1);
+  return (
+    number >= 2 ** 62 ||
+    isNear(number, maxTimeNs / 1e3) ||
+    isNear(number, maxTimeNs / 1e6) ||
+    isNear(number, maxTimeNs / 1e9)
+  );
 }

@@ -204,10 +204,15 @@ export class UnknownField {
       (totals.hasTimes || isEverywhere || (count >= totals.invocations && !this.isSorted));
     // If every read seems to return a zero value, its result may be in this field instead.
     const replacesZeros = this.isInRead && !totals.hasResults && (!isInAll || this.repeatsInput);
+    // A flag or a count that only deletes have may say what they found.
+    const reportsDeletion =
+      byOperation.size === 1 &&
+      (byOperation.get('delete')?.completions ?? 0) > 0 &&
+      typeof example !== 'string';
     const conditions: Partial<Record<Role, boolean>> = {
       operation: this.openRoles.has('operation'),
       input: this.fillsGap('input', totals),
-      output: !isId && (this.fillsGap('output', totals) || replacesZeros),
+      output: !isId && (this.fillsGap('output', totals) || replacesZeros || reportsDeletion),
       outcome: this.openRoles.has('outcome') && !isNoOutcome,
       time: this.isTime && !isConstant && fillsTime && !(isId && this.max - this.min < count),
       end: this.openRoles.has('end') && !isId,

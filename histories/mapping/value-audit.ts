@@ -66,7 +66,8 @@ export class ValueAudit {
     }
     if (!isOk) return;
     if (queries.has(op)) this.checkQuery(op, context, this.getOtherValue?.(fields) ?? null);
-    else if (this.updatesHaveOutput && updates.has(op)) this.checkUpdate(op, context);
+    else if (this.updatesHaveOutput && context.output !== null && updates.has(op))
+      this.checkUpdate(op, context);
   }
 
   /** Takes the input of an invocation. Undefined means that the record has no input field. */

@@ -64,6 +64,11 @@ export function* listModelAmbiguities(history: CheckedHistory): Generator<Ambigu
       });
       break;
     case 'counter':
+      for (const pair of history.flags.rename?.filter((each) => each.endsWith('=add')) ?? []) {
+        yield ask('unlikely', 'is the value of an add its new sum?', {
+          rename: [pair.replace(/add$/, 'increment')],
+        });
+      }
       yield ask('unlikely', 'may reads of the counter be stale?', {
         checker: 'counter-bounds',
         options: { staleReads: 'allow' },

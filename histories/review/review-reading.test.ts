@@ -328,6 +328,15 @@ describe('an error of a read', () => {
     expect(await followChoices(records)).toEqual(['valid']);
   });
 
+  it("is a question in a file that only borrows Jepsen's field names", async () => {
+    const rows = [write(1), read(1), read(null, { type: 'fail', error: 'NoNode' })];
+    const events = rows.flatMap((row) => [
+      { process: 0, type: 'invoke', f: row.f, value: row.f === 'write' ? 1 : null },
+      { process: 0, type: 'ok', ...row },
+    ]);
+    expect(await followChoices(events)).toEqual(['unknown', 'invalid', 'valid']);
+  });
+
   it('is one question for all keys that it names, and the one that matters', async () => {
     const rows = Array.from({ length: 150 }, (_, n) => {
       const key = `user/${n}`;

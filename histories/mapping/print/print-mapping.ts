@@ -131,7 +131,8 @@ function printQuestions({ decoder: { findings } }: Transcript): readonly string[
 
 function printPairing(transcript: Transcript): readonly string[] {
   const { layout, types } = transcript;
-  const type = `(${layout.fields.type.map((field) => formatAccess(field)).join(' ?? ')})`;
+  const accesses = layout.fields.type.map((field) => formatAccess(field));
+  const type = accesses.length === 1 ? accesses.join() : `(${accesses.join(' ?? ')})`;
   const link = printRole(transcript, 'id') ?? printRole(transcript, 'process') ?? 'null';
   const select = (meaning: string | undefined) =>
     [...types.keys()].filter((value) => types.get(value) === meaning);
