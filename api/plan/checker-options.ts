@@ -168,8 +168,9 @@ export function listCheckerFlags({ checkerSpec }: Workload): readonly string[] {
   const options = ['settleMs', ...extraOptions];
   return Object.entries(checkerOptions)
     .filter(
-      ([, { option, checkers }]) =>
-        checkers.some((each) => names.includes(each)) || options.includes(option),
+      ([, { option, checkers, exceptInRuns = [] }]) =>
+        checkers.some((each) => names.includes(each) && !exceptInRuns.includes(each)) ||
+        options.includes(option),
     )
     .map(([flag]) => flag);
 }

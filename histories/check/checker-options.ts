@@ -4,6 +4,8 @@ import type { TextOption } from '../../core/option.ts';
 /** A flag of `dtest check` that configures some checkers. */
 interface CheckerOption {
   readonly checkers: readonly string[];
+  /** Those of them that do not take it in a run. */
+  readonly exceptInRuns?: readonly string[];
   /** The name of the option in `CheckerOptions`. */
   readonly option: string;
   readonly description: string;
@@ -150,10 +152,12 @@ export const checkerOptions: Readonly<Record<string, CheckerOption>> = {
   },
   delivery: {
     checkers: ['total-queue', 'unordered-queue', 'set-full'],
+    // What a system declares for its queues must not weaken the check of its sets.
+    exceptInRuns: ['set-full'],
     option: 'delivery',
     valueName: 'GUARANTEE',
     description:
-      'Delivery guarantee of the queue. With at-least-once, a read of a set may repeat an element. Default: exactly-once.',
+      'Delivery guarantee of the queue. With at-least-once, dtest check also lets a read of a set repeat an element. Default: exactly-once.',
     values: ['exactly-once', 'at-least-once', 'at-most-once'],
     weaker: ['at-least-once', 'at-most-once'],
   },

@@ -65,6 +65,7 @@ export function readPath(record: JsonObject, segments: readonly string[]): Json 
 export function translateValue(
   { values, isData }: Pick<Field, 'values' | 'isData'>,
   value: Json | undefined,
+  usesPatterns = true,
 ): Json | undefined {
   if (values === undefined) return undefined;
   const text = formatValue(value);
@@ -73,7 +74,7 @@ export function translateValue(
   const lower = text.toLowerCase();
   const [first, ...others] = Object.keys(values).filter((each) => each.toLowerCase() === lower);
   if (first === undefined) {
-    if (isBlank(value)) return undefined;
+    if (isBlank(value) || !usesPatterns) return undefined;
     return Object.entries(values).find(([pattern]) => matchesPattern(text, pattern))?.[1];
   }
   const translation = values[first];

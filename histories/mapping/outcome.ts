@@ -384,7 +384,9 @@ export class OutcomeDecoder {
   /** Applies the user's translation, if there is one. */
   private readGiven(observed: Observation): Statement | undefined {
     const { source, value, completion } = observed;
-    const translated = translateValue(source.field, value);
+    // A pattern such as `*` is not meant for the words for success.
+    const isKnown = lookUpValue(source.signals, value) !== undefined;
+    const translated = translateValue(source.field, value, !isKnown);
     if (translated === undefined) return undefined;
     const signal = outcomes.find((outcome) => outcome === translated);
     if (signal === undefined)

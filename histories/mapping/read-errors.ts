@@ -12,6 +12,7 @@ import {
 } from './conventions.ts';
 import { type Findings, quote } from './findings.ts';
 import { formatValue } from './mapping.ts';
+import { parseWithUnit } from './times.ts';
 
 /** The error of an operation that did not succeed. */
 interface ErrorReport {
@@ -26,6 +27,8 @@ interface ErrorReport {
 const creatingOps: ReadonlySet<string> = new Set(['put', 'write', 'enqueue', 'push']);
 /** Further errors share the pattern `*`. */
 export const maxPatterns = 100;
+/** A longer word with digits is an id. */
+const maxCodeLength = 6;
 const maxNamedErrors = 5;
 
 /** Collects the errors that only reads and deletions have, and that may mean "not found". */
@@ -78,14 +81,16 @@ function mayFindNothing(op: string): boolean {
 }
 
 /**
- * Replaces the parts of an error that vary with `*`: its key, and ids and measurements, but not status codes.
+ * Replaces the parts of an error that vary with `*`: its key, and ids and measurements, but not error codes.
  * Characters that `--map-value` cannot take are replaced too.
  */
 export function toErrorPattern(error: Json | undefined, key: Json | undefined): string {
   if (typeof error === 'number') return formatValue(error);
   const keyWords = key === undefined ? [] : formatValue(key).split(/\W+/);
   const varies = (word: string): boolean =>
-    keyWords.includes(word) || (word.length > 3 && /\d/.test(word));
+    keyWords.includes(word) ||
+    (word.length > maxCodeLength && /\d/.test(word)) ||
+    parseWithUnit(word) !== undefined;
   const text = formatValue(error);
   const pattern = text.replaceAll(/\w+/g, (word) => (varies(word) ? '*' : word));
   return (/\w/.test(pattern) ? pattern : text).replaceAll(/[*=\p{Cc}]+/gu, '*');

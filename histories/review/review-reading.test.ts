@@ -305,7 +305,7 @@ describe('an error of a read', () => {
     { exception: "KeyError: 'k'" },
     { err: { code: 5, text: 'code=5, request 8f3a21' } },
     { error: 100 },
-    { status: 'error', error: 'Zeile fehlt' },
+    { status: 'error', error: 'zero rows' },
     { status: 'error' },
     { ok: false },
     { ok: false, error: 'cache miss' },
@@ -335,6 +335,16 @@ describe('an error of a read', () => {
       { process: 0, type: 'ok', ...row },
     ]);
     expect(await followChoices(events)).toEqual(['unknown', 'invalid', 'valid']);
+  });
+
+  it('differs from the error of a write by its code', async () => {
+    const rows = [put(1), get(1), get(null, { error: 'DB-01403' }), put(2, { error: 'DB-00060' })];
+    expect(await followChoices(sequence(...rows))).toEqual(['unknown', 'invalid', 'valid']);
+  });
+
+  it('may be matched by a pattern, which spares the words for no error', async () => {
+    const records = sequence(put(1), put(2), get(1, { error: 'OK' }));
+    expect(await followChoices(records, { mapValue: ['error:*=info'] })).toEqual(['invalid']);
   });
 
   it('is one question for all keys that it names, and the one that matters', async () => {

@@ -1,6 +1,6 @@
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import { type History, type Operation, historyOf, operationsOf } from '../../core/history.ts';
-import type { Json } from '../../core/json.ts';
+import { type Json, isObject } from '../../core/json.ts';
 import { findVisibilityBounds, registerOps } from './last-seen.ts';
 import { findLockDependencies, lockOps } from './lock-parts.ts';
 import { type Span, type Spans, createSpans } from './spans.ts';
@@ -89,10 +89,13 @@ function eventsOf(
     .map((event, index) => ({ ...event, index }));
 }
 
+/** A result such as `{ existed: true }` names no value, so it depends on every write to its key. */
+const anyValue = '*';
+
 /** Lists the values that an operation wrote, by key. A failed operation wrote none. */
 function listWrittenValues({ invoke, complete }: Operation): readonly string[] {
   if (complete?.phase === 'fail' || invoke.op === 'read' || lockOps.has(invoke.op)) return [];
-  return named(invoke, valuesIn(invoke).slice(invoke.op === 'cas' ? 1 : 0));
+  return named(invoke, [...valuesIn(invoke).slice(invoke.op === 'cas' ? 1 : 0), anyValue]);
 }
 
 /** Blind writes, which do not depend on an earlier value. */
@@ -109,6 +112,9 @@ const blind: ReadonlySet<string> = new Set([
 function listObservedValues({ invoke, complete }: Operation): readonly string[] {
   const { op } = invoke;
   if (lockOps.has(op)) return [];
+  const hasResult =
+    (op === 'delete' || op === 'append') && isObject(complete?.value) && !isObject(invoke.value);
+  if (hasResult) return named(invoke, [anyValue]);
   const asked = op === 'read' ? [] : valuesIn(invoke);
   if (op === 'cas') return named(invoke, asked.slice(0, 1));
   const lines = complete?.phase === 'ok' ? valuesIn(complete) : [];
