@@ -3,7 +3,6 @@
 import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, relative } from 'node:path';
 import { build } from 'rolldown';
-import { compileEagerly } from './compile-eagerly.js';
 import {
   collectModules,
   findDynamicSpecifiers,
@@ -22,16 +21,6 @@ const copiedAsSource = /^bundled\/|\/scripts\//;
 
 /** What `dtest check FILE` loads. These modules and their imports make two chunks, so that it starts quickly. */
 const checkRoots = ['cli/main.js', 'cli/check/check-files.js'];
-
-/** The modules of which a check of linearizability calls most functions. */
-const hotPaths = [
-  'api/(?:check|options)',
-  'cli/check',
-  'histories',
-  'checkers/(?:linearizability(?!/stream)|models/(?:kv|register|texts|value))',
-  'reports/(?:evidence|explanation/(?:explain|notes|operation-steps|scene))',
-];
-const hotModules = new RegExp(String.raw`^(?:${hotPaths.join('|')})\b`);
 
 /** Replaces the compiled modules in `dist` with chunks. Each entry point keeps its path. */
 export async function bundleProgram(dist, entryPoints) {
@@ -61,7 +50,7 @@ export async function bundleProgram(dist, entryPoints) {
     platform: 'node',
     external: (specifier) => !/^(?:[./\0]|@oxc-project\/runtime)/.test(specifier),
     tsconfig: false,
-    plugins: [preserveImportMeta(dist), compileEagerly(dist, hotModules), requireBuiltins()],
+    plugins: [preserveImportMeta(dist), requireBuiltins()],
     preserveEntrySignatures: 'allow-extension',
     output: {
       dir: join(dist, chunkDirectory),
