@@ -63,8 +63,14 @@ const gracePeriodMs = 400;
 /**
  * Reading allocates many short-lived objects. A young generation of this size needs less memory than the
  * default and fewer collections than a smaller one, and is collected faster by one thread than by several.
+ * The old generation starts large enough to spare a long history its first full collections.
  */
-const heapFlags = ['--max-semi-space-size=16', '--no-parallel-scavenge'];
+const heapFlags = [
+  '--min-semi-space-size=16',
+  '--max-semi-space-size=16',
+  '--initial-old-space-size=64',
+  '--no-parallel-scavenge',
+];
 
 /**
  * Creates a handle that runs checks and tasks in a child process, so that they can be killed. The
