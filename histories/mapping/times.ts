@@ -97,13 +97,6 @@ export function isTimeLike(value: Json): boolean {
   );
 }
 
-/** A number, or the microseconds of a date, for approximate comparisons. NaN for any other value. */
-export function parseInstant(value: Json | undefined): number {
-  if (typeof value !== 'string') return typeof value === 'number' ? value : NaN;
-  if (/^-?\d+(?:\.\d+)?$/.test(value)) return Number(value);
-  return (parseWithUnit(value) ?? Number(parseAnyDate(value) ?? NaN)) / timeUnits.us;
-}
-
 function parseAnyDate(text: string): bigint | null {
   return parseDate(text, 'day') ?? parseDate(text, 'month');
 }
