@@ -31,6 +31,7 @@ const sessionIndependentUpdates: ReadonlySet<OpName> = new Set([
   'add-and-get',
   'enqueue',
   'send',
+  'change',
   'generate',
 ]);
 

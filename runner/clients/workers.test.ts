@@ -5,6 +5,7 @@ import { withSleep } from '../../core/clock.ts';
 import type { Cluster } from '../../core/cluster.ts';
 import type { OpEvent, OpStage } from '../../core/event.ts';
 import { http, program, shell } from '../../index.ts';
+import { withDerivedOperations } from '../../systems/bundled/derived.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { attachSystem } from '../../systems/custom/testing/attached-system.ts';
 import { listen } from '../../systems/custom/testing/loopback.ts';
@@ -40,13 +41,14 @@ const clients: Readonly<Record<string, ClientDefinition>> = {
 };
 
 /** Starts one worker, a server that holds every read of the key `held`, and a clock that the test fires. */
-async function start(client: ClientDefinition) {
+async function start(client: ClientDefinition, op = 'read') {
   const server = createServer(({ url }, response) => {
     if (url === '/held') server.emit('held', response);
     else response.end('null');
   });
   const addresses = [`127.0.0.1:${await listen(server)}`];
-  const { system, node } = await attachSystem({ addresses, client });
+  const { system: own, node } = await attachSystem({ addresses, client });
+  const system = withDerivedOperations(own, [op]);
   const timers = new Map<() => void, number>();
   const after = (delayMs: number, act: () => void) => {
     timers.set(act, delayMs);
@@ -74,7 +76,7 @@ async function start(client: ClientDefinition) {
     await system.driver.close?.();
   });
   const read = (key: string, stage?: OpStage): Promise<void> => {
-    const draws = [{ op: { op: 'read', key, value: null } }];
+    const draws = [{ op: { op, key, value: null } }];
     const take = () => Promise.resolve(draws.pop() ?? null);
     return workers.work(
       { take, update: ({ phase }) => void seenByGenerator.push(phase) },
@@ -127,6 +129,16 @@ it('a limited number of operations stay open, and a stopped run completes them a
   fire(0);
   await finished;
   expect(listCompletions()).toHaveLength(maxPendingOperations + 1);
+});
+
+it('an operation that is derived from another one completes late too', async () => {
+  const { workers, timeOut, listEvents } = await start(
+    http({ increment: 'POST /{key}' }),
+    'generate',
+  );
+  (await timeOut()).end('8');
+  await workers.awaitLateResponses(running);
+  expect(listEvents().at(-1)).toMatchObject({ op: 'generate', phase: 'ok', value: 8 });
 });
 
 it('a final read ends at its timeout', async () => {

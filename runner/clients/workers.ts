@@ -274,7 +274,7 @@ async function invoke(
       const sent = options.guarded?.(client, kept) ?? client.invoke(kept);
       sent.then(resolve, reject);
       worker.onTimeout = (timeout) => {
-        // Any other operation is a read of the key guard, for which other workers may be waiting.
+        // Any other operation is one step of several, such as a read of the key guard.
         const isOwn = timeout.op === kept;
         if (isOwn && takeOver?.(timeout, sent.catch(toThrownOutcome)) === true)
           resolve(stillPending);

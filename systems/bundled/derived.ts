@@ -1,6 +1,7 @@
 import type { Op, OpName, Outcome } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { Client, System } from '../../core/system.ts';
+import { translateOperations } from '../../core/translate-operations.ts';
 
 interface DerivedOperation {
   readonly needs: readonly OpName[];
@@ -49,13 +50,10 @@ export function withDerivedOperations(system: System, wanted: readonly OpName[])
     driver: {
       ...system.driver,
       operations: [...system.driver.operations, ...added.keys()],
-      async connect(node, options) {
-        const client = await system.driver.connect(node, options);
-        return {
-          invoke: (op) => added.get(op.op)?.invoke(client, op) ?? client.invoke(op),
-          [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
-        };
-      },
+      connect: translateOperations(
+        system.driver,
+        (client, op) => added.get(op.op)?.invoke(client, op) ?? client.invoke(op),
+      ),
     },
   };
 }

@@ -1,6 +1,7 @@
 import type { Op, Outcome } from '../../core/event.ts';
 import { type Json, isObject } from '../../core/json.ts';
 import type { Client, System } from '../../core/system.ts';
+import { translateOperations } from '../../core/translate-operations.ts';
 
 /** The operations of the workload `kafka` that name their logs in their values and results. */
 const multiLogOperations = ['poll', 'commit_offsets', 'list_committed_offsets'];
@@ -11,13 +12,7 @@ const multiLogOperations = ['poll', 'commit_offsets', 'list_committed_offsets'];
  */
 export function withPrefixedLogs(system: System): System {
   const { driver } = system;
-  const connect: typeof driver.connect = async (node, options) => {
-    const client = await driver.connect(node, options);
-    return {
-      invoke: (op) => invokeWithPrefix(client, op),
-      [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
-    };
-  };
+  const connect = translateOperations(driver, invokeWithPrefix);
   return { ...system, driver: { ...driver, connect } };
 }
 
