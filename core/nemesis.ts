@@ -34,6 +34,8 @@ export interface FaultContext {
   readonly moments?: readonly string[];
   /** The targets that the user named. Otherwise the fault chooses them. */
   readonly named?: readonly NodeId[];
+  /** The nodes to choose first, because they serve updates; see `interruptsUpdates`. */
+  readonly preferred?: readonly NodeId[];
   /** The intensity that the user set. Default: random. */
   readonly intensity?: Intensity | undefined;
   /** The file that the user wants damaged. */
@@ -133,6 +135,11 @@ export interface FaultSelection {
    * is part of `all` only in a wide swarm.
    */
   readonly isStateTriggered?: boolean;
+  /**
+   * In real time, the fault begins while an update is in flight, and gets `preferred` targets. It
+   * either `ends` that update, or `suspends` it until the fault is healed.
+   */
+  readonly interruptsUpdates?: 'ends' | 'suspends';
   /** The variant that targets the leader. */
   readonly leaderVariant?: string;
   /** @internal The variants that wait for an election. Default: none. */

@@ -25,6 +25,8 @@ export interface Role {
   readonly hasFaults: boolean;
   /** Set if its nodes accept no connections, as workers do. They are up while their process runs. */
   readonly listens?: false;
+  /** Set if one node is the primary, and the others need not respond until they take over. */
+  readonly hasStandbys?: true;
 }
 
 /** The size of a cluster, and its roles if the system declares any. A plan is one. */
@@ -120,9 +122,11 @@ export function mapNodeReferences(topology: Topology): ReadonlyMap<string, reado
 
 /** Describes roles as `db (server), web (2 replicas, using db)`. */
 export function formatRoles(roles: readonly Role[]): string {
-  const format = ({ name, kind, nodes: { length }, dependsOn }: Role): string => {
+  const format = ({ name, kind, nodes: { length }, dependsOn, hasStandbys }: Role): string => {
     const replicas = length === 1 ? '1 replica' : `${length} replicas`;
-    const what = { quorum: `quorum of ${length}`, replicas, server: 'server' }[kind];
+    const standbys = length === 2 ? 'standby' : `${length - 1} standbys`;
+    const quorum = hasStandbys ? `primary and ${standbys}` : `quorum of ${length}`;
+    const what = { quorum, replicas, server: 'server' }[kind];
     return `${name} (${what}${dependsOn.length === 0 ? '' : `, using ${dependsOn.join(' and ')}`})`;
   };
   return roles.map(format).join(', ');

@@ -9,6 +9,7 @@ export const kill: Nemesis = {
   variants: [...nodeVariants, ...rareVariants],
   selection: {
     optInVariants: rareVariants,
+    interruptsUpdates: 'ends',
     leaderVariant: 'leader',
     minorityVariants: [...nodeVariants, 'follower'],
   },

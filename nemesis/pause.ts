@@ -15,6 +15,7 @@ export const pause: Nemesis = {
   variants: [...nodeVariants, ...rareVariants],
   selection: {
     optInVariants: rareVariants,
+    interruptsUpdates: 'suspends',
     leaderVariant: 'leader',
     minorityVariants: [...nodeVariants, 'follower'],
   },

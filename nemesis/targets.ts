@@ -35,22 +35,28 @@ export function chooseOne(context: FaultContext): readonly NodeId[] | null {
  * Returns null if no node is available.
  */
 export function chooseNodes(variant: string, context: FaultContext): readonly NodeId[] | null {
-  const { leader, rng } = context;
+  const { leader, rng, preferred = [] } = context;
   const healthy = listHealthyNodes(context);
   const room = Math.min(healthy.length, context.maxAfflicted - context.afflicted.size);
   if (room <= 0) return null;
+  const isPreferred = (node: NodeId): boolean => preferred.includes(node);
+  const best = healthy.some(isPreferred) ? healthy.filter(isPreferred) : healthy;
   switch (variant) {
     case 'one':
-      return [rng.pick(healthy)];
+      return [rng.pick(best)];
     case 'leader':
-      return [leader !== undefined && healthy.includes(leader) ? leader : rng.pick(healthy)];
+      return [leader !== undefined && healthy.includes(leader) ? leader : rng.pick(best)];
     case 'follower': {
       const { leaders = [leader] } = context;
       const followers = healthy.filter((node) => !leaders.includes(node));
       return followers.length === 0 ? null : [rng.pick(followers)];
     }
     case 'minority':
-      return rng.shuffle(healthy).slice(0, room).sort();
+      return rng
+        .shuffle(healthy)
+        .sort((a, b) => Number(isPreferred(b)) - Number(isPreferred(a)))
+        .slice(0, room)
+        .sort();
     default:
       throw new Error(`expected one of ${nodeVariants.join(', ')}, got ${variant}`);
   }

@@ -88,6 +88,8 @@ export interface Execution extends Monitoring {
    * unknown.
    */
   readonly areLinksIdle?: boolean;
+  /** Set if a fault waited in vain for the system to serve. */
+  readonly stall?: string | undefined;
   /** Why the main phase ended early, or null if it did not. */
   readonly cutShort: string | null;
   /** The invariant violations that the world reported. */
@@ -249,7 +251,7 @@ async function runPhases(
   monitor: Monitor,
 ): Promise<Execution> {
   const { test, cluster, recorder, observer, meter, stopConditions } = context;
-  const { mainEndNs, unissued, unhealed, driver } = await runMainPhase(context);
+  const { mainEndNs, unissued, unhealed, stall, driver } = await runMainPhase(context);
   const healing = await verifyHealingIfPossible(context, unhealed);
   const notRecovered = await waitUntilHealthy(context, unhealed);
   await context.workers.awaitLateResponses(stopConditions.signal);
@@ -295,6 +297,7 @@ async function runPhases(
     kubeletRestarts: cluster.listKubeletRestarts?.().length,
     outside: listViolatedAssumptions(test),
     areLinksIdle,
+    stall,
     cutShort: stopConditions.why(),
     invariantViolations: stopConditions.invariantViolations,
     thrown: cluster.thrown,

@@ -25,12 +25,21 @@ export function createExplicitPlan(
 ): Plan {
   const operations: PlannedOperation[] = [];
   const injected = new Map<number, PlannedFault>();
+  const activeNs = new Map<number, number>();
   for (const event of history.events()) {
     if (isFaultEvent(event)) {
       const planned = plan.faults[event.faultId];
       if (planned === undefined) continue;
       if (event.phase === 'begin') {
         injected.set(event.faultId, toPlannedFault(event, planned, leaders === 'current'));
+      }
+      const begun = injected.get(event.faultId);
+      if (event.phase === 'active') activeNs.set(event.faultId, event.timeNs);
+      // A serial fault may have been held for longer than planned.
+      if (event.phase === 'heal' && begun?.isSerial === true) {
+        const heldMs = (event.timeNs - (activeNs.get(event.faultId) ?? event.timeNs)) / 1e6;
+        if (heldMs > begun.durationMs + waitedMs)
+          injected.set(event.faultId, { ...begun, durationMs: Math.round(heldMs) });
       }
       if (event.phase === 'failed') injected.delete(event.faultId);
     } else if (event.phase === 'invoke') {
@@ -42,7 +51,11 @@ export function createExplicitPlan(
     }
   }
   const faults = [...injected.values()];
-  return { ...plan, rate: 0, ops: 0, operations: plan.operations ?? operations, faults };
+  // In real time, the main phase may have been extended.
+  const lastNs = operations.findLast(({ stage }) => stage === undefined)?.atNs ?? 0;
+  const isExtended = plan.world !== 'sim' && lastNs / 1e6 > plan.timeMs + waitedMs;
+  const timeMs = isExtended ? Math.ceil(mainEndNs / 1e6) : plan.timeMs;
+  return { ...plan, timeMs, rate: 0, ops: 0, operations: plan.operations ?? operations, faults };
 }
 
 function toPlannedOperation(
@@ -57,7 +70,7 @@ function toPlannedOperation(
 const waitedMs = 50;
 
 function toPlannedFault(
-  { timeNs, value }: FaultEvent,
+  { timeNs, value, fault: kind }: FaultEvent,
   planned: PlannedFault,
   followsLeader: boolean,
 ): PlannedFault {
@@ -66,7 +79,9 @@ function toPlannedFault(
   const startMs = timeNs / 1e6;
   const atMs = startMs - planned.atMs < waitedMs ? planned.atMs : startMs;
   const isAtLeader = planned.variant.includes('leader') || planned.kind === 'transfer';
-  const fault = followsLeader && isAtLeader ? null : readFault(planned, value);
+  // A forced failover may have replaced its partition with a kill, and will do so again.
+  const fault =
+    (followsLeader && isAtLeader) || kind !== planned.kind ? null : readFault(planned, value);
   return { ...rest, atMs, ...(fault === null ? {} : { fault }) };
 }
 

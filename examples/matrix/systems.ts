@@ -74,6 +74,7 @@ const topologies = {
   single: { store: 'disk', nodes: 1 },
   replicas: { store: 'database', roles },
   quorum: { store: 'quorum', nodes: 3 },
+  standby: { store: 'shared-disk', roles: { pair: { nodes: 2, standby: true } } },
   peers: { store: 'peers', nodes: 3 },
   keyless: { store: 'disk', nodes: 1 },
 } as const;
@@ -97,7 +98,7 @@ export function createSystem(row: Row, shape: Shape) {
     cwd: import.meta.dirname,
     ...topology,
     settings: { defect: ['none', ...Object.keys(defects)] },
-    env: ({ id, index, host, port, dataDir, peers, settings }) => ({
+    env: ({ id, index, host, port, dataDir, nodes, peers, settings }) => ({
       CONFIG: JSON.stringify({
         object: subject.object,
         store,
@@ -107,6 +108,7 @@ export function createSystem(row: Row, shape: Shape) {
         host,
         port,
         dataDir,
+        sharedDir: nodes[0]?.dataDir,
         peers: peers.map(({ id, url }) => ({ id, url })),
         database: peers.find(({ role }) => role === 'db')?.address,
       }),

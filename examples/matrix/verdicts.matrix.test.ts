@@ -19,6 +19,7 @@ const loads = {
   single: { time: '5s', rate: 25 },
   replicas: { time: '17s', rate: 25 },
   quorum: { time: '12s', rate: 25 },
+  standby: { time: '8s', rate: 40 },
   peers: { time: '12s', rate: 25 },
   keyless: { time: '5s', rate: 60, readRatio: 0.2 },
 } satisfies Record<Shape, RunOptions>;
@@ -82,7 +83,7 @@ for (const each of cases) {
     const effective = results.faults.flatMap(({ fault, effective = 0 }) =>
       effective > 0 ? fault : [],
     );
-    const wanted = plan.nodes === 1 ? ['kill'] : ['kill', 'partition'];
+    const wanted = plan.nodes === 1 || each.shape === 'standby' ? ['kill'] : ['kill', 'partition'];
     if (each.valid === 'valid') expect(effective, message).toEqual(expect.arrayContaining(wanted));
   });
 }

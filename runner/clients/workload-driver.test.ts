@@ -8,7 +8,11 @@ it.each<[string, object, boolean, number, number]>([
   ['at most 30 s late', {}, true, 100, 40],
   ['at the planned time in the simulator', { time: {} }, true, 0, 10],
 ])('the main phase ends %s', (_, ...[world, isKindPending, delayS, endS]) => {
-  const faults = { isKindPending: () => isKindPending, delayNs: () => delayS * 1e9 };
+  const faults = {
+    isKindPending: () => isKindPending,
+    delayNs: () => delayS * 1e9,
+    postponedNs: () => 0,
+  };
   expect(findMainEndNs({ plan: { timeMs: 10_000, faults: [] }, world } as never, faults)).toBe(
     endS * 1e9,
   );
@@ -16,6 +20,6 @@ it.each<[string, object, boolean, number, number]>([
 
 it('the main phase waits up to 15 s for each serial fault', () => {
   const plan = { timeMs: 10_000, faults: [{ isSerial: true }, { isSerial: true }, {}] };
-  const faults = { isKindPending: () => true, delayNs: () => 0 };
+  const faults = { isKindPending: () => true, delayNs: () => 0, postponedNs: () => 0 };
   expect(findMainEndNs({ plan, world: {} } as never, faults)).toBe(40e9);
 });

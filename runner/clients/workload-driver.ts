@@ -10,7 +10,7 @@ import type { Test } from '../test.ts';
 
 export type ResumeStage = NonNullable<PlannedOperation['stage']>;
 
-type FaultProgress = Pick<FaultLoop, 'isKindPending' | 'delayNs'>;
+type FaultProgress = Pick<FaultLoop, 'isKindPending' | 'delayNs' | 'postponedNs'>;
 
 /** Supplies the workload's operations: first for the main phase, then for the recovery check. */
 export interface WorkloadDriver {
@@ -26,6 +26,8 @@ const minOvertimeNs = 5e9;
 const maxOvertimeNs = 30e9;
 /** Each serial fault waits for the restarts before it, and tests something that the others do not. */
 const maxOvertimePerSerialFaultNs = 15e9;
+/** Slow recoveries may double the length of a run, or add this much to a short one. */
+const maxPostponementNs = 60e9;
 
 /**
  * Creates the source of a run's workload operations, for the main phase and for resuming after
@@ -70,11 +72,12 @@ export function findMainEndNs(
   { plan, world }: Pick<Test, 'plan' | 'world'>,
   faults: FaultProgress,
 ): number {
-  const endNs = plan.timeMs * 1e6;
+  const timeNs = plan.timeMs * 1e6;
+  const endNs = timeNs + Math.min(faults.postponedNs(), Math.max(timeNs, maxPostponementNs));
   if (world.time !== undefined || !faults.isKindPending()) return endNs;
   const serial = plan.faults.filter(({ isSerial }) => isSerial === true);
   if (serial.length > 0) return endNs + serial.length * maxOvertimePerSerialFaultNs;
-  const graceNs = Math.max(endNs / 2, minOvertimeNs);
+  const graceNs = Math.max(timeNs / 2, minOvertimeNs);
   return endNs + Math.min(graceNs + faults.delayNs(), maxOvertimeNs);
 }
 

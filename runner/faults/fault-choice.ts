@@ -7,6 +7,7 @@ import type { SystemTraits } from '../../core/system.ts';
 import { type Observer, findMembers } from '../observer.ts';
 import { worldTraits } from '../world-traits.ts';
 import { type FaultScope, listFaultScopes } from './fault-scopes.ts';
+import { observeStandbyRoles } from '../standbys.ts';
 
 /** A fault that is currently injected. */
 export interface ActiveFault {
@@ -19,6 +20,7 @@ interface ChoiceContext {
   readonly cluster: Cluster;
   readonly observer: Observer;
   readonly traits?: SystemTraits | undefined;
+  readonly preferred?: readonly NodeId[] | undefined;
 }
 
 /**
@@ -29,7 +31,7 @@ export function chooseFault(
   planned: PlannedFault,
   nemesis: Nemesis,
   busy: readonly ActiveFault[],
-  { cluster, observer, traits }: ChoiceContext,
+  { cluster, observer, traits, preferred }: ChoiceContext,
 ): Fault | 'must wait' | null {
   const isInTheWay = (other: ActiveFault): boolean =>
     other.fault.kind === planned.kind ||
@@ -44,7 +46,7 @@ export function chooseFault(
   // A node that is still rejoining is no part of the majority, and such a cluster may never
   // recover from losing that.
   const mustKeepMajority = traits?.fullRestart === false && planned.nodes === undefined;
-  if (mustKeepMajority && hasRejoiningNode(observer, busy)) return 'must wait';
+  if (mustKeepMajority && hasRejoiningNode({ cluster, observer, traits }, busy)) return 'must wait';
   const scopes = listFaultScopes(planned, nemesis, {
     nodes: cluster.nodes.map((node) => node.id),
     roles: traits?.roles,
@@ -58,6 +60,7 @@ export function chooseFault(
     ...(members === undefined ? {} : { members }),
     ...(initialMembers === undefined ? {} : { initialMembers }),
     ...(named === undefined ? {} : { named }),
+    ...(preferred === undefined ? {} : { preferred }),
     ...(cluster.statements && { routes: cluster.statements.routes }),
     moments: cluster.nodes.find(hasPowerControl)?.moments ?? [],
     intensity: planned.intensity,
@@ -110,10 +113,13 @@ function findInitialMembers({ statusSamples }: Observer): readonly NodeId[] | un
 }
 
 /** Whether a node is not ready although no active fault targets it. */
-function hasRejoiningNode({ statusSamples }: Observer, busy: readonly ActiveFault[]): boolean {
+function hasRejoiningNode(context: ChoiceContext, busy: readonly ActiveFault[]): boolean {
   const affected = listAffectedNodes(busy);
-  const statuses = Object.entries(statusSamples.at(-1)?.statuses ?? {});
-  return statuses.some(([node, status]) => status === null && !affected.has(node));
+  const standbys = observeStandbyRoles(context).flatMap(({ nodes }) => nodes);
+  const statuses = Object.entries(context.observer.statusSamples.at(-1)?.statuses ?? {});
+  return statuses.some(
+    ([node, status]) => status === null && !affected.has(node) && !standbys.includes(node),
+  );
 }
 
 function listAffectedNodes(faults: readonly ActiveFault[]): ReadonlySet<NodeId> {

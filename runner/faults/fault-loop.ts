@@ -14,6 +14,10 @@ import { listFailedStarts, restartCrashedTargets, sustainFault } from './sustain
 import { type Observer, countElections, isSettled } from '../observer.ts';
 import type { Recorder } from '../recorder.ts';
 import { worldTraits } from '../world-traits.ts';
+import { observeStandbyRoles, sampleWithoutStandbys } from '../standbys.ts';
+import { areLinksUsed } from './link-use.ts';
+import type { Pace } from './pace.ts';
+import type { UpdatesInFlight } from './updates-in-flight.ts';
 
 /** Injects the planned faults at their times, and heals them. */
 export interface FaultLoop {
@@ -29,6 +33,8 @@ export interface FaultLoop {
   isKindPending(): boolean;
   /** Returns the time spent injecting and healing so far, which the plan does not allow for. */
   delayNs(): number;
+  /** Returns by how much slow recoveries have postponed the remaining faults. */
+  postponedNs(): number;
 }
 
 export interface FaultLoopOptions {
@@ -48,6 +54,10 @@ export interface FaultLoopOptions {
   readonly traits?: SystemTraits | undefined;
   /** Lists the nodes that a supervisor would restart. They are started whenever a fault ends. */
   readonly listExited?: () => Promise<readonly Node[]>;
+  /** Makes each fault wait until the system has served. Default: faults keep their times. */
+  readonly pace?: Pace;
+  /** Aims faults at updates. Default: only the plan decides their targets. */
+  readonly updates?: UpdatesInFlight;
 }
 
 /** Creates the loop that injects and heals the planned faults. */
@@ -58,7 +68,7 @@ export function createFaultLoop(options: FaultLoopOptions): FaultLoop {
   const seen = new Set<string>();
 
   const run = async (): Promise<string | null> => {
-    const loop: Loop = { options, active, oneAtATime, unhealed: [], givenUp: [] };
+    const loop: Loop = { options, active, oneAtATime, unhealed: [], givenUp: [], begun: new Map() };
     const start = async (planned: PlannedFault, id: number, after?: Promise<void>) => {
       waiting.add(planned);
       if (after !== undefined) await after.then(() => waitUntilSettled(options));
@@ -84,6 +94,7 @@ export function createFaultLoop(options: FaultLoopOptions): FaultLoop {
     isKindPending: () =>
       [...waiting].some(({ kind, isSerial = false }) => isSerial || !seen.has(kind)),
     delayNs: heldNs,
+    postponedNs: () => (waiting.size === 0 ? 0 : (options.pace?.delayNs() ?? 0)),
   };
 }
 
@@ -114,6 +125,8 @@ interface Loop {
   readonly unhealed: ActiveFault[];
   /** The reasons why sustained faults could not be completed. */
   readonly givenUp: string[];
+  /** How many faults of each kind have begun. */
+  readonly begun: Map<string, number>;
   /** Set while a fault forces a failover; resolves when that is over. */
   failover?: Promise<void> | undefined;
   /** The node that accepted writes when the forced failover ended. */
@@ -129,10 +142,15 @@ const retryMs = 100;
 const maxSettleNs = 5e9;
 
 /** Waits until all nodes respond, so that the next fault does not hit one that is still starting. */
-async function waitUntilSettled({ clock, observer, signal }: FaultLoopOptions): Promise<void> {
+async function waitUntilSettled(options: FaultLoopOptions): Promise<void> {
+  const { clock, signal } = options;
   const endNs = clock.nowNs() + maxSettleNs;
   do await clock.sleep(retryMs, signal);
-  while (!isOver(signal) && clock.nowNs() < endNs && !isSettled(await observer.look()));
+  while (
+    !isOver(signal) &&
+    clock.nowNs() < endNs &&
+    !isSettled(await sampleWithoutStandbys(options))
+  );
 }
 
 /** Resolves with whether the fault was injected. */
@@ -147,7 +165,11 @@ async function injectAndHeal(planned: PlannedFault, id: number, loop: Loop): Pro
   }
   if (isOver(signal) || !(await areElectionsOver(planned, id, loop))) return false;
   for (;;) {
-    const injected = await loop.oneAtATime(() => inject(aimAtWriter(planned, loop), id, loop));
+    const injected = await loop.oneAtATime(() =>
+      isDue(planned, loop.options)
+        ? inject(aimAtWriter(planned, loop), id, loop)
+        : Promise.resolve('must wait' as const),
+    );
     if (injected === 'failed') return false;
     if (typeof injected !== 'string') {
       if (
@@ -176,25 +198,37 @@ async function injectAndHeal(planned: PlannedFault, id: number, loop: Loop): Pro
   }
 }
 
+function isDue({ atMs }: PlannedFault, { pace, recorder }: FaultLoopOptions): boolean {
+  if (pace === undefined) return true;
+  if (!pace.admitFault()) return false;
+  return pace.delayNs() === 0 || recorder.nowNs() >= atMs * 1e6 + pace.delayNs();
+}
+
 const minImpairedOperations = 40;
 const maxStretch = 4;
 
 /**
  * Waits for a fault's duration. An impairment acts only on traffic, so at a low rate or on a busy
- * machine a serial one lasts longer, until enough operations have met it.
+ * machine a serial one lasts longer, until enough operations have met it. A serial pause of a
+ * replica lasts until another has updated the key that it was updating, so that its lock can expire.
  */
 async function holdFault(
-  { durationMs, isSerial }: PlannedFault,
-  { requires }: Nemesis,
-  { clock, recorder, signal }: FaultLoopOptions,
+  { durationMs, isSerial, role }: PlannedFault,
+  { requires, selection }: Nemesis,
+  { clock, recorder, signal, updates, traits }: FaultLoopOptions,
 ): Promise<void> {
-  if (isSerial !== true || requires?.impairsLinks !== true) return clock.sleep(durationMs, signal);
+  if (isSerial !== true) return clock.sleep(durationMs, signal);
   const countCompleted = (): number =>
     recorder.counts.ok + recorder.counts.fail + recorder.counts.info;
   const wanted = countCompleted() + minImpairedOperations;
+  const hasRivals = traits?.roles?.some(({ name, nodes }) => name === role && nodes.length > 1);
+  const isTooShort = (): boolean =>
+    selection?.interruptsUpdates === 'suspends'
+      ? hasRivals === true && updates?.awaitsRival() === true
+      : requires?.impairsLinks === true && countCompleted() < wanted;
   const endNs = clock.nowNs() + maxStretch * durationMs * 1e6;
   await clock.sleep(durationMs, signal);
-  while (!isOver(signal) && countCompleted() < wanted && clock.nowNs() < endNs) {
+  while (!isOver(signal) && isTooShort() && clock.nowNs() < endNs) {
     await clock.sleep(retryMs, signal);
   }
 }
@@ -233,12 +267,15 @@ async function forceFailover(planned: PlannedFault, id: number, loop: Loop): Pro
       quorums.flatMap((role) => role.nodes),
       options,
     );
+    const forced = (await isCutFutile(options))
+      ? { ...planned, kind: 'kill', variant: 'leader' }
+      : planned;
     const endNs = recorder.nowNs() + planned.durationMs * 1e6;
     const remainingMs = (): number => Math.max(0, (endNs - recorder.nowNs()) / 1e6);
     for (const [turn, node] of candidates.entries()) {
       if (isOver(signal) || remainingMs() === 0) return turn > 0;
-      const variant = planned.kind === 'partition' ? 'isolate-one' : 'one';
-      const aimed = isLeader ? planned : { ...planned, variant, nodes: [node] };
+      const variant = forced.kind === 'partition' ? 'isolate-one' : 'one';
+      const aimed = isLeader ? forced : { ...forced, variant, nodes: [node] };
       // Further isolations are not in the plan, and take the ids after its last.
       const faultId = turn === 0 ? id : options.faults.length + turn - 1;
       const before = observer.statusSamples.at(-1);
@@ -268,6 +305,12 @@ async function forceFailover(planned: PlannedFault, id: number, loop: Loop): Pro
     loop.failover = undefined;
     resolve(undefined);
   }
+}
+
+/** A standby that shares only storage with its primary does not notice a partition. */
+async function isCutFutile(options: FaultLoopOptions): Promise<boolean> {
+  if (observeStandbyRoles(options).length === 0 || !options.nemeses.has('kill')) return false;
+  return !(await areLinksUsed(options.cluster.network));
 }
 
 /**
@@ -344,24 +387,40 @@ async function inject(
   id: number,
   loop: Loop,
 ): Promise<ActiveFault | 'no target' | 'must wait' | 'failed'> {
-  const { cluster, nemeses, recorder } = loop.options;
+  const { cluster, nemeses, recorder, pace, signal } = loop.options;
   const nemesis = nemeses.get(planned.kind);
   if (nemesis === undefined) throw new Error(`expected a known fault, got ${planned.kind}`);
-  const fault = chooseFault(planned, nemesis, [...loop.active.values()], loop.options);
+  const updates = nemesis.selection?.interruptsUpdates && loop.options.updates;
+  const begun = loop.begun.get(planned.kind) ?? 0;
+  // Every second fault has no preference, so that followers and standbys are hit too.
+  const preferred = begun % 2 === 0 ? updates?.listWriters() : undefined;
+  const fault = chooseFault(planned, nemesis, [...loop.active.values()], {
+    ...loop.options,
+    preferred,
+  });
   if (fault === null) return 'no target';
   if (fault === 'must wait' || isTooEarlyForOutage(fault, planned, loop)) return 'must wait';
+  // An update may last only milliseconds, so nothing slow may come between it and the injection.
+  const earlyCounts = updates && (await countAffectedMessages(cluster));
+  if (updates !== undefined) {
+    await updates.waitForUpdate(fault.targets, signal);
+    if (isOver(signal)) return 'must wait';
+  }
+  loop.begun.set(planned.kind, begun + 1);
   const common = { fault: planned.kind, faultId: id };
   const about = { variant: fault.variant, targets: fault.targets, summary: fault.summary };
   const { data, alone = false } = fault;
   // The complete fault, so that a replay can inject the same one.
   recorder.fault({ ...common, phase: 'begin', value: { ...about, data, alone } });
-  await recorder.flush();
+  // An existing cluster outlives the run, so its faults are always on record first.
+  if (updates === undefined || cluster.world === 'there') await recorder.flush();
   const injected = { id, fault, nemesis };
   loop.active.set(id, injected);
-  const counts = await countAffectedMessages(cluster);
+  const counts = earlyCounts ?? (await countAffectedMessages(cluster));
   try {
     const seen = await nemesis.inject(fault, cluster, loop.options.interruption);
     recorder.fault({ ...common, phase: 'active', value: { ...about, seen, ...counts } });
+    pace?.recordChange(loop.active.size);
     return injected;
   } catch (error) {
     const why = messageOf(error);
@@ -388,6 +447,7 @@ async function heal(
   const { hasRealProcesses } = worldTraits[cluster.world];
   const refusing = hasRealProcesses ? await listFailedStarts(cluster.nodes) : [];
   recorder.fault({ ...common, phase: 'heal', value: about });
+  loop.options.pace?.recordChange(loop.active.size - 1);
   const healed = await nemesis.heal(fault, cluster);
   const seen = { ...healed, ...meanwhile };
   const summary = typeof healed.summary === 'string' ? healed.summary : fault.summary;
@@ -433,7 +493,7 @@ function isTooEarlyForOutage(
   return (
     isServer &&
     recorder.counts.ok - healed.ok < minOperationsBeforeOutage &&
-    recorder.nowNs() - healed.timeNs < maxSettleNs
+    recorder.nowNs() - Math.max(healed.timeNs, options.pace?.servedNs ?? 0) < maxSettleNs
   );
 }
 

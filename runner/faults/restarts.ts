@@ -16,9 +16,9 @@ const maxRestartsAfterCrash = 3;
  * Resolves with null, or with why the cluster did not recover. The verdict checks the exits.
  */
 export async function recoverWithRestarts(context: RunContext): Promise<string | null> {
-  const { test, cluster, recorder, observer } = context;
+  const { test, cluster } = context;
   const nodes = cluster.nodes.filter(isMonitored);
-  if (nodes.length === 0) return waitForRecovery(test, recorder, observer);
+  if (nodes.length === 0) return waitForRecovery(context);
   const done = new AbortController();
   const restarted = new Set<Node>();
 
@@ -44,7 +44,7 @@ export async function recoverWithRestarts(context: RunContext): Promise<string |
 
   const supervising = Promise.allSettled(nodes.map(supervise));
   try {
-    return await waitForRecovery(test, recorder, observer, { signal: done.signal, isStable });
+    return await waitForRecovery(context, { signal: done.signal, isStable });
   } finally {
     done.abort();
     await supervising;

@@ -3,6 +3,7 @@ import type { NodeId } from '../../core/node-id.ts';
 import { listStartStages } from '../../core/roles.ts';
 import type { RunContext } from '../run-context.ts';
 import { worldTraits } from '../world-traits.ts';
+import { sampleWithoutStandbys } from '../standbys.ts';
 
 const pollMs = 100;
 
@@ -29,11 +30,11 @@ export function withStartOrder(nemesis: Nemesis, context: RunContext): Nemesis {
 /** Gives up silently, because the wait for recovery reports a node that stays down. */
 async function waitUntilResponding(
   nodes: readonly NodeId[],
-  { test: { plan, clock }, observer, stopConditions: { signal } }: RunContext,
+  { test: { plan, clock, system }, cluster, observer, stopConditions: { signal } }: RunContext,
 ): Promise<void> {
   const endNs = clock.nowNs() + worldTraits[plan.world].recoveryTimeoutMs * 1e6;
   while (!signal.aborted && clock.nowNs() < endNs) {
-    const { statuses } = await observer.look();
+    const { statuses } = await sampleWithoutStandbys({ cluster, observer, traits: system.traits });
     if (nodes.every((node) => statuses[node] !== null)) return;
     await clock.sleep(pollMs, signal);
   }

@@ -1,15 +1,13 @@
 import type { Clock } from '../../core/clock.ts';
-import type { Cluster, Node } from '../../core/cluster.ts';
+import type { Node } from '../../core/cluster.ts';
 import { isMonitored } from '../../core/incarnation.ts';
 import type { Fault, Nemesis } from '../../core/nemesis.ts';
 import type { Tally } from '../../core/real-node.ts';
-import type { Observer } from '../observer.ts';
+import { type StandbyContext, sampleWithoutStandbys } from '../standbys.ts';
 import { minUptimeMs } from '../verdict/crashes.ts';
 import { worldTraits } from '../world-traits.ts';
 
-interface SustainContext {
-  readonly cluster: Cluster;
-  readonly observer: Observer;
+interface SustainContext extends StandbyContext {
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
@@ -64,13 +62,14 @@ export async function listFailedStarts(nodes: readonly Node[]): Promise<readonly
 
 async function waitUntilReady(
   node: Node,
-  { cluster, observer, clock }: SustainContext,
+  context: SustainContext,
   early?: AbortSignal,
 ): Promise<boolean> {
+  const { cluster, clock } = context;
   const lateNs = clock.nowNs() + worldTraits[cluster.world].recoveryTimeoutMs * 1e6;
   while (clock.nowNs() < lateNs && early?.aborted !== true && (await node.isRunning())) {
-    const status = (await observer.look()).statuses[node.id] ?? null;
-    if (status !== null && status.obstacle === undefined) return true;
+    const status = (await sampleWithoutStandbys(context)).statuses[node.id];
+    if (status !== null && status?.obstacle === undefined) return true;
     await clock.sleep(pollIntervalMs);
   }
   return false;

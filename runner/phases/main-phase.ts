@@ -1,9 +1,15 @@
+import { isFaultEvent } from '../../core/event.ts';
+import { listReads } from '../clients/operation-kinds.ts';
+import type { WorkSource } from '../clients/workers.ts';
 import { type WorkloadDriver, createWorkloadDriver } from '../clients/workload-driver.ts';
 import { createFaultLoop } from '../faults/fault-loop.ts';
 import { warnOfIdleLinks } from '../faults/link-use.ts';
+import { Pace } from '../faults/pace.ts';
+import { UpdatesInFlight } from '../faults/updates-in-flight.ts';
 import { listExitedByDesign } from '../monitor.ts';
 import type { RunContext } from '../run-context.ts';
 import { stabilizeNetwork } from './replica-catch-up.ts';
+import { getRecoveryTimeoutMs } from './readiness.ts';
 
 export interface MainPhase {
   /** When the main phase ended, in nanoseconds of the run's clock. */
@@ -14,6 +20,8 @@ export interface MainPhase {
    * A fault that the cluster itself had to heal, and did not although no other fault was active.
    */
   readonly unhealed: string | null;
+  /** Set if a fault waited in vain for the system to serve. */
+  readonly stall: string | undefined;
   readonly driver: WorkloadDriver;
 }
 
@@ -25,7 +33,9 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   const { test, cluster, recorder, observer, workers, meter, stopConditions, listener } = context;
   const { plan, clock, nemeses } = test;
   const ended = new AbortController();
+  const trackers = createTrackers(context);
   const faults = createFaultLoop({
+    ...trackers,
     faults: plan.faults,
     nemeses,
     cluster,
@@ -47,8 +57,10 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   stopConditions.signal.addEventListener('abort', stop, { once: true });
   if (stopConditions.signal.aborted) stop();
   meter.enter('running', { recorder, observer, faults });
+  const hasStandbys = plan.roles?.some((role) => role.hasStandbys) === true;
   void warnOfIdleLinks({
-    faults: plan.faults,
+    // Idle links are normal on shared storage.
+    faults: hasStandbys ? [] : plan.faults,
     network: cluster.network,
     clock,
     signal: ended.signal,
@@ -66,12 +78,35 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
     await Promise.allSettled([injecting]);
     return stopConditions.explainLostControl() ?? injecting;
   };
-  const worked = workers.work(source, recorder).then(() => recorder.nowNs());
+  const update: WorkSource['update'] = (event) => {
+    source.update(event);
+    if (isFaultEvent(event)) return;
+    trackers?.pace.add(event);
+    trackers?.updates.add(event);
+  };
+  const worked = workers
+    .work({ take: (worker) => source.take(worker), update }, recorder)
+    .then(() => recorder.nowNs());
   const [main, healed] = await Promise.allSettled([worked, worked.then(heal, heal)]);
   if (main.status === 'rejected') throw main.reason;
   if (healed.status === 'rejected') throw healed.reason;
   const mainEndNs = main.value;
   const dueNs = Math.min(mainEndNs, plan.timeMs * 1e6);
   const unissued = plan.rate > 0 && plan.ops === 0 ? source.overdue(dueNs) : 0;
-  return { mainEndNs, unissued, unhealed: healed.value, driver };
+  return { mainEndNs, unissued, unhealed: healed.value, stall: trackers?.pace.stall, driver };
+}
+
+/** Schedules and replays keep their times and targets. So does the simulator, which is never slow. */
+function createTrackers({
+  test,
+  recorder: { nowNs },
+}: RunContext): { readonly pace: Pace; readonly updates: UpdatesInFlight } | undefined {
+  const { plan, clock, world, workload } = test;
+  const isExplicit = (plan.nemesisFile ?? plan.nemesisSchedule ?? plan.operations) !== undefined;
+  if (isExplicit || world.time !== undefined || plan.faults.length === 0) return undefined;
+  const reads = listReads(workload.reads);
+  return {
+    pace: new Pace({ nowNs, reads, deadlineMs: getRecoveryTimeoutMs(test) }),
+    updates: new UpdatesInFlight({ clock, nowNs, reads }),
+  };
 }

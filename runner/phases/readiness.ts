@@ -6,13 +6,21 @@ import type { NodeId } from '../../core/node-id.ts';
 import type { NodeStatus } from '../../core/node-status.ts';
 import { type Observer, isSettled, isSettledByMajority, observe } from '../observer.ts';
 import { listViolatedAssumptions } from '../faults/violated-assumptions.ts';
-import type { Recorder } from '../recorder.ts';
+import type { RunContext } from '../run-context.ts';
+import {
+  adviceOnStandbys,
+  observeStandbyRoles,
+  omitStandbys,
+  sampleWithoutStandbys,
+} from '../standbys.ts';
 import { isSharded } from '../shards.ts';
 import type { Test, RunListener } from '../test.ts';
 import { worldTraits } from '../world-traits.ts';
 
 const defaultStartTimeoutMs = 60_000;
 const pollIntervalMs = 50;
+/** In a pair, a node that is not ready this long after the other is presumed to be its standby. */
+const standbyAfterNs = 10e9;
 
 /** The nodes run, but did not become ready in time. */
 export class NotReady extends Error {}
@@ -24,6 +32,8 @@ export class SeveralLeaders extends NotReady {}
 export interface ReadinessListener extends RunListener {
   /** Called after each poll with what is missing, and with the nodes that do not serve yet. */
   readonly onUnready?: (problem: string, nodes: readonly NodeId[]) => void;
+  /** Set if the caller verifies later that a node that was presumed to be a standby takes over. */
+  readonly verifiesStandbys?: boolean;
 }
 
 const interruptedMessage = 'ended by the user before clients began; there is nothing to check';
@@ -47,17 +57,30 @@ export async function explainInterruption<Result>(
 export async function waitForReadiness(
   { system, clock }: Pick<Test, 'system' | 'clock'>,
   cluster: Cluster,
-  { signal, onUnready }: ReadinessListener,
+  { signal, onUnready, verifiesStandbys = false }: ReadinessListener,
 ): Promise<void> {
   const hasLeader = system.traits?.hasNoLeader !== true;
   const timeoutMs = system.traits?.startTimeoutMs ?? defaultStartTimeoutMs;
   const startNs = clock.nowNs();
   const nowNs = (): number => clock.nowNs() - startNs;
   await using observer = observe({ cluster, system, clock, nowNs, intervalMs: pollIntervalMs });
+  const { traits } = system;
+  let primaryReadyNs: number | undefined;
   for (;;) {
     const statusSample = await observer.look();
     if (signal?.aborted === true) throw new Error(interruptedMessage);
     if (isSettled(statusSample)) return;
+    const isLate = nowNs() > timeoutMs * 1e6;
+    const roles = observeStandbyRoles({ cluster, observer, traits });
+    if (roles.length > 0 && isSettled(await omitStandbys(statusSample, roles, cluster))) {
+      primaryReadyNs ??= nowNs();
+      const presumed = roles.filter(({ hasStandbys }) => hasStandbys !== true);
+      const isIdlePair =
+        presumed.every(({ nodes }) => nodes.length === 2) &&
+        traits?.startTimeoutMs === undefined &&
+        nowNs() - primaryReadyNs > standbyAfterNs;
+      if (presumed.length === 0 || (verifiesStandbys && (isIdlePair || isLate))) return;
+    }
     for (const node of cluster.nodes) {
       if (statusSample.statuses[node.id] === null) await assertRunning(node);
     }
@@ -70,22 +93,28 @@ export async function waitForReadiness(
       `waiting for every node to ${wanted}; ${output}`,
       listUnavailableNodes(statusSample),
     );
-    if (nowNs() > timeoutMs * 1e6) {
+    if (isLate) {
       const seconds = timeoutMs / 1000;
       const leaders = Object.values(statusSample.statuses).filter(
         (each) => each?.role === 'leader',
       );
       const Failure = leaders.length > 1 ? SeveralLeaders : NotReady;
+      const aboutStandbys = primaryReadyNs === undefined ? '' : `; ${adviceOnStandbys}`;
       const advice =
         system.traits?.needsBaseline !== true
           ? ''
-          : '; if they need longer, set `startTimeoutMs` in the system file';
+          : `${aboutStandbys}; if they need longer, set \`startTimeoutMs\` in the system file`;
       throw new Failure(
         `expected every node to ${wanted} within ${seconds} s of the start, got: ${output}${advice}`,
       );
     }
     await clock.sleep(pollIntervalMs);
   }
+}
+
+/** Returns how long a system may take to recover. A restart may be as slow as the first start. */
+export function getRecoveryTimeoutMs({ plan, system }: Test): number {
+  return Math.max(worldTraits[plan.world].recoveryTimeoutMs, system.traits?.startTimeoutMs ?? 0);
 }
 
 /** What a wait for recovery learns from the code that restarts nodes meanwhile. */
@@ -102,18 +131,20 @@ interface Supervision {
  * as long as the longest partition.
  */
 export async function waitForRecovery(
-  test: Test,
-  recorder: Recorder,
-  observer: Observer,
+  { test, cluster, recorder, observer }: RunContext,
   supervision?: Supervision,
 ): Promise<string | null> {
   const { clock } = test;
-  const { recoveryTimeoutMs } = worldTraits[test.plan.world];
+  const recoveryTimeoutMs = getRecoveryTimeoutMs(test);
   const deadlineNs = recorder.nowNs() + recoveryTimeoutMs * 1e6;
   // A node with a damaged disk may legitimately stay down.
   const isBack = listViolatedAssumptions(test).length > 0 ? isSettledByMajority : isSettled;
   for (;;) {
-    const statusSample = await observer.look();
+    const statusSample = await sampleWithoutStandbys({
+      cluster,
+      observer,
+      traits: test.system.traits,
+    });
     const isLate = recorder.nowNs() > deadlineNs;
     if (isBack(statusSample) && (isLate || supervision?.isStable() !== false)) return null;
     if (supervision?.signal.aborted === true) return String(supervision.signal.reason);

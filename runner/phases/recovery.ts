@@ -137,7 +137,8 @@ async function restartAllNodes(context: RunContext, driver: WorkloadDriver): Pro
   } finally {
     await killing;
   }
-  const isFailing = plan.operations === undefined && load.failing.length > 0;
+  const isFailing =
+    (plan.operations === undefined && load.failing.length > 0) || load.failingNodes.length > 0;
   if (killing === undefined && (isFailing || stopConditions.signal.aborted)) {
     return { isDone: false, load, notRecovered: null };
   }
@@ -220,9 +221,11 @@ function createVerdict({ test }: RunContext, findings: Findings): Verdict {
   const failing = resumed.failing.filter(
     ({ isPersistent }) => isPersistent || plan.operations === undefined,
   );
+  const { failingNodes } = resumed;
   const details = {
     succeeded: resumed.succeeded,
     failing: failing.map((each) => ({ ...each })),
+    ...(failingNodes.length > 0 && { failingNodes: failingNodes.map((each) => ({ ...each })) }),
     keys: reads.keys,
     readOn: namesNodes ? reads.complete : [],
     partlyReadOn: namesNodes ? reads.partial : [],
@@ -230,6 +233,17 @@ function createVerdict({ test }: RunContext, findings: Findings): Verdict {
     ...(settling && { settling: { ...settling } }),
   };
   const worst = failing.find(({ isPersistent }) => isPersistent) ?? failing[0];
+  const after = restarted ? 'all nodes were restarted' : 'all faults were healed';
+  const [stuck] = failingNodes;
+  if (worst === undefined && stuck !== undefined) {
+    const nodes = failingNodes.map(({ node }) => node).join(', ');
+    return {
+      checker: 'recovery',
+      valid: 'unknown',
+      summary: `${nodes} served clients earlier, but not within ${resumeDeadlineMs / 1000} s after ${after} (${stuck.attempts} attempts on ${stuck.node}; the last: ${stuck.lastError})`,
+      details,
+    };
+  }
   if (worst === undefined) {
     return {
       checker: 'recovery',
@@ -241,7 +255,6 @@ function createVerdict({ test }: RunContext, findings: Findings): Verdict {
   // In real time, a slow machine looks the same as a cluster that makes no progress.
   const isViolation =
     worst.isPersistent && world.time !== undefined && listViolatedAssumptions(test).length === 0;
-  const after = restarted ? 'all nodes were restarted' : 'all faults were healed';
   return {
     checker: 'recovery',
     valid: isViolation ? 'invalid' : 'unknown',

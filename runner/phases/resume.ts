@@ -5,6 +5,9 @@ import { chooseActiveWorkers, drainBacklog } from './drain-backlog.ts';
 import type { RunContext } from '../run-context.ts';
 import type { WorkSource } from '../clients/workers.ts';
 import type { ResumeStage, WorkloadDriver } from '../clients/workload-driver.ts';
+import { listViolatedAssumptions } from '../faults/violated-assumptions.ts';
+import { observeStandbyRoles } from '../standbys.ts';
+import { type FailingNode, NodeService } from './node-service.ts';
 
 export interface ResumeOptions {
   readonly stage: ResumeStage;
@@ -28,7 +31,9 @@ export interface FailingOperation {
 export interface ResumeResult {
   readonly succeeded: readonly OpName[];
   readonly failing: readonly FailingOperation[];
-  /** Whether every kind of operation that succeeded earlier succeeded again. */
+  /** The nodes that no longer serve, for longer than an election can explain. */
+  readonly failingNodes: readonly FailingNode[];
+  /** Whether every node and kind of operation that succeeded earlier succeeded again. */
   readonly isComplete: boolean;
 }
 
@@ -41,7 +46,8 @@ const overloadedAfterNs = 6e9;
 
 /**
  * Continues the workload until every kind of operation that succeeded earlier succeeds again (a
- * mismatch counts), the deadline passes or the run is aborted. A replay does not stop on success.
+ * mismatch counts) and every node serves again, the deadline passes or the run is aborted.
+ * A replay does not stop on success.
  */
 export async function resumeWorkload(
   context: RunContext,
@@ -50,21 +56,32 @@ export async function resumeWorkload(
 ): Promise<ResumeResult> {
   const { test, recorder, workers, stopConditions } = context;
   const tally = new Tally(sinceNs, test.workload.setup ?? []);
-  for (const event of recorder.history().events()) tally.add(event);
+  const service = new NodeService(listNodesThatMustServe(context));
+  for (const event of recorder.history().events()) {
+    tally.add(event);
+    service.add(event);
+  }
   const startNs = recorder.nowNs();
   let endNs = startNs + resumeDeadlineMs * 1e6;
   // A replay sends all of its operations, since a later one may reproduce the failure.
   const isReplay = test.plan.operations !== undefined;
+  // A generator need not use every node, so one turn must do for those that it does not ask.
+  let isFirstTurn = true;
+  const areNodesBack = (): boolean =>
+    (isFirstTurn ? service.listPending() : service.listFailing()).length === 0;
   const isDone = (): boolean =>
-    !isReplay && tally.isComplete() && recorder.nowNs() >= startNs + minMs * 1e6;
+    !isReplay && tally.isComplete() && areNodesBack() && recorder.nowNs() >= startNs + minMs * 1e6;
 
   let overloadedTurns = 0;
   while (!isDone() && !stopConditions.signal.aborted && recorder.nowNs() < endNs) {
     const turnStartNs = recorder.nowNs();
     const source = driver.resume(name, Math.min(endNs, turnStartNs + turnMs * 1e6));
+    let hasSent = false as boolean;
     const update = (event: HistoryEvent): void => {
       source.update(event);
       tally.add(event);
+      service.add(event);
+      hasSent = true;
       if (isDone()) onSuccess?.();
       if (isDone() || stopConditions.signal.aborted) source.stop();
     };
@@ -72,20 +89,39 @@ export async function resumeWorkload(
     const take: WorkSource['take'] = (worker) =>
       isActive(worker) ? source.take(worker) : Promise.resolve(null);
     await workers.work({ take, update }, recorder, name);
+    isFirstTurn = false;
     if (isReplay || isDone()) break;
     // A custom generator may have ended, or have left the phase that had some kind of operation.
-    const isFailing = tally.result(workers.nodes).failing.length > 0;
+    const isFailing =
+      tally.result(workers.nodes).failing.length > 0 || (hasSent && !areNodesBack());
     if (test.workload.hasCustomGenerator === true && !isFailing) break;
     await workers.extendTimeout();
     await workers.rotate();
     // A source ends early if its next operation falls due after the turn.
     await test.clock.sleep(Math.max(0, turnMs - (recorder.nowNs() - turnStartNs) / 1e6));
-    if (recorder.nowNs() - startNs < overloadedAfterNs) continue;
+    if (tally.isComplete() || recorder.nowNs() - startNs < overloadedAfterNs) continue;
     endNs += await drainBacklog(context);
     overloadedTurns++;
   }
   await workers.awaitLateResponses(stopConditions.signal);
-  return tally.result(workers.nodes);
+  const failingNodes = service.listFailing();
+  return {
+    ...tally.result(workers.nodes),
+    failingNodes: failingNodes.filter(({ forMs }) => forMs * 1e6 >= persistentAfterNs),
+    isComplete: tally.isComplete() && failingNodes.length === 0,
+  };
+}
+
+/** The simulator has final checks instead, and a node with a damaged disk may stay down. */
+function listNodesThatMustServe({
+  test,
+  cluster,
+  observer,
+  workers,
+}: RunContext): readonly NodeId[] {
+  if (test.world.time !== undefined || listViolatedAssumptions(test).length > 0) return [];
+  const roles = observeStandbyRoles({ cluster, observer, traits: test.system.traits });
+  return workers.nodes.filter((node) => !roles.some(({ nodes }) => nodes.includes(node)));
 }
 
 interface Failures {
@@ -140,7 +176,7 @@ class Tally {
     return this.#expected.isSubsetOf(this.#succeeded);
   }
 
-  result(nodes: readonly NodeId[]): ResumeResult {
+  result(nodes: readonly NodeId[]): Pick<ResumeResult, 'succeeded' | 'failing'> {
     const failing = [...this.#failures]
       .filter(([op]) => this.#expected.has(op) && !this.#succeeded.has(op))
       .map(([op, { attempts, last, firstNs, nodes: tried }]) => ({
@@ -149,6 +185,6 @@ class Tally {
         lastError: `${last.node ?? 'the client'}: ${last.error ?? last.phase}`,
         isPersistent: tried.size >= nodes.length && last.timeNs - firstNs >= persistentAfterNs,
       }));
-    return { succeeded: [...this.#succeeded].sort(), failing, isComplete: this.isComplete() };
+    return { succeeded: [...this.#succeeded].sort(), failing };
   }
 }

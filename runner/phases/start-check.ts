@@ -40,7 +40,11 @@ export async function checkStart(
     test.clock,
     test.world.time === undefined ? listener.onNote : undefined,
   );
-  const startListener = { ...listener, onUnready: monitor.update };
+  const startListener = {
+    ...listener,
+    onUnready: monitor.update,
+    verifiesStandbys: system.traits?.needsBaseline === true,
+  };
   const say = (message: string): void => {
     meter.say(message);
     monitor.update(message);

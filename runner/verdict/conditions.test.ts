@@ -83,6 +83,16 @@ const cases: Readonly<Record<string, readonly [Validity, Change]>> = {
   'every-phase-finished': ['unknown', { phases: { ...everyPhasePassed, resume: unfinished } }],
   'cluster-recovered': ['unknown', { phases: { ...everyPhasePassed, healing: failed } }],
   'every-operation-succeeded': ['unknown', { history: createHistory(write, { phase: 'info' }) }],
+  'served-between-faults': ['unknown', { stall: 'it made no progress' }],
+  'standby-took-over': [
+    'unknown',
+    {
+      plan: { ...calmPlan, nodes: 2 },
+      statusSamples: [
+        { timeNs: 0, statuses: { n1: { id: 'n1', role: 'equal', term: 0 }, n2: null } },
+      ],
+    },
+  ],
   'reads-saw-writes': [
     'unknown',
     { history: createHistory({ value: null }, write, { phase: 'fail', value: null }) },

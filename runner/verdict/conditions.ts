@@ -15,6 +15,7 @@ import { detectBlindReads } from './blind-reads.ts';
 import { findMostCommonError } from './most-common-error.ts';
 import type { Execution } from '../execute.ts';
 import { type PhaseOutcome, describeUnfinishedPhases, listFailure } from '../phases/outcomes.ts';
+import { describeUnprovenStandbys } from '../standbys.ts';
 import { checkCrashes } from './crashes.ts';
 import { checkDataLoss } from './data-loss.ts';
 import { checkExceptions } from './exceptions.ts';
@@ -91,6 +92,12 @@ export const runConditions: readonly RunCondition[] = [
     unlessSimulated(plan, execution.phases.healing),
   ),
   requireEvidence('every-operation-succeeded', findOperationsWithoutSuccess),
+  requireEvidence('served-between-faults', ({ execution: { stall } }) =>
+    stall === undefined ? [] : [stall],
+  ),
+  requireEvidence('standby-took-over', ({ plan, execution }) =>
+    describeUnprovenStandbys(plan, execution.statusSamples),
+  ),
   requireEvidence('reads-saw-writes', findBlindReads),
   requireEvidence('links-were-counted', ({ execution: { links } }) =>
     links?.error === undefined ? [] : [`the traffic could not be counted: ${links.error}`],

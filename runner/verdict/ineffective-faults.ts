@@ -2,6 +2,7 @@ import type { FaultEffect, Plan } from '../../core/run.ts';
 import type { Execution } from '../execute.ts';
 import { isOptionalKind } from '../faults/fault-plan.ts';
 import { idleLinks } from '../faults/link-use.ts';
+import { listStandbyRoles } from '../standbys.ts';
 
 /**
  * Returns one explanatory sentence for each kind of fault that had no observable effect and so
@@ -11,9 +12,14 @@ import { idleLinks } from '../faults/link-use.ts';
 export function explainIneffectiveFaults(
   plan: Plan,
   faults: readonly FaultEffect[],
-  { areLinksIdle = false }: Pick<Execution, 'areLinksIdle'>,
+  { areLinksIdle = false, statusSamples }: Pick<Execution, 'areLinksIdle' | 'statusSamples'>,
 ): string[] {
-  const ineffective = findIneffectiveFaults(plan, faults);
+  // A primary and its standbys may share only storage, which leaves nothing to partition.
+  const sharesOnlyStorage = areLinksIdle && listStandbyRoles(plan, statusSamples).length > 0;
+  const isPartitionExempt = sharesOnlyStorage && faults.some(({ bit }) => bit > 0);
+  const ineffective = findIneffectiveFaults(plan, faults).filter(
+    ({ fault }) => fault !== 'partition' || !isPartitionExempt,
+  );
   const reasons = ineffective.map((effect) => explainNoEffect(plan, effect));
   const hasIdlePartition = areLinksIdle && ineffective.some(({ fault }) => fault === 'partition');
   return hasIdlePartition ? [...reasons, idleLinks] : reasons;

@@ -239,6 +239,11 @@ export interface RoleDefinition extends Pick<
    */
   readonly kind?: 'quorum' | 'replicas' | 'server';
   /**
+   * Set to `true` if one node is the primary, and the others open no port or are not ready until
+   * they take over. Default: `false`.
+   */
+  readonly standby?: boolean;
+  /**
    * The roles to which these nodes connect. Default: those with `clients: false`, if this role has
    * clients or consists of replicas.
    */

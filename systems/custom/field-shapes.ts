@@ -137,7 +137,7 @@ const clientFunctions = [
 export function assertFieldShapes(definition: Readonly<Record<string, unknown>>): void {
   assertFields(definition, fieldShapes, '');
   for (const [name, role] of Object.entries(definition.roles ?? {})) {
-    const wanted = { ...roleShapes, clients: flag, faults: flag };
+    const wanted = { ...roleShapes, clients: flag, faults: flag, standby: flag };
     assertFields(role as typeof definition, wanted, ` of the role ${name}`);
   }
   const { client } = definition;

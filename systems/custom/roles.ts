@@ -23,6 +23,7 @@ const fields = [
   'clients',
   'faults',
   'listens',
+  'standby',
 ];
 
 /**
@@ -73,6 +74,7 @@ export function assignRoles(
       hasClients: role.clients ?? true,
       hasFaults: role.faults ?? true,
       ...(role.listens === false && { listens: false }),
+      ...(role.standby === true && { hasStandbys: true }),
     };
   });
   // A scenario of `explore` may itself be the only client of databases and workers.
@@ -102,6 +104,7 @@ function listBackends(role: RoleDefinition, { roles = {} }: Definition) {
 /** Nodes are replicas if something behind them can hold their state. If in doubt, they are a quorum. */
 function inferKind(role: RoleDefinition, definition: Definition): RoleKind {
   if (role.kind !== undefined) return role.kind;
+  if (role.standby === true) return 'quorum';
   if (role.listens === false) return 'replicas';
   const isSingle = countNodes(role) === 1;
   // The system's `leader` is one election among all roles except the servers behind them.
@@ -149,6 +152,10 @@ function validateRole(name: string, role: RoleDefinition, names: readonly string
     reject('nodes', 'one node, because it is a server');
   if (role.listens === false && role.clients !== false)
     reject('clients', 'false, because it does not listen');
+  if (role.standby === true && countNodes(role) < 2)
+    reject('nodes', 'at least 2, because it has a standby');
+  if (role.standby === true && (kind ?? 'quorum') !== 'quorum')
+    reject('kind', 'quorum or omitted, because it has a standby');
   const others = names.filter((other) => other !== name);
   if (!Array.isArray(role.dependsOn ?? []) || dependsOn.some((each) => !others.includes(each))) {
     reject('dependsOn', `an array of other roles (${others.join(', ') || 'there are none'})`);

@@ -15,7 +15,7 @@ async function start() {
     return { getStatus: electByHeartbeats(config), receive: () => ({}) };
   }
   const { open } = await import(`./stores/${config.store}.js`);
-  const store = open(object, config);
+  const store = await open(object, config);
   return isElection ? { ...store, getStatus: electByLease(store, config) } : store;
 }
 

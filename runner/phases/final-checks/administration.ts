@@ -109,11 +109,10 @@ function findWrongMembers(context: CheckContext, wanted: readonly Node[]): Promi
 }
 
 async function restartAll(context: CheckContext, wanted: readonly Node[]): Promise<string | null> {
-  const { test, cluster, recorder, observer } = context;
+  const { cluster } = context;
   context.stopConditions.annotateViolations('in a final check, after a restart of all nodes');
   await Promise.all(cluster.nodes.map((node) => node.kill()));
   await Promise.all(cluster.nodes.map((node) => node.start()));
-  const failure =
-    (await waitForRecovery(test, recorder, observer)) ?? (await findWrongMembers(context, wanted));
+  const failure = (await waitForRecovery(context)) ?? (await findWrongMembers(context, wanted));
   return failure === null ? null : `and a restart of all nodes, ${failure}`;
 }

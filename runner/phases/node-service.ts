@@ -1,0 +1,98 @@
+import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
+import type { NodeId } from '../../core/node-id.ts';
+import { isError } from '../../core/reason.ts';
+
+/** A node that served clients in the main phase, and has only failed since the last fault. */
+export interface FailingNode {
+  readonly node: NodeId;
+  readonly attempts: number;
+  readonly lastError: string;
+  readonly forMs: number;
+}
+
+interface Failures {
+  readonly firstNs: number;
+  readonly attempts: number;
+  readonly last: OpEvent;
+}
+
+/** Tracks whether the nodes that served clients in the main phase do so after the last fault. */
+export class NodeService {
+  readonly #nodes: readonly NodeId[];
+  /** Whether each node served before any fault, or else when it was first asked. */
+  readonly #servedAtFirst = new Map<NodeId, boolean>();
+  readonly #timedOutAtFirst = new Set<NodeId>();
+  readonly #expected = new Set<NodeId>();
+  readonly #served = new Set<NodeId>();
+  readonly #failures = new Map<NodeId, Failures>();
+  /** When each process invoked its current operation, if that was after the last fault. */
+  readonly #invokedNs = new Map<number, number>();
+  #hasFaultBegun = false;
+
+  /** `nodes` are those to which the rule applies. */
+  constructor(nodes: readonly NodeId[]) {
+    this.#nodes = nodes;
+  }
+
+  add(event: HistoryEvent): void {
+    if (this.#nodes.length === 0) return;
+    if (isFaultEvent(event)) {
+      this.#hasFaultBegun = true;
+      for (const each of [this.#served, this.#failures, this.#invokedNs]) each.clear();
+      return;
+    }
+    const { node, process } = event;
+    if (node === undefined) return;
+    if (event.phase === 'invoke') {
+      this.#invokedNs.set(process, event.timeNs);
+      return;
+    }
+    const isServed = !isError(event);
+    if (!this.#hasFaultBegun || !this.#servedAtFirst.has(node)) {
+      this.#servedAtFirst.set(node, isServed || this.#servedAtFirst.get(node) === true);
+      if (hasTimedOut(event)) this.#timedOutAtFirst.add(node);
+    }
+    if (isServed && event.stage === undefined) this.#expected.add(node);
+    const invokedNs = this.#invokedNs.get(process);
+    if (invokedNs === undefined) return;
+    const { firstNs = invokedNs, attempts = 0 } = this.#failures.get(node) ?? {};
+    if (isServed) this.#served.add(node);
+    else this.#failures.set(node, { firstNs, attempts: attempts + 1, last: event });
+  }
+
+  /** Lists the nodes that have yet to serve, whether or not a client has asked them. */
+  listPending(): readonly NodeId[] {
+    if (!this.#hasFaultBegun) return [];
+    return this.#nodes.filter(
+      (node) => this.#expected.has(node) && !this.#served.has(node) && !this.#isFollower(node),
+    );
+  }
+
+  listFailing(): readonly FailingNode[] {
+    return this.listPending().flatMap((node) => {
+      const failures = this.#failures.get(node);
+      if (failures === undefined) return [];
+      const { firstNs, attempts, last } = failures;
+      const forMs = Math.round((last.timeNs - firstNs) / 1e6);
+      return { node, attempts, lastError: last.error ?? last.phase, forMs };
+    });
+  }
+
+  /**
+   * If some nodes did not serve in the healthy cluster, this one may have taken their part. A
+   * timeout counts as a refusal only if they timed out too.
+   */
+  #isFollower(node: NodeId): boolean {
+    const last = this.#failures.get(node)?.last;
+    if (last === undefined) return false;
+    return this.#nodes.some(
+      (other) =>
+        this.#servedAtFirst.get(other) !== true &&
+        (!hasTimedOut(last) || this.#timedOutAtFirst.has(other)),
+    );
+  }
+}
+
+function hasTimedOut({ reason, timedOutNs }: OpEvent): boolean {
+  return reason === 'timeout' || timedOutNs !== undefined;
+}
