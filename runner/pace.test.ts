@@ -8,12 +8,12 @@ import { type Script, createStore, rejected, runScript } from './testing/scripte
 const timedOut: Outcome = { phase: 'info', reason: 'timeout', error: 'no response' };
 const kills = { nemesis: 'kill', time: '15s', rate: 10 };
 
-/** A correct store that serves only reads for some time after any restart. */
+/** A correct store that serves only reads for some time after its first restart. */
 function createSlowStore(recoveryMs: number): Script {
   const store = createStore();
   let readyMs = 0;
   return {
-    onStart: (_, { nowMs }) => (readyMs = nowMs + recoveryMs),
+    onStart: (_, { nowMs }) => (readyMs ||= nowMs + recoveryMs),
     respond: (node, op, scene) =>
       op.op === 'write' && scene.nowMs < readyMs ? rejected : store.respond(node, op, scene),
   };

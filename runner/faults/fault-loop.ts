@@ -393,7 +393,10 @@ async function inject(
   const updates = nemesis.selection?.interruptsUpdates && loop.options.updates;
   const begun = loop.begun.get(planned.kind) ?? 0;
   // Every second fault has no preference, so that followers and standbys are hit too.
-  const preferred = begun % 2 === 0 ? updates?.listWriters() : undefined;
+  const isOfReplica = loop.options.traits?.roles?.some(
+    ({ name, kind }) => name === planned.role && kind === 'replicas',
+  );
+  const preferred = begun % 2 === 0 || isOfReplica === true ? updates?.listWriters() : undefined;
   const fault = chooseFault(planned, nemesis, [...loop.active.values()], {
     ...loop.options,
     preferred,

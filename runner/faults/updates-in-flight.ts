@@ -15,7 +15,7 @@ const maxWaitNs = 2e9;
 const pollMs = 1;
 const maxLatencies = 32;
 /** The part of an update's usual latency in which a node has probably read, and not yet written. */
-const midway = { from: 0.45, to: 0.7 };
+const midway = { from: 0.35, to: 0.6 };
 
 /**
  * Tracks the updates of clients, so that a fault can interrupt one. At a low rate nodes are idle
@@ -78,10 +78,7 @@ export class UpdatesInFlight {
     this.#interrupted = undefined;
     while (nodes.size > 0 && !signal.aborted && nowNs() - startNs < maxWaitNs) {
       // Later updates of a key may only be waiting for the first.
-      const byKey = Map.groupBy(
-        [...this.#open.values()].filter(({ node }) => this.#writers.has(node)),
-        ({ key }) => key,
-      );
+      const byKey = Map.groupBy(this.#open.values(), ({ key }) => key);
       const oldest = [...byKey.values()].flatMap((updates) => updates.slice(0, 1));
       this.#interrupted = oldest.find((update) => nodes.has(update.node) && isMidway(update));
       if (this.#interrupted !== undefined) return;
