@@ -45,7 +45,8 @@ export function observeStandbyRoles({
 }: StandbyContext): readonly Role[] {
   const { world, nodes } = cluster;
   const topology = { world, nodes: nodes.length, roles: traits?.roles };
-  return listStandbyRoles(topology, observer.statusSamples);
+  // Only a custom system can start with standbys that it has not declared.
+  return listStandbyRoles(topology, traits?.needsBaseline === true ? observer.statusSamples : []);
 }
 
 /** Removes from a sample the nodes of these roles that run, and wait beside a ready primary. */
