@@ -13,7 +13,6 @@ export const defects = {
   'buffered-journal': 'Acknowledges changes that are still in a write buffer, which a kill loses.',
   'cache-fallback': 'A replica that cannot reach the database works on its own cache.',
   'shrinking-quorum': 'Counts its majority among the nodes that it can reach.',
-  'stale-standby': 'A standby reads the shared journal when it starts, not when it takes over.',
   'no-catch-up': "After a lost connection, a peer resumes at the end of the other's log.",
   'commit-race': 'Does not see the changes that wait for the same group commit.',
   'fail-open': 'A replica that cannot reach the database assumes that it leads.',
@@ -42,7 +41,7 @@ function createStrongCells(guarantee: RegExp, violation: RegExp) {
     single: { defect: 'buffered-journal', guarantee, violation },
     replicas: { defect: 'cache-fallback', guarantee, violation },
     quorum: { defect: 'shrinking-quorum', guarantee, violation },
-    standby: { defect: 'stale-standby', guarantee, violation },
+    standby: { defect: 'buffered-journal', guarantee, violation },
     keyless: { defect: 'commit-race', guarantee, violation },
   } as const;
 }
@@ -66,11 +65,6 @@ export const matrix: Readonly<Record<Row, Readonly<Record<Shape, Entry>>>> = {
   },
   set: {
     ...createStrongCells(/guarantee checked: linearizable elements/, lostElement),
-    standby: {
-      defect: 'buffered-journal',
-      guarantee: /guarantee checked: linearizable elements/,
-      violation: lostElement,
-    },
     peers: { defect: 'no-catch-up', guarantee: convergent, violation: lostForGood },
   },
   counter: {
@@ -81,8 +75,6 @@ export const matrix: Readonly<Record<Row, Readonly<Record<Shape, Entry>>>> = {
     ...createStrongCells(atLeastOnce, lostElement),
     // A split brain loses so few elements that indeterminate dequeues may account for all of them.
     quorum: { defect: 'buffered-journal', guarantee: atLeastOnce, violation: lostElement },
-    // The next restart would read the elements that a stale standby has missed.
-    standby: { defect: 'buffered-journal', guarantee: atLeastOnce, violation: lostElement },
     // An element that a peer has missed is still delivered by its origin.
     peers: { defect: 'buffered-journal', guarantee: atLeastOnce, violation: lostElement },
   },

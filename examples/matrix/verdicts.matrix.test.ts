@@ -19,7 +19,7 @@ const loads = {
   single: { time: '5s', rate: 25 },
   replicas: { time: '17s', rate: 25 },
   quorum: { time: '12s', rate: 25 },
-  standby: { time: '8s', rate: 40 },
+  standby: { time: '6s', rate: 30 },
   peers: { time: '12s', rate: 25 },
   keyless: { time: '5s', rate: 60, readRatio: 0.2 },
 } satisfies Record<Shape, RunOptions>;

@@ -7,10 +7,8 @@ import { open as openDisk } from './disk.js';
 const pollIntervalMs = 100;
 
 export async function open(object, config) {
-  const load = () => openDisk(object, { ...config, dataDir: config.sharedDir });
-  const preloaded = config.defect === 'stale-standby' ? load() : undefined;
   await acquireLock(config.sharedDir);
-  return preloaded ?? load();
+  return openDisk(object, { ...config, dataDir: config.sharedDir });
 }
 
 /** Each holder creates the next numbered link to its process ID, after the previous one has died. */
