@@ -143,6 +143,6 @@ function summarize(checker: string, { excused, final, unverified }: ClassifiedRe
     const summary = `key ${JSON.stringify(unverified[0] ?? null)} has no final read, so a lost write would go unnoticed (such keys: ${unverified.length})`;
     return { checker, valid: 'unknown', summary, details };
   }
-  const summary = `${finalReads} final reads show every acknowledged write, and ${excused.length} other reads returned written values`;
+  const summary = `${finalReads} final reads show the last write of every key, and ${excused.length} other reads returned written values`;
   return { checker, valid: 'valid', summary, details };
 }

@@ -8,6 +8,14 @@ export interface GeneratorContext {
   readonly free: readonly number[];
   readonly workers: number;
   readonly rng: Rng;
+  /** Absent outside a run. */
+  readonly faults?: FaultCounts | undefined;
+}
+
+/** The number of faults that have become active so far, and of those whose healing has begun. */
+export interface FaultCounts {
+  readonly injected: number;
+  readonly healed: number;
 }
 
 /** A generated operation, for any free worker or for a specific one. */

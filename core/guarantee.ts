@@ -12,12 +12,11 @@ export function stateGuarantee(verdict: Verdict, guarantee: string): Verdict {
   };
 }
 
-/** Adds to an invalid verdict the flag with which the history is valid, or is not known to be invalid. */
-export function suggestWeakerGuarantee(verdict: Verdict, flag: string, isValid: boolean): Verdict {
-  const claim = isValid ? 'allows' : 'may allow';
+/** Adds to an invalid verdict the flag with which the history is valid. */
+export function suggestWeakerGuarantee(verdict: Verdict, flag: string): Verdict {
   return {
     ...verdict,
-    summary: `${verdict.summary}${weakerMarker}${claim} this: ${flag}`,
+    summary: `${verdict.summary}${weakerMarker}allows this: ${flag}`,
     details: { ...verdict.details, weakerGuarantee: flag },
   };
 }

@@ -1,5 +1,6 @@
 import type { Clock } from '../core/clock.ts';
 import type { FaultEvent, HistoryEvent, Op, OpEvent, OpStage, Outcome } from '../core/event.ts';
+import type { FaultCounts } from '../core/generator.ts';
 import { type History, historyOf } from '../core/history.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { reasonOf } from '../core/reason.ts';
@@ -32,6 +33,7 @@ export interface Recorder {
     /** The failures that were regular responses, such as a failed comparison. */
     readonly mismatch: number;
   };
+  readonly countFaults: () => FaultCounts;
   history(): History;
   /** Returns the events from this index on. */
   since(index: number): readonly HistoryEvent[];
@@ -49,6 +51,7 @@ export function createRecorder(
   const startNs = clock.nowNs();
   const events: HistoryEvent[] = [];
   const counts = { ok: 0, fail: 0, info: 0, mismatch: 0 };
+  let faults: FaultCounts = { injected: 0, healed: 0 };
   const keep = <Kept extends HistoryEvent>(event: Kept): Kept => {
     events.push(event);
     sink.append(event);
@@ -87,8 +90,17 @@ export function createRecorder(
       count(event);
       keep({ ...maskData(event), index: events.length });
     },
-    fault: (event) =>
-      keep({ index: events.length, timeNs: nowNs(), process: 'nemesis', ...maskData(event) }),
+    fault(event) {
+      if (event.phase === 'active') faults = { ...faults, injected: faults.injected + 1 };
+      if (event.phase === 'heal') faults = { ...faults, healed: faults.healed + 1 };
+      return keep({
+        index: events.length,
+        timeNs: nowNs(),
+        process: 'nemesis',
+        ...maskData(event),
+      });
+    },
+    countFaults: () => faults,
     flush: () => sink.flush(),
     counts,
     history: () => historyOf(events),

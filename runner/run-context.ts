@@ -39,6 +39,7 @@ export function createPhaseSource(
     generator,
     clock,
     nowNs: recorder.nowNs,
+    countFaults: recorder.countFaults,
     rng: rngOf(plan.seed, `operations/${label}`),
     workers: plan.concurrency,
     maxOps,

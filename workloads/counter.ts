@@ -11,7 +11,7 @@ export const counter: Workload = {
   name: 'counter',
   summary: 'increments and reads of counters, checked for linearizability or convergence',
   operations: ['add-and-get', 'read'],
-  generator: mixReadsWith('add-and-get', 1),
+  generator: mixReadsWith('add-and-get', { value: 1, isPreserved: true }),
   finalReads: (_, history) => listKeyReads(history),
   probe: probeCounter,
   ...checkedAsCounters(),

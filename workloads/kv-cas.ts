@@ -25,6 +25,7 @@ export const kvCas: Workload = {
         return { op: 'delete', key, value: null };
       },
       seen: (event, before) => (event.op === 'delete' ? before : (getValueAfter(event) ?? before)),
+      preserve: 'write',
     }),
   finalReads: (_, history) => listKeyReads(history),
   probe: probeCasRegister,

@@ -19,6 +19,7 @@ export const kv: Workload = {
         if (rng.float() < 0.6) return { op: 'write', key, value: fresh };
         return { op: 'delete', key, value: null };
       },
+      preserve: 'write',
     }),
   finalReads: (_, history) => listKeyReads(history),
   probe: probeRegister,

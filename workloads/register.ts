@@ -24,6 +24,7 @@ export const register: Workload = {
         return { op: 'cas', key, value: [guessValue(slot, fresh, options), fresh] };
       },
       seen: getValueAfter,
+      preserve: 'write',
     }),
   finalReads: (_, history) => listKeyReads(history),
   probe: probeCasRegister,

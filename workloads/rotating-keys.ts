@@ -1,8 +1,9 @@
 import { type HistoryEvent, type Op, type OpEvent, isFaultEvent } from '../core/event.ts';
-import type { OpGenerator } from '../core/generator.ts';
+import type { GeneratorContext, OpGenerator } from '../core/generator.ts';
 import type { Json } from '../core/json.ts';
 import type { Rng } from '../core/rng.ts';
 import type { WorkloadOptions, Workload } from '../core/workload.ts';
+import { type Sampler, countAcknowledgment, createSampler, sampleUpdate } from './write-once.ts';
 
 /** One of the keys in use. */
 export interface Slot {
@@ -12,7 +13,13 @@ export interface Slot {
   /** The last value that a client observed. */
   readonly seen: Json;
   /** The operation that was drawn last for it, which may still be in flight. */
-  readonly previous?: Op;
+  readonly previous?: Op | undefined;
+  /** The number of its updates in flight. */
+  readonly openUpdates: number;
+  /** When its last update was acknowledged. */
+  readonly acknowledgedNs?: number | undefined;
+  /** The key that it replaced at a fault. Reads go there for as long as this one is empty. */
+  readonly retiredKey?: number | undefined;
 }
 
 export interface Draws {
@@ -20,6 +27,11 @@ export interface Draws {
   readonly op: (slot: Slot, fresh: number, rng: Rng) => Op;
   /** Returns the observed value after a successful operation, if `op` needs it. */
   readonly seen?: (event: OpEvent, before: Json) => Json;
+  /**
+   * An update that succeeds on an unused key. Set it if one update can hide the loss of another: some
+   * are then preserved around each fault. Every operation but `read` counts as an update.
+   */
+  readonly preserve?: string;
 }
 
 interface State {
@@ -28,6 +40,9 @@ interface State {
   readonly slots: readonly Slot[];
   readonly nextKey: number;
   readonly nextFresh: number;
+  readonly sampler: Sampler;
+  /** The number of faults so far, when the last was noticed, and how many more keys it may retire. */
+  readonly fault: { readonly count: number; readonly timeNs: number; readonly quota: number };
 }
 
 /**
@@ -42,32 +57,98 @@ export function rotatingKeys(options: WorkloadOptions, draws: Draws): OpGenerato
     slots,
     nextKey: options.keys,
     nextFresh: options.firstValue ?? 1,
+    sampler: createSampler(options.concurrency),
+    fault: { count: 0, timeNs: 0, quota: 0 },
   });
 }
 
 /** Creates a generator of reads and one kind of update, whose argument is unique by default. */
-export function mixReadsWith(update: string, value?: Json): Workload['generator'] {
+export function mixReadsWith(
+  update: string,
+  { value, isPreserved = false }: { readonly value?: Json; readonly isPreserved?: boolean } = {},
+): Workload['generator'] {
   return (options) =>
     rotatingKeys(options, {
       op: ({ key }, fresh, rng) =>
         rng.float() < options.readRatio
           ? { op: 'read', key, value: null }
           : { op: update, key, value: value ?? fresh },
+      ...(isPreserved && { preserve: update }),
     });
 }
 
-function freshSlot(key: number): Slot {
-  return { key, issued: 0, seen: null };
+function freshSlot(key: number, retiredKey?: number): Slot {
+  return {
+    key,
+    issued: 0,
+    seen: null,
+    previous: undefined,
+    openUpdates: 0,
+    acknowledgedNs: undefined,
+    retiredKey,
+  };
 }
 
 function operations(state: State): OpGenerator {
   return {
-    next({ rng }) {
-      const at = rng.int(0, state.slots.length - 1);
-      const op = state.draws.op(state.slots[at] as Slot, state.nextFresh, rng);
-      return { kind: 'op', draw: { op }, then: operations(issue(state, at, op)) };
+    next(context) {
+      const [op, after] = draw(
+        isPreserving(state) ? retireAtFault(state, context) : state,
+        context,
+      );
+      return { kind: 'op', draw: { op }, then: operations(after) };
     },
     update: (event) => operations(see(state, event)),
+  };
+}
+
+/** A service with a single object has no other key to move to. */
+function isPreserving({ draws, options }: State): boolean {
+  return draws.preserve !== undefined && options.opsPerKey !== Infinity;
+}
+
+function draw(state: State, context: GeneratorContext): readonly [Op, State] {
+  const { slots, draws, nextKey, nextFresh } = state;
+  const at = context.rng.int(0, slots.length - 1);
+  const slot = slots[at] as Slot;
+  const op = draws.op(slot, nextFresh, context.rng);
+  if (op.op === 'read' && slot.retiredKey !== undefined && slot.acknowledgedNs === undefined) {
+    return [{ ...op, key: slot.retiredKey }, issue(state, at, op)];
+  }
+  if (op.op !== draws.preserve || !isPreserving(state)) return [op, issue(state, at, op)];
+  const { isSelected, sampler } = sampleUpdate(state.sampler, context);
+  if (!isSelected) return [op, issue({ ...state, sampler }, at, op)];
+  return [
+    { ...op, key: nextKey },
+    { ...state, sampler, nextKey: nextKey + 1, nextFresh: nextFresh + 1 },
+  ];
+}
+
+const maxRetiredPerFault = 4;
+
+/**
+ * Retires the keys with the last acknowledgments before a fault, which it is most likely to lose.
+ * Half of the keys stay in use across the fault. So does a key with an update in flight, because a
+ * race with that update needs further ones.
+ */
+function retireAtFault(state: State, { faults, timeNs }: GeneratorContext): State {
+  let { fault, slots, nextKey } = state;
+  if (faults !== undefined && faults.injected > fault.count) {
+    const half = Math.max(1, Math.floor(slots.length / 2));
+    fault = { count: faults.injected, timeNs, quota: Math.min(half, maxRetiredPerFault) };
+  }
+  if (fault.quota === 0) return state;
+  const candidates = slots
+    .filter(({ acknowledgedNs = Infinity }) => acknowledgedNs <= fault.timeNs)
+    .sort((one, other) => (other.acknowledgedNs ?? 0) - (one.acknowledgedNs ?? 0))
+    .slice(0, fault.quota);
+  const retired = candidates.filter(({ openUpdates }) => openUpdates === 0);
+  slots = slots.map((slot) => (retired.includes(slot) ? freshSlot(nextKey++, slot.key) : slot));
+  return {
+    ...state,
+    slots,
+    nextKey,
+    fault: { ...fault, quota: candidates.length - retired.length },
   };
 }
 
@@ -84,10 +165,22 @@ function issue(state: State, at: number, previous: Op): State {
 }
 
 function see(state: State, event: HistoryEvent): State {
-  if (state.draws.seen === undefined || isFaultEvent(event) || event.phase !== 'ok') return state;
-  const at = state.slots.findIndex((slot) => slot.key === event.key);
-  const slot = state.slots[at];
-  if (slot === undefined) return state;
-  const seen = state.draws.seen(event, slot.seen);
-  return { ...state, slots: state.slots.with(at, { ...slot, seen }) };
+  if (isFaultEvent(event)) return state;
+  const { draws, slots } = state;
+  const isOk = event.phase === 'ok';
+  const isUpdate = event.op !== 'read';
+  if (!isOk && !isUpdate) return state;
+  const opened = event.phase === 'invoke' ? 1 : -1;
+  const sampler =
+    isOk && event.op === draws.preserve ? countAcknowledgment(state.sampler, event) : state.sampler;
+  const at = slots.findIndex((slot) => slot.key === event.key);
+  const slot = slots[at];
+  if (slot === undefined) return { ...state, sampler };
+  const next = {
+    ...slot,
+    seen: isOk && draws.seen !== undefined ? draws.seen(event, slot.seen) : slot.seen,
+    openUpdates: slot.openUpdates + (isUpdate ? opened : 0),
+    acknowledgedNs: isOk && isUpdate ? event.timeNs : slot.acknowledgedNs,
+  };
+  return { ...state, sampler, slots: slots.with(at, next) };
 }

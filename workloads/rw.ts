@@ -9,7 +9,7 @@ export const rw: Workload = {
   name: 'rw',
   summary: 'read and write on independent registers, checked for linearizability',
   operations: ['read', 'write'],
-  generator: mixReadsWith('write'),
+  generator: mixReadsWith('write', { isPreserved: true }),
   finalReads: (_, history) => listKeyReads(history),
   probe: probeRegister,
   ...checkedAsRegisters('register'),

@@ -1,10 +1,12 @@
+import { isFaultEvent } from '../core/event.ts';
+import type { Rng } from '../core/rng.ts';
 import type { OpGenerator } from '../core/generator.ts';
 import type { Json } from '../core/json.ts';
 import type { Workload, WorkloadOptions } from '../core/workload.ts';
 import { checkedBy, getConsistencyOption } from './checked-by.ts';
 import { listTransactionReads } from './final-reads.ts';
-import { unfold } from './generators/combinators.ts';
 import { probeTransaction } from './probes.ts';
+import { type Sampler, countAcknowledgment, createSampler, sampleUpdate } from './write-once.ts';
 
 /** `["r", key, null]`, `["append", key, element]` or `["w", key, value]`. */
 type MicroOp = readonly [does: string, key: number, value: Json];
@@ -49,18 +51,50 @@ function fresh(key: number): Slot {
 
 function generateTransactions(writing: string, options: WorkloadOptions): OpGenerator {
   const unused = Array.from({ length: options.keys }, (_, key) => fresh(key));
-  return unfold<State>({ slots: unused, nextKey: options.keys }, (state, rng) => {
-    const parts: MicroOp[] = [];
-    const slots = [...state.slots];
-    for (let left = rng.int(1, maxMicroOps); left > 0; left--) {
-      const at = rng.int(0, slots.length - 1);
-      const isRead = rng.float() < options.readRatio;
-      const { key, used, written } = slots[at] as Slot;
-      parts.push(isRead ? ['r', key, null] : [writing, key, written + 1]);
-      slots[at] = { key, used: used + 1, written: written + (isRead ? 0 : 1) };
-    }
-    return [{ op: 'txn', value: parts }, retired({ ...state, slots }, options)];
-  });
+  // No append hides the loss of another, and a single object has no other key.
+  const isPreserving = writing === 'w' && options.opsPerKey !== Infinity;
+  const from = (state: State, sampler: Sampler): OpGenerator => {
+    const self: OpGenerator = {
+      next(context) {
+        const [parts, after] = drawTransaction(state, context.rng, writing, options);
+        const at = isPreserving ? parts.findIndex(isWrite) : -1;
+        const sample = at < 0 ? { isSelected: false, sampler } : sampleUpdate(sampler, context);
+        const value = sample.isSelected ? parts.with(at, [writing, after.nextKey, 1]) : parts;
+        const nextKey = after.nextKey + (sample.isSelected ? 1 : 0);
+        const then = from({ ...after, nextKey }, sample.sampler);
+        return { kind: 'op', draw: { op: { op: 'txn', value } }, then };
+      },
+      update(event) {
+        if (!isPreserving || isFaultEvent(event) || event.phase !== 'ok') return self;
+        const isUpdate = Array.isArray(event.value) && event.value.some(isWrite);
+        return isUpdate ? from(state, countAcknowledgment(sampler, event)) : self;
+      },
+    };
+    return self;
+  };
+  return from({ slots: unused, nextKey: options.keys }, createSampler(options.concurrency));
+}
+
+function isWrite(part: unknown): boolean {
+  return Array.isArray(part) && part[0] === 'w';
+}
+
+function drawTransaction(
+  state: State,
+  rng: Rng,
+  writing: string,
+  options: WorkloadOptions,
+): readonly [readonly MicroOp[], State] {
+  const parts: MicroOp[] = [];
+  const slots = [...state.slots];
+  for (let left = rng.int(1, maxMicroOps); left > 0; left--) {
+    const at = rng.int(0, slots.length - 1);
+    const isRead = rng.float() < options.readRatio;
+    const { key, used, written } = slots[at] as Slot;
+    parts.push(isRead ? ['r', key, null] : [writing, key, written + 1]);
+    slots[at] = { key, used: used + 1, written: written + (isRead ? 0 : 1) };
+  }
+  return [parts, retired({ ...state, slots }, options)];
 }
 
 /** Replaces keys that were used often, so that lists stay short. */

@@ -77,3 +77,13 @@ it.each([{ staleRead: 'allow' }, { staleReads: true }, { delivery: 'at-least-onc
     await expect(planCustom(declared)).rejects.toThrow('`checkerOptions` of the system small-kv');
   },
 );
+
+it.each(['register', 'counter', 'set', 'txn-rw-register'])(
+  'a valid run of %s verifies updates from around every fault',
+  async (workload) => {
+    const flags = '--time 8s --rate 40 --nemesis partition --nemesis-interval 2s --seed 1';
+    const { results } = await simulate(planCommand(`${workload} ${flags}`));
+    expect(results.reason).toMatch(/; \d+ updates from around \d+ faults verified at the end/);
+    expect(JSON.stringify(results.verdict)).toContain('"verifiedUpdates":{"total":');
+  },
+);

@@ -1,3 +1,4 @@
+import { collectFinalEvidence, isConclusive } from '../../checkers/final-evidence.ts';
 import type { Checker } from '../../core/checker.ts';
 import { suggestWeakerGuarantee } from '../../core/guarantee.ts';
 import type { Plan } from '../../core/run.ts';
@@ -176,7 +177,8 @@ export function listCheckerFlags({ checkerSpec }: Workload): readonly string[] {
 }
 
 /**
- * Creates a plan's checker, whose invalid verdicts name the option that would allow the history.
+ * Creates a plan's checker, whose invalid verdicts name the option that would allow the history,
+ * unless that option might only hide a lost update.
  * Throws `UsageError` if the checker rejects the value of an option.
  */
 export function createChecker(plan: Plan, workload: Workload): Checker {
@@ -195,7 +197,11 @@ export function createChecker(plan: Plan, workload: Workload): Checker {
         const weaker = workload.checker({ ...plan, checkerOptions: options });
         const { valid } = await weaker.check(history, context);
         if (context?.signal?.aborted === true) break;
-        if (valid !== 'invalid') return suggestWeakerGuarantee(verdict, flag, valid === 'valid');
+        if (valid !== 'valid') continue;
+        const evidence = collectFinalEvidence(history, workload.checkerSpec, options.init);
+        // Without evidence, a lost update looks like a stale read.
+        const isSafe = evidence === null ? options.staleReads !== 'allow' : isConclusive(evidence);
+        if (isSafe) return suggestWeakerGuarantee(verdict, flag);
       }
       return verdict;
     },

@@ -1,23 +1,50 @@
+import { type FinalEvidence, collectFinalEvidence } from '../../checkers/final-evidence.ts';
 import type { Checker } from '../../core/checker.ts';
 import { stateGuarantee } from '../../core/guarantee.ts';
+import type { Verdict } from '../../core/verdict.ts';
 import type { Workload, WorkloadOptions } from '../../core/workload.ts';
 import { formatCheckerFlags } from '../options/option-values.ts';
 
-/** Wraps a workload so that its verdicts name the guarantee that was checked. */
+/** Wraps a workload so that its verdicts name the guarantee that was checked, and the evidence for it. */
 export function withStatedGuarantee(workload: Workload): Workload {
   return {
     ...workload,
     checker(options): Checker {
       const checker = workload.checker(options);
       const guarantee = describeGuarantee(workload, options);
-      if (guarantee === '') return checker;
+      const { checkerSpec } = workload;
+      if (guarantee === '' && checkerSpec === undefined) return checker;
       return {
         ...checker,
-        check: async (history, context) =>
-          stateGuarantee(await checker.check(history, context), guarantee),
+        async check(history, context) {
+          let verdict = await checker.check(history, context);
+          if (verdict.valid === 'valid') {
+            const evidence = collectFinalEvidence(
+              history,
+              checkerSpec,
+              options.checkerOptions?.init,
+            );
+            if (evidence !== null) verdict = stateEvidence(verdict, evidence);
+          }
+          return guarantee === '' ? verdict : stateGuarantee(verdict, guarantee);
+        },
       };
     },
   };
+}
+
+function stateEvidence(verdict: Verdict, evidence: FinalEvidence): Verdict {
+  const { aroundFaults, faults, coveredFaults } = evidence;
+  const details = { ...verdict.details, verifiedUpdates: { ...evidence } };
+  if (faults === 0) return { ...verdict, details };
+  const updates = aroundFaults === 1 ? '1 update' : `${aroundFaults} updates`;
+  const all = faults === 1 ? '1 fault' : `${faults} faults`;
+  const covered = coveredFaults === faults ? all : `${coveredFaults} of ${all}`;
+  const statement =
+    aroundFaults === 0
+      ? 'no update from around a fault could be verified at the end'
+      : `${updates} from around ${covered} verified at the end`;
+  return { ...verdict, summary: `${verdict.summary}; ${statement}`, details };
 }
 
 /** These flags say how to check, not what. */

@@ -159,7 +159,7 @@ export const checkerOptions: Readonly<Record<string, CheckerOption>> = {
     description:
       'Delivery guarantee of the queue. With at-least-once, dtest check also lets a read of a set repeat an element. Default: exactly-once.',
     values: ['exactly-once', 'at-least-once', 'at-most-once'],
-    weaker: ['at-least-once', 'at-most-once'],
+    weaker: ['at-least-once'],
   },
   lease: {
     checkers: ['lock'],

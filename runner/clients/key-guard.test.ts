@@ -51,3 +51,12 @@ it('sends nothing to a key that could not be read, and reads it again the next t
   expect(await send(client, write(500))).toMatchObject({ phase: 'ok' });
   expect(asked).toEqual(['read 500', 'read 500', 'write 500']);
 });
+
+it('checks upcoming keys along with reads, so that their first write needs no read', async () => {
+  const { client, asked, values } = table({ 101: 'red' });
+  const send = createKeyGuard(0);
+  const read: Op = { op: 'read', key: 99, value: null };
+  for (const op of [read, read, write(100), write(101)]) await send(client, op);
+  expect(asked).toEqual(['read 100', 'read 99', 'read 101', 'read 99', 'write 100']);
+  expect(values.get('101')).toBe('red');
+});

@@ -8,22 +8,39 @@ import { precheckedKeys } from './unused-keys.ts';
 export type GuardedSend = (client: Client, op: Op) => Promise<Outcome>;
 
 /**
+ * Reads also check this many keys beyond those in use. During a fault, a node may acknowledge an
+ * update of a new key although it cannot serve the read that must precede it.
+ */
+const keysAhead = 20;
+
+/**
  * Creates a send function that keeps a run from overwriting existing data. A long run reaches keys
  * that were not checked before it began, so each of them is read once before its first operation.
  * `firstKey` is the start of the run's keys.
  */
 export function createKeyGuard(firstKey: number, isUnused = isEmpty): GuardedSend {
   const checks = new Map<number, Promise<Outcome | null>>();
+  const checkOnce = async (client: Client, key: number): Promise<Outcome | null> => {
+    // All clients of a key share one read: a second read might find what the first client wrote.
+    const check = checks.get(key) ?? checkKeyIsFree(client, key, isUnused);
+    checks.set(key, check);
+    const refusal = await check;
+    if (refusal !== null && isUndecided(refusal) && checks.get(key) === check) checks.delete(key);
+    return refusal;
+  };
+  let maxKey = firstKey;
+  let nextKey = firstKey + precheckedKeys;
   return async (client, op) => {
     for (const key of listKeys(op, firstKey)) {
+      maxKey = Math.max(maxKey, key);
       if (key < firstKey + precheckedKeys) continue;
-      // All clients of a key share one read: a second read might find what the first client wrote.
-      const check = checks.get(key) ?? checkKeyIsFree(client, key, isUnused);
-      checks.set(key, check);
-      const refusal = await check;
-      if (refusal === null) continue;
-      if (isUndecided(refusal) && checks.get(key) === check) checks.delete(key);
-      return refusal;
+      const refusal = await checkOnce(client, key);
+      if (refusal !== null) return refusal;
+    }
+    nextKey = Math.max(nextKey, maxKey + 1);
+    if (op.op === 'read' && nextKey <= maxKey + keysAhead) {
+      const refusal = await checkOnce(client, nextKey++);
+      if (refusal !== null && isUndecided(refusal)) return refusal;
     }
     return client.invoke(op);
   };

@@ -1,6 +1,6 @@
 import type { Clock } from '../../core/clock.ts';
 import type { HistoryEvent } from '../../core/event.ts';
-import type { Draw, OpGenerator } from '../../core/generator.ts';
+import type { Draw, FaultCounts, OpGenerator } from '../../core/generator.ts';
 import type { Rng } from '../../core/rng.ts';
 
 /** Hands a generator's operations to workers, one at a time, each when it is due. */
@@ -23,6 +23,7 @@ export interface OpSourceOptions {
   readonly clock: Clock;
   /** The run's clock, against which due times are given. */
   readonly nowNs: () => number;
+  readonly countFaults?: () => FaultCounts;
   readonly rng: Rng;
   readonly workers: number;
   /** The number of operations after which it ends; 0 means no limit. */
@@ -56,7 +57,8 @@ export function createOpSource(options: OpSourceOptions): OpSource {
     async take(worker) {
       while (!stopped()) {
         if (options.maxOps > 0 && handedOut >= options.maxOps) return null;
-        const next = generator.next({ timeNs: nowNs(), free: [worker], workers, rng });
+        const faults = options.countFaults?.();
+        const next = generator.next({ timeNs: nowNs(), free: [worker], workers, rng, faults });
         if (next.kind === 'done') return null;
         generator = next.then;
         if (next.kind === 'pending') {

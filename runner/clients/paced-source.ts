@@ -38,7 +38,7 @@ export function createPacedSource(options: OpSourceOptions): OpSource {
   };
   /** Returns undefined if there is no operation now; the workers then go on waiting, or are dismissed. */
   const drawNext = (free: readonly number[]): Draw | undefined => {
-    const context = { timeNs: nowNs(), free, workers, rng };
+    const context = { timeNs: nowNs(), free, workers, rng, faults: options.countFaults?.() };
     const next = isOver || remainingOps === 0 ? undefined : generator.next(context);
     if (next === undefined || next.kind === 'done') {
       dismissWorkers();

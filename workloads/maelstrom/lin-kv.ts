@@ -21,5 +21,6 @@ export const linKv: Workload = {
         return { op: 'cas', key, value: [seen, fresh] };
       },
       seen: getValueAfter,
+      preserve: 'write',
     }),
 };
