@@ -16,6 +16,8 @@ export interface Slot {
   readonly previous?: Op | undefined;
   /** The number of its updates in flight. */
   readonly openUpdates: number;
+  /** Whether an update has timed out since the last acknowledgment, and may still be running. */
+  readonly isStalled: boolean;
   /** When its last update was acknowledged. */
   readonly acknowledgedNs?: number | undefined;
   /** The key that it replaced at a fault. Reads go there for as long as this one is empty. */
@@ -84,6 +86,7 @@ function freshSlot(key: number, retiredKey?: number): Slot {
     seen: null,
     previous: undefined,
     openUpdates: 0,
+    isStalled: false,
     acknowledgedNs: undefined,
     retiredKey,
   };
@@ -139,7 +142,9 @@ function retireAtFault(state: State, { faults, timeNs }: GeneratorContext): Stat
   }
   if (fault.quota === 0) return state;
   const candidates = slots
-    .filter(({ acknowledgedNs = Infinity }) => acknowledgedNs <= fault.timeNs)
+    .filter(
+      ({ acknowledgedNs = Infinity, isStalled }) => !isStalled && acknowledgedNs <= fault.timeNs,
+    )
     .sort((one, other) => (other.acknowledgedNs ?? 0) - (one.acknowledgedNs ?? 0))
     .slice(0, fault.quota);
   const retired = candidates.filter(({ openUpdates }) => openUpdates === 0);
@@ -180,6 +185,7 @@ function see(state: State, event: HistoryEvent): State {
     ...slot,
     seen: isOk && draws.seen !== undefined ? draws.seen(event, slot.seen) : slot.seen,
     openUpdates: slot.openUpdates + (isUpdate ? opened : 0),
+    isStalled: event.reason === 'timeout' || (slot.isStalled && !(isOk && isUpdate)),
     acknowledgedNs: isOk && isUpdate ? event.timeNs : slot.acknowledgedNs,
   };
   return { ...state, sampler, slots: slots.with(at, next) };

@@ -82,6 +82,24 @@ describe('registers', () => {
     expect(fromSeen.length).toBeGreaterThan(cas.length / 2);
   });
 
+  it.each([
+    ['in flight', { phase: 'invoke' }, 0],
+    ['timed out', { phase: 'info', reason: 'timeout' }, 0],
+    ['acknowledged', { phase: 'ok' }, 1],
+  ] as const)(
+    'with an update that is %s at a fault are retired only if it is over',
+    (_, last, key) => {
+      const write = { op: 'write', key: 0, value: 1 };
+      const events = [event(0, 'invoke', write), event(1, 'ok', write), event(2, 'invoke', write)];
+      if (last.phase !== 'invoke') events.push({ ...event(3, last.phase, write), ...last });
+      const start = workloads.rw!.generator({ ...options, keys: 1, readRatio: 0 });
+      const generator = events.reduce((before, each) => before.update(each), start);
+      const faults = { injected: 1, healed: 0 };
+      const next = generator.next({ timeNs: 4, free: [0], workers: 4, rng: rngOf(1), faults });
+      expect(next).toMatchObject({ draw: { op: { key } } });
+    },
+  );
+
   it('detect a stale read', async () => {
     const write = (value: number): Op => ({ op: 'write', key: 0, value });
     const stale = [write(1), write(2), { op: 'read', key: 0, value: 1 }].flatMap((op, at) => [
