@@ -39,7 +39,8 @@ it.each<[string, string, Step[], total: number, aroundFaults: number, ambiguous:
   ['a transaction', 'rw-register', [[15, 'txn', [['w', 3, 1], ['w', 4, 1]]], [99, 'txn', [['r', 3, 1]]]], 1, 1, 0],
   ['an exact sum', 'counter', [[15, 'add', 1], [16, 'add', 1, 'fail'], [99, 'read', 1]], 1, 1, 0],
   ['an ambiguous sum', 'counter', [[15, 'add', 1], [16, 'add', 1, 'info'], [99, 'read', 1]], 0, 0, 1],
-])('counts the evidence of %s', (_, name, steps, total, aroundFaults, ambiguous) => {
+])('counts the evidence of %s', (_, name, steps, ...expected) => {
+  const [total, aroundFaults, ambiguous] = expected;
   const coveredFaults = Math.min(1, aroundFaults);
   expect(collect(name, steps)).toEqual({ total, aroundFaults, ambiguous, faults: 1, coveredFaults });
 });

@@ -11,7 +11,7 @@ import {
 
 const timedOut: Outcome = { phase: 'info', reason: 'timeout', error: 'too late' };
 const load = { time: '12s', rate: 40, opsPerKey: 10_000 };
-const weak = { staleReads: 'allow', settle: '1s' };
+const weak = { staleReads: 'allow', settle: '1s' } as const;
 
 /** One early fault leaves the workload enough time to overwrite every key. */
 function runWithFault(

@@ -87,6 +87,11 @@ describe.each(Object.entries(folds))('the workload %s', (workload, fold) => {
     expect([result.valid, fullRestarts], result.reason).toEqual([valid, restarts]);
   });
 
+  it('does not propose stale reads if a replica never catches up', async () => {
+    const { valid, reason } = await run((node) => (node === 'n2' ? Infinity : 0), quiet);
+    expect([valid, reason]).toEqual(['invalid', expect.not.stringContaining('--stale-reads')]);
+  });
+
   it('names the option that allows stale reads', async () => {
     const { valid, reason } = await run(() => 300, quiet);
     expect([valid, reason]).toEqual(['invalid', expect.stringMatching(/: --stale-reads allow$/)]);
@@ -172,7 +177,14 @@ describe('a queue', () => {
     ['late', [65_000], 'exactly-once', 'valid', 'converged', 'converged 6'],
     ['twice', [0, 0], undefined, 'valid', 'converged', '1 duplicated'],
     ['twice', [0, 0], 'exactly-once', 'invalid', 'abandoned', ': --delivery at-least-once'],
-    ['never', [], undefined, 'invalid', 'timed-out', ': --delivery at-most-once'],
+    [
+      'never',
+      [],
+      undefined,
+      'invalid',
+      'timed-out',
+      '(guarantee checked: at-least-once delivery); still so',
+    ],
   ])('that delivers an element %s (%j, %s) is %s', async (_, delays, delivery, ...expected) => {
     const script = createQueue((element) => (element === 7 ? delays : [0]));
     const run = await runScript(script, { ...quiet, workload: 'queue', delivery });

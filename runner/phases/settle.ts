@@ -1,5 +1,7 @@
 import { type OpEvent, isFaultEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
+import { type History, historyOf } from '../../core/history.ts';
+import type { Json } from '../../core/json.ts';
+import { getCatchUpMs } from '../../workloads/checked-by.ts';
 import { type Recorder, createRecorder, noSink } from '../recorder.ts';
 import { type RunContext, createPhaseSource, exhaustSource } from '../run-context.ts';
 import { drainBacklog } from './drain-backlog.ts';
@@ -41,14 +43,39 @@ const maxIntervalMs = 2000;
  * deadline, repeats that until the checker accepts the result or the deadline has passed.
  */
 export async function readFinalState(context: RunContext, retry: boolean): Promise<FinalState> {
-  const { test, meter } = context;
+  const { test, meter, recorder, stopConditions } = context;
   const settleMs = test.plan.checkerOptions?.settleMs;
   if (settleMs !== undefined) {
     return pollUntilSettled(context, { settleMs, retry, isFinal: () => true });
   }
   meter.say('reading every key on every node');
   await runFinalOperations(context, retry);
-  return { reads: await readKeysOnEveryNode(context, { stage: 'recovery', retry }) };
+  const reads = await readKeysOnEveryNode(context, { stage: 'recovery', retry });
+  const { signal } = stopConditions;
+  const catchUpMs = retry && !signal.aborted ? getCatchUpMs(test.workload) : 0;
+  if (catchUpMs === 0 || !doFinalReadsDisagree(recorder.history())) return { reads };
+  // Only later reads show whether a replica lags, which a weaker guarantee allows, or has lost an update.
+  meter.say(`the nodes disagree; reading again in ${catchUpMs / 1000} s`);
+  await test.clock.sleep(catchUpMs + 1, signal);
+  if (!signal.aborted) await readKeysOnEveryNode(context, { stage: 'recovery', retry: false });
+  return { reads };
+}
+
+function doFinalReadsDisagree(history: History): boolean {
+  const results = new Map<unknown, ReadonlySet<unknown>>();
+  for (const event of history.events()) {
+    if (isFaultEvent(event) || event.stage !== 'recovery' || event.phase !== 'ok') continue;
+    if (event.op !== 'read') continue;
+    // The elements of a set may come in any order.
+    const value = event.value ?? [];
+    const elements = Array.isArray(value) ? (value as readonly Json[]) : [value];
+    const result = new Set(
+      elements.map((each) => (typeof each === 'number' ? each : JSON.stringify(each))),
+    );
+    if ((results.get(event.key) ?? result).symmetricDifference(result).size > 0) return true;
+    results.set(event.key, result);
+  }
+  return false;
 }
 
 /**
