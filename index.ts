@@ -29,7 +29,7 @@ export type {
   WorkloadOptions,
 } from './core/workload.ts';
 export type { SmokeProblem, SmokeSession, SmokeTest } from './core/smoke-test.ts';
-export type { GeneratorContext, OpGenerator } from './core/generator.ts';
+export type { FaultCounts, GeneratorContext, OpGenerator } from './core/generator.ts';
 export { generators } from './workloads/generators/index.ts';
 export type { Checker } from './core/checker.ts';
 export {

@@ -77,12 +77,12 @@ const recordedPlan = { time: '20s', nemesis: 'partition,kill,pause,power,clock,d
  * choices), replace them with what the test prints.
  */
 const recorded: Readonly<Record<string, string>> = {
-  raft: 'd75d97d9c308da60',
-  paxos: '0d5e7dbf0a85f3bf',
-  quorum: 'c474af344df00195',
-  'primary-backup': '4b67ab1dc2c2ef9e',
-  shards: 'c12bee623e43ef57',
-  chain: '7208e0f90c08df87',
+  raft: '86bb56ac7b8ca21b',
+  paxos: '12fba11ec865da5a',
+  quorum: 'dcd417cca02c6d0a',
+  'primary-backup': 'db2aa93a9029827b',
+  shards: '06328e2d74a57752',
+  chain: '6d6c278561d1be8c',
 };
 
 // These follow the runs of every system above, so they also detect state that leaks between runs.
