@@ -191,7 +191,7 @@ export const errorValues: SignalTable = tabulate<OutcomeSignal>({
 
 /** An error that says that no answer arrived. Any other error of a read may be an answer: "no such key". */
 export const transportError =
-  /timed?.?out|deadline|context cancel|(?:^|service )unavailable|unreachable|conn(?:ection )?(?:refused|reset|closed|lost)|hang up|broken pipe|\beof\b/i;
+  /timed?.?out|deadline|context cancel|(?:^|service )unavailable|unreachable|(?:connection |conn)(?:refused|reset|closed|lost)|hang up|broken pipe|\beof\b/i;
 
 /** The boolean fields that report an outcome, with what `true` asserts. */
 export const outcomeFlags = tabulate({
