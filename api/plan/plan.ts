@@ -84,7 +84,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     world,
     nodes,
     ...(system.traits?.roles === undefined ? {} : { roles: system.traits.roles }),
-    ...planLoad(options, pace, system.driver.dialect === 'maelstrom' ? nodes : 1),
+    ...planLoad(options, pace, system, system.driver.dialect === 'maelstrom' ? nodes : 1),
     timeMs,
     ops:
       options.ops ??
@@ -160,12 +160,19 @@ function chooseSize(system: System, swarm: Swarm | null): number {
 }
 
 /** Maelstrom's workloads check what each node shows, so by default every node needs a client. */
-function planLoad(options: Choices, swarm: Swarm | null, minClients: number): Load {
+function planLoad(
+  options: Choices,
+  swarm: Swarm | null,
+  { traits, driver }: System,
+  minClients: number,
+): Load {
   const { concurrency, rate, keys, readRatio } = swarm?.load ?? defaultLoad;
+  // With one key, an async node has no baseline.
+  const minKeys = traits?.needsBaseline === true && driver.ignoresKeys === undefined ? 2 : 1;
   return {
     concurrency: options.concurrency ?? Math.max(concurrency, minClients),
     rate: options.rate ?? rate,
-    keys: options.keys ?? keys,
+    keys: options.keys ?? Math.max(keys, minKeys),
     readRatio: options.readRatio ?? readRatio,
   };
 }

@@ -74,12 +74,9 @@ it.each([
 
 it('a node that ignores keys is not blamed for the values of the baseline', async () => {
   const fields = `nodes: 1, main(env) { let cell; env.serve(({ op, value }) => op === 'read' ? cell : void (cell = value)); }`;
-  const run = async (name: string, more: string) =>
-    (await json(`run -w sim --keys 1 ${briefly} --system`, saveNode(name, more + fields))).valid;
-  expect([await run('cell', ''), await run('bare-cell', 'baseline: false,')]).toEqual([
-    'unknown',
-    'valid',
-  ]);
+  const run = async (keys: number) =>
+    (await json(`run -w sim --keys ${keys} ${briefly} --system`, saveNode('cell', fields))).valid;
+  expect([await run(2), await run(1)]).toEqual(['unknown', 'valid']);
 });
 
 it('the workload leader needs only a status', async () => {

@@ -69,8 +69,10 @@ export async function checkStart(
   const mayIgnoreKeys =
     system.driver.ignoresKeys === undefined &&
     system.extensions?.workloads?.some(({ name }) => name === test.workload.name) === true;
+  // With `--keys 1`, such a node is correct under any workload.
   const hasNoBaseline =
-    (hasCustomGenerator === true || mayIgnoreKeys) && (probe ?? smokeTest) === undefined;
+    (system.driver.ignoresKeys === undefined && plan.keys === 1) ||
+    ((hasCustomGenerator === true || mayIgnoreKeys) && (probe ?? smokeTest) === undefined);
   if (system.traits?.needsBaseline !== true || hasNoBaseline) return { notReady: null };
   say('baseline: testing the client and the cluster without faults');
   const { verdict, events } = await runBaseline(test, cluster, startListener);
