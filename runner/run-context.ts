@@ -7,7 +7,7 @@ import type { Observer } from './observer.ts';
 import { type OpSource, createOpSource } from './clients/op-source.ts';
 import type { ProgressMeter } from './progress.ts';
 import type { Recorder } from './recorder.ts';
-import type { Test, RunListener } from './test.ts';
+import { type Test, type RunListener, mayHaveOneObject } from './test.ts';
 import type { Workers } from './clients/workers.ts';
 
 /** The context that all phases of a run share. */
@@ -39,7 +39,8 @@ export function createPhaseSource(
     generator,
     clock,
     nowNs: recorder.nowNs,
-    countFaults: recorder.countFaults,
+    // Workloads move to other keys at a fault.
+    ...(!mayHaveOneObject(test) && { countFaults: recorder.countFaults }),
     rng: rngOf(plan.seed, `operations/${label}`),
     workers: plan.concurrency,
     maxOps,

@@ -63,3 +63,12 @@ export interface RunListener {
   /** Ends the main phase early. Faults are still healed, and the history is checked. */
   readonly signal?: AbortSignal | undefined;
 }
+
+/** Whether the system may keep a single object without dtest knowing, as an async node with `--keys 1` may. */
+export function mayHaveOneObject({ system, plan }: Pick<Test, 'system' | 'plan'>): boolean {
+  return (
+    system.traits?.needsBaseline === true &&
+    system.driver.ignoresKeys === undefined &&
+    plan.keys === 1
+  );
+}

@@ -7,7 +7,7 @@ import type { ProgressMeter } from '../progress.ts';
 import { prepareCluster } from './prepare-cluster.ts';
 import { NotReady, SeveralLeaders } from './readiness.ts';
 import { monitorStart } from './start-monitor.ts';
-import type { Test, RunListener } from '../test.ts';
+import { type Test, type RunListener, mayHaveOneObject } from '../test.ts';
 import { worldTraits } from '../world-traits.ts';
 
 export interface StartResult {
@@ -69,9 +69,8 @@ export async function checkStart(
   const mayIgnoreKeys =
     system.driver.ignoresKeys === undefined &&
     system.extensions?.workloads?.some(({ name }) => name === test.workload.name) === true;
-  // With `--keys 1`, such a node is correct under any workload.
   const hasNoBaseline =
-    (system.driver.ignoresKeys === undefined && plan.keys === 1) ||
+    mayHaveOneObject(test) ||
     ((hasCustomGenerator === true || mayIgnoreKeys) && (probe ?? smokeTest) === undefined);
   if (system.traits?.needsBaseline !== true || hasNoBaseline) return { notReady: null };
   say('baseline: testing the client and the cluster without faults');
