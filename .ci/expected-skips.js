@@ -31,7 +31,7 @@ const expectations = [
       'checkers/work.test.ts',
       'cli/installed.package.test.ts',
       'cli/serve/server/serve.test.ts',
-      'histories/review/alternatives.test.ts',
+      'histories/review/ambiguities.test.ts',
       'reports/charts/png.test.ts',
       'scripts/build/entry-points.test.ts',
     ],

@@ -69,7 +69,7 @@ export function acceptance(
       expect(await leftBehind(join(directory, 'store/latest'))).toEqual([]);
     });
 
-    it('a kill -9 leaves nothing behind, and its history can be checked', async () => {
+    it('a kill -9 leaves nothing behind, and its history can be checked', async ({ expect }) => {
       const { directory, dtest } = createWorkspace(home, world);
       const child = dtest(`run -w ${world} ${longCalm}`);
       await waitUntilRunning(child.stderr);
