@@ -6,7 +6,7 @@ import type { LoadBalancer } from '../core/load-balancer.ts';
 import type { StatusSample } from '../core/nemesis.ts';
 import { type NodeId, nodeIds } from '../core/node-id.ts';
 import type { InvariantViolation } from '../core/invariant.ts';
-import { listClientNodes } from '../core/roles.ts';
+import { type Role, listClientNodes } from '../core/roles.ts';
 import type { RunStats } from '../core/run.ts';
 import type { System } from '../core/system.ts';
 import type { Verdict } from '../core/verdict.ts';
@@ -40,6 +40,7 @@ import { waitForReplicas } from './phases/replica-catch-up.ts';
 import { recoverWithRestarts } from './faults/restarts.ts';
 import { countInDoubt } from './in-doubt.ts';
 import type { RunContext } from './run-context.ts';
+import { observeStandbyRoles } from './standbys.ts';
 import { checkStart } from './phases/start-check.ts';
 import type { EventSink, RunListener, Test } from './test.ts';
 import { findUnusedKeys } from './clients/unused-keys.ts';
@@ -88,6 +89,8 @@ export interface Execution extends Monitoring {
    * unknown.
    */
   readonly areLinksIdle?: boolean;
+  /** The roles that were declared or presumed to consist of a primary and standbys. */
+  readonly standbyRoles?: readonly Role[];
   /** Set if a fault waited in vain for the system to serve. */
   readonly stall?: string | undefined;
   /** Why the main phase ended early, or null if it did not. */
@@ -136,7 +139,7 @@ export async function executeTest(
     await Promise.allSettled([starting]);
     if (listener.signal?.aborted !== true) checked = await runPreflight(test, cluster, listener);
   }
-  const { notReady, baseline, baselineEvents = [] } = await starting;
+  const { notReady, baseline, baselineEvents = [], presumesStandbys } = await starting;
   if (notReady !== null) {
     const crashes = await findExits(test, cluster.nodes);
     return { ...createEmptyExecution(cluster, stopConditions, notReady), baseline, crashes };
@@ -146,6 +149,9 @@ export async function executeTest(
 
   const isSingle = system.driver.ignoresKeys?.(test.workload.operations) === true;
   if (isSingle) checked = { ...checked, workload: onSingleObject(test.workload) };
+  if (presumesStandbys === true) {
+    checked = { ...checked, system: { ...system, traits: { ...system.traits, presumesStandbys } } };
+  }
   const ready = { test: checked, cluster, listener, meter, stopConditions, logs, onRecorded };
   return { ...(await runClients(ready, sink, baselineEvents)), baseline };
 }
@@ -298,6 +304,7 @@ async function runPhases(
     outside: listViolatedAssumptions(test),
     areLinksIdle,
     stall,
+    standbyRoles: observeStandbyRoles({ cluster, observer, traits: test.system.traits }),
     cutShort: stopConditions.why(),
     invariantViolations: stopConditions.invariantViolations,
     thrown: cluster.thrown,

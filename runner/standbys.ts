@@ -15,16 +15,16 @@ export interface StandbyContext {
 export const adviceOnStandbys =
   'if only one node serves at a time, set `standby: true` in its role';
 
-/** Lists the nodes of a role that are ready in a sample. */
-export function listReadyNodes({ nodes }: Role, { statuses }: StatusSample): readonly NodeId[] {
-  return nodes.filter((node) => statuses[node] != null && statuses[node].obstacle === undefined);
+/** Lists the nodes of a role that passed their readiness check in a sample. */
+function listReadyNodes({ nodes }: Role, { statuses }: StatusSample): readonly NodeId[] {
+  return nodes.filter((node) => statuses[node] != null);
 }
 
 /**
  * Lists the roles that consist of a primary and standbys: those that declare it, and those of which
  * exactly one node has been ready at a time. In an existing cluster, the others may simply be down.
  */
-export function listStandbyRoles(
+function listStandbyRoles(
   plan: Topology & { readonly world: WorldName },
   samples: readonly StatusSample[],
 ): readonly Role[] {
@@ -45,8 +45,10 @@ export function observeStandbyRoles({
 }: StandbyContext): readonly Role[] {
   const { world, nodes } = cluster;
   const topology = { world, nodes: nodes.length, roles: traits?.roles };
-  // Only a custom system can start with standbys that it has not declared.
-  return listStandbyRoles(topology, traits?.needsBaseline === true ? observer.statusSamples : []);
+  return listStandbyRoles(
+    topology,
+    traits?.presumesStandbys === true ? observer.statusSamples : [],
+  );
 }
 
 /** Removes from a sample the nodes of these roles that run, and wait beside a ready primary. */
@@ -76,10 +78,10 @@ export function sampleWithoutStandbys(context: StandbyContext): Promise<StatusSa
 
 /** Only a takeover distinguishes an undeclared standby from a node that failed to start. */
 export function describeUnprovenStandbys(
-  plan: Topology & { readonly world: WorldName },
+  roles: readonly Role[],
   samples: readonly StatusSample[],
 ): string[] {
-  return listStandbyRoles(plan, samples).flatMap((role) => {
+  return roles.flatMap((role) => {
     const ready = new Set(samples.flatMap((sample) => listReadyNodes(role, sample)));
     if (role.hasStandbys === true || ready.size > 1) return [];
     const others = role.nodes.filter((node) => !ready.has(node));

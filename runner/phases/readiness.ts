@@ -32,8 +32,8 @@ export class SeveralLeaders extends NotReady {}
 export interface ReadinessListener extends RunListener {
   /** Called after each poll with what is missing, and with the nodes that do not serve yet. */
   readonly onUnready?: (problem: string, nodes: readonly NodeId[]) => void;
-  /** Set if the caller verifies later that a node that was presumed to be a standby takes over. */
-  readonly verifiesStandbys?: boolean;
+  /** Allows undeclared standbys, and is called if there are any. The caller must verify a takeover. */
+  readonly onStandbysPresumed?: () => void;
 }
 
 const interruptedMessage = 'ended by the user before clients began; there is nothing to check';
@@ -57,14 +57,14 @@ export async function explainInterruption<Result>(
 export async function waitForReadiness(
   { system, clock }: Pick<Test, 'system' | 'clock'>,
   cluster: Cluster,
-  { signal, onUnready, verifiesStandbys = false }: ReadinessListener,
+  { signal, onUnready, onStandbysPresumed }: ReadinessListener,
 ): Promise<void> {
   const hasLeader = system.traits?.hasNoLeader !== true;
   const timeoutMs = system.traits?.startTimeoutMs ?? defaultStartTimeoutMs;
   const startNs = clock.nowNs();
   const nowNs = (): number => clock.nowNs() - startNs;
   await using observer = observe({ cluster, system, clock, nowNs, intervalMs: pollIntervalMs });
-  const { traits } = system;
+  const traits = { ...system.traits, presumesStandbys: system.traits?.needsBaseline === true };
   let primaryReadyNs: number | undefined;
   for (;;) {
     const statusSample = await observer.look();
@@ -77,9 +77,13 @@ export async function waitForReadiness(
       const presumed = roles.filter(({ hasStandbys }) => hasStandbys !== true);
       const isIdlePair =
         presumed.every(({ nodes }) => nodes.length === 2) &&
-        traits?.startTimeoutMs === undefined &&
+        traits.startTimeoutMs === undefined &&
         nowNs() - primaryReadyNs > standbyAfterNs;
-      if (presumed.length === 0 || (verifiesStandbys && (isIdlePair || isLate))) return;
+      if (presumed.length === 0) return;
+      if (onStandbysPresumed !== undefined && (isIdlePair || isLate)) {
+        onStandbysPresumed();
+        return;
+      }
     }
     for (const node of cluster.nodes) {
       if (statusSample.statuses[node.id] === null) await assertRunning(node);

@@ -13,6 +13,8 @@ import { worldTraits } from '../world-traits.ts';
 export interface StartResult {
   /** Why clients cannot begin, or null if they can. */
   readonly notReady: string | null;
+  /** Whether nodes that never responded were presumed to be standbys. */
+  readonly presumesStandbys?: boolean;
   readonly baseline?: Verdict | undefined;
   /** The operations of the baseline that the history must begin with. */
   readonly baselineEvents?: readonly OpEvent[] | undefined;
@@ -40,10 +42,13 @@ export async function checkStart(
     test.clock,
     test.world.time === undefined ? listener.onNote : undefined,
   );
+  let presumesStandbys = false;
   const startListener = {
     ...listener,
     onUnready: monitor.update,
-    verifiesStandbys: system.traits?.needsBaseline === true,
+    onStandbysPresumed: () => {
+      presumesStandbys = true;
+    },
   };
   const say = (message: string): void => {
     meter.say(message);
@@ -72,10 +77,11 @@ export async function checkStart(
   const hasNoBaseline =
     mayHaveOneObject(test) ||
     ((hasCustomGenerator === true || mayIgnoreKeys) && (probe ?? smokeTest) === undefined);
-  if (system.traits?.needsBaseline !== true || hasNoBaseline) return { notReady: null };
+  if (system.traits?.needsBaseline !== true || hasNoBaseline)
+    return { notReady: null, presumesStandbys };
   say('baseline: testing the client and the cluster without faults');
   const { verdict, events } = await runBaseline(test, cluster, startListener);
   const notReady = verdict.valid === 'unknown' ? verdict.summary : null;
   if (notReady !== null && hasViolation()) return { notReady: 'the baseline did not finish' };
-  return { notReady, baseline: verdict, baselineEvents: events };
+  return { notReady, baseline: verdict, baselineEvents: events, presumesStandbys };
 }

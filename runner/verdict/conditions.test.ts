@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { OpEvent } from '../../core/event.ts';
 import { historyOf } from '../../core/history.ts';
+import { listRoles } from '../../core/roles.ts';
 import { listDocumentedConditions } from '../../core/testing/documented-conditions.ts';
 import type { Validity } from '../../core/verdict.ts';
 import type { Execution } from '../execute.ts';
@@ -87,7 +88,7 @@ const cases: Readonly<Record<string, readonly [Validity, Change]>> = {
   'standby-took-over': [
     'unknown',
     {
-      plan: { ...calmPlan, nodes: 2 },
+      standbyRoles: listRoles({ nodes: 2 }),
       statusSamples: [
         { timeNs: 0, statuses: { n1: { id: 'n1', role: 'equal', term: 0 }, n2: null } },
       ],

@@ -95,8 +95,8 @@ export const runConditions: readonly RunCondition[] = [
   requireEvidence('served-between-faults', ({ execution: { stall } }) =>
     stall === undefined ? [] : [stall],
   ),
-  requireEvidence('standby-took-over', ({ plan, execution }) =>
-    describeUnprovenStandbys(plan, execution.statusSamples),
+  requireEvidence('standby-took-over', ({ execution }) =>
+    describeUnprovenStandbys(execution.standbyRoles ?? [], execution.statusSamples),
   ),
   requireEvidence('reads-saw-writes', findBlindReads),
   requireEvidence('links-were-counted', ({ execution: { links } }) =>

@@ -2,7 +2,6 @@ import type { FaultEffect, Plan } from '../../core/run.ts';
 import type { Execution } from '../execute.ts';
 import { isOptionalKind } from '../faults/fault-plan.ts';
 import { idleLinks } from '../faults/link-use.ts';
-import { listStandbyRoles } from '../standbys.ts';
 
 /**
  * Returns one explanatory sentence for each kind of fault that had no observable effect and so
@@ -12,10 +11,10 @@ import { listStandbyRoles } from '../standbys.ts';
 export function explainIneffectiveFaults(
   plan: Plan,
   faults: readonly FaultEffect[],
-  { areLinksIdle = false, statusSamples }: Pick<Execution, 'areLinksIdle' | 'statusSamples'>,
+  { areLinksIdle = false, standbyRoles = [] }: Pick<Execution, 'areLinksIdle' | 'standbyRoles'>,
 ): string[] {
   // A primary and its standbys may share only storage, which leaves nothing to partition.
-  const sharesOnlyStorage = areLinksIdle && listStandbyRoles(plan, statusSamples).length > 0;
+  const sharesOnlyStorage = areLinksIdle && standbyRoles.length > 0;
   const isPartitionExempt = sharesOnlyStorage && faults.some(({ bit }) => bit > 0);
   const ineffective = findIneffectiveFaults(plan, faults).filter(
     ({ fault }) => fault !== 'partition' || !isPartitionExempt,
