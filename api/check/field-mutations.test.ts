@@ -220,14 +220,37 @@ async function checkFile(path: string, text: string): Promise<string> {
   writeFileSync(path, text);
   try {
     const { verdict } = await checkOne({ files: path });
-    if (verdict.checker === 'input') return 'message';
-    // In a custom layout, a value that was never written also gets a question.
-    return verdict.details?.choices === undefined ? verdict.valid : 'invalid';
+    if (verdict.checker !== 'input') return verdict.valid;
+    return verdict.details?.choices === undefined ? 'message' : 'question';
   } catch (error) {
     if (isInputError(error)) return 'message';
     throw error;
   }
 }
+
+function readsUnwrittenValue(history: readonly Operation[]): boolean {
+  const writes = history.filter(({ op, outcome }) => op === 'put' && outcome !== 'fail');
+  return history.some(
+    ({ op, outcome, key, value, end }) =>
+      op === 'get' &&
+      outcome === 'ok' &&
+      !writes.some((write) => write.key === key && write.value === value && write.start < end),
+  );
+}
+
+it('a word that was never written is a violation if clients write words too', async () => {
+  const history = (['put', 'get', 'get'] as const).map((op, at): Operation => ({
+    op,
+    key: 'a',
+    value: at < 2 ? 'apple' : 'pear',
+    outcome: 'ok',
+    client: at,
+    start: at * 10e6,
+    end: at * 10e6 + 3e6,
+  }));
+  for (const write of Object.values(layouts))
+    expect(await findResult('h.jsonl', write(history))).toBe('invalid');
+});
 
 describe('renaming, moving or adding a field', () => {
   it.each(Object.entries(layouts))(
@@ -241,12 +264,16 @@ describe('renaming, moving or adding a field', () => {
       const property = fc.asyncProperty(histories, files, several, async (history, file, all) => {
         const expected = await findResult('h.jsonl', writeEvents(history, writeJepsen));
         const records = write(history);
-        expect(await findResult(file, records)).toBe(expected);
+        // In a custom layout, a value that was never written may be the initial one.
+        const mayAsk = expected === 'invalid' && readsUnwrittenValue(history);
+        expect(mayAsk ? [expected, 'question'] : [expected]).toContain(
+          await findResult(file, records),
+        );
         seen.add(expected);
         for (const mutated of all.map((mutation) => mutate(records, mutation))) {
           const result = await findResult(file, mutated);
           seen.add(result);
-          expect([expected, 'message'], JSON.stringify(mutated)).toContain(result);
+          expect([expected, 'message', 'question'], JSON.stringify(mutated)).toContain(result);
         }
       });
       await fc.assert(property, { seed: 26, numRuns: tries(60), endOnFailure: true });

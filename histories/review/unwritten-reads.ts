@@ -6,13 +6,20 @@ import type { CheckOutcome } from '../check/check-request.ts';
 import { isCustomLayout } from '../mapping/layout.ts';
 import { singleValueModels } from './checked-history.ts';
 
+interface UnwrittenRead {
+  readonly op: string;
+  readonly value: Json;
+  readonly key: unknown;
+  readonly hasSeveralKeys: boolean;
+}
+
 /** How the results of a history relate to its inputs, regardless of keys. */
 export interface ValueSurvey {
   /** The values that any operation tried to write, by `valueKey`. */
   readonly written: ReadonlyMap<string | number, Json>;
   readonly hasRepeatedWrites: boolean;
   /** The first distinct results that no earlier operation tried to write. */
-  readonly unwritten: readonly { readonly op: string; readonly value: Json }[];
+  readonly unwritten: readonly UnwrittenRead[];
   /** Whether any result was an earlier input. */
   readonly isReadBack: boolean;
 }
@@ -24,7 +31,7 @@ const maxUnwritten = 20;
 
 export function surveyValues(events: Iterable<HistoryEvent>): ValueSurvey {
   const written = new Map<string | number, Json>();
-  const unwritten = new Map<string | number, ValueSurvey['unwritten'][number]>();
+  const unwritten = new Map<string | number, UnwrittenRead>();
   let writes = 0;
   let hasAppends = false;
   let isReadBack = false;
@@ -44,7 +51,17 @@ export function surveyValues(events: Iterable<HistoryEvent>): ValueSurvey {
       if (isEmpty(value) || (typeof value === 'string' && value.length > maxStringLength)) continue;
       if (written.has(valueKey(value)) || (hasAppends && endsWithInput(value, written)))
         isReadBack = true;
-      else unwritten.set(valueKey(value), { op, value });
+      else {
+        const { key, hasSeveralKeys = false } = unwritten.get(valueKey(value)) ?? {
+          key: event.key,
+        };
+        unwritten.set(valueKey(value), {
+          op,
+          value,
+          key,
+          hasSeveralKeys: hasSeveralKeys || key !== event.key,
+        });
+      }
     }
   }
   return {

@@ -110,6 +110,7 @@ function* listPlaceholders(
       !written.has(valueKey(value)) && value !== options.init && !isTranslated(layout, value),
   );
   const markers = odd.filter(({ value }) => looksLikeMarker(value) && !isErrorText(value));
+  const writesWords = markers.length > 0 && [...written.values()].some(isWord);
   for (const read of odd) {
     const { op, value } = read;
     // The model's initial value covers a zero.
@@ -126,7 +127,9 @@ function* listPlaceholders(
     if (isErrorText(value)) {
       yield { ...common, alternatives: [error, nothing], kind: 'dominant' };
     } else if (markers.length <= maxMarkers && markers.includes(read)) {
-      yield { ...common, alternatives: [nothing], kind: 'independent' };
+      // If clients write plain words too, only its recurrence sets such a word apart from data.
+      const isLikeData = isWord(value) && writesWords && !read.hasSeveralKeys;
+      yield { ...common, alternatives: [nothing], kind: isLikeData ? 'unlikely' : 'independent' };
       yield { ...common, alternatives: [error], kind: 'unlikely' };
     }
   }
@@ -145,4 +148,8 @@ function isErrorText(value: Json): boolean {
 /** Generated values are positive numbers or contain digits, whereas placeholders usually do not. */
 function looksLikeMarker(value: Json): boolean {
   return typeof value === 'number' ? value <= 0 : !/\d/.test(JSON.stringify(value));
+}
+
+function isWord(value: Json): boolean {
+  return typeof value === 'string' && /^\p{Ll}+$/u.test(value);
 }
