@@ -1,5 +1,6 @@
 import type { WorldName } from './cluster.ts';
 import type { Reasons } from './errors.ts';
+import type { Geography, RoundTrip } from './geography.ts';
 import type { Json } from './json.ts';
 import type { NodeId } from './node-id.ts';
 import type { Settings } from './settings.ts';
@@ -60,6 +61,8 @@ export interface BenchCell {
   readonly valueBytes: number;
   /** The kind of fault injected in the middle of each round, or null for a steady state. */
   readonly fault: string | null;
+  /** From `--rtt` or `--regions`. Absent if no delay is added, as with `--rtt 0`. */
+  readonly geography?: Geography;
 }
 
 /**
@@ -124,6 +127,8 @@ export interface BenchRound {
   readonly serverCpuPerOperationUs?: number | null;
   /** Present if the system did not store strings, so that keys and values were small integers. */
   readonly hasIntegerValues?: true;
+  /** Present if the cell has a `geography`. */
+  readonly network?: RoundNetwork;
   /** In order of injection. */
   readonly faults: readonly FaultCost[];
   /** The verdict on the round's history, with its reason. */
@@ -135,6 +140,23 @@ export interface BenchRound {
      */
     readonly isLinearizable?: false;
   };
+}
+
+/** The distances that a round achieved, and its results by the place of the clients. */
+export interface RoundNetwork {
+  /** From each node to the next: the requested round trip, and the median of probes under load. */
+  readonly roundTrips: readonly (RoundTrip & { readonly measuredMs: number })[];
+  /** Why dtest's delay mechanism distorted the results, or null if it did not. */
+  readonly limitedBy: string | null;
+  /** The nodes that led at the start or at the end of the load. Empty if none reported that. */
+  readonly leaders: readonly { readonly node: NodeId; readonly region: string }[];
+  /** With `--rtt`, each node is a region that is named after it. */
+  readonly clientRegions: readonly ClientRegion[];
+}
+
+/** The part of a round's results that belongs to the clients of one region. */
+export interface ClientRegion extends Pick<BenchRound, 'counts' | 'latencies'> {
+  readonly region: string;
 }
 
 /** A round without measurements, for example because its cluster did not start. */
