@@ -82,7 +82,12 @@ async function checkSequential(
         ? describeAbort(context)
         : `${maxSteps} steps of search or ${maxMemoryMb} MB were not enough`;
       const summary = `${why}; ${result.where}`;
-      return { checker: 'sequential', valid: 'unknown', summary, details };
+      return {
+        checker: 'sequential',
+        valid: 'unknown',
+        summary,
+        details: { ...details, reachedLimit: true },
+      };
     }
   }
 }

@@ -1,8 +1,7 @@
-import type { Validity } from '../../core/verdict.ts';
+import type { Validity, Verdict } from '../../core/verdict.ts';
 import { count, plural } from '../../reports/format.ts';
 import type { CheckedFile } from '../../api/check/check-source.ts';
 import { describeCheck } from '../../api/check/describe-check.ts';
-import { modelledCheckers } from '../../histories/check/checker-options.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
 import { escapeLine } from '../../reports/markup/terminal.ts';
 import { formatEvidenceLines } from './evidence-lines.ts';
@@ -44,7 +43,7 @@ export function formatFileResult(
 type Choice = Readonly<Record<'condition' | 'flags', string>>;
 
 function suggestNextSteps(checked: CheckedFile, typed = ''): string[] {
-  const { file, verdict, operations, guessed, model, checkers, stoppedBy } = checked;
+  const { file, verdict, operations, guessed, model, stoppedBy } = checked;
   if (stoppedBy !== undefined) return stoppedBy === 'timeout' ? ['raise --timeout'] : [];
   // The advice concerns all files, and follows the last one.
   if (verdict.details?.mayBePart === true) return [];
@@ -78,12 +77,18 @@ function suggestNextSteps(checked: CheckedFile, typed = ''): string[] {
     return [`${base} --explain-input shows how the records were understood`];
   }
   if (verdict.valid === 'valid' || operations === 0) return [];
-  const searched = checkers.some((name) => modelledCheckers.has(name));
-  const gaveUp = searched && /were not enough|so a longer check may/.test(verdict.summary);
   return [
-    ...(gaveUp ? ['--max-steps, --max-memory and --timeout raise the limits of the search'] : []),
+    ...(reachedSearchLimit(verdict)
+      ? ['--max-steps, --max-memory and --timeout raise the limits of the search']
+      : []),
     other,
   ];
+}
+
+function reachedSearchLimit({ details = {}, parts = [] }: Verdict): boolean {
+  const { unknownKeys, reachedLimit } = details;
+  const hasUnknownKeys = Array.isArray(unknownKeys) && unknownKeys.length > 0;
+  return hasUnknownKeys || reachedLimit === true || parts.some(reachedSearchLimit);
 }
 
 const initialRegistersHint = `if the registers had initial values, use --init '{"x": 0, "y": 0}'`;

@@ -39,7 +39,9 @@ it('distinguishes invariants and anomalies', () => {
     getFailureSignature(verdict('invariants', 'two leaders', { breaches: [brokenInvariant] })),
   ).toBe('invariants: election safety');
   const cycle = verdict('list-append', 'not serializable, G1c: a cycle (G1c: 1)', {
+    consistency: 'serializable',
     anomalies: { G1c: 1 },
+    cycles: [],
   });
   expect(getFailureSignature(cycle)).toBe('list-append: G1c');
 });

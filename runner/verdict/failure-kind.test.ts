@@ -84,7 +84,7 @@ describe('failureKindOf', () => {
 
   it('names the transaction anomaly that makes the run invalid', () => {
     const cycles = [
-      { anomaly: 'G0', transactions: [{ callNs: 1, returnNs: 2 }] },
+      { anomaly: 'G2-item', transactions: [{ callNs: 1, returnNs: 2 }] },
       {
         anomaly: 'G1a',
         transactions: [
@@ -93,8 +93,8 @@ describe('failureKindOf', () => {
         ],
       },
     ] as unknown as readonly JsonObject[];
-    const details = { cycles, anomalies: { G0: 1, G1a: 1 } };
-    const summary = 'not read-committed, G1a: T1 read 7 that T2 had aborted (G0: 1, G1a: 1)';
+    const details = { consistency: 'read-committed', cycles, anomalies: { 'G2-item': 1, G1a: 1 } };
+    const summary = 'T1 read 7 that T2 had aborted';
     expect(classifyFailure(invalid('list-append', summary, details))).toEqual({
       checker: 'list-append',
       signature: 'list-append: G1a',

@@ -1,3 +1,5 @@
+import type { Anomaly } from '../../checkers/transactions/anomaly.ts';
+import { type Level, findRuledOutLevels } from '../../checkers/transactions/levels.ts';
 import type { LinearizabilityFailure, TransactionCycle } from '../../core/evidence.ts';
 import { omitGuarantees } from '../../core/guarantee.ts';
 import type { InvariantViolation } from '../../core/invariant.ts';
@@ -75,11 +77,14 @@ function violationIn(_: Verdict, { failures }: JsonObject): Classification | nul
   return { what: ` ${model}: ${culprit} ${violation}`, atNs, summary };
 }
 
-/** Reads the anomaly of transactions from the summary, which names the worst one. */
-function anomalyIn({ summary }: Verdict, { cycles, anomalies }: JsonObject): Classification | null {
-  if (anomalies === undefined && cycles === undefined) return null;
-  const [, promised, anomaly] = /^not ([\w-]+), ([\w-]+): /u.exec(summary) ?? [];
-  if (promised === undefined || anomaly === undefined) return null;
+/** The anomalies of transactions are listed worst first. The level may allow some of them. */
+function anomalyIn(_: Verdict, details: JsonObject): Classification | null {
+  const { cycles, anomalies, consistency } = details;
+  if (typeof consistency !== 'string' || cycles === undefined) return null;
+  const anomaly = (Object.keys(anomalies ?? {}) as Anomaly[]).find((each) =>
+    findRuledOutLevels([each]).has(consistency as Level),
+  );
+  if (anomaly === undefined) return null;
   const drawn = listOf(cycles) as readonly TransactionCycle[];
   const own = drawn.filter((cycle) => cycle.anomaly === anomaly);
   const ends = own.map(({ transactions }) =>
