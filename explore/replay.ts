@@ -1,7 +1,8 @@
-import { unmaskSettings } from '../api/plan/masked-settings.ts';
+import { assertUnmasked } from '../api/plan/masked-settings.ts';
+import { parseSetting } from '../api/plan/settings.ts';
 import type { ProgressOptions } from '../api/progress-options.ts';
 import { findSystem } from '../api/registry/find-system.ts';
-import type { replayOptions } from '../api/replay/options.ts';
+import type { ReplayChoices } from '../api/replay/options.ts';
 import { getCurrentProject } from '../api/saved-data/project.ts';
 import {
   type Origin,
@@ -11,7 +12,6 @@ import {
 } from '../api/saved-data/trust.ts';
 import { UsageError } from '../core/failure.ts';
 import { lookUp } from '../core/lookup.ts';
-import type { Completed } from '../core/option.ts';
 import type { Exploration } from '../reports/exploration/exploration.ts';
 import { resultKinds } from '../results/kinds.ts';
 import { parsePin } from './cases.ts';
@@ -26,7 +26,7 @@ const unknownSettings =
 /** Runs the failed and inconclusive cases of a saved exploration again, as a new exploration. */
 export async function replayExploration(
   path: string,
-  options: Completed<typeof replayOptions>,
+  options: ReplayChoices,
   progress: ProgressOptions<string>,
 ): Promise<Exploration> {
   const { world = 'local', set = [], times, store } = options;
@@ -43,7 +43,9 @@ export async function replayExploration(
   const origin = findOrigin([path], resultKinds.exploration.marker);
   const file = options.system ?? admitFile(saved, origin);
   const system = await findSystem(file);
-  if (inputs !== undefined) assertSettingsTrusted(inputs.settings, system, { ...options, origin });
+  const settings = { ...inputs?.settings, ...Object.fromEntries(set.map(parseSetting)) };
+  if (inputs !== undefined) assertSettingsTrusted(settings, system, { ...options, origin });
+  assertUnmasked(settings);
   const known = await loadScenarios(file);
   const scenarios = failed.map(
     ({ name }) => [name, lookUp(`scenario of ${file}`, known, name)] as const,
@@ -56,10 +58,7 @@ export async function replayExploration(
   return exploreScenarios(file, Object.fromEntries(scenarios), {
     ...progress,
     ...pickDurations(inputs?.durations),
-    set:
-      inputs === undefined
-        ? set
-        : Object.fromEntries(unmaskSettings(Object.entries(inputs.settings), set)),
+    set: settings,
     store,
     file,
     warnings: inputs === undefined ? [unknownSettings] : [],

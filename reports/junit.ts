@@ -53,7 +53,7 @@ function junitXml(run: Run): string {
  * passed, if its faults had no effect. Unknown is a failure with a separate type, because it must
  * not pass CI.
  */
-function buildCases(run: Run): JunitCase[] {
+export function buildCases(run: Run): JunitCase[] {
   const { results } = run;
   const isHarness = results.exitCode >= firstHarnessCode;
   const runVerdict: Verdict = { checker: 'run', valid: results.valid, summary: results.reason };

@@ -20,7 +20,7 @@ export const markdown: Reporter = {
   render: (run) => [{ path: 'summary.md', content: markdownText(run) }],
 };
 
-function markdownText(run: Run): string {
+export function markdownText(run: Run): string {
   const { plan, results } = run;
   const { stats } = results;
   const { ok, fail, info } = stats.counts;

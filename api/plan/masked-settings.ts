@@ -9,7 +9,7 @@ import { parseSetting, resolveSettings } from './settings.ts';
 /** The system file has this value, so the user need not give it again. */
 const maskedDefault = `${mask} (default)`;
 /** Introduces a setting of `--upgrade-to` in `--set`. */
-const upgradePrefix = 'upgrade-to.';
+export const upgradePrefix = 'upgrade-to.';
 
 /** Returns the plan as it is saved and reported. */
 export function maskPlan(plan: Plan, system: System): Plan {

@@ -1,40 +1,46 @@
+import { isDeepStrictEqual } from 'node:util';
 import { type WorldName, formatWorld } from '../../core/cluster.ts';
-import type { Plan } from '../../core/run.ts';
+import type { Plan, PlannedFault } from '../../core/run.ts';
 import { defaultOf } from '../../core/settings.ts';
-import { type Nemesis, isAvailableIn, listSupportingWorlds } from '../../core/nemesis.ts';
+import { isAvailableIn } from '../../core/nemesis.ts';
 import { defaultConditions } from '../../worlds/simulator/conditions.ts';
-import type { System } from '../../core/system.ts';
+import { type System, getDefaultNodes } from '../../core/system.ts';
 import { getNemeses } from '../registry/parts.ts';
-import { assertWorldSupported, listIneffectiveSettings } from '../worlds/compatibility.ts';
+import {
+  assertWorldSupported,
+  listIneffectiveSettings,
+  whyFaultUnsupported,
+  whyTooFewNodes,
+} from '../worlds/compatibility.ts';
+import { withFaults } from '../../runner/shrink/plan-parts.ts';
 import { plural } from '../../reports/format.ts';
 
-/**
- * A plan converted for another world, with one line in `left` for each thing that the world cannot
- * reproduce.
- */
+/** A plan for another world or system, with one line in `left` for each thing that it cannot reproduce. */
 export interface ConvertedPlan {
   readonly plan: Plan;
   readonly left: readonly string[];
 }
 
-/**
- * Converts a plan to run in another environment (such as the simulator or Docker), keeping the
- * times of its operations and faults. Faults that the new environment does not support are dropped
- * and listed in `left`.
- */
-export function convertPlan(plan: Plan, world: WorldName, system: System): ConvertedPlan {
-  if (plan.world === world) return { plan, left: [] };
+/** Converts a plan for another world or system, keeping the times of its operations and faults. */
+export function convertPlan(
+  plan: Plan,
+  world: WorldName,
+  system: System,
+  isOtherSystem: boolean,
+): ConvertedPlan {
+  if (plan.world === world && !isOtherSystem) return { plan, left: [] };
   assertWorldSupported(system, world);
+  const moved = plan.world === world ? { plan, left: [] } : moveToWorld(plan, world, system);
+  const adopted = isOtherSystem ? adoptTopology(moved.plan, system) : { ...moved, left: [] };
+  const supported = dropUnsupportedFaults(adopted.plan, system);
+  return { ...supported, left: [...supported.left, ...adopted.left, ...moved.left] };
+}
+
+function moveToWorld(plan: Plan, world: WorldName, system: System): ConvertedPlan {
   const { conditions, ...rest } = plan;
-  const nemeses = getNemeses(system);
-  const isSupported = (kind: string, variant?: string): boolean => {
-    const nemesis = nemeses[kind];
-    return nemesis === undefined || isAvailableIn(world, nemesis, variant);
-  };
   const elsewhere = listIneffectiveSettings(system, plan.settings, world);
   const left = [
     ...elsewhere.map(({ name }) => `the setting ${name}=${plan.settings[name] ?? ''}`),
-    ...describeUnsupportedFaults(plan, nemeses, world),
     ...(conditions === undefined ? [] : [`the simulated ${describeConditions(conditions)}`]),
     ...(world === 'sim'
       ? [`network and disk delays and clock errors: the simulation has almost none`]
@@ -48,35 +54,59 @@ export function convertPlan(plan: Plan, world: WorldName, system: System): Conve
         ...plan.settings,
         ...Object.fromEntries(elsewhere.map((spec) => [spec.name, defaultOf(spec, plan.settings)])),
       },
-      nemesis: plan.nemesis.filter((name) => {
-        const [kind = name, variant] = name.split(':');
-        return isSupported(kind, variant);
-      }),
-      faults: plan.faults.filter(({ kind, variant }) => isSupported(kind, variant)),
       ...(world === 'sim' ? { conditions: defaultConditions } : {}),
     },
     left,
   };
 }
 
-function describeUnsupportedFaults(
-  { faults }: Plan,
-  nemeses: Readonly<Record<string, Nemesis>>,
-  world: WorldName,
-): string[] {
-  const counts = new Map<string, number>();
-  for (const { kind, variant } of faults) {
-    const nemesis = nemeses[kind];
-    if (nemesis === undefined || isAvailableIn(world, nemesis, variant)) continue;
-    const name = isAvailableIn(world, nemesis) ? `${kind}:${variant}` : kind;
-    counts.set(name, (counts.get(name) ?? 0) + 1);
+/** Gives a plan the nodes of another system. Recorded targets mean nothing among other nodes. */
+function adoptTopology(saved: Plan, system: System): ConvertedPlan {
+  const { roles: savedRoles, fullRestart, ...rest } = saved;
+  const { roles, statesNodes, maxNodes = Infinity } = system.traits ?? {};
+  const isFixed = (roles ?? system.existing) !== undefined || statesNodes === true;
+  const nodes = isFixed ? getDefaultNodes(system) : Math.min(saved.nodes, maxNodes);
+  const mayRestart = system.existing === undefined && system.traits?.fullRestart !== false;
+  const plan = {
+    ...rest,
+    nodes,
+    ...(roles && { roles }),
+    ...(fullRestart && mayRestart && { fullRestart }),
+  };
+  const left = fullRestart === true && !mayRestart ? ['the restart of all nodes'] : [];
+  const listGroups = (all: Plan['roles']) => all?.map((role) => [role.name, role.nodes]);
+  if (nodes === saved.nodes && isDeepStrictEqual(listGroups(roles), listGroups(savedRoles))) {
+    return { plan, left };
   }
-  return [...counts].map(([name, count]) => {
-    const nemesis = nemeses[name];
-    const where = nemesis === undefined ? undefined : listSupportingWorlds(nemesis)?.join(' or ');
-    const only = where === undefined ? '' : ` (only ${where})`;
-    return `${plural(count, `${name} fault`)}, which ${formatWorld(world)} cannot inject${only}`;
+  const faults = saved.faults.map(
+    ({ fault: _fault, nodes: _nodes, role: _role, peerRole: _peerRole, ...untargeted }) =>
+      untargeted,
+  );
+  return {
+    plan: { ...plan, faults, nemesis: [...new Set(faults.map(({ kind }) => kind))] },
+    left: [...left, `the nodes and the targets of faults, because ${system.name} has other nodes`],
+  };
+}
+
+/** Removes the faults that the plan's world cannot inject into the system. */
+export function dropUnsupportedFaults(plan: Plan, system: System): ConvertedPlan {
+  const { world } = plan;
+  const describeProblem = ({ kind, variant }: PlannedFault): string | null => {
+    const nemesis = getNemeses(system)[kind];
+    if (nemesis === undefined) return `which ${system.name} does not define`;
+    if (!isAvailableIn(world, nemesis, variant)) return `which ${formatWorld(world)} cannot inject`;
+    const reason = whyFaultUnsupported(system, kind, world) ?? whyTooFewNodes(kind, plan.nodes);
+    return reason && `because ${reason}`;
+  };
+  const faults = plan.faults.filter((fault) => describeProblem(fault) === null);
+  const dropped = plan.faults.filter((fault) => !faults.includes(fault));
+  const left = dropped.map((fault) => {
+    const same = dropped.filter(
+      ({ kind, variant }) => kind === fault.kind && variant === fault.variant,
+    );
+    return `${plural(same.length, `${fault.kind}:${fault.variant} fault`)}, ${describeProblem(fault)}`;
   });
+  return { plan: withFaults(plan, faults), left: [...new Set(left)] };
 }
 
 /** Describes simulated conditions, such as `network (0.2–20 ms, loss 3 %), disks (…)`. */

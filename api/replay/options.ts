@@ -1,5 +1,5 @@
 import { kubernetesOptions } from '../options/kubernetes.ts';
-import type { Options } from '../../core/option.ts';
+import type { Completed, Options } from '../../core/option.ts';
 import { storeOption } from '../options/store.ts';
 import { trustValuesOption } from '../saved-data/trust-option.ts';
 
@@ -25,17 +25,20 @@ export const replayOptions = {
     kind: 'text',
     char: 's',
     group: 'System',
-    valueName: 'FILE',
+    valueName: 'NAME',
     description:
-      'System file, or maelstrom:COMMAND, to use instead of the saved one. Default: the saved one, if dtest can trust it.',
+      'System to replay on: a name from `dtest list systems`, a file, or maelstrom:COMMAND. Default: the saved one, if dtest can trust it.',
   },
   set: {
     kind: 'list',
     group: 'System',
     valueName: 'NAME=VALUE',
     accepts: 'record',
-    description: 'Value of a secret setting, which the saved run does not have. Repeatable.',
+    description:
+      'Change a setting, or give a secret one, which the saved run does not have. Repeatable.',
   },
   trustValues: trustValuesOption,
   store: storeOption,
 } as const satisfies Options;
+
+export type ReplayChoices = Completed<typeof replayOptions>;

@@ -1,7 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { outputReplay } from '../../cli/replay/output.ts';
+import { createWorkspace } from '../../cli/testing/workspace.ts';
 import { findSeed } from '../../core/testing/find-seed.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { replay, run } from '../../index.ts';
@@ -32,4 +33,61 @@ it('a failure whose seed now gives another run is unknown, even within one versi
   expect(exitCode).toBe(2);
   expect(json).toMatchObject({ valid: 'unknown', failures: 0, runs: [{ valid: 'valid' }] });
   expect(text).toMatch(/^. UNKNOWN .*does not show a fix.*a different history from line \d+/su);
+});
+
+describe('a replay with changes', () => {
+  const { dtest, json, read } = createWorkspace({ hasReports: false });
+  const short = 'run register -w sim -n 3 --rate 300 --keys 1 -t 2s --nemesis none';
+  let failed = '';
+  beforeAll(async () => {
+    ({ path: failed } = await findSeed(
+      (seed) => json(`${short} --reads local --seed ${seed}`),
+      ({ valid }) => valid === 'invalid',
+    ));
+  });
+
+  it('compares its failures with those of unchanged replays, also in the reports for CI', async () => {
+    const unmeasured = await dtest('replay', failed, '--set', 'reads=index');
+    expect(unmeasured.exitCode, unmeasured.stdout).toBe(0);
+    expect(unmeasured.stdout).toContain('does not prove a fix');
+
+    const reports = '--times 3 --junit junit.xml --markdown summary.md';
+    const { failures } = await json<{ failures: number }>(`replay ${reports}`, failed);
+    expect(read('junit.xml')).toContain(`failed ${failures} of 3 times`);
+    expect(read('junit.xml')).toContain('<failure');
+    expect(read('summary.md')).toMatch(/^## ❌.*not linearizable/su);
+
+    const fixed = await dtest(`replay --set reads=index ${reports}`, failed);
+    expect(fixed.exitCode).toBe(0);
+    // The first repetition had the saved seed.
+    for (const text of [fixed.stdout, read('junit.xml'), read('summary.md')])
+      expect(text).toContain(`failed ${failures - 1} of 2 times before, and 0 of 3 now`);
+    expect(read('junit.xml')).not.toContain('<failure');
+  });
+
+  it('keeps the settings that another system has', async () => {
+    expect(await json('replay --system paxos', failed)).toMatchObject({
+      notes: expect.arrayContaining(['changed to paxos']) as unknown,
+      runs: [{ plan: { system: 'paxos', settings: { reads: 'local' } } }],
+    });
+  });
+
+  it('drops the settings that another system lacks, with a note', async () => {
+    const { path } = await json(`${short} --seed 1 --set preVote=off`);
+    expect(await json('replay --system chain', path)).toMatchObject({
+      valid: 'valid',
+      notes: [
+        'changed to chain',
+        'not carried over: the setting preVote=off, which chain does not have',
+      ],
+    });
+  });
+
+  it.each([
+    ['reads=sometimes', 'expected the setting reads to be'],
+    ['color=red', 'setting of raft'],
+  ])('refuses --set %s', async (setting, message) => {
+    const { exitCode, stderr } = await dtest('replay', failed, '--set', setting);
+    expect([exitCode, stderr]).toEqual([254, expect.stringContaining(message)]);
+  });
 });

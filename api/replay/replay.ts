@@ -4,18 +4,16 @@ import { type Validity, mergeValidity } from '../../core/verdict.ts';
 import { plural } from '../../reports/format.ts';
 import { type Interval, wilsonInterval } from '../../runner/verdict/confidence.ts';
 import { validateOptions } from '../options/accept.ts';
-import type { Completed, Given } from '../../core/option.ts';
-import { type Parts, loadParts } from '../registry/parts.ts';
+import type { Given } from '../../core/option.ts';
 import { type RunResult, cleanAndRun } from '../run/run-result.ts';
-import { type SavedRun, admitRun, isFinished, openRun } from '../run/open-run.ts';
 import type { ProgressOptions } from '../progress-options.ts';
-import { assertValuesTrusted } from '../saved-data/trust.ts';
+import { assertSettingsEffective, assertValidSettings } from '../worlds/compatibility.ts';
 import { chooseWorld } from '../worlds/worlds.ts';
 import { readPackageJson } from '../package-root.ts';
 import { compareHistories } from './compare-histories.ts';
 import { replayOptions } from './options.ts';
-import { type Repetition, planRepetition } from './repetition.ts';
-import { unmaskPlan } from '../plan/masked-settings.ts';
+import { type Recurrence, describeStrength, findRecurrence } from './recurrence.ts';
+import { type ReplaySource, openRunSource } from './source.ts';
 
 /** The options of `replay`: the flags of `dtest replay` in camel case, and progress callbacks. */
 export interface ReplayOptions extends Given<typeof replayOptions>, ProgressOptions {
@@ -33,7 +31,9 @@ export interface ReplayResult {
   readonly failures: number;
   /** The 95% Wilson confidence interval of the failure rate. */
   readonly interval: Interval;
-  /** What could not be carried to another world, and whether the history was the same. */
+  /** How often the saved failure recurred in `shrink` and in earlier, unchanged replays. Absent if none is known. */
+  readonly before?: Recurrence;
+  /** What was changed or not carried over, whether the history was the same, and how strong a pass is. */
   readonly notes: readonly string[];
   readonly runs: readonly RunResult[];
 }
@@ -44,55 +44,45 @@ export interface ReplayResult {
 export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
   const { run = 'latest', signal, onProgress, onNote, ...given } = call;
   const options = validateOptions(replayOptions, given);
-  const opened = await admitRun(await openRun(options.store, run), options.system);
-  const parts = await loadParts(opened.test.plan);
-  const plan = unmaskPlan(opened.test.plan, parts.system, options.set ?? []);
-  const saved = { ...opened, test: { ...opened.test, plan } };
+  const source = await openRunSource(run, options);
+  const { path, parts, saved } = source;
+  const { system } = parts;
+  const { store, times } = options;
   const runs: RunResult[] = [];
-  const fileChanges = describeFileChange(plan, parts);
-  const notes = [...fileChanges];
+  const notes = [...source.notes];
+  const hadFailed = saved?.results?.valid === 'invalid';
+  let before: Recurrence | undefined;
   let hasDiverged = false;
-  if (!isFinished(saved))
-    notes.push('the saved run was aborted; this verdict is only that of the replay');
-  for (let turn = 1; turn <= options.times && signal?.aborted !== true; turn++) {
+  for (let turn = 1; turn <= times && signal?.aborted !== true; turn++) {
     // A simulated world cannot be reused.
-    const { world } = await chooseWorld(
-      options.world ?? saved.test.plan.world,
-      parts.system,
-      options,
-    );
-    const repetition = planRepetition(saved, { parts, world, turn });
-    assertValuesTrusted(repetition.plan, parts.system, { ...options, origin: saved.origin });
-    if (turn === 1) notes.push(...repetition.left.map((what) => `not carried over: ${what}`));
-    onNote?.(
-      [formatHeading(repetition, { saved, turn, options }), ...(turn === 1 ? notes : [])].join(
-        '\n',
-      ),
-    );
+    const { world } = await chooseWorld(options.world ?? source.world, system, options);
+    const { plan, left, isExact } = source.plan(world, turn);
+    assertValidSettings(system, plan.settings, plan.nodes);
+    if (options.set !== undefined) assertSettingsEffective(system, plan.settings, world.name);
+    if (turn === 1) {
+      notes.push(...left.map((what) => `not carried over: ${what}`));
+      if (hadFailed) before = await findRecurrence(saved.test, { store, world: world.name });
+    }
+    const heading = `replay ${turn} of ${times} · ${path} · ${describePlan(plan)}`;
+    onNote?.([heading, ...(turn === 1 ? notes : [])].join('\n'));
     const request = {
-      plan: { ...repetition.plan, ...(parts.system.file && { systemFile: parts.system.file }) },
+      plan: { ...plan, ...(system.file && { systemFile: system.file }) },
       parts,
       world,
-      store: options.store,
+      store,
       keep: false,
-      facts: {
-        replayOf: saved.directory.path,
-        ...(repetition.left.length === 0 ? {} : { notCarriedOver: repetition.left }),
-      },
+      facts: { replayOf: path, ...source.facts, ...(left.length > 0 && { notCarriedOver: left }) },
     };
     const finished = await cleanAndRun(request, { signal, onProgress, onNote });
     runs.push(finished);
-    if (!repetition.isExact) continue;
-    const { isSame, note } = compareHistories(saved.directory.path, finished.path);
+    if (!isExact) continue;
+    const { isSame, note } = compareHistories(path, finished.path);
     hasDiverged = !isSame;
     notes.push(note);
   }
-  const result = summarizeReplays(runs, notes);
-  if (saved.results?.valid !== 'invalid' || result.valid === 'invalid') return result;
-  return qualifyAbsentFailure(result, saved, {
-    hasDiverged,
-    hasFileChanged: fileChanges.length > 0,
-  });
+  const result = { ...summarizeReplays(runs, notes), ...(before && { before }) };
+  if (!hadFailed || result.valid === 'invalid') return result;
+  return qualifyAbsentFailure(result, source, hasDiverged);
 }
 
 /**
@@ -101,43 +91,26 @@ export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
  */
 function qualifyAbsentFailure(
   result: ReplayResult,
-  { test: { facts } }: SavedRun,
-  {
-    hasDiverged,
-    hasFileChanged,
-  }: { readonly hasDiverged: boolean; readonly hasFileChanged: boolean },
+  { saved, hasFileChanged = false }: ReplaySource,
+  hasDiverged: boolean,
 ): ReplayResult {
+  const facts = saved?.test.facts ?? {};
   const isOwnChange = hasFileChanged && facts.dtest === readPackageJson().version;
   if (!hasDiverged || isOwnChange) {
-    const note =
-      'the saved failure did not recur, which does not prove a fix; dtest campaign tries many seeds';
-    return { ...result, notes: [...result.notes, note] };
+    const passes = result.runs.filter(
+      ({ valid, interrupted }) => valid === 'valid' && !interrupted,
+    );
+    return { ...result, notes: [...result.notes, describeStrength(result.before, passes.length)] };
   }
   const version = typeof facts.dtest === 'string' ? ` (dtest ${facts.dtest})` : '';
   const reason = `the saved failure did not recur, but its seed now gives another run, so this does not show a fix; replay it with the code that saved it${version}, or search for it with dtest campaign`;
   return { ...result, valid: 'unknown', reason };
 }
 
-/** Warns if the system file has changed, which may explain a different result. */
-function describeFileChange({ systemFile }: Plan, { system: { file } }: Parts): string[] {
-  if (systemFile === undefined || file === undefined) return [];
-  if (systemFile.sha256 === file.sha256) return [];
-  return [`${file.path} has changed since that run`];
-}
-
-function formatHeading(
-  { plan }: Repetition,
-  context: {
-    readonly saved: SavedRun;
-    readonly turn: number;
-    readonly options: Completed<typeof replayOptions>;
-  },
-): string {
-  const { saved, turn, options } = context;
-  const { operations, faults, seed, world } = plan;
+function describePlan({ operations, faults, seed, world }: Plan): string {
   const amount =
     operations === undefined ? 'original workload' : plural(operations.length, 'operation');
-  return `replay ${turn} of ${options.times} · ${saved.directory.path} · ${formatWorld(world)} · ${amount} · ${plural(faults.length, 'fault')} · seed ${seed}`;
+  return `${formatWorld(world)} · ${amount} · ${plural(faults.length, 'fault')} · seed ${seed}`;
 }
 
 function summarizeReplays(runs: readonly RunResult[], notes: readonly string[]): ReplayResult {

@@ -2,7 +2,8 @@ import { Args } from '@oclif/core';
 import { validateOptions } from '../../api/options/accept.ts';
 import { replayOptions } from '../../api/replay/options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
-import { flagsFor, quietFlag, verboseFlag } from '../shared/flags.ts';
+import { validateOutputPaths } from '../shared/ci/output-files.ts';
+import { flagsFor, junitFlag, markdownFlag, quietFlag, verboseFlag } from '../shared/flags.ts';
 import type { CommonFlags } from '../shared/help.ts';
 
 export default class Replay extends BaseCommand {
@@ -14,13 +15,14 @@ export default class Replay extends BaseCommand {
       'On a real cluster a failure may not recur every time; --times measures how often it does, ' +
       'with a 95 % Wilson confidence interval. In the simulator, ' +
       'each repetition after the first uses another seed with the same operations and faults.',
-    '--world replays the run in another world and reports what cannot be reproduced there. dtest exits with code 1 if at least one repetition fails.',
+    '--set, --system and --world change the run, for example to confirm a fix, and dtest reports what it cannot carry over. dtest exits with code 1 if at least one repetition fails.',
     'Of an exploration, the failed cases run again, and the output is that of `dtest explore`.',
   ].join('\n\n');
 
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %> latest',
     '<%= config.bin %> <%= command.id %> latest --times 5',
+    '<%= config.bin %> <%= command.id %> failed-run --set reads=index --times 5 --junit junit.xml',
     '<%= config.bin %> <%= command.id %> explore-shop',
     '<%= config.bin %> <%= command.id %> ~/Downloads/failed-run --system ./test/kv.system.ts',
     '<%= config.bin %> <%= command.id %> store/register-raft/2026-01-31T12-00-00.000 --world local',
@@ -35,6 +37,8 @@ export default class Replay extends BaseCommand {
 
   static override readonly flags = {
     ...flagsFor(replayOptions),
+    junit: junitFlag,
+    markdown: markdownFlag,
     quiet: quietFlag,
     verbose: verboseFlag,
   };
@@ -42,14 +46,17 @@ export default class Replay extends BaseCommand {
   static readonly commonFlags: CommonFlags = {
     times: 'Number of repetitions.',
     world: 'World to replay in.',
-    system: 'System file to use instead of the saved one.',
+    system: 'System to replay on.',
+    set: 'Change a setting of the system.',
+    junit: 'Write a JUnit XML report for CI.',
     store: 'Results directory.',
     json: 'Print the result as JSON.',
   };
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Replay);
-    const { quiet, verbose, json: _, ...options } = flags;
+    const { quiet, verbose, junit, markdown, json: _, ...options } = flags;
+    await validateOutputPaths({ junit, markdown });
     const { findResult } = await import('../../results/kinds.ts');
     const validated = validateOptions(replayOptions, options);
     const { kind, path } = await findResult(validated.store, args.run, ['run', 'exploration']);
@@ -57,19 +64,20 @@ export default class Replay extends BaseCommand {
       const { replayExploration } = await import('../../explore/replay.ts');
       const { showExploration } = await import('../explore/output.ts');
       return this.finish(
-        await showExploration({ quiet: quiet || this.jsonEnabled() }, (progress) =>
+        await showExploration({ quiet: quiet || this.jsonEnabled(), junit, markdown }, (progress) =>
           replayExploration(path, validated, progress),
         ),
       );
     }
     const { replay } = await import('../../api/replay/replay.ts');
-    const { outputReplay } = await import('./output.ts');
+    const { outputReplay, writeCiOutput } = await import('./output.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const { describeRun } = await import('../shared/progress-line.ts');
     const replayed = await withProgress(
       { quiet: quiet || this.jsonEnabled(), describe: describeRun },
       (progress) => replay({ ...options, run: path, ...progress }),
     );
-    return this.finish(outputReplay(replayed, { verbose }));
+    const unwritten = await writeCiOutput(replayed, { junit, markdown }, this.typed());
+    return this.finish({ ...outputReplay(replayed, { verbose }), unwritten });
   }
 }

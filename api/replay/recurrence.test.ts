@@ -1,0 +1,45 @@
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
+import { writeJson } from '../../results/run-directory.ts';
+import type { SavedTest } from '../run/saved-run.ts';
+import { describeStrength, findRecurrence } from './recurrence.ts';
+
+const store = createSuiteDirectory();
+const plan = { world: 'local', seed: 1 };
+const verdicts: Record<string, string> = { F: 'invalid', p: 'valid', '?': 'unknown' };
+
+it.each([
+  ['nothing is known', [], undefined, undefined],
+  ['passes before a failure count', ['p', 'p p', 'F p'], undefined, { failures: 1, times: 5 }],
+  ['later passes may follow a fix', ['F F p', 'p p'], undefined, { failures: 2, times: 3 }],
+  ['a run without a verdict does not count', ['F ?'], undefined, { failures: 1, times: 1 }],
+  ['a failure may never recur', ['p p'], undefined, { failures: 0, times: 2 }],
+  ['the runs of shrink count', ['F', 'p'], { failures: 4, times: 5 }, { failures: 5, times: 6 }],
+  ['impossible counts are ignored', [], { failures: 6, times: 5 }, undefined],
+])('in the rate of recurrence, %s', async (name, commands, recurrence, expected) => {
+  for (const [command, runs] of commands.entries()) {
+    for (const [turn, letter] of runs.split(' ').entries()) {
+      const path = join(store, name, `${command}-${turn}`);
+      const facts = { unchangedFrom: 'noon', replayStartedAt: command };
+      await writeJson(join(path, 'test.json'), { plan, facts });
+      await writeJson(join(path, 'results.json'), { valid: verdicts[letter] });
+    }
+  }
+  const saved = { name, startedAt: 'noon', plan, facts: { recurrence } } as unknown as SavedTest;
+  expect(await findRecurrence(saved, { store, world: 'local' })).toEqual(expected);
+  expect(await findRecurrence(saved, { store, world: 'docker' })).toBeUndefined();
+  const other = { ...saved, startedAt: 'midnight', facts: {} };
+  expect(await findRecurrence(other, { store, world: 'local' })).toBeUndefined();
+});
+
+// p is C(times, failures) / C(times + passes, failures).
+it.each([
+  [9, 10, 10, 'unlikely to be chance (p < 0.001)'],
+  [4, 4, 4, 'unlikely to be chance (p = 0.014)'],
+  [2, 10, 10, 'may be chance (p = 0.237)'],
+  [5, 5, 0, 'may be chance (p = 1.000)'],
+  [0, 10, 10, 'does not prove a fix'],
+])('after %i failures in %i runs, %i passes: %s', (failures, times, passes, text) => {
+  expect(describeStrength({ failures, times }, passes)).toContain(text);
+});
