@@ -1,6 +1,6 @@
 import type { WorldName } from './cluster.ts';
 import type { Reasons } from './errors.ts';
-import type { Geography, RoundTrip } from './geography.ts';
+import type { Geography, MeasuredRoundTrip } from './geography.ts';
 import type { Json } from './json.ts';
 import type { NodeId } from './node-id.ts';
 import type { Settings } from './settings.ts';
@@ -145,7 +145,7 @@ export interface BenchRound {
 /** The distances that a round achieved, and its results by the place of the clients. */
 export interface RoundNetwork {
   /** From each node to the next: the requested round trip, and the median of probes under load. */
-  readonly roundTrips: readonly (RoundTrip & { readonly measuredMs: number })[];
+  readonly roundTrips: readonly MeasuredRoundTrip[];
   /** Why dtest's delay mechanism distorted the results, or null if it did not. */
   readonly limitedBy: string | null;
   /** The nodes that led at the start or at the end of the load. Empty if none reported that. */

@@ -232,6 +232,8 @@ export interface LinkImpairments {
   readonly afterMs?: number;
   /** A fixed delay for every message. */
   readonly delayMs?: number;
+  /** @internal The link's permanent delay, which is not part of a fault. */
+  readonly distanceMs?: number;
   /** The correlation of each random delay with the previous one, from 0 to 1. Default: 0. */
   readonly correlation?: number;
   /** The fraction of messages that arrive with a flipped bit. */
@@ -320,7 +322,20 @@ export interface LinkTraffic extends Link {
   readonly blocked: number;
 }
 
+/** The round trip between two nodes. Half of it is the delay of this directed link. */
+export type RoundTrip = Link & { readonly rttMs: number };
+
+/** The permanent delays of links. Faults add to them, and their counters ignore them. */
+export interface Distances {
+  /** Must be called before the first fault. */
+  set(roundTrips: readonly RoundTrip[]): Promise<unknown>;
+  /** Times one probe over each of these healthy links and back. */
+  measureMs(links: readonly Link[]): Promise<readonly number[]>;
+}
+
 export interface Network {
+  /** @internal Absent if the links cannot be delayed. */
+  readonly distances?: Distances;
   /**
    * Replaces the state of all links at once. Idempotent. Resolves after probes over every directed
    * link between running nodes have verified it, and rejects with the failing link at the deadline.

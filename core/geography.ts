@@ -1,4 +1,4 @@
-import type { Link } from './cluster.ts';
+import type { RoundTrip } from './cluster.ts';
 import type { NodeId } from './node-id.ts';
 
 /** The distances within a cluster: one round trip between all nodes, or regions. */
@@ -17,10 +17,8 @@ export interface Regions {
   readonly clients?: readonly string[];
 }
 
-/** The round trip between two nodes. */
-export interface RoundTrip extends Link {
-  readonly rttMs: number;
-}
+/** A requested round trip, and the median of its probes. */
+export type MeasuredRoundTrip = RoundTrip & { readonly measuredMs: number };
 
 /** Returns a short name, such as `20ms` or `world`. */
 export function formatGeography(geography: Geography): string {

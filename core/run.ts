@@ -3,6 +3,7 @@ import type { Conditions } from './conditions.ts';
 import type { Reasons } from './errors.ts';
 import type { Op } from './event.ts';
 import type { Upgrade } from './fault-needs.ts';
+import type { Geography } from './geography.ts';
 import type { History } from './history.ts';
 import type { Json, JsonObject } from './json.ts';
 import type { Fault, Intensity } from './nemesis.ts';
@@ -27,6 +28,8 @@ export interface Plan {
   readonly nodes: number;
   /** The roles of the nodes. Absent if the system declares none. */
   readonly roles?: readonly Role[];
+  /** From `--rtt` or `--regions`. Absent if no delay is added. */
+  readonly geography?: Geography;
   /** The number of clients. */
   readonly concurrency: number;
   /** Operations per second in an open loop; 0 means a closed loop. */

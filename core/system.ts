@@ -87,6 +87,8 @@ export interface Driver {
   createLoadClient?(target: LoadTarget, options: LoadClientOptions): LoadClient | null;
   /** Queries a node's role and term. Rejects if the node does not respond in time. */
   inspect(node: Node): Promise<NodeStatus>;
+  /** @internal Makes a node the leader before a benchmark, in a system without `administer`. */
+  moveLeader?(nodes: readonly Node[], to: NodeId): Promise<void>;
   /** Requests a membership change or a leader transfer. Never rejects: errors are results. */
   administer?(
     node: Node,
@@ -110,6 +112,8 @@ export interface SystemTraits {
   readonly statesNodes?: boolean;
   /** Default: unlimited. */
   readonly maxNodes?: number;
+  /** @internal The settings whose defaults grow with the round trip between the nodes. */
+  readonly timeouts?: readonly SettingSpec[];
   /** It has no leader to follow, to target or to replace. Its membership may still change. */
   readonly hasNoLeader?: boolean;
   /** A former leader may go on claiming to lead until an operator demotes it. */

@@ -38,6 +38,7 @@ import { detectSplitBrain } from './phases/split-brain.ts';
 import { mustServeEverything } from './phases/final-checks/applicability.ts';
 import { waitForReplicas } from './phases/replica-catch-up.ts';
 import { recoverWithRestarts } from './faults/restarts.ts';
+import { placeNodes } from './distances.ts';
 import { countInDoubt } from './in-doubt.ts';
 import type { RunContext } from './run-context.ts';
 import { observeStandbyRoles } from './standbys.ts';
@@ -147,13 +148,16 @@ export async function executeTest(
   // A power failure should hit what clients wrote, not the installation.
   for (const { storage } of cluster.nodes.filter(hasStorage)) await storage.sync();
 
+  const distances =
+    test.plan.geography && (await placeNodes(cluster, test.plan.geography, listener));
   const isSingle = system.driver.ignoresKeys?.(test.workload.operations) === true;
   if (isSingle) checked = { ...checked, workload: onSingleObject(test.workload) };
   if (presumesStandbys === true) {
     checked = { ...checked, system: { ...system, traits: { ...system.traits, presumesStandbys } } };
   }
   const ready = { test: checked, cluster, listener, meter, stopConditions, logs, onRecorded };
-  return { ...(await runClients(ready, sink, baselineEvents)), baseline };
+  const execution = await runClients(ready, sink, baselineEvents);
+  return { ...execution, baseline, facts: { ...execution.facts, ...distances } };
 }
 
 /** The part of the context that exists once the cluster is ready. */
@@ -375,6 +379,7 @@ function startCluster(
     seed: plan.seed,
     ...(plan.conditions === undefined ? {} : { conditions: plan.conditions }),
     ...collectFaultNeeds(planned),
+    ...(plan.geography && { linkFaults: true, linkImpairments: true }),
     ...(hasOptionalProxies && { statements: true }),
     needsStreams: plan.faults.some(isStreamFault),
     ...(plan.upgrade && { upgrade: plan.upgrade }),

@@ -28,6 +28,8 @@ const samples: Record<string, Sample> = {
   system: ['paxos'],
   bug: ['raft-stale-leader-read'],
   world: ['local'],
+  rtt: ['100ms', 'register --world local --set electionMs=300'],
+  regions: ['world', 'register --world local --swarm on'],
   time: ['1500ms'],
   readRatio: ['90%'],
   timeout: ['750ms'],

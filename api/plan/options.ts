@@ -72,6 +72,23 @@ export const runOptions = describeFallbacks({
     campaign: 'varied',
     format: ({ nodes }, system) => (nodes === getDefaultNodes(system) ? undefined : nodes),
   },
+  rtt: {
+    kind: 'text',
+    group: 'System',
+    valueName: 'DURATION',
+    description: 'Round trip between any two nodes, such as 20ms, in the local and docker worlds.',
+    campaign: 'none',
+    format: ({ geography }) => geography && !('regions' in geography) && `${geography.rttMs}ms`,
+  },
+  regions: {
+    kind: 'text',
+    group: 'System',
+    valueName: 'NAME',
+    description: 'Regions of the nodes: zones, continent, world, or a JSON file of round trips.',
+    excludes: ['rtt'],
+    campaign: 'none',
+    format: ({ geography }) => geography && 'regions' in geography && geography.name,
+  },
   concurrency: {
     kind: 'number',
     char: 'c',

@@ -19,7 +19,8 @@ import { assertLoadBalancerSupported } from '../../worlds/load-balancer/compatib
 import { hasSameDialect, listMissingOperations } from '../registry/workload-support.ts';
 import { type Parts, listSupportedWorkloads } from '../registry/parts.ts';
 import { type RunChoices, runOptions } from './options.ts';
-import { parseSetting, resolveSettings } from './settings.ts';
+import { parseGeography } from './geography.ts';
+import { computeTimeoutFactor, parseSetting, resolveSettings, scaleTimeouts } from './settings.ts';
 import { type Load, defaultLoad } from './swarm-ranges.ts';
 import { type Swarm, createSwarm } from './swarm.ts';
 import {
@@ -50,7 +51,9 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
   // faults last.
   const pace = mode === 'safety' ? swarm : null;
   const nodes = options.nodes ?? chooseSize(system, swarm);
-  const { settings, consistency } = planSettings(system, { ...options, nodes }, pace);
+  const geography = parseGeography(options, world);
+  const factor = computeTimeoutFactor(geography, nodes);
+  const { settings, consistency } = planSettings(system, { ...options, nodes }, pace, factor);
   assertSettingsEffective(system, settings, world);
   const timeoutMs = chooseTimeout(options, isTunable(system) ? pace : null);
   assertNodeCount(system, nodes, world);
@@ -84,6 +87,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     world,
     nodes,
     ...(system.traits?.roles === undefined ? {} : { roles: system.traits.roles }),
+    ...(geography && { geography }),
     ...planLoad(options, pace, system, system.driver.dialect === 'maelstrom' ? nodes : 1),
     timeMs,
     ops:
@@ -261,13 +265,15 @@ function planSettings(
   system: System,
   options: Choices & Pick<Plan, 'nodes'>,
   swarm: Swarm | null,
+  timeoutFactor: number,
 ): { readonly settings: Settings } & Pick<Choices, 'consistency'> {
   const given = (options.set ?? []).map(parseSetting);
   if (options.bug !== undefined) given.push(['bug', findBug(system, options.bug).name]);
   if (options.reads !== undefined) given.push(['reads', options.reads]);
   if (options.forward !== undefined) given.push(['forward', options.forward]);
   if (options.transport !== undefined) given.push(['transport', options.transport]);
-  const drawn = swarm?.settings(system.settings, Object.fromEntries(given), options.nodes);
+  const unscaled = swarm?.settings(system.settings, Object.fromEntries(given), options.nodes);
+  const drawn = scaleTimeouts(system, timeoutFactor, unscaled);
   const { consistency } = options;
   const mode = consistency === undefined ? swarm?.weakerMode : undefined;
   if (mode === undefined || given.some(([name]) => name in mode.settings)) {

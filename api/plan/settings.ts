@@ -2,6 +2,8 @@ import { type Settings, discoverInSettings, withDefaults } from '../../core/sett
 import type { System } from '../../core/system.ts';
 import { UsageError } from '../../core/failure.ts';
 import { lookUp } from '../../core/lookup.ts';
+import { type Geography, listRoundTrips } from '../../core/geography.ts';
+import { nodeIds } from '../../core/node-id.ts';
 
 export type GivenSetting = readonly [name: string, value: string];
 
@@ -30,4 +32,23 @@ export function resolveSettings(
     throw new UsageError(`expected the setting ${name} to be ${spec.expected}, got "${value}"`);
   }
   return withDefaults(system.settings, { ...drawn, ...Object.fromEntries(given) });
+}
+
+/** The longest round trip that the default timeouts of bundled systems suit. */
+const maxUnscaledRttMs = 50;
+
+/** Returns the factor by which the timeouts of a bundled system grow in this cluster. */
+export function computeTimeoutFactor(geography: Geography | undefined, nodes: number): number {
+  const roundTrips = geography === undefined ? [] : listRoundTrips(geography, nodeIds(nodes));
+  return roundTrips.reduce((factor, { rttMs }) => Math.max(factor, rttMs / maxUnscaledRttMs), 1);
+}
+
+/** Returns `settings` with the system's timeouts, or their fixed defaults, multiplied. */
+export function scaleTimeouts(system: System, factor: number, settings: Settings = {}): Settings {
+  const scaled = { ...settings };
+  for (const spec of system.traits?.timeouts ?? []) {
+    const value = settings[spec.name] ?? spec.default;
+    if (typeof value === 'string') scaled[spec.name] = String(Math.round(factor * Number(value)));
+  }
+  return scaled;
 }

@@ -138,6 +138,7 @@ const maxShown = 20;
 
 /** These fields are looked up, or are only read by checkers. All others are checked, also future ones. */
 const exemptFields: ReadonlySet<string> = new Set([
+  'geography',
   'system',
   'systemFile',
   'workload',

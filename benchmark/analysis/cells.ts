@@ -1,5 +1,7 @@
 import type { BenchCell, KeyChoice, Load, Mix } from '../../core/bench.ts';
 import type { WorldName } from '../../core/cluster.ts';
+import { type Geography, formatGeography } from '../../core/geography.ts';
+import { computeTimeoutFactor } from '../../api/plan/settings.ts';
 import type { Settings } from '../../core/settings.ts';
 
 /** A named system configuration to benchmark. */
@@ -7,6 +9,8 @@ export interface Subject {
   readonly name: string;
   readonly system: string;
   readonly settings: Settings;
+  /** Returns the settings with the timeouts that the user did not choose multiplied. */
+  readonly scaleSettings?: (factor: number) => Settings;
 }
 
 /** The parameters of a benchmark. Every combination of their values is one cell. */
@@ -14,6 +18,8 @@ export interface Axes {
   readonly subjects: readonly Subject[];
   readonly world: WorldName;
   readonly nodes: readonly number[];
+  /** `undefined` means no added delay, which is the default. */
+  readonly geographies?: readonly (Geography | undefined)[] | undefined;
   readonly loads: readonly Load[];
   readonly mixes: readonly Mix[];
   readonly keys: KeyChoice;
@@ -31,13 +37,24 @@ export function buildCells(axes: Axes): readonly BenchCell[] {
   const { world, keys } = axes;
   const cells: BenchCell[] = [];
   for (const fault of axes.faults)
+    for (const conditions of listConditions(axes))
+      for (const load of axes.loads)
+        for (const subject of axes.subjects)
+          cells.push(createCell(subject, { world, ...conditions, load, keys, fault }));
+  return cells;
+}
+
+/** The parameters of a cell that a rate search does not vary. */
+export type CellConditions = Pick<BenchCell, 'geography' | 'nodes' | 'valueBytes' | 'mix'>;
+
+export function listConditions(axes: Omit<Axes, 'faults'>): readonly CellConditions[] {
+  const all: CellConditions[] = [];
+  for (const geography of axes.geographies ?? [undefined])
     for (const nodes of axes.nodes)
       for (const valueBytes of axes.valueBytes)
         for (const mix of axes.mixes)
-          for (const load of axes.loads)
-            for (const subject of axes.subjects)
-              cells.push(createCell(subject, { world, nodes, load, mix, keys, valueBytes, fault }));
-  return cells;
+          all.push({ nodes, valueBytes, mix, ...(geography && { geography }) });
+  return all;
 }
 
 /**
@@ -45,10 +62,11 @@ export function buildCells(axes: Axes): readonly BenchCell[] {
  * parameters.
  */
 export function createCell(
-  { name, system, settings }: Subject,
+  { name, system, settings, scaleSettings }: Subject,
   rest: Omit<BenchCell, 'id' | 'subject' | 'system' | 'settings'>,
 ): BenchCell {
-  const { nodes, load, mix, valueBytes, fault } = rest;
+  const { nodes, load, mix, valueBytes, fault, geography } = rest;
+  const scaled = scaleSettings?.(computeTimeoutFactor(geography, nodes)) ?? settings;
   const idParts = [
     name,
     `n${nodes}`,
@@ -57,8 +75,9 @@ export function createCell(
     mix.name,
     `v${valueBytes}`,
     ...(fault === null ? [] : [fault]),
+    ...(geography === undefined ? [] : [`@${formatGeography(geography)}`]),
   ];
-  return { id: idParts.join(' '), subject: name, system, settings, ...rest };
+  return { id: idParts.join(' '), subject: name, system, settings: scaled, ...rest };
 }
 
 /** One scheduled measurement. */

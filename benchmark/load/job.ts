@@ -3,6 +3,7 @@ import type { KeyChoice, Load, Mix } from '../../core/bench.ts';
 import type { KnownNode } from '../../core/known-node.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { Settings } from '../../core/settings.ts';
+import type { ClientPlace } from './client-places.ts';
 
 /** The load of one round. It is plain data, so that it can be sent to worker threads. */
 export interface LoadJob {
@@ -18,6 +19,8 @@ export interface LoadJob {
     readonly nodes: readonly NodeAddresses[];
     readonly known: readonly KnownNode[];
   };
+  /** Present if the cluster has a geography. */
+  readonly places?: readonly ClientPlace[] | undefined;
   readonly load: Load;
   readonly mix: Mix;
   readonly keys: KeyChoice;
@@ -70,6 +73,8 @@ export interface ThreadSummary {
   /** Operations that were due but not sent before the round ended. */
   readonly unissued: number;
   readonly health: ThreadHealth;
+  /** The region of the client in each slot, if the job has places. */
+  readonly regions?: readonly string[] | undefined;
   /** The journal if it was kept in memory, otherwise `null`. */
   readonly journal: readonly Uint8Array[] | null;
 }

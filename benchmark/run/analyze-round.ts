@@ -1,4 +1,11 @@
-import type { BenchCell, BenchRound, FaultCost, OperationCosts } from '../../core/bench.ts';
+import type {
+  BenchCell,
+  BenchRound,
+  ClientRegion,
+  FaultCost,
+  OperationCosts,
+  RoundNetwork,
+} from '../../core/bench.ts';
 import type { FaultEvent } from '../../core/event.ts';
 import type { Fault } from '../../core/nemesis.ts';
 import type { Crash } from '../../runner/verdict/crashes.ts';
@@ -22,6 +29,7 @@ export interface RoundRecord {
   readonly generated: LoadOutput;
   readonly costs: OperationCosts | null;
   readonly cpuUsage: CpuUsage | null;
+  readonly network?: Omit<RoundNetwork, 'clientRegions'> | undefined;
   readonly events: readonly FaultEvent[];
   readonly exits: readonly Crash[];
   /** Start of the load. */
@@ -44,7 +52,7 @@ const windowMs = 100;
 
 /** Computes the metrics and the verdict of a recorded round. */
 export async function analyzeRound(options: AnalyzeRoundOptions): Promise<BenchRound> {
-  const { generated, fromNs, roundMs, cell, costs } = options;
+  const { generated, fromNs, roundMs, cell, costs, network } = options;
   const { columns, threads } = generated;
   const count = Math.floor(roundMs / windowMs);
   const windows = buildWindows(columns, { fromNs, windowMs, count });
@@ -53,7 +61,9 @@ export async function analyzeRound(options: AnalyzeRoundOptions): Promise<BenchR
   const warmUpMs = detectWarmUpMs(windows, { windowMs, untilMs });
   const measuredMs = count * windowMs - warmUpMs;
   const measuredFromNs = fromNs + warmUpMs * 1e6;
-  const measured = measurePeriod(columns, measuredFromNs, measuredFromNs + measuredMs * 1e6);
+  const measuredUntilNs = measuredFromNs + measuredMs * 1e6;
+  const measured = measurePeriod(columns, measuredFromNs, measuredUntilNs);
+  const clientRegions = measureRegions(generated, measuredFromNs, measuredUntilNs);
   const faults = injected.map((each): FaultCost => {
     const successesMs = listSuccessTimes(columns, fromNs, each.beginMs);
     return measureFaultCost(each, { windows, windowMs, warmUpMs, successesMs, roundMs });
@@ -78,6 +88,7 @@ export async function analyzeRound(options: AnalyzeRoundOptions): Promise<BenchR
     costs,
     serverCpuPerOperationUs: computeCpuPerOperationUs(options),
     ...(options.hasIntegerValues && { hasIntegerValues: true }),
+    ...(network && { network: { ...network, clientRegions } }),
     faults,
     verdict: decideRound({
       ...measured,
@@ -94,6 +105,21 @@ function computeCpuPerOperationUs({ cpuUsage, generated }: RoundRecord): number 
   const lengthMs = (untilNs - fromNs) / 1e6;
   const successes = listSuccessTimes(generated.columns, fromNs, 0).filter((ms) => ms <= lengthMs);
   return successes.length === 0 ? null : Math.round((1e6 * cpuMs) / successes.length) / 1000;
+}
+
+function measureRegions(output: LoadOutput, fromNs: number, untilNs: number): ClientRegion[] {
+  const { columns, threads } = output;
+  // A process number is `slot * threads + thread`, and grows by `slots * threads` after an `info`.
+  const getRegion = (process: number): string | undefined => {
+    const regions = threads[process % threads.length]?.regions ?? [];
+    return regions[Math.floor(process / threads.length) % regions.length];
+  };
+  return [...new Set(threads.flatMap(({ regions = [] }) => regions))].flatMap((region) => {
+    const isInRegion = (process: number): boolean => getRegion(process) === region;
+    const { counts, latencies } = measurePeriod(columns, fromNs, untilNs, isInRegion);
+    const hasClients = counts.ok + counts.fail + counts.info > 0;
+    return hasClients ? { region, counts, latencies: encoded(latencies) } : [];
+  });
 }
 
 function encoded(all: Readonly<Record<string, Latencies>>): Record<string, string> {

@@ -1,5 +1,6 @@
 import type { World } from '../../core/system.ts';
 import { plural, formatRoughDuration } from '../../reports/format.ts';
+import { listConditions } from '../analysis/cells.ts';
 import { computeRoundMs } from '../analysis/warm-up.ts';
 import { stages } from '../compare/stages.ts';
 import { planRounds } from './execute.ts';
@@ -22,9 +23,8 @@ const checkFraction = 0.1;
 
 /** Estimates how long a benchmark will take. */
 export function estimateDuration(request: BenchRequest, world: World): Estimate {
-  const { objectives, subjects, nodes, mixes, valueBytes } = request;
-  const searches =
-    objectives.length * subjects.length * nodes.length * mixes.length * valueBytes.length;
+  const { objectives, subjects } = request;
+  const searches = objectives.length * subjects.length * listConditions(request).length;
   const overhead = subjects.every(isNullSystem) ? 300 : overheadMs[world.name];
   const loadMs = computeRoundMs(request.timeMs);
   return {

@@ -1,6 +1,6 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { BenchRound } from '../../core/bench.ts';
+import type { BenchCell, BenchRound } from '../../core/bench.ts';
 import type { Cluster } from '../../core/cluster.ts';
 import { listClientNodes } from '../../core/roles.ts';
 import { isFaultEvent } from '../../core/event.ts';
@@ -9,6 +9,7 @@ import type { Nemesis } from '../../core/nemesis.ts';
 import { assertFaultsWork } from '../../core/preflight.ts';
 import { nodeIds } from '../../core/node-id.ts';
 import type { PlannedFault } from '../../core/run.ts';
+import { settleAll } from '../../core/settle-all.ts';
 import type { NodeStatus, System, World } from '../../core/system.ts';
 import type { LoadOutput, LoadGenerator } from '../load/generator.ts';
 import type { LoadJob } from '../load/job.ts';
@@ -29,6 +30,8 @@ import { realClock } from '../../api/real-clock.ts';
 import { faultsFile } from '../../results/op-log/round-history.ts';
 import { type RoundRecord, analyzeRound } from './analyze-round.ts';
 import type { Pinner } from './pinner.ts';
+import { listClientPlaces } from '../load/client-places.ts';
+import { placeLeader, watchNetwork } from './round-network.ts';
 import { measureCpuUsage } from './server-cpu.ts';
 import { needsIntegers } from './value-probe.ts';
 
@@ -97,16 +100,18 @@ export async function measureRound(
       seed: context.seed,
       signal,
       ...collectFaultNeeds([fault?.nemesis]),
+      ...(cell.geography && { linkFaults: true, linkImpairments: true }),
       needsStreams: fault !== null && isStreamFault(fault.planned),
     });
     const cluster = withAdministration(started, system, realClock);
     assertFaultSupported(fault, cluster);
     context.onFacts(cluster.facts);
     await prepareCluster(cluster, context);
+    if (cell.geography !== undefined) await placeLeader(cluster, system);
     if (fault !== null) await assertFaultsWork([fault.planned], [fault.nemesis], cluster);
     const job = await createJob(cluster, { cell, round, journalDir }, context);
     const { hasIntegerValues = false } = job;
-    const record = await runLoad(cluster, { system, job, fault, context });
+    const record = await runLoad(cluster, { system, cell, job, fault, context });
     onStage('judging');
     const isChecked = context.journal;
     const about = { system, cell, round, startedAt, isChecked, hasIntegerValues, signal };
@@ -143,6 +148,7 @@ async function createJob(
   const { system, pinner, timeoutMs, seed } = context;
   const { nodes, keyPrefix } = cluster;
   const clientNodes = listClientNodes(system, nodes);
+  const serving = clientNodes.map(({ id }) => id);
   const known = system.driver.listKnownNodes?.();
   const hasIntegerValues =
     context.hasIntegerValues ??
@@ -160,6 +166,7 @@ async function createJob(
     hasIntegerValues,
     timeoutMs,
     nodes: addressesOf(clientNodes),
+    places: cell.geography && listClientPlaces(cell.geography, nodeIds(cell.nodes), serving),
     ...(known && { cluster: { nodes: addressesOf(nodes), known } }),
     seed: seed + round,
     cpus: await pinner.pin(nodes),
@@ -169,6 +176,7 @@ async function createJob(
 
 interface LoadContext {
   readonly system: System;
+  readonly cell: BenchCell;
   readonly job: LoadJob;
   readonly fault: RoundFault | null;
   readonly context: MeasureContext;
@@ -178,7 +186,7 @@ interface LoadContext {
 const headStartMs = 50;
 
 async function runLoad(cluster: Cluster, loadContext: LoadContext): Promise<RoundRecord> {
-  const { system, job, fault, context } = loadContext;
+  const { system, cell, job, fault, context } = loadContext;
   const { generator, signal, roundMs, onStage } = context;
   const recorder = createRecorder(
     { append: () => undefined, flush: () => Promise.resolve() },
@@ -193,6 +201,8 @@ async function runLoad(cluster: Cluster, loadContext: LoadContext): Promise<Roun
   try {
     onStage('loading');
     await generator.prepare(job, epochNs);
+    // The delay begins only now, because it would make the start and the preload slow.
+    const watch = cell.geography && (await watchNetwork(cluster, cell.geography));
     const before = await sampleStatuses(cluster, system);
     signal.throwIfAborted();
     onStage('measuring');
@@ -205,7 +215,10 @@ async function runLoad(cluster: Cluster, loadContext: LoadContext): Promise<Roun
       nowNs: recorder.nowNs,
       signal: ended.signal,
     });
-    const generated = await withFault(work, { cluster, system, fault, recorder, fromNs, signal });
+    const [generated] = await settleAll([
+      withFault(work, { cluster, system, fault, recorder, fromNs, signal }),
+      Promise.resolve(watch?.probe(fault?.planned.atMs ?? roundMs, signal)),
+    ]);
     signal.throwIfAborted();
     const cpuUsage = await measuringCpu;
     const after = await sampleStatuses(cluster, system);
@@ -221,7 +234,8 @@ async function runLoad(cluster: Cluster, loadContext: LoadContext): Promise<Roun
       windows: listFaultWindows(recorder.history()),
     };
     const exits = await findExits(excuses, cluster.nodes, recorder.nowNs);
-    return { generated, costs, cpuUsage, events, exits, fromNs, roundMs };
+    const network = await watch?.summarize([before, after]);
+    return { generated, network, costs, cpuUsage, events, exits, fromNs, roundMs };
   } finally {
     ended.abort();
     signal.removeEventListener('abort', stop);

@@ -2,6 +2,7 @@ import { kubernetesOptions } from '../../api/options/kubernetes.ts';
 import type { Completed, Options } from '../../core/option.ts';
 import { storeOption } from '../../api/options/store.ts';
 import { conclusionOptions } from '../compare/command/options.ts';
+import { runOptions } from '../../api/plan/options.ts';
 
 /** The options that `--quick` stands for. */
 export const quickPreset = { concurrency: '64', time: '2s', rounds: 4 } as const;
@@ -33,6 +34,13 @@ export const benchOptions = {
     valueName: 'N,...',
     description: 'Cluster sizes. Default: that of the system file, or 3.',
   },
+  rtt: {
+    kind: 'several',
+    group: 'System',
+    valueName: 'DURATION,...',
+    description: 'Round trips between any two nodes, such as 0,2ms,20ms.',
+  },
+  regions: { ...runOptions.regions, kind: 'several', valueName: 'NAME,...' },
   concurrency: {
     kind: 'several',
     char: 'c',

@@ -9,6 +9,7 @@ import { minValueBytes } from '../load/values.ts';
 import type { Axes } from '../analysis/cells.ts';
 import { stages } from '../compare/stages.ts';
 import { parseDuration } from '../../api/durations.ts';
+import { parseGeography } from '../../api/plan/geography.ts';
 import { UsageError } from '../../core/failure.ts';
 import { lookUp } from '../../core/lookup.ts';
 import { assertValidSettings, assertWorldSupported } from '../../api/worlds/compatibility.ts';
@@ -67,6 +68,7 @@ export function parseBenchRequest(
     subjects,
     world,
     nodes,
+    geographies: parseGeographies(options, world),
     faults,
     timeMs,
     loads: parseLoads(options),
@@ -82,6 +84,13 @@ export function parseBenchRequest(
     timeoutMs: parseDuration(options.timeout, '--timeout'),
     seed: options.seed ?? randomInt(2 ** 32),
   };
+}
+
+function parseGeographies(options: ResolvedBenchOptions, world: WorldName): Axes['geographies'] {
+  const { rtt = ['0'], regions } = options;
+  const given = regions?.map((each) => ({ regions: each })) ?? rtt.map((each) => ({ rtt: each }));
+  const all = given.map((each) => parseGeography(each, world));
+  return [...new Map(all.map((each) => [JSON.stringify(each), each])).values()];
 }
 
 function assertRealTime(world: WorldName): void {

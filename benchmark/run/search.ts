@@ -1,6 +1,11 @@
-import type { BenchCell, ObjectiveFound } from '../../core/bench.ts';
+import type { ObjectiveFound } from '../../core/bench.ts';
 import { formatConditionsId } from '../../reports/benchmark/cell-labels.ts';
-import { type Subject, createCell } from '../analysis/cells.ts';
+import {
+  type CellConditions,
+  type Subject,
+  createCell,
+  listConditions,
+} from '../analysis/cells.ts';
 import { type RateSearch, createRateSearch } from '../analysis/slo-search.ts';
 import { attemptRound, isSkipped } from './attempt.ts';
 import { evaluateObjective } from './objective.ts';
@@ -20,13 +25,9 @@ export async function searchAll(
   context: BenchContext,
   state: BenchState,
 ): Promise<void> {
-  const { nodes, mixes, valueBytes, subjects } = context.request;
-  const conditions = nodes.flatMap((each) =>
-    mixes.flatMap((mix) => valueBytes.map((bytes) => ({ nodes: each, mix, valueBytes: bytes }))),
-  );
   const { firstRate } = objective;
-  for (const condition of conditions) {
-    const searches = subjects.map((subject): Search => {
+  for (const condition of listConditions(context.request)) {
+    const searches = context.request.subjects.map((subject): Search => {
       const search = createRateSearch({ firstRate, precision, maxTries });
       return { subject, condition, search, tried: [], isBroken: false };
     });
@@ -45,7 +46,7 @@ export async function searchAll(
 
 interface Search {
   readonly subject: Subject;
-  readonly condition: Pick<BenchCell, 'nodes' | 'mix' | 'valueBytes'>;
+  readonly condition: CellConditions;
   readonly search: RateSearch;
   readonly tried: ObjectiveFound['tried'][number][];
   /** Whether measurement failed. This differs from finding that no rate meets the objective. */

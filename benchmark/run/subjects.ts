@@ -6,7 +6,12 @@ import type { Subject } from '../analysis/cells.ts';
 import { systems } from '../../systems/index.ts';
 import { UsageError } from '../../core/failure.ts';
 import { lookUp } from '../../core/lookup.ts';
-import { type GivenSetting, parseSetting, resolveSettings } from '../../api/plan/settings.ts';
+import {
+  type GivenSetting,
+  parseSetting,
+  resolveSettings,
+  scaleTimeouts,
+} from '../../api/plan/settings.ts';
 import { assertUnmasked } from '../../api/plan/masked-settings.ts';
 
 /** Systems by their names. */
@@ -38,9 +43,11 @@ export function parseSubjects(
         ? [setting]
         : [],
     );
-    const settings = resolveSettings(system, [...fromSets, ...inlineSettings]);
+    const scaleSettings = (factor: number): Subject['settings'] =>
+      resolveSettings(system, [...fromSets, ...inlineSettings], scaleTimeouts(system, factor));
+    const settings = scaleSettings(1);
     assertUnmasked(settings);
-    return { name, system: system.name, settings };
+    return { name, system: system.name, settings, scaleSettings };
   });
 }
 

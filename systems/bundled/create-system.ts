@@ -101,6 +101,7 @@ export function createBundledSystem(options: BundledOptions): System {
       command: (place, chosen) => buildCommand(name, place, chosen),
     },
     traits: {
+      timeouts: store.settings.filter((spec) => spec.name.endsWith('Ms')),
       hasNoLeader: store.hasNoLeader === true,
       targetsLeaderFirst: store.hasNoLeader !== true,
       ...(defaultNodes === undefined ? {} : { defaultNodes }),

@@ -4,8 +4,8 @@ import type { NodeId } from '../../core/node-id.ts';
 /** The links between nodes. The router checks every message against them. */
 export interface Links {
   readonly network: Network;
-  /** Whether a message can pass now. Counts it either way. */
-  pass(link: Link): boolean;
+  /** Delivers a message after the link's delay, unless the link is cut then. Counts it either way. */
+  pass(link: Link, deliver: () => void): void;
 }
 
 /**
@@ -15,13 +15,32 @@ export interface Links {
 export function createLinks(nodes: readonly NodeId[]): Links {
   let cut = new Set<string>();
   const counts = { held: 0, passed: 0 };
+  const delaysMs = new Map<string, number>();
+  const travel = (link: Link, arrive: () => void): void => {
+    const delayMs = delaysMs.get(formatLink(link)) ?? 0;
+    if (delayMs === 0) arrive();
+    else setTimeout(arrive, delayMs);
+  };
+  const measureMs = async (link: Link): Promise<number> => {
+    const sentMs = performance.now();
+    await new Promise<void>((resolve) => travel(link, () => travel(link, resolve)));
+    return performance.now() - sentMs;
+  };
   return {
-    pass(link) {
-      const isCut = cut.has(formatLink(link));
-      counts[isCut ? 'held' : 'passed']++;
-      return !isCut;
-    },
+    pass: (link, deliver) =>
+      travel(link, () => {
+        const isCut = cut.has(formatLink(link));
+        counts[isCut ? 'held' : 'passed']++;
+        if (!isCut) deliver();
+      }),
     network: {
+      distances: {
+        set(roundTrips) {
+          for (const link of roundTrips) delaysMs.set(formatLink(link), link.rttMs / 2);
+          return Promise.resolve();
+        },
+        measureMs: (links) => Promise.all(links.map(measureMs)),
+      },
       apply({ cut: links }) {
         const unknownLink = links.find(
           (link) => !nodes.includes(link.from) || !nodes.includes(link.to),

@@ -154,7 +154,8 @@ function route(state: RouterState, from: NodeId, message: WireMessage): string |
   const to = names.fromWire(dest);
   if (to !== undefined) {
     later(() => {
-      if (from === to || links.pass({ from, to })) inboxes.deliver(message);
+      if (from === to) inboxes.deliver(message);
+      else links.pass({ from, to }, () => inboxes.deliver(message));
     });
   } else if (callers.isCaller(dest)) callers.take(message, from);
   else if (service !== undefined) {

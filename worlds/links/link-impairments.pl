@@ -76,11 +76,14 @@ sub let_go {
     }
 }
 
-# Most packets are due after all that wait already.
+# A binary search, because a packet for a near peer overtakes all that wait for a distant one.
 sub wait_until {
     my ($entry) = @_;
-    my $at = @waiting;
-    $at-- while $at > 0 && $waiting[ $at - 1 ][0] > $entry->[0];
+    my ($at, $end) = (0, scalar @waiting);
+    while ($at < $end) {
+        my $middle = ($at + $end) >> 1;
+        if ($waiting[$middle][0] > $entry->[0]) { $end = $middle } else { $at = $middle + 1 }
+    }
     splice @waiting, $at, 0, $entry;
 }
 
@@ -141,17 +144,19 @@ sub decide {
         $counts{"met:$peer"}++;
         return let_go([ 0, $id ]);
     }
-    return let_go([ 0, $id ]) if !$impairment || $now < $impairment->{begins};
+    return let_go([ 0, $id ]) if !$impairment;
+    my $earliest = $now + $impairment->{distanceMs};
+    return wait_until([ $earliest, $id ]) if $now < $impairment->{begins};
 
     if (rand() < $impairment->{loss}) { $counts{lost}++; return drop($id) }
     my $flags = rand() < $impairment->{resets} ? $RST : rand() < $impairment->{closes} ? $FIN : 0;
     if ($flags && defined(my $ending = ending_for($packet, $flags))) {
         $counts{resets}++;
-        return let_go([ 0, $id, $ending ]);
+        return wait_until([ $earliest, $id, $ending ]);
     }
     if (rand() < $impairment->{idleCloses} && (my ($last, $reset) = last_packet_for($packet))) {
         $counts{resets}++;
-        let_go([ 0, $id, $last ]);
+        wait_until([ $earliest, $id, $last ]);
         return let_go([ 0, undef, $reset ]);
     }
     my $changed;
@@ -170,11 +175,12 @@ sub decide {
     }
     $impairment->{share} = $impairment->{correlation} * $impairment->{share} + (1 - $impairment->{correlation}) * rand();
     $due += $impairment->{delayMs} + $impairment->{slowMs} * $impairment->{share} + $impairment->{backlog} * ($now - $impairment->{begins});
+    $counts{delayed}++ if $due > $now;
+    $due += $impairment->{distanceMs};
     if (rand() < $impairment->{duplication}) {
         $counts{duplicated}++;
         wait_until([ $due, undef, $changed // $packet ]);
     }
-    $counts{delayed}++ if $due > $now;
     wait_until([ $due, $id, $changed ]);
 }
 
@@ -202,7 +208,7 @@ sub obey {
     my ($verb, $peer, @words) = split ' ', $_[0];
     if ($verb eq 'impair') {
         my %none = map { $_ => 0 }
-            qw(loss duplication slowMs backlog afterMs delayMs correlation corruption bytesPerSecond resets closes idleCloses);
+            qw(loss duplication slowMs backlog afterMs delayMs distanceMs correlation corruption bytesPerSecond resets closes idleCloses);
         my %impairment = (%none, free => 0, share => rand(), map { split /=/ } @words);
         $impairments{$peer} = { %impairment, begins => now_ms() + $impairment{afterMs} };
         return 'ok';

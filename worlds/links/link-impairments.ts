@@ -58,11 +58,12 @@ tc qdisc del dev lo root
       /class htb 1:(\w+)[^]*?Sent \d+ bytes (\d+) pkt \(dropped (\d+)/g,
     )) {
       const packets = Number(sent) + Number(dropped);
-      if (Number.parseInt(id, 16) < firstProbeClass) {
+      if (Number.parseInt(id, 16) < firstDistanceClass) {
         delayed += Number(sent);
         lost += Number(dropped);
         continue;
       }
+      if (Number.parseInt(id, 16) < firstProbeClass) continue;
       const peer = new RegExp(`flowid 1:${id}\\b[^]*?match (\\w{8})/ffffffff at 16`).exec(output);
       if (peer?.[1] !== undefined) met.set(parseHexAddress(peer[1]), packets);
     }
@@ -71,6 +72,8 @@ tc qdisc del dev lo root
 };
 
 const firstPeerClass = 0x10;
+/** The classes of links that have a distance and no fault, whose packets are not counted. */
+const firstDistanceClass = 0x800;
 const firstProbeClass = 0x1000;
 
 /**
@@ -84,7 +87,9 @@ function buildClassTree(peers: readonly PeerImpairments[]): string {
     `tc filter add dev eth0 parent 1: protocol ip prio ${priority} u32 ${match} flowid 1:${id}`;
   const isProbe = `match ip protocol 17 0xff match ip dport ${probePort} 0xffff`;
   const lines = peers.flatMap(({ peer, impairments }, at) => {
-    const id = (firstPeerClass + at).toString(16);
+    const { distanceMs: _, ...fault } = impairments;
+    const hasFault = Object.values(fault).some((amount) => amount > 0);
+    const id = ((hasFault ? firstPeerClass : firstDistanceClass) + at).toString(16);
     const probeId = (firstProbeClass + at).toString(16);
     const limit = computeQueueLimit(impairments);
     return [
@@ -117,6 +122,7 @@ function computeQueueLimit({ bytesPerSecond, delayMs = 0, slowMs }: LinkImpairme
 export function formatNetemArgs(impairments: LinkImpairments): string {
   const {
     delayMs = 0,
+    distanceMs = 0,
     slowMs,
     correlation = 0,
     loss,
@@ -126,7 +132,7 @@ export function formatNetemArgs(impairments: LinkImpairments): string {
   const percent = (share: number): string => `${String(100 * share)}%`;
   const half = slowMs / 2;
   return [
-    `delay ${String(delayMs + half)}ms ${String(half)}ms ${percent(correlation)}`,
+    `delay ${String(distanceMs + delayMs + half)}ms ${String(half)}ms ${percent(correlation)}`,
     ...(loss > 0 ? [`loss ${percent(loss)}`] : []),
     ...(corruption > 0 ? [`corrupt ${percent(corruption)}`] : []),
     ...(bytesPerSecond === undefined ? [] : [`rate ${String(8 * bytesPerSecond)}bit`]),

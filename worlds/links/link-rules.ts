@@ -48,6 +48,8 @@ export interface Mechanism {
  * Both results are observed, and neither is inferred from silence.
  */
 export const probePort = 61_999;
+/** The two packets of `buildTimingScript`, which are not the nodes' traffic either. */
+const timingMatches = [`dport ${probePort}`, `sport ${probePort}`];
 
 const nft: Mechanism = {
   name: 'nft',
@@ -88,6 +90,7 @@ const nft: Mechanism = {
       'add chain inet dtest_traffic peers { type filter hook input priority -310; }',
       'flush chain inet dtest_traffic peers',
       `add rule inet dtest_traffic peers udp dport ${String(probePort)} accept`,
+      ...timingMatches.map((side) => `add rule inet dtest_traffic peers tcp ${side} accept`),
       ...peers.map((peer) => `add rule inet dtest_traffic peers ip saddr ${peer} counter`),
     ]),
   readTraffic: 'nft list table inet dtest_traffic',
@@ -159,6 +162,7 @@ function iptables(name: string, command: string): Mechanism {
         '*filter',
         ':DTEST-TRAFFIC - [0:0]',
         `-A DTEST-TRAFFIC -p udp -m udp --dport ${String(probePort)} -j RETURN`,
+        ...timingMatches.map((side) => `-A DTEST-TRAFFIC -p tcp -m tcp --${side} -j RETURN`),
         ...peers.map((peer) => `-A DTEST-TRAFFIC -s ${peer} -j RETURN`),
         'COMMIT',
       ]),
@@ -195,6 +199,15 @@ export function probeScript(addresses: readonly string[]): string {
   return addresses
     .map((address) => `echo probe > /dev/udp/${address}/${String(probePort)}`)
     .join('\n');
+}
+
+/**
+ * Builds a script that prints the microseconds until the kernel at an address refuses a connection.
+ * Unlike a probe's datagram, these packets are impaired like all others.
+ */
+export function buildTimingScript(address: string): string {
+  const nowUs = '${EPOCHREALTIME/[.,]/}';
+  return `sent=${nowUs}; true 2> /dev/null < /dev/tcp/${address}/${probePort}; echo $((${nowUs} - sent))`;
 }
 
 function heredoc(command: string, lines: readonly string[]): string {

@@ -34,7 +34,7 @@ const packetImpairments = [
     'idleCloses',
     'bytesPerSecond',
   ] as const),
-  ...(['delayMs', 'slowMs', 'correlation', 'backlog', 'afterMs'] as const),
+  ...(['delayMs', 'distanceMs', 'slowMs', 'correlation', 'backlog', 'afterMs'] as const),
 ];
 
 /**

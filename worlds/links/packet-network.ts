@@ -1,10 +1,13 @@
 import type {
   ClientCuts,
+  Distances,
   ImpairableNetwork,
+  ImpairedLink,
   Link,
   LinkEvidence,
   LinkState,
   Network,
+  RoundTrip,
 } from '../../core/cluster.ts';
 import { healthyLinks } from '../../core/cluster.ts';
 import { mutex } from '../../core/concurrent/mutex.ts';
@@ -18,6 +21,7 @@ import {
   type InboundCounts,
   type InboundRules,
   type Mechanism,
+  buildTimingScript,
   mechanisms,
   probeScript,
 } from './link-rules.ts';
@@ -104,20 +108,21 @@ export function createPacketNetwork(
     }
     verifiedEnds = next;
   };
+  const impair = async (links: readonly ImpairedLink[]): Promise<LinkEvidence> => {
+    assertKnown(knownIds, links);
+    const mechanism = await impairments.put(links);
+    const evidence = await put({});
+    await impairments.verifyProbes();
+    return { ...evidence, mechanism };
+  };
   return {
     setEnds: (next) => serialize(() => setEnds(next)),
     apply: ({ cut }) => serialize(() => put({ cut })),
-    impair: (links) =>
-      serialize(async () => {
-        assertKnown(knownIds, links);
-        const mechanism = await impairments.put(links);
-        const evidence = await put({});
-        await impairments.verifyProbes();
-        return { ...evidence, mechanism };
-      }),
-    async assertCanImpair(links) {
-      await impairments.choose(links);
-    },
+    ...withDistances(
+      (links) => serialize(() => impair(links)),
+      (links) => serialize(() => settleAll(links.map((link) => timeLink(ends, link)))),
+    ),
+    assertCanImpair: (links) => impairments.choose(links).then(() => undefined),
     cutClients: (nodes) =>
       serialize(async () => {
         const evidence = await put({ closed: new Set(nodes) });
@@ -126,9 +131,8 @@ export function createPacketNetwork(
         return evidence;
       }),
     dropped: async () => {
-      if (chosen === undefined) return 0;
       const mechanism = await chosen;
-      return serialize(() => countDropped(mechanism));
+      return mechanism === undefined ? 0 : serialize(() => countDropped(mechanism));
     },
     traffic: () => serialize(async () => traffic.update(await choose(), wanted.cut)),
     countImpairments: () => serialize(() => impairments.counts()),
@@ -138,6 +142,39 @@ export function createPacketNetwork(
       for (const end of ends) end.shell.close();
     },
   };
+}
+
+/** Adds the distances to every set of impairments, so that healing returns to them. */
+function withDistances(
+  impair: ImpairableNetwork['impair'],
+  measureMs: Distances['measureMs'],
+): Pick<PacketNetwork, 'impair' | 'distances'> {
+  let roundTrips: readonly RoundTrip[] = [];
+  return {
+    impair: (links) => impair(addDistances(links, roundTrips)),
+    distances: {
+      set(all) {
+        roundTrips = all;
+        return impair(addDistances([], all));
+      },
+      measureMs,
+    },
+  };
+}
+
+function addDistances(faults: readonly ImpairedLink[], all: readonly RoundTrip[]): ImpairedLink[] {
+  const links = new Map(faults.map((link) => [formatLink(link), link]));
+  for (const { rttMs, ...link } of all) {
+    const fault = links.get(formatLink(link)) ?? { ...link, loss: 0, duplication: 0, slowMs: 0 };
+    if (rttMs > 0) links.set(formatLink(link), { ...fault, distanceMs: rttMs / 2 });
+  }
+  return [...links.values()];
+}
+
+async function timeLink(ends: readonly LinkEnd[], link: Link): Promise<number> {
+  const [from, to] = [link.from, link.to].map((id) => ends.find((end) => end.id === id));
+  if (!from || !to) throw new Error(`Expected a known link, got ${formatLink(link)}.`);
+  return Number(await from.shell.run(buildTimingScript(to.address))) / 1000;
 }
 
 async function verifyClients(

@@ -109,10 +109,13 @@ async function measureLinks(): Promise<void> {
   const direct: Address = { host: '127.0.0.1', port: Number(port) };
   const directory = await mkdtemp(join(tmpdir(), 'dtest-bench-'));
   await using proxies = await startProxies({ mark: 'bench', keep: false, directory });
-  const [route] = await proxies.open([
-    { link: { from: 'a', to: 'b' }, ports: { peer: direct } },
-    { link: { from: 'b', to: 'a' }, ports: {} },
-  ]);
+  const [route] = await proxies.send({
+    kind: 'open',
+    routes: [
+      { link: { from: 'a', to: 'b' }, ports: { peer: direct } },
+      { link: { from: 'b', to: 'a' }, ports: {} },
+    ],
+  });
   const proxied = route?.ports.peer;
   if (proxied === undefined) throw new Error('expected a proxy');
   for (let round = 0; round < rounds; round++) {

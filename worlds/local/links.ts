@@ -35,10 +35,11 @@ export async function startProxiedNetwork(
   };
   if (fallback !== undefined) options.onProgress?.(describeFallback(system, fallback));
   await runFile.add('proxies', proxies.process);
-  const dial = await proxies.open([
+  const routes = [
     ...listPeerRoutes(nodes, system.launch.ports, reserved),
     ...(clientFaults === true ? listClientRoutes(system.launch.ports, reserved) : []),
-  ]);
+  ];
+  const dial = await proxies.send({ kind: 'open', routes });
   undo.move();
   return {
     network: createProxiedNetwork(nodes, proxies),
@@ -86,7 +87,8 @@ function createProxiedNetwork(
   let cut: readonly Link[] = [];
   let cutFromClients: readonly Link[] = [];
   const serialize = mutex();
-  const put = (): Promise<LinkEvidence> => proxies.apply([...cut, ...cutFromClients]);
+  const put = (): Promise<LinkEvidence> =>
+    proxies.send({ kind: 'apply', cut: [...cut, ...cutFromClients] });
   return {
     apply: (state) =>
       serialize(() => {
@@ -103,8 +105,12 @@ function createProxiedNetwork(
           streamImpairments,
           'a stream of bytes cannot drop, duplicate or reorder data',
         );
-        return proxies.impair(links);
+        return proxies.send({ kind: 'impair', links });
       }),
+    distances: {
+      set: (roundTrips) => proxies.send({ kind: 'distances', roundTrips }),
+      measureMs: (links) => serialize(() => proxies.send({ kind: 'measure', links })),
+    },
     cutClients: (ids) =>
       serialize(() => {
         cutFromClients = ids.flatMap((id) => [
@@ -113,14 +119,14 @@ function createProxiedNetwork(
         ]);
         return put();
       }),
-    dropped: async () => (await proxies.count()).held,
-    carried: async () => (await proxies.count()).passed,
+    dropped: async () => (await proxies.send({ kind: 'count' })).held,
+    carried: async () => (await proxies.send({ kind: 'count' })).passed,
     traffic: async () =>
-      (await proxies.traffic()).filter(
+      (await proxies.send({ kind: 'traffic' })).filter(
         ({ from, to }) => from !== clientsEndpoint && to !== clientsEndpoint,
       ),
     countImpairments: async () => {
-      const { delayed, resets } = await proxies.count();
+      const { delayed, resets } = await proxies.send({ kind: 'count' });
       return { delayed, resets };
     },
   };

@@ -1,19 +1,15 @@
 import { join } from 'node:path';
-import type { ImpairedLink, Link, LinkEvidence, LinkTraffic } from '../../core/cluster.ts';
 import { entryUrl } from '../../core/entry-point.ts';
 import { startHelperProcess } from './helper-process.ts';
-import type { Counts, ProxyResponses, ProxyRequest, Route } from './proxy/messages.ts';
+import type { ProxyResponses, ProxyRequest } from './proxy/messages.ts';
 import type { RecordedProcess } from './run-record.ts';
 
 /** The run's proxies, which run in a separate process. */
 export interface Proxies extends AsyncDisposable {
   readonly process: RecordedProcess;
-  /** Opens a proxy for every port of every route, and resolves with the proxy addresses. */
-  open(routes: readonly Route[]): Promise<readonly Route[]>;
-  apply(cut: readonly Link[]): Promise<LinkEvidence>;
-  impair(links: readonly ImpairedLink[]): Promise<LinkEvidence>;
-  count(): Promise<Counts>;
-  traffic(): Promise<readonly LinkTraffic[]>;
+  send<Kind extends ProxyRequest['kind']>(
+    request: ProxyRequest & { readonly kind: Kind },
+  ): Promise<ProxyResponses[Kind]>;
   /** Detaches from the process, which keeps running. */
   abandon(): void;
 }
@@ -40,11 +36,7 @@ export async function startProxies({ mark, keep, directory }: ProxiesOptions): P
   ): Promise<ProxyResponses[Kind]> => (await helper.send(request)).answer as ProxyResponses[Kind];
   return {
     process: helper.process,
-    open: (routes) => send({ kind: 'open', routes }),
-    apply: (cut) => send({ kind: 'apply', cut }),
-    impair: (links) => send({ kind: 'impair', links }),
-    count: () => send({ kind: 'count' }),
-    traffic: () => send({ kind: 'traffic' }),
+    send,
     abandon: helper.abandon,
     [Symbol.asyncDispose]: () => helper[Symbol.asyncDispose](),
   };

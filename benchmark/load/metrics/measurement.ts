@@ -26,14 +26,19 @@ export interface Measurement {
  * Summarizes the operations that completed in a period. Selecting by completion time keeps
  * operations that a stall delayed. Operations that never completed count as `info`.
  */
-export function measurePeriod(columns: Columns, fromNs: number, untilNs: number): Measurement {
+export function measurePeriod(
+  columns: Columns,
+  fromNs: number,
+  untilNs: number,
+  includesProcess?: (process: number) => boolean,
+): Measurement {
   const counts = { ok: 0, fail: 0, info: 0 };
   const reasons = new Map<Reason, number>();
   const byName = new Map<string, Latencies>();
   const all = createLatencies();
   const errors = new Map<number, number>();
   for (let at = 0; at < columns.count; at++) {
-    if (!isCounted(columns, at)) continue;
+    if (!isCounted(columns, at) || includesProcess?.(columns.process[at] ?? 0) === false) continue;
     const endNs = columns.endNs[at] ?? Infinity;
     if (endNs < fromNs || (endNs >= untilNs && endNs !== Infinity)) continue;
     if (!isOk(columns, at)) {

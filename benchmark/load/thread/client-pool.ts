@@ -1,7 +1,8 @@
 import type { Clock } from '../../../core/clock.ts';
-import type { LoadClient, LoadTarget } from '../../../core/load-client.ts';
+import type { LoadClient, LoadTarget, OnEnd } from '../../../core/load-client.ts';
 import { type Rng, rngOf } from '../../../core/rng.ts';
 import type { System } from '../../../core/system.ts';
+import { type ClientPlace, findNearestNode } from '../client-places.ts';
 import type { ThreadJob } from '../job.ts';
 import type { JournalEncoder, UnsuccessfulCompletion } from '../../../results/op-log/encoder.ts';
 import { type KeySource, createKeySource } from '../keys/key-source.ts';
@@ -22,6 +23,8 @@ export interface ClientPool {
   readonly tally: { readonly ok: number; readonly errors: number };
   /** Number of operations in flight. */
   readonly busy: number;
+  /** The region of the client in each slot, if the job has places. */
+  readonly regions: readonly string[];
   close(): void;
 }
 
@@ -78,7 +81,8 @@ export function createClientPool(options: ClientPoolOptions): ClientPool {
     written: 0,
   };
   for (let index = 0; index < slots; index++) {
-    const target = firstClient + index;
+    const client = firstClient + index;
+    const target = job.places === undefined ? client : findNearestNode(job.places, client);
     state.slots.push(createIdleSlot(index, target, connect(state, index, target)));
   }
   return {
@@ -91,6 +95,7 @@ export function createClientPool(options: ClientPoolOptions): ClientPool {
     },
     sweep: () => sweep(state, clock.nowNs()),
     tally: state.tally,
+    regions: state.slots.flatMap(({ index }) => getPlace(options, index)?.region ?? []),
     get busy() {
       return state.busy;
     },
@@ -100,20 +105,31 @@ export function createClientPool(options: ClientPoolOptions): ClientPool {
   };
 }
 
+function getPlace({ job, firstClient }: ClientPoolOptions, slot: number): ClientPlace | undefined {
+  return job.places?.[(firstClient + slot) % job.places.length];
+}
+
 function connect(state: PoolState, index: number, nodeIndex: number): LoadClient {
   const { system, targets, clock, job } = state.options;
   const target = targets[nodeIndex % targets.length];
   if (target === undefined)
     throw new Error('expected at least one node to send requests to, got none');
+  const onEnd: OnEnd = (phase, result, reason, error) => {
+    const slot = state.slots[index] as Slot;
+    if (phase === 'ok') onSuccess(state, slot, result);
+    else onFailure(state, slot, { phase, reason, error });
+  };
+  // The response takes the whole round trip, because one timer is more accurate than two.
+  const rttMs = getPlace(state.options, index)?.rttMs[nodeIndex % targets.length] ?? 0;
+  const onDistantEnd: OnEnd = (...end) => {
+    if (state.slots[index]?.tag === tags.preload) onEnd(...end);
+    else clock.after(rttMs, () => onEnd(...end));
+  };
   return loadClient(system, target, {
     settings: job.settings,
     timeoutMs: job.timeoutMs,
     clock,
-    onEnd: (phase, result, reason, error) => {
-      const slot = state.slots[index] as Slot;
-      if (phase === 'ok') onSuccess(state, slot, result);
-      else onFailure(state, slot, { phase, reason, error });
-    },
+    onEnd: rttMs === 0 ? onEnd : onDistantEnd,
   });
 }
 

@@ -13,17 +13,21 @@ export interface Loop {
 
 /**
  * Creates a closed loop: each client starts its next operation as soon as the previous one
- * completes.
+ * completes. The clients join one after another during `rampMs`.
  */
-export function createClosedLoop(pool: Pick<ClientPool, 'begin'>, slots: number): Loop {
+export function createClosedLoop(pool: Pick<ClientPool, 'begin'>, slots: number, rampMs = 0): Loop {
   let isOver = false;
+  const free = (slot: number): void => {
+    if (!isOver) pool.begin(slot, -1);
+  };
   return {
     start: () => {
-      for (let slot = 0; slot < slots; slot++) pool.begin(slot, -1);
+      for (let slot = 0; slot < slots; slot++) {
+        if (rampMs === 0) free(slot);
+        else setTimeout(free, (rampMs * slot) / slots, slot);
+      }
     },
-    free: (slot) => {
-      if (!isOver) pool.begin(slot, -1);
-    },
+    free,
     stop: () => {
       isOver = true;
       return 0;

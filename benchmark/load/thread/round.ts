@@ -149,7 +149,7 @@ async function run(state: RoundState, fromNs: number, untilNs: number): Promise<
   const measured = health.end();
   await waitUntilIdle(pool, clock, job.timeoutMs);
   await state.close();
-  return { unissued, health: measured, journal: journal.kept };
+  return { unissued, health: measured, journal: journal.kept, regions: pool.regions };
 }
 
 /** Start delays are ignored in this initial fraction of a round, which is always warm-up. */
@@ -164,11 +164,13 @@ interface LoopTimes {
 
 function createLoop({ pool, clock, job, clients }: RoundState, times: LoopTimes): Loop {
   const { thread, threads, load, seed } = job;
-  const { wake } = times;
-  if (load.kind === 'closed' || wake === null) return createClosedLoop(pool, clients);
   const nowNs = (): number => clock.nowNs();
-  const { fromNs, untilNs, health } = times;
+  const { fromNs, untilNs, health, wake } = times;
   const settledNs = fromNs + warmUpFraction * (untilNs - fromNs);
+  if (load.kind === 'closed' || wake === null) {
+    // Over a distance, clients that start together would stay in step and share every batch.
+    return createClosedLoop(pool, clients, job.places ? (settledNs - fromNs) / 2e6 : 0);
+  }
   return createOpenLoop({
     pool,
     slots: clients,

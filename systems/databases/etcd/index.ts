@@ -5,7 +5,7 @@ import type { NodeConfig, System } from '../../../core/system.ts';
 import { createEtcdClient } from './client.ts';
 import { formatAuthority } from './grpc-call.ts';
 import { openGrpc } from './grpc-session.ts';
-import { inspectEtcd } from './inspect.ts';
+import { inspectEtcd, moveLeader } from './inspect.ts';
 import { createEtcdLoadClient } from './load-client.ts';
 import { operationNames } from './operations.ts';
 
@@ -48,6 +48,7 @@ export const etcd: System = {
     createLoadClient: (target, { settings: chosen, ...options }) =>
       createEtcdLoadClient(() => clientAddress(target), isSerializable(chosen), options),
     inspect: (node) => inspectEtcd(node.id, clientAddress(node)),
+    moveLeader,
   },
   settings,
   launch: {

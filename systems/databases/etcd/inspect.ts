@@ -1,4 +1,4 @@
-import type { Address } from '../../../core/cluster.ts';
+import { type Address, type Node, clientAddress } from '../../../core/cluster.ts';
 import type { NodeId } from '../../../core/node-id.ts';
 import type { NodeStatus } from '../../../core/system.ts';
 import { type GrpcSession, openGrpc } from './grpc-session.ts';
@@ -10,6 +10,7 @@ import {
   readStatus,
   statusCall,
 } from './messages.ts';
+import { bitsField } from './protobuf.ts';
 
 /** A node that does not report its status within this time counts as unresponsive. */
 const deadlineMs = 500;
@@ -24,6 +25,21 @@ export async function inspectEtcd(id: NodeId, address: Address): Promise<NodeSta
     return toNodeStatus(id, status, names);
   } finally {
     session.close();
+  }
+}
+
+/** Asks each node to hand its leadership to `to`. Those that do not lead refuse. */
+export async function moveLeader(nodes: readonly Node[], to: NodeId): Promise<void> {
+  for (const node of nodes) {
+    const session = await openGrpc(clientAddress(node), deadlineMs);
+    try {
+      const names = readMemberList(await callOrThrow(session, memberListCall));
+      const member = [...names].find(([, name]) => name === to)?.[0] ?? '0';
+      const body = bitsField(1, BigInt(`0x${member}`));
+      await session.call({ path: '/etcdserverpb.Maintenance/MoveLeader', body }, deadlineMs);
+    } finally {
+      session.close();
+    }
   }
 }
 

@@ -22,6 +22,15 @@ export function numberField(field: number, value: number): Field {
   return Uint8Array.from(bytes);
 }
 
+/** Like `numberField`, with all 64 bits. */
+export function bitsField(field: number, value: bigint): Field {
+  const bytes: number[] = [];
+  pushVarint(bytes, field * 8 + wireTypes.varint);
+  let rest = value;
+  for (; rest >= 0x80n; rest >>= 7n) bytes.push(Number(rest & 0x7fn) | 0x80);
+  return Uint8Array.from([...bytes, Number(rest)]);
+}
+
 /**
  * Encodes a length-delimited protobuf field: bytes, a nested message, or a string with one
  * character per byte.

@@ -1,7 +1,11 @@
 import type { Socket } from 'node:net';
 import { type ProxyLink, createGate } from './gate.ts';
-import { createPace } from './pace.ts';
+import { type PaceOptions, createPace } from './pace.ts';
 import type { Sink } from './stage.ts';
+
+const faultWindowBytes = 256 * 1024;
+/** So large that a distance does not limit the bandwidth. */
+const distanceWindowBytes = 64 * 1024 * 1024;
 
 export interface Pending {
   /** Bytes held by a cut. */
@@ -27,10 +31,12 @@ export function createFlow(from: Socket, to: Socket, way: ProxyLink): Flow {
   const gate = createGate(way, socketSink(to));
   const update = (): void => {
     gate.update();
+    distance.update();
     pace.update();
     if (!pace.isFull()) from.resume();
   };
-  const pace = createPace(way, gate, {
+  const options: PaceOptions = {
+    windowBytes: faultWindowBytes,
     onMoved: update,
     onReset: (ending) => {
       for (const socket of [from, to]) {
@@ -38,7 +44,10 @@ export function createFlow(from: Socket, to: Socket, way: ProxyLink): Flow {
         else closeGracefully(socket);
       }
     },
-  });
+  };
+  const wide = { ...options, windowBytes: distanceWindowBytes };
+  const distance = createPace({ lane: () => way.distance?.() }, gate, wide);
+  const pace = createPace(way, distance, options);
   from.on('data', (bytes: Buffer) => {
     pace.push({ kind: 'bytes', bytes });
     if (pace.isFull()) from.pause();

@@ -7,6 +7,8 @@ const holdLimitSegments = 16 * 1024;
 
 /** A directed link, as seen by its connections. */
 export interface ProxyLink {
+  /** Its permanent delay, which follows the impairments. */
+  readonly distance?: () => Lane | undefined;
   isCut(): boolean;
   /** Called for each chunk, FIN or connection attempt that a cut holds. */
   onHeld(): void;

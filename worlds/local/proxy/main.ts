@@ -33,6 +33,8 @@ async function answer(request: ProxyRequest): Promise<ProxyResponses[ProxyReques
   if (mesh === undefined) throw new Error(`expected \`open\` before \`${request.kind}\``);
   if (request.kind === 'apply') return mesh.apply(request.cut);
   if (request.kind === 'impair') return mesh.impair(request.links);
+  if (request.kind === 'distances') return mesh.distances.set(request.roundTrips);
+  if (request.kind === 'measure') return mesh.distances.measureMs(request.links);
   if (request.kind === 'traffic') return mesh.traffic();
   return mesh.counts;
 }

@@ -1,5 +1,6 @@
 import type {
   Address,
+  Distances,
   ImpairedLink,
   Link,
   LinkEvidence,
@@ -10,6 +11,7 @@ import type { LinkPair } from './connection.ts';
 import { type Forwarder, openForwarder } from './forwarder.ts';
 import type { ProxyLink } from './gate.ts';
 import { type ImpairmentTable, formatLink, createImpairmentTable } from './impairments.ts';
+import { type Lane, createLane } from './lane.ts';
 import type { Counts, Route } from './messages.ts';
 import { type ProbeResult, type Probe, openProbe } from './probe.ts';
 
@@ -24,6 +26,7 @@ export interface Mesh {
   apply(cut: readonly Link[]): Promise<LinkEvidence>;
   /** Like `apply`, for impairments, which are independent of cuts. */
   impair(links: readonly ImpairedLink[]): Promise<LinkEvidence>;
+  readonly distances: Distances;
   /** Counts of chunks, closes and connection attempts by outcome, excluding probes. */
   readonly counts: Readonly<Counts>;
   /** Returns the data and connection attempts so far, for each link that has had any. */
@@ -40,7 +43,7 @@ export async function openMesh(routes: readonly Route[]): Promise<Mesh> {
   const cut = new Set<string>();
   const impairments = createImpairmentTable(() => update());
   const counts = { held: 0, passed: 0, delayed: 0, resets: 0 };
-  const state: State = { cut, impairments, counts, traffic: new Map() };
+  const state: State = { cut, impairments, counts, traffic: new Map(), distances: new Map() };
   const ways = ({ from, to }: Link): LinkPair => ({
     out: createProxyLink({ from, to }, state),
     back: createProxyLink({ from: to, to: from }, state),
@@ -85,6 +88,7 @@ export async function openMesh(routes: readonly Route[]): Promise<Mesh> {
   return {
     dial,
     counts,
+    distances: createDistances(state, probes),
     traffic: () => [...state.traffic.values()].filter((each) => each.delivered + each.blocked > 0),
     apply: (links) =>
       applyAndVerify(() => {
@@ -101,10 +105,26 @@ interface State {
   readonly counts: Record<keyof Counts, number>;
   /** By the name of the link. */
   readonly traffic: Map<string, Link & { delivered: number; blocked: number }>;
+  readonly distances: Map<string, Lane>;
+}
+
+function createDistances({ distances }: State, probes: readonly Probe[]): Distances {
+  const byLink = new Map(probes.map((probe) => [formatLink(probe.link), probe]));
+  return {
+    set(roundTrips) {
+      const intact = { loss: 0, duplication: 0, slowMs: 0, pieceBytes: Infinity };
+      for (const link of roundTrips)
+        distances.set(formatLink(link), createLane({ ...intact, delayMs: link.rttMs / 2 }, 0));
+      return Promise.resolve();
+    },
+    measureMs: (links) =>
+      Promise.all(links.map(async (link) => byLink.get(formatLink(link))?.measureMs() ?? 0)),
+  };
 }
 
 /** Creates the view of a link that the nodes' connections use. */
-function createProxyLink(link: Link, { cut, impairments, counts, traffic }: State): ProxyLink {
+function createProxyLink(link: Link, state: State): ProxyLink {
+  const { cut, impairments, counts, traffic, distances } = state;
   const name = formatLink(link);
   const own = traffic.get(name) ?? { ...link, delivered: 0, blocked: 0 };
   traffic.set(name, own);
@@ -114,6 +134,7 @@ function createProxyLink(link: Link, { cut, impairments, counts, traffic }: Stat
   return {
     isCut: () => cut.has(name) || impairments.stalls(name),
     lane: () => impairments.laneOf(name),
+    distance: () => distances.get(name),
     onHeld: count('held'),
     onPassed: count('passed'),
     onTraffic: (fate) => {

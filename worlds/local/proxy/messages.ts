@@ -4,6 +4,7 @@ import type {
   Link,
   LinkEvidence,
   LinkTraffic,
+  RoundTrip,
 } from '../../../core/cluster.ts';
 
 /** A directed link, with the ports of its destination by name. */
@@ -20,6 +21,8 @@ export type ProxyRequest =
   | { readonly kind: 'apply'; readonly cut: readonly Link[] }
   /** Replaces and verifies the impairments. */
   | { readonly kind: 'impair'; readonly links: readonly ImpairedLink[] }
+  | { readonly kind: 'distances'; readonly roundTrips: readonly RoundTrip[] }
+  | { readonly kind: 'measure'; readonly links: readonly Link[] }
   /** Requests the total counts. */
   | { readonly kind: 'count' }
   /** Requests the counts of data and connection attempts by link. */
@@ -29,6 +32,8 @@ export interface ProxyResponses {
   readonly open: readonly Route[];
   readonly apply: LinkEvidence;
   readonly impair: LinkEvidence;
+  readonly distances: unknown;
+  readonly measure: readonly number[];
   readonly count: Counts;
   readonly traffic: readonly LinkTraffic[];
 }

@@ -1,11 +1,8 @@
 import type { ProxyLink } from './gate.ts';
 import type { Ending, Lane } from './lane.ts';
+import { runAt } from './precise-timer.ts';
 import { type Segment, type Sink, type Stage, segmentLength } from './stage.ts';
 
-/**
- * The number of bytes in flight per direction of a connection before the sender gets back pressure.
- */
-const windowBytes = 256 * 1024;
 /** A typical TCP maximum segment size. */
 const packetBytes = 1460;
 
@@ -18,6 +15,8 @@ interface DelayedSegment {
 }
 
 export interface PaceOptions {
+  /** The number of bytes in flight before the sender gets back pressure. */
+  readonly windowBytes: number;
   /** Called when a segment is due, so that there may be room for more. */
   readonly onMoved: () => void;
   /** Called when the connection must end in both directions. */
@@ -28,18 +27,16 @@ export interface PaceOptions {
  * Delays, throttles or fragments segments according to the link's impairments. A stream keeps its
  * order, so a delayed segment blocks those behind it, as a lost packet does.
  */
-export function createPace(link: ProxyLink, next: Sink, { onMoved, onReset }: PaceOptions): Stage {
+export function createPace(link: Partial<ProxyLink>, next: Sink, options: PaceOptions): Stage {
+  const { windowBytes, onMoved, onReset } = options;
   const late: DelayedSegment[] = [];
   let lateBytes = 0;
-  let timer: NodeJS.Timeout | undefined;
-  const waitUntil = (dueMs: number): void => {
-    clearTimeout(timer);
-    timer = setTimeout(onMoved, Math.max(1, Math.ceil(dueMs - performance.now())));
-  };
+  let cancelTimer: (() => void) | undefined;
   const update = (): void => {
     for (let first = late[0]; first !== undefined && !next.isFull(); first = late[0]) {
       if (!hasArrived(first, link.lane?.())) {
-        waitUntil(first.dueMs);
+        cancelTimer?.();
+        cancelTimer = runAt(first.dueMs, onMoved);
         return;
       }
       late.shift();

@@ -21,6 +21,8 @@ export interface Probe {
   readonly link: Link;
   /** Must be called after a link has changed. */
   update(): void;
+  /** Times a stamp and its reply. Only these are delayed by the link's distance. */
+  measureMs(): Promise<number>;
   /** Sends a stamp from each end, and resolves once both outcomes are certain. */
   send(): Promise<{ readonly out: ProbeResult; readonly back: ProbeResult }>;
 }
@@ -39,9 +41,11 @@ export async function openProbe(link: Link, ways: LinkPair): Promise<Probe> {
   const sink = createServer({ noDelay: true });
   const target = await listen(sink);
   const impaired = { out: false, back: false };
+  let isTiming = false;
   const createProbeLink = (side: 'out' | 'back'): ProxyLink => ({
     isCut: () => ways[side].isCut(),
     lane: () => ways[side].lane?.(),
+    distance: () => (isTiming ? ways[side].distance?.() : undefined),
     onHeld: notify,
     onImpaired: () => {
       impaired[side] = true;
@@ -63,21 +67,29 @@ export async function openProbe(link: Link, ways: LinkPair): Promise<Probe> {
     end.on('data', notify);
     end.on('error', () => undefined);
   }
+  const fate = (stamps: Stamps): Promise<Fate> =>
+    new Promise((resolve) => {
+      const check = (): void => {
+        const seen = stamps.fate();
+        if (seen === undefined) return;
+        listeners.delete(check);
+        resolve(seen);
+      };
+      listeners.add(check);
+      stamps.send();
+    });
   return {
     link,
+    async measureMs() {
+      const sentMs = performance.now();
+      isTiming = true;
+      await fate(out);
+      await fate(back);
+      isTiming = false;
+      return performance.now() - sentMs;
+    },
     update: () => forwarder.update(),
     send: async () => {
-      const fate = (stamps: Stamps): Promise<Fate> =>
-        new Promise((resolve) => {
-          const check = (): void => {
-            const seen = stamps.fate();
-            if (seen === undefined) return;
-            listeners.delete(check);
-            resolve(seen);
-          };
-          listeners.add(check);
-          stamps.send();
-        });
       Object.assign(impaired, { out: false, back: false });
       const [outFate, backFate] = await Promise.all([fate(out), fate(back)]);
       return {
