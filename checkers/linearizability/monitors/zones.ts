@@ -77,7 +77,8 @@ export function findZoneConflict(zones: Zones): number | null {
     const zone = forward[place] ?? 0;
     if ((firstReturns[zone] ?? 0) < (lastCalls[before] ?? 0)) return endOf(before, zone);
   }
-  const starts = Float64Array.from(forward, (zone) => firstReturns[zone] ?? 0);
+  const starts = new Float64Array(forward.length);
+  for (let at = 0; at < forward.length; at++) starts[at] = firstReturns[forward[at] ?? 0] ?? 0;
   for (let zone = 0; zone < count; zone++) {
     if (isForward(zone)) continue;
     // The last forward zone that begins before the last moment at which the backward zone can

@@ -29,8 +29,8 @@ export function orderIntervals(
   onTie: (isExact: boolean) => void,
 ): Int32Array {
   const { startsNs, endsNs } = intervals;
-  const starts = sortIndexes(sortIndexes(listInFileOrder(intervals), endsNs), startsNs);
-  const byEnd = sortIndexes(starts.slice(), endsNs);
+  const byEnd = sortIndexes(listInFileOrder(intervals), endsNs);
+  const starts = sortIndexes(byEnd.slice(), startsNs);
   const ends = byEnd.subarray(0, byEnd.findLastIndex((each) => endsNs[each] !== Infinity) + 1);
   // Only ties within one client need this, and most files have none.
   let sequential: ((client: Client) => boolean) | undefined;
@@ -70,7 +70,9 @@ function mergeEvents(
       continue;
     }
     const starting = listSimultaneous(starts, nextStart, startsNs);
-    const ending = listSimultaneous(ends, nextEnd, endsNs);
+    const ending = listSimultaneous(ends, nextEnd, endsNs).sort(
+      (one, other) => (startsNs[one] as number) - (startsNs[other] as number),
+    );
     order.set(orderTie(starting, ending), position);
     nextStart += starting.length;
     nextEnd += ending.length;
