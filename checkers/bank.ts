@@ -69,6 +69,7 @@ export function bank(options: BankOptions = {}): Checker {
   return {
     name: 'bank',
     summary,
+    isIrrevocable: () => true,
     check(history) {
       const operations = operationsOf(history);
       const problem = describeUnsupportedOps(operations, ['transfer', ...readOps, ...setupOps]);

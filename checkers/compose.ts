@@ -15,6 +15,7 @@ export function compose(checkers: Readonly<Record<string, Checker>>): Checker {
     async check(history, context = {}) {
       const parts: Verdict[] = [];
       for (const [at, [name, checker]] of named.entries()) {
+        if (context.isPrefix === true && checker.isIrrevocable === undefined) continue;
         parts.push(
           await checkSafely(name, () =>
             checker.check(history, {
@@ -26,6 +27,12 @@ export function compose(checkers: Readonly<Record<string, Checker>>): Checker {
       }
       return mergeVerdicts(parts);
     },
+    ...(named.some(([, checker]) => 'isIrrevocable' in checker) && {
+      isIrrevocable: ({ parts = [] }: Verdict) =>
+        parts.some(
+          (part) => part.valid === 'invalid' && checkers[part.checker]?.isIrrevocable?.(part),
+        ),
+    }),
     ...(named.every(([, checker]) => 'stream' in checker)
       ? { stream: (context?: CheckContext) => composeStreams(named, context) }
       : {}),

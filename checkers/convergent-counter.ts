@@ -14,6 +14,7 @@ import {
   inconclusive,
   outcomeOf,
   successOf,
+  hasFindings,
 } from './findings.ts';
 import { formatValue } from './models/value.ts';
 
@@ -48,6 +49,7 @@ export function convergentCounter(options: ConvergentCounterOptions): Checker {
   return {
     name,
     summary: 'all replicas converged on a sum that includes every acknowledged update once',
+    isIrrevocable: hasFindings('impossible'),
     check(history) {
       const operations = operationsOf(history);
       const problem =

@@ -46,6 +46,7 @@ export function counterBounds({ init = 0, staleReads }: CounterBoundsOptions = {
   return {
     name: 'counter-bounds',
     summary: `every ${staleReads === 'allow' ? 'final ' : ''}read returned a sum that the additions up to then allow`,
+    isIrrevocable: () => staleReads !== 'allow',
     check(history) {
       const operations = operationsOf(history);
       const problem =

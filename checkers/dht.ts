@@ -13,6 +13,7 @@ import {
   successOf,
   createVerdict,
   inconclusive,
+  hasFindings,
 } from './findings.ts';
 import { valueKey, formatValue } from './models/value.ts';
 
@@ -63,6 +64,7 @@ export function dht({ nodes }: DhtOptions = {}): Checker {
     name: 'dht',
     summary:
       'once the cluster was stable, every node found every acknowledged key at one owner, and no get returned an unwritten value',
+    isIrrevocable: hasFindings('foreign'),
     check(history) {
       const operations = operationsOf(history);
       const problem = describeUnsupportedOps(operations, ['put', 'get', 'lookup']);

@@ -33,6 +33,7 @@ export function createEchoChecker(format: EchoFormat): Checker {
   return {
     name: 'echo',
     summary: 'every response repeated its request',
+    isIrrevocable: () => true,
     check(history) {
       const operations = operationsOf(history);
       const problem = describeUnsupportedOps(operations, ['echo']);

@@ -207,3 +207,9 @@ export function describeUnsupportedOps(
 export function inconclusive(checker: string, reason: string): Verdict {
   return { checker, valid: 'unknown', summary: reason };
 }
+
+/** Returns a test of whether a checker found violations of any of these kinds. */
+export function hasFindings(...kinds: readonly string[]): (verdict: Verdict) => boolean {
+  return ({ details = {} }) =>
+    kinds.some((kind) => ((details[kind] as { count?: number } | undefined)?.count ?? 0) > 0);
+}

@@ -13,6 +13,7 @@ import {
   successOf,
   createVerdict,
   inconclusive,
+  hasFindings,
 } from './findings.ts';
 import {
   type Log,
@@ -57,6 +58,7 @@ const knownOps = ['send', 'poll', 'txn', 'assign', 'subscribe', 'crash', 'debug-
 export const kafka: Checker = {
   name: 'kafka',
   summary: 'logs kept what was acknowledged, each message at one offset, and were polled in order',
+  isIrrevocable: hasFindings('conflicting', 'backwards', 'reordered'),
   check(history) {
     const operations = operationsOf(history);
     const problem = describeUnsupportedOps(operations, knownOps);

@@ -10,6 +10,7 @@ import {
   describeUnsupportedOps,
   inconclusive,
   successOf,
+  hasFindings,
 } from './findings.ts';
 import { formatValue } from './models/value.ts';
 
@@ -36,6 +37,7 @@ const name = 'leader-election';
 export const leaderElection: Checker = {
   name,
   summary: 'no term had two leaders, and one leader remained after all faults were healed',
+  isIrrevocable: hasFindings('sameTerm'),
   check(history) {
     const operations = operationsOf(history);
     const problem = describeUnsupportedOps(operations, ['leader']) ?? validateResults(operations);

@@ -14,6 +14,7 @@ import {
   describeUnsupportedOps,
   createVerdict,
   inconclusive,
+  hasFindings,
 } from './findings.ts';
 import {
   type Hold,
@@ -75,6 +76,7 @@ export function lock(options: LockOptions = {}): Checker {
   return {
     name: 'lock',
     summary: `no two processes held a lock at once${hasTokens ? ', later holders got greater tokens, and older tokens were rejected' : ''}`,
+    isIrrevocable: hasFindings('twoHolders', 'tokenOrder', 'staleWrites'),
     check(history) {
       const operations = operationsOf(history);
       const problem =

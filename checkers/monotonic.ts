@@ -53,6 +53,7 @@ export function monotonic(options: MonotonicOptions = {}): Checker {
       realTime === 'convict'
         ? `every result of ${reading} was ${compared} those that had returned before it began`
         : `every result of ${reading} was ${compared} those that its process had seen before`,
+    isIrrevocable: () => true,
     check(history) {
       const operations = operationsOf(history).filter(({ invoke }) => invoke.op === reading);
       const at = createEventTimeFormatter(operations);

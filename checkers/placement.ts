@@ -9,6 +9,7 @@ import {
   successOf,
   createVerdict,
   inconclusive,
+  hasFindings,
 } from './findings.ts';
 import { formatValue } from './models/value.ts';
 
@@ -35,6 +36,7 @@ export const placement: Checker = {
   name: 'placement',
   summary:
     'among the same members every key had one owner, shares were even, and few keys moved between members that stayed',
+  isIrrevocable: hasFindings('owners'),
   check(history) {
     const operations = operationsOf(history);
     const problem = describeUnsupportedOps(operations, ['locate']);

@@ -10,6 +10,7 @@ import {
   truncateValue,
   formatKeySuffix,
   groupByKey,
+  hasFindings,
   outcomeOf,
   describeUnsupportedOps,
   successOf,
@@ -127,6 +128,11 @@ export function checkQueueDelivery(history: History, options: QueueAccountOption
     validSummary: summarize(account),
     details: { ...details, lost: lost.details(), duplicated: duplicated.details() },
   });
+}
+
+/** A missing element may still come out, but one that came out cannot be taken back. */
+export function hasExtraElements(delivery: Delivery): (verdict: Verdict) => boolean {
+  return hasFindings('unexpected', ...(delivery === 'at-least-once' ? [] : ['duplicated']));
 }
 
 function summarize({ lost, duplicated, delivered, recovered, perhapsLost, left }: Account): string {

@@ -14,6 +14,7 @@ import {
   successOf,
   inconclusive,
   createVerdict,
+  hasFindings,
 } from './findings.ts';
 import { valueKey, formatValue } from './models/value.ts';
 import {
@@ -70,6 +71,8 @@ export function setFull(options: SetFullOptions & { readonly settleMs?: number }
       wanted !== 'allow'
         ? 'every read showed all elements that were known to be in the set, and no others than were added'
         : 'the last reads showed all elements that were known to be in the set, and no others than were added',
+    isIrrevocable: (verdict) =>
+      verdict.details?.staleReads === 'convict' || hasFindings('unexpected', 'duplicated')(verdict),
     check(history) {
       const all = operationsOf(history);
       // A broadcast guarantees only eventual delivery.

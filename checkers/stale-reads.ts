@@ -30,6 +30,7 @@ export function allowStaleReads(linearizable: Checker, options: StaleReadOptions
   return {
     name: linearizable.name,
     summary: 'no acknowledged write is lost, and every read returns a value that was written',
+    isIrrevocable: () => true,
     async check(history, context) {
       const check = async (reads: ClassifiedReads): Promise<Verdict> => {
         let unknown: Verdict | undefined;

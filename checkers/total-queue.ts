@@ -1,5 +1,5 @@
 import type { Checker } from '../core/checker.ts';
-import { type Delivery, checkQueueDelivery } from './queue-account.ts';
+import { type Delivery, checkQueueDelivery, hasExtraElements } from './queue-account.ts';
 
 export interface QueueOptions {
   /** `at-least-once` allows duplicates, and `at-most-once` allows losses. Default: `exactly-once`. */
@@ -23,6 +23,7 @@ export function totalQueue({ delivery = 'exactly-once' }: QueueOptions = {}): Ch
   return {
     name: 'total-queue',
     summary: summaries[delivery],
+    isIrrevocable: hasExtraElements(delivery),
     check: (history) => checkQueueDelivery(history, options),
   };
 }

@@ -21,6 +21,7 @@ import { valueKey, formatValue } from './models/value.ts';
 export const uniqueIds: Checker = {
   name: 'unique-ids',
   summary: 'no identifier was handed out twice',
+  isIrrevocable: () => true,
   check(history) {
     const operations = operationsOf(history).filter(({ invoke }) => invoke.op === 'generate');
     const at = createEventTimeFormatter(operations);

@@ -1,5 +1,5 @@
 import type { Checker } from '../core/checker.ts';
-import { type Delivery, checkQueueDelivery } from './queue-account.ts';
+import { type Delivery, checkQueueDelivery, hasExtraElements } from './queue-account.ts';
 import type { QueueOptions } from './total-queue.ts';
 
 const summaries: Readonly<Record<Delivery, string>> = {
@@ -20,6 +20,7 @@ export function unorderedQueue({ delivery = 'exactly-once' }: QueueOptions = {})
   return {
     name: 'unordered-queue',
     summary: summaries[delivery],
+    isIrrevocable: hasExtraElements(delivery),
     check: (history) => checkQueueDelivery(history, options),
   };
 }

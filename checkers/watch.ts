@@ -26,6 +26,7 @@ export const watch: Checker = {
   name: 'watch',
   summary:
     'watchers received the same changes in the order in which they were made, none twice and none left out',
+  isIrrevocable: () => true,
   check(history) {
     const operations = operationsOf(history);
     const streams = [...groupByKey(operations).values()];

@@ -21,6 +21,8 @@ export interface CheckContext {
   readonly linearization?: 'all' | 'preview';
   /** @internal The whole history, if the checker is given a filtered one. It is used only to name anomalies. */
   readonly unfiltered?: History;
+  /** @internal The run is still going on, so only checkers with `isIrrevocable` apply. */
+  readonly isPrefix?: boolean;
   /** Ends the check early with `unknown`. */
   readonly signal?: AbortSignal;
   /** Called periodically with the completed fraction, from 0 to 1. */
@@ -35,6 +37,8 @@ export interface Checker {
   /** Whether the property may take time to hold; see `CheckerDefinition`. Default, for a custom checker that is a plain object: `true`. */
   readonly isEventual?: boolean;
   check(history: History, context?: CheckContext): Promise<Verdict> | Verdict;
+  /** @internal Whether no later event can excuse this invalid verdict. Absent if the checker cannot tell. */
+  readonly isIrrevocable?: (verdict: Verdict) => boolean;
   /** @internal Checks a history incrementally. Absent if the checker needs the whole history. */
   stream?(context?: CheckContext): CheckStream;
 }

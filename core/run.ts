@@ -81,6 +81,8 @@ export interface Plan {
   readonly logViolations?: readonly string[];
   /** Whether the run ends at the first violation. Default: false. */
   readonly failFast?: boolean;
+  /** Whether the workload ends soon after a violation that nothing later can excuse. Default: false. */
+  readonly stopsEarly?: boolean;
   /** Default: `safety`. */
   readonly mode?: Mode;
   /**

@@ -22,25 +22,32 @@ export interface SummaryOptions {
   readonly color?: boolean;
   /** Limits an invalid run to its verdict and explanation. Default: false. */
   readonly brief?: boolean;
+  /** Leaves out the first line, which has been printed already. Default: false. */
+  readonly omitsVerdict?: boolean;
+}
+
+/** Formats the verdict and its reason. */
+export function formatVerdictLine({ results }: Run, color: boolean): string {
+  const isMissed = results.valid === 'valid' && results.thresholds.some(({ met }) => !met);
+  const verdict = isMissed
+    ? paint('! VALID, but a threshold was missed', color ? 'unsure' : 'none')
+    : formatVerdictWord(results.valid, color);
+  return `${verdict}  ${oneLine(results.reason, 1000)}`;
 }
 
 /** Formats a run for the terminal: the verdict first, and the command that reproduces it last. */
 export function formatSummary(
   saved: Run,
-  { color = false, brief = false }: SummaryOptions = {},
+  { color = false, brief = false, omitsVerdict = false }: SummaryOptions = {},
 ): string {
   const run = withNodeNames(saved);
   const { plan, results } = run;
   const { valid } = results;
   const isBrief = brief && valid === 'invalid';
   const showsTables = !isBrief && results.stats.durationMs > 0;
-  const isMissed = valid === 'valid' && results.thresholds.some(({ met }) => !met);
-  const verdict = isMissed
-    ? paint('! VALID, but a threshold was missed', color ? 'unsure' : 'none')
-    : formatVerdictWord(valid, color);
   const about = `${shorten(plan.workload, 60)} on ${shorten(plan.system, 60)} (${formatWorld(plan.world)}, ${plural(plan.nodes, 'node')}, ${plural(plan.concurrency, 'client')})`;
   return [
-    `${verdict}  ${oneLine(results.reason, 1000)}`,
+    ...(omitsVerdict ? [] : [formatVerdictLine(run, color)]),
     ...bugNote(run),
     '',
     ...(valid === 'invalid' ? [] : formatExercised(run)),

@@ -32,7 +32,7 @@ import { createProgressMeter } from './progress.ts';
 import { listViolatedAssumptions } from './faults/violated-assumptions.ts';
 import { explainInterruption } from './phases/readiness.ts';
 import { createRecorder } from './recorder.ts';
-import { checkRecovery } from './phases/recovery.ts';
+import { checkRecovery, readBack } from './phases/recovery.ts';
 import type { Settling } from './phases/settle.ts';
 import { detectSplitBrain } from './phases/split-brain.ts';
 import { mustServeEverything } from './phases/final-checks/applicability.ts';
@@ -261,18 +261,18 @@ async function runPhases(
   monitor: Monitor,
 ): Promise<Execution> {
   const { test, cluster, recorder, observer, meter, stopConditions } = context;
-  const { mainEndNs, unissued, unhealed, stall, driver } = await runMainPhase(context);
+  const { mainEndNs, unissued, unhealed, stall, driver, isDecided } = await runMainPhase(context);
   const healing = await verifyHealingIfPossible(context, unhealed);
   const notRecovered = await waitUntilHealthy(context, unhealed);
   await context.workers.awaitLateResponses(stopConditions.signal);
-  const { phases, recovery, settling } = await checkRecovery(context, {
-    driver,
-    mainEndNs,
-    notRecovered,
-  });
+  const { phases, recovery, settling } = isDecided
+    ? await readBack(context, notRecovered)
+    : await checkRecovery(context, { driver, mainEndNs, notRecovered });
   const isHealed = unhealed === null && stopConditions.explainLostControl() === null;
   const splitBrain =
-    isHealed && phases.healing.status === 'failed' ? await detectSplitBrain(context) : undefined;
+    isHealed && !isDecided && phases.healing.status === 'failed'
+      ? await detectSplitBrain(context)
+      : undefined;
   const catchUp = stopConditions.violated()
     ? unfinished
     : finishPhase(await waitForReplicas(test, cluster, observer));
@@ -309,7 +309,7 @@ async function runPhases(
     areLinksIdle,
     stall,
     standbyRoles: observeStandbyRoles({ cluster, observer, traits: test.system.traits }),
-    cutShort: stopConditions.why(),
+    cutShort: isDecided ? 'ended at a violation (--full-run would continue)' : stopConditions.why(),
     invariantViolations: stopConditions.invariantViolations,
     thrown: cluster.thrown,
     ...monitoring,

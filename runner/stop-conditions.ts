@@ -1,6 +1,6 @@
 import type { HistoryEvent } from '../core/event.ts';
 import type { InvariantViolation, ReportedViolation } from '../core/invariant.ts';
-import { startLiveCheck } from './fail-fast.ts';
+import { startLiveCheck } from './live-check.ts';
 import type { Test, RunListener } from './test.ts';
 
 /** The conditions that can end a run early, and their state. */

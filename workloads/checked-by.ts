@@ -1,18 +1,12 @@
 import { defaultSettleMs } from '../checkers/final-reads.ts';
+import { hasFindings } from '../checkers/findings.ts';
 import { type CheckerEntry, type CheckerOptions, checkers } from '../checkers/index.ts';
 import { allowStaleReads } from '../checkers/stale-reads.ts';
 import type { Checker } from '../core/checker.ts';
 import { assertKnown } from '../core/nearest.ts';
-import type { Verdict } from '../core/verdict.ts';
 import type { Guarantee, Workload, WorkloadOptions } from '../core/workload.ts';
 
 export type Checking = Pick<Workload, 'checker' | 'checkerSpec' | 'guarantee'>;
-
-/** Returns a test of whether a checker found violations of any of these kinds. */
-function hasFindings(...kinds: readonly string[]): (verdict: Verdict) => boolean {
-  return ({ details = {} }) =>
-    kinds.some((kind) => ((details[kind] as { count?: number } | undefined)?.count ?? 0) > 0);
-}
 
 const always = (): boolean => true;
 

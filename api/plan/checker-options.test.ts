@@ -47,7 +47,6 @@ it.each([
   ['txn-list-append', '--consistency mostly', 'mostly'],
   ['register', '--stale-reads allow --settle soon', '--settle'],
   ['register', '--stale-reads allow --settle none', '--settle'],
-  ['register', '--stale-reads allow --fail-fast', 'leave out --fail-fast'],
 ])('%s %s is rejected before the run', (workload, commandLine, message) => {
   expect(() => planCommand(`${workload} ${commandLine}`)).toThrow(message);
 });

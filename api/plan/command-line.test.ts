@@ -60,6 +60,7 @@ const samples: Record<string, Sample> = {
   order: ['ignored', 'any'],
   failedCas: ['assert'],
   init: ['"it\'s"'],
+  fullRun: [null, 'register --world local'],
   threshold: ['p99<50ms'],
   logViolation: ['term \\d{1,3} went back', 'register --world=local'],
   expectedExit: ['--verbose is unknown'],

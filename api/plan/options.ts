@@ -1,5 +1,6 @@
 import { formatWorld } from '../../core/cluster.ts';
 import { intensities } from '../../core/nemesis.ts';
+import type { Plan } from '../../core/run.ts';
 import { getDefaultNodes } from '../../core/system.ts';
 import { transportSetting, defaultTransport } from '../../core/transport.ts';
 import { policies } from '../../bundled/protocols/balancer/pool.ts';
@@ -22,6 +23,14 @@ import {
 } from './plan-flags.ts';
 import { describeFallbacks } from './run-option.ts';
 import { defaultLoad } from './swarm-ranges.ts';
+
+const defaultTime = '30s';
+
+/** A simulation takes little time, and thresholds need undisturbed measurements of the whole run. */
+export function mayStopEarly({ world, timeMs, ops, thresholds, failFast }: Plan): boolean {
+  const hasDefaultLength = formatDuration(timeMs) === defaultTime && ops === 0;
+  return hasDefaultLength && world !== 'sim' && thresholds.length === 0 && failFast !== true;
+}
 
 /** The options of a run. Their order is that of a campaign's combinations and of the `reproduce` line. */
 export const runOptions = describeFallbacks({
@@ -116,7 +125,7 @@ export const runOptions = describeFallbacks({
     group: 'Workload',
     valueName: 'DURATION',
     description: 'Duration of the workload and the fault injection, such as 30s or 2m.',
-    fallback: '30s',
+    fallback: defaultTime,
     campaign: 'varied',
     format: ({ timeMs }) => formatDuration(timeMs),
   },
@@ -330,9 +339,17 @@ export const runOptions = describeFallbacks({
   failFast: {
     kind: 'switch',
     group: 'Execution',
-    description: 'Check the history during the run, and stop at the first violation.',
+    description: 'Stop at the first violation, also with --time or --ops and in the simulator.',
     campaign: 'none',
     format: ({ failFast }) => failFast,
+  },
+  fullRun: {
+    kind: 'switch',
+    excludes: ['failFast'],
+    group: 'Execution',
+    description: 'Continue after a violation. A run with --time or --ops does so by default.',
+    campaign: 'none',
+    format: (plan) => mayStopEarly(plan) && plan.stopsEarly !== true,
   },
   seed: {
     kind: 'number',

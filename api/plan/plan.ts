@@ -18,7 +18,7 @@ import { UsageError, messageOf } from '../../core/failure.ts';
 import { assertLoadBalancerSupported } from '../../worlds/load-balancer/compatibility.ts';
 import { hasSameDialect, listMissingOperations } from '../registry/workload-support.ts';
 import { type Parts, listSupportedWorkloads } from '../registry/parts.ts';
-import { type RunChoices, runOptions } from './options.ts';
+import { type RunChoices, mayStopEarly, runOptions } from './options.ts';
 import { parseGeography } from './geography.ts';
 import { computeTimeoutFactor, parseSetting, resolveSettings, scaleTimeouts } from './settings.ts';
 import { type Load, defaultLoad } from './swarm-ranges.ts';
@@ -109,8 +109,10 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     ...(options.invariants === 'off' ? { invariants: 'off' } : {}),
     ...(world === 'sim' ? planSimulation(seed, mode) : {}),
   };
+  const isFull = options.fullRun || (options.time ?? options.ops) !== undefined;
   const plan = {
     ...unchecked,
+    ...(!isFull && mayStopEarly(unchecked) && { stopsEarly: true }),
     ...planCheckerOptions({ workload, system }, { ...options, consistency }, unchecked),
   };
   assertFailFastSupported(plan, createChecker(plan, workload));
@@ -221,10 +223,9 @@ function assertWorkloadSupported(
 }
 
 function assertFailFastSupported(plan: Plan, checker: Checker): void {
-  if (plan.failFast !== true || checker.stream !== undefined) return;
-  const weakened = plan.checkerOptions?.staleReads === 'allow' ? ' with --stale-reads allow' : '';
+  if (plan.failFast !== true || checker.stream || checker.isIrrevocable) return;
   throw new UsageError(
-    `the workload "${plan.workload}"${weakened} needs the whole history; leave out --fail-fast`,
+    `the workload "${plan.workload}" needs the whole history; leave out --fail-fast`,
   );
 }
 

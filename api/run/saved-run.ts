@@ -46,6 +46,8 @@ export interface RunRequest extends TestRequest {
   readonly facts?: Readonly<Record<string, Json>>;
   /** The caller deletes the run if it is valid, so a valid run needs no reports. */
   readonly dropsValid?: boolean;
+  /** Called when the verdict is saved, before the run is explained and its reports are rendered. */
+  readonly onVerdict?: (run: Run) => void;
 }
 
 /** The content of `test.json`. */
@@ -97,6 +99,7 @@ function toFileName(system: string): string {
 export async function executeRun(request: RunRequest, listener: RunListener): Promise<ExecutedRun> {
   const recorded = await recordRun(request, listener);
   const { run, directory, problems } = recorded;
+  request.onVerdict?.(run);
   if (request.dropsValid === true && run.results.valid === 'valid') return recorded;
   const explained = await withRecords(run, directory, { signal: listener.signal });
   return {

@@ -41,6 +41,7 @@ export function linearizable(model: Model, options: LinearizableOptions = {}): C
     summary:
       'every operation took effect at one moment between its call and its return, ' +
       `as on one ${model.name}`,
+    isIrrevocable: () => true,
     async check(history, context = {}) {
       try {
         return await checkLinearizability(model, history, options, context);

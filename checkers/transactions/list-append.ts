@@ -47,6 +47,7 @@ export function listAppend({ consistency = defaultLevel }: ListAppendOptions = {
   return {
     name: 'list-append',
     summary: `the reads of the lists show no anomaly that ${level} forbids`,
+    isIrrevocable: () => true,
     check: (history, context = {}) =>
       runWithinLimits('list-append', context, checkListAppend(history, level, context)),
   };

@@ -26,6 +26,7 @@ import { type Work, runWithinLimits } from '../work.ts';
 export const longFork: Checker = {
   name: 'long-fork',
   summary: 'no two reads of a group of keys saw two writes in opposite orders',
+  isIrrevocable: () => true,
   check: (history, context = {}) => runWithinLimits('long-fork', context, checkLongFork(history)),
 };
 

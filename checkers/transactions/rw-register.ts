@@ -84,6 +84,7 @@ export function rwRegister(options: RwRegisterOptions = {}): Checker {
   return {
     name: 'rw-register',
     summary: `one order of the transactions explains every read of the registers as ${level} demands`,
+    isIrrevocable: () => true,
     check(history, context = {}) {
       const { maxSteps: steps = defaultCycleSteps } = context;
       const work = checkRwRegister(history, { level, init, assumed, steps, lacksRealTime });

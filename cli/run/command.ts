@@ -66,19 +66,26 @@ export default class Run extends BaseCommand {
     );
     const { args, flags, blame } = line;
     const { verify, junit, markdown, quiet, verbose, json: _, ...options } = flags;
-    const { run } = await import('../../api/run/run.ts');
+    const { createRunRequest } = await import('../../api/run/run.ts');
+    const { cleanAndRun } = await import('../../api/run/run-result.ts');
     const { assertVerifiable } = await import('../../api/run/verify.ts');
     const { validateOutputPaths } = await import('../shared/ci/output-files.ts');
-    const { outputRun } = await import('./output.ts');
+    const { formatVerdict, outputRun } = await import('./output.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const { describeRun } = await import('../shared/progress-line.ts');
     if (verify) assertVerifiable(String(options.world));
     await validateOutputPaths({ junit, markdown });
     const finished = await withProgress(
       { quiet: quiet || this.jsonEnabled(), describe: describeRun },
-      (progress) => run({ ...options, workload: args.workload, ...progress }).catch(blame),
+      (progress) =>
+        createRunRequest({ ...options, workload: args.workload, onNote: progress.onNote })
+          .then((request) =>
+            cleanAndRun({ ...request, onVerdict: (run) => this.say(formatVerdict(run)) }, progress),
+          )
+          .catch(blame),
     );
-    const outcome = await outputRun(finished, { verify, junit, markdown, quiet, verbose });
+    const output = { verify, junit, markdown, quiet, verbose };
+    const outcome = await outputRun(finished, output, { omitsVerdict: true });
     const isChosen = isSpecified(line, 'system');
     return this.finish(isChosen ? outcome : warnOfIgnoredSystem(outcome, '--system'));
   }

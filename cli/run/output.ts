@@ -5,7 +5,7 @@ import type { Run } from '../../core/run.ts';
 import { junit } from '../../reports/junit.ts';
 import { markdown } from '../../reports/markdown.ts';
 import { createNodeNamer, withNodeNames } from '../../reports/node-names.ts';
-import { formatSummary } from '../../reports/summary.ts';
+import { formatSummary, formatVerdictLine } from '../../reports/summary.ts';
 import { publishToGitHub } from '../shared/ci/github.ts';
 import { runNotices } from '../shared/ci/notices.ts';
 import { writeFiles } from '../shared/ci/output-files.ts';
@@ -14,15 +14,21 @@ import type { CommandOutcome } from '../shared/outcome.ts';
 import type { OutputFlagValues } from './flags.ts';
 import { runJson } from './run-json.ts';
 
+/** Formats the first line of a run's output. */
+export function formatVerdict(run: Run): string {
+  return formatVerdictLine(withNodeNames(run), wantsColor());
+}
+
 /** Writes a run's CI files and annotations, and returns its terminal output and exit code. */
 export async function outputRun(
   { run, problems, interrupted, exitCode }: RunResult,
   flags: OutputFlagValues,
+  { omitsVerdict = false } = {},
 ): Promise<CommandOutcome> {
   const unwritten = await writeCiOutput(withNodeNames(run), flags);
   const verified = flags.verify && !interrupted ? [await verifyRun(run)] : [];
   const text = [
-    formatSummary(run, { color: wantsColor(), brief: !flags.verbose }),
+    formatSummary(run, { color: wantsColor(), brief: !flags.verbose, omitsVerdict }),
     ...formatKeptCluster(run),
     ...verified,
     ...problems,

@@ -6,6 +6,7 @@ import { createFaultLoop } from '../faults/fault-loop.ts';
 import { warnOfIdleLinks } from '../faults/link-use.ts';
 import { Pace } from '../faults/pace.ts';
 import { UpdatesInFlight } from '../faults/updates-in-flight.ts';
+import { watchForViolation } from '../live-check.ts';
 import { listExitedByDesign } from '../monitor.ts';
 import type { RunContext } from '../run-context.ts';
 import { stabilizeNetwork } from './replica-catch-up.ts';
@@ -23,11 +24,13 @@ export interface MainPhase {
   /** Set if a fault waited in vain for the system to serve. */
   readonly stall: string | undefined;
   readonly driver: WorkloadDriver;
+  /** Whether a violation in the history ended the phase. */
+  readonly isDecided: boolean;
 }
 
 /**
- * Runs the workload under faults until the time, the operation limit or the user ends it, then
- * heals the faults.
+ * Runs the workload under faults until the time, the operation limit, a violation or the user ends
+ * it, then heals the faults.
  */
 export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   const { test, cluster, recorder, observer, workers, meter, stopConditions, listener } = context;
@@ -66,6 +69,15 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
     signal: ended.signal,
     say: (line) => listener.onNote?.(line),
   }).catch(() => undefined);
+  // A checker that throws does so again in the final check.
+  const watching = watchForViolation(test, recorder, ended.signal).catch(() => false);
+  let isDecided = false;
+  void watching.then((isViolated) => {
+    if (!isViolated || ended.signal.aborted) return;
+    isDecided = true;
+    listener.onNote?.('found a violation; healing and reading back (--full-run would continue)');
+    stop();
+  });
   const injecting = faults.run();
   // A fault that cannot be healed ends the run: nothing after it could be checked.
   injecting.catch(stop);
@@ -93,7 +105,8 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   const mainEndNs = main.value;
   const dueNs = Math.min(mainEndNs, plan.timeMs * 1e6);
   const unissued = plan.rate > 0 && plan.ops === 0 ? source.overdue(dueNs) : 0;
-  return { mainEndNs, unissued, unhealed: healed.value, stall: trackers?.pace.stall, driver };
+  const stall = trackers?.pace.stall;
+  return { mainEndNs, unissued, unhealed: healed.value, stall, driver, isDecided };
 }
 
 /** Schedules and replays keep their times and targets. So does the simulator, which is never slow. */

@@ -16,6 +16,7 @@ import {
   chooseSettling,
   isStuck,
   readFinalState,
+  readWithoutDeadline,
   settleBeforeRestart,
 } from './settle.ts';
 import type { RunContext } from '../run-context.ts';
@@ -94,6 +95,22 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
   const recovery = createVerdict(context, { resumed, reads, restarted, settling });
   const resume = finishPhase(recovery.valid === 'valid' ? null : recovery.summary);
   return { phases: listPhases({ resume, finalReads }), recovery, settling };
+}
+
+/**
+ * After a violation, only reads every key, which tells loss from lag. The recovery check remains
+ * unfinished, so the run cannot be valid.
+ */
+export async function readBack(
+  context: RunContext,
+  notRecovered: string | null,
+): Promise<Recovery> {
+  context.meter.enter('final', context);
+  // Convergence cannot change the verdict, but the late elements of a queue would count as missing.
+  const read = context.test.workload.finalGenerator ? readFinalState : readWithoutDeadline;
+  const { reads } = await read(context, notRecovered === null);
+  const finalReads = finishPhase(describeUnread(reads));
+  return { phases: { healing: finishPhase(notRecovered), resume: unfinished, finalReads } };
 }
 
 /** Nodes that keep their data in memory are expected to lose it if all of them stop. */

@@ -42,12 +42,18 @@ const maxIntervalMs = 2000;
  * Runs the workload's final operations and reads every key on every node. If the plan has a
  * deadline, repeats that until the checker accepts the result or the deadline has passed.
  */
-export async function readFinalState(context: RunContext, retry: boolean): Promise<FinalState> {
+export function readFinalState(context: RunContext, retry: boolean): Promise<FinalState> {
+  const settleMs = context.test.plan.checkerOptions?.settleMs;
+  if (settleMs === undefined) return readWithoutDeadline(context, retry);
+  return pollUntilSettled(context, { settleMs, retry, isFinal: () => true });
+}
+
+/** Reads the final state, and once more if the replicas may lag. */
+export async function readWithoutDeadline(
+  context: RunContext,
+  retry: boolean,
+): Promise<FinalState> {
   const { test, meter, recorder, stopConditions } = context;
-  const settleMs = test.plan.checkerOptions?.settleMs;
-  if (settleMs !== undefined) {
-    return pollUntilSettled(context, { settleMs, retry, isFinal: () => true });
-  }
   meter.say('reading every key on every node');
   await runFinalOperations(context, retry);
   const reads = await readKeysOnEveryNode(context, { stage: 'recovery', retry });

@@ -38,6 +38,7 @@ interface Findings {
 export const kafkaChecker: Checker = {
   name: 'kafka',
   summary: 'every poll returned all messages from its offset on, in one order that never changed',
+  isIrrevocable: () => true,
   check(history) {
     const operations = operationsOf(history);
     const findings: Findings = {
