@@ -95,7 +95,7 @@ export type {
   StartingNode,
   Target,
 } from './systems/custom/peer.ts';
-export { type DatabaseOptions, postgres, redis } from './systems/databases/roles.ts';
+export { type DatabaseOptions, mysql, postgres, redis } from './systems/databases/roles.ts';
 export { secret } from './systems/custom/secret.ts';
 export { program } from './systems/custom/clients/program.ts';
 export {

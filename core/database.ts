@@ -2,10 +2,10 @@ import type { Address, Node } from './cluster.ts';
 import { assertRunning } from './incarnation.ts';
 import type { NodeId } from './node-id.ts';
 
-/** A role that `postgres()` or `redis()` defines. */
+/** A role that `postgres()`, `mysql()` or `redis()` defines. */
 export interface Database {
   readonly role: string;
-  readonly protocol: 'postgres' | 'redis';
+  readonly protocol: 'postgres' | 'mysql' | 'redis';
   /** The node that dtest starts, or the address of a server that the user started. */
   readonly server: NodeId | Address;
   /** Returns the URL for a client that reaches the server at this address. */

@@ -7,7 +7,7 @@
  */
 import type { NodeId } from './node-id.ts';
 
-export type StatementProtocol = 'postgres' | 'redis' | 'http';
+export type StatementProtocol = 'postgres' | 'mysql' | 'redis' | 'http';
 
 /** `failed`: the server rejects statements until the transaction ends. HTTP is always `idle`. */
 export type TransactionState = 'idle' | 'open' | 'failed';
@@ -25,8 +25,8 @@ export interface StatementRoute {
 }
 
 /**
- * One request that has one reply: a Redis command, an HTTP request, or a PostgreSQL query. A query
- * is a simple query or everything up to a Sync, so it may hold several SQL commands.
+ * One request that has one reply: a Redis command, an HTTP request, or an SQL query. In PostgreSQL,
+ * that is a simple query or everything up to a Sync. A query may hold several SQL commands.
  *
  * The handshake of a connection, which has its credentials, is not a statement. Neither is a
  * query that only prepares or describes, or a subscription. Texts are masked, then truncated.
@@ -45,12 +45,46 @@ export interface Statement extends StatementRoute {
   readonly shape: string;
   /** The values that the text does not show: the bound parameters of a query, or an HTTP body. */
   readonly parameters: readonly (string | null)[];
+  readonly access: StatementAccess;
   /** The state of its connection before it. */
   readonly transaction: TransactionState;
   /** The failures that a real server could answer it with, at each moment. */
   readonly failures: Readonly<Record<StatementMoment, readonly StatementFailure[]>>;
   /** Whether it is an HTTP request that the proxy holds completely. */
   readonly canDuplicate: boolean;
+}
+
+/** Stands for all tables or keys. A statement that is not understood writes it. */
+export const everything = '*';
+
+/** What a statement does, as far as its text shows. Triggers, cascades and views are not visible. */
+export interface StatementAccess {
+  /** `SELECT FOR UPDATE`, `COMMIT`, `HSET`, `POST`. */
+  readonly verb: string;
+  /** The main table, the first key or the path. It may be empty. */
+  readonly target: string;
+  /** The beginning of the WHERE clause, with its values: `id = 17`. It may be empty. */
+  readonly condition: string;
+  /** Tables without their schema, or keys. An HTTP request reads or writes everything. */
+  readonly reads: readonly string[];
+  /** COMMIT and EXEC have those of their transaction, which they make visible. */
+  readonly writes: readonly string[];
+  readonly locks: readonly string[];
+}
+
+type Accessor = Pick<Statement, 'callee' | 'access'>;
+
+/** Whether the order of two statements may matter: one writes or locks what the other uses. */
+export function isConflicting(one: Accessor, other: Accessor): boolean {
+  if (one.callee !== other.callee) return false;
+  return affects(one.access, other.access) || affects(other.access, one.access);
+}
+
+function affects({ writes, locks }: StatementAccess, other: StatementAccess): boolean {
+  const used = [...other.reads, ...other.writes, ...other.locks];
+  return [...writes, ...locks].some((name) =>
+    used.some((each) => each === name || each === everything || name === everything),
+  );
 }
 
 export interface StatementReply {
@@ -60,6 +94,10 @@ export interface StatementReply {
   readonly rows?: number;
   /** The SQLSTATE, the first word of a Redis error, or an HTTP status of 400 or more. */
   readonly error?: string;
+  /** Whether it changed data or may have, even if that is not committed yet. */
+  readonly hasChanged: boolean;
+  /** Whether a change became durable, or an effect such as a POST request left the caller. */
+  readonly isCommitPoint: boolean;
   /** The state of the connection after the statement. */
   readonly transaction: TransactionState;
 }
@@ -68,13 +106,14 @@ export interface StatementReply {
 export type StatementMoment = 'before' | 'after';
 
 /**
- * - `failover`: PostgreSQL ends the session with 57P01. Redis answers LOADING, only `before`. An
+ * - `failover`: an SQL server ends the session. Redis answers LOADING or NOSCRIPT, only `before`. An
  *   HTTP gateway answers 503 `before`, and 502 `after`.
- * - `conflict`, only `before`: PostgreSQL fails with 40001, and a Redis EXEC after WATCH returns nil.
+ * - `conflict`, only `before`: a serialization failure or a deadlock, or nil from EXEC after WATCH.
+ * - `read-only`, only `before`: Redis has become a replica, and refuses the connection's writes.
  *
  * The server's transaction is aborted or rolled back, as it would be by the real error.
  */
-export type StatementFailure = 'failover' | 'conflict';
+export type StatementFailure = 'failover' | 'conflict' | 'read-only';
 
 /** What a proxy does in place of passing a statement or its reply on at once. */
 export type StatementAction =
@@ -127,7 +166,7 @@ export interface StatementInterceptor {
 export interface StatementConnection extends StatementRoute {
   readonly id: number;
   readonly transaction: TransactionState;
-  /** PostgreSQL's process ID, as in `pg_stat_activity` and `pg_blocking_pids`. */
+  /** PostgreSQL's process ID, as in `pg_stat_activity`, or MySQL's connection ID. */
   readonly backendPid?: number;
   /** The intercepted statement in progress. It is held at a moment, or the server has it (`sent`). */
   readonly pending?: { readonly statement: Statement; readonly phase: StatementMoment | 'sent' };

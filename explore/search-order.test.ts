@@ -15,6 +15,7 @@ function createStatement(text: string, fields: Partial<Statement> = {}): Stateme
     text,
     shape: text.replaceAll(/\d+/g, '?'),
     parameters: [],
+    access: { verb: '', target: '', condition: '', reads: [], writes: [], locks: [] },
     transaction: 'idle',
     failures: { before: [], after: [] },
     canDuplicate: false,
@@ -95,11 +96,18 @@ describe('a position', () => {
     const positions = create();
     const poll = (rows: number): readonly string[] => [
       positions.countAfter(createStatement('DELETE FROM jobs'), {
+        hasChanged: false,
+        isCommitPoint: false,
         summary: '',
         rows,
         transaction: 'open',
       }).name,
-      positions.countAfter(createStatement('COMMIT'), { summary: '', transaction: 'idle' }).name,
+      positions.countAfter(createStatement('COMMIT'), {
+        hasChanged: false,
+        isCommitPoint: false,
+        summary: '',
+        transaction: 'idle',
+      }).name,
     ];
     for (let count = 0; count < polls; count++) poll(0);
     expect(poll(1)).toEqual([

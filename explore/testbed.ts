@@ -109,15 +109,13 @@ export class Testbed implements AsyncDisposable {
     this.needsReset = false;
   }
 
-  /** Asks PostgreSQL whether a statement waits for a lock. */
+  /** Asks an SQL server whether a statement waits for a lock. */
   async waitsForLock({ connection, callee }: Statement): Promise<boolean> {
     const pid = this.proxies.listBusyConnections().find(({ id }) => id === connection)?.backendPid;
     const client = this.roles.find(({ name }) => name === this.getRole(callee))?.database?.client;
-    if (pid === undefined || client === undefined) return false;
-    const sql = 'SELECT FROM unnest(pg_blocking_pids($1))';
-    // A pooler invents process IDs, and other servers lack the function. The wait then counts as a stall.
-    const rows = (await client.query(sql, [pid]).catch(() => [])) as readonly unknown[];
-    return rows.length > 0;
+    if (pid === undefined || client?.waitsForLock === undefined) return false;
+    // A pooler invents process IDs, and a user may lack the privilege. The wait then counts as a stall.
+    return client.waitsForLock(pid).catch(() => false);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -17,6 +17,7 @@ export function findStatementAction(
       return { kind: 'close' };
     case 'failover':
     case 'conflict':
+    case 'read-only':
       return failures[moment].includes(fault) ? { kind: 'fail', failure: fault } : undefined;
     case 'duplicate':
       return moment === 'before' && canDuplicate ? { kind: 'duplicate' } : undefined;

@@ -12,7 +12,7 @@ const effects: Readonly<Record<string, string>> = {
   reset: 'loses connections (RST) at statements',
   fin: 'loses connections (FIN) at statements',
   failover: 'gets failover errors at statements',
-  conflict: 'gets serialization conflicts at statements',
+  conflict: 'gets conflicts or deadlocks at statements',
   delay: 'is delayed at statements',
   kill: 'killed at a statement',
   pause: 'paused at a statement',
@@ -25,7 +25,7 @@ const idleCloseDelayMs = 20;
 /** A transaction of five statements has ten moments. */
 const maxSkippedMoments = 9;
 
-const mechanisms = { local: 'a proxy that knows PostgreSQL, Redis and HTTP/1.1' };
+const mechanisms = { local: 'a proxy that knows PostgreSQL, MySQL, Redis and HTTP/1.1' };
 
 /** Disturbs the calls of one node, each time before a statement is sent or after it took effect. */
 export const statement: Nemesis = {

@@ -1,3 +1,4 @@
+// cspell:ignore uselibpqcompat processlist RLIKE
 import type { Pool } from 'pg';
 import { mutex } from '../../core/concurrent/mutex.ts';
 import type { Database } from '../../core/database.ts';
@@ -8,15 +9,19 @@ import { type Redis, openRedis } from './redis-connection.ts';
 export interface DatabaseClient extends AsyncDisposable {
   /** Resolves with the rows of an SQL statement, or with the reply to a Redis command. */
   query(statement: string, parameters?: readonly unknown[]): Promise<unknown>;
+  waitsForLock?(backendPid: number): Promise<boolean>;
 }
 
 export function openDatabase(protocol: Database['protocol'], url: string): DatabaseClient {
+  if (protocol === 'mysql') return openMysqlPool(url);
   return protocol === 'postgres' ? openPostgresPool(url) : openRedisConnection(new URL(url));
 }
 
 const connectTimeoutMs = 30_000;
 
-function openPostgresPool(connectionString: string): DatabaseClient {
+function openPostgresPool(url: string): DatabaseClient {
+  // As in libpq, `require` encrypts without verifying the certificate.
+  const connectionString = url.replace(/[?&]sslmode=require\b/, '$&&uselibpqcompat=true');
   const opened = import('pg').then(({ default: library }): Pool => {
     const pool = new library.Pool({ connectionString, connectionTimeoutMillis: connectTimeoutMs });
     // The pool replaces a broken connection.
@@ -27,6 +32,33 @@ function openPostgresPool(connectionString: string): DatabaseClient {
       const results = await (await opened).query(statement, [...parameters]);
       // A script has one result for each statement.
       return [results].flat().at(-1)?.rows;
+    },
+    async waitsForLock(pid) {
+      const sql = 'SELECT FROM unnest(pg_blocking_pids($1))';
+      return (await (await opened).query(sql, [pid])).rows.length > 0;
+    },
+    [Symbol.asyncDispose]: async () => (await opened).end(),
+  };
+}
+
+function openMysqlPool(uri: string): DatabaseClient {
+  const options = { uri, connectTimeout: connectTimeoutMs, multipleStatements: true };
+  const opened = import('mysql2/promise').then(({ createPool }) => createPool(options));
+  const query = async (statement: string, parameters: readonly unknown[] = []) => {
+    const [result, fields] = await (await opened).query(statement, [...parameters]);
+    // A script has one result for each statement, and one list of fields or none.
+    const rows = [fields].flat()[0]?.name === undefined ? [result].flat().at(-1) : result;
+    return (Array.isArray(rows) ? rows : []) as Record<string, unknown>[];
+  };
+  return {
+    query,
+    async waitsForLock(id) {
+      // The table `innodb_trx` is a cache, which frequent reads keep from being refreshed.
+      const [engine] = await query('SHOW ENGINE INNODB STATUS');
+      const waiting = new RegExp(`^---TRANSACTION.*\n.*\nLOCK WAIT.*\n\\w+ thread id ${id},`, 'm');
+      const sql = 'SELECT 1 FROM information_schema.processlist WHERE id = ? AND state RLIKE ?';
+      if (waiting.test(String(engine?.Status))) return true;
+      return (await query(sql, [id, '^(User|Waiting for .*) lock$'])).length > 0;
     },
     [Symbol.asyncDispose]: async () => (await opened).end(),
   };

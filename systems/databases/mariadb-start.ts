@@ -1,5 +1,6 @@
 import type { StartingNode } from '../custom/peer.ts';
 import { database, user } from './mariadb-connection.ts';
+import { runAs } from './postgresql-server.ts';
 
 /** Where Debian, RPM and source packages install the Galera library. */
 const galeraDirectories = [
@@ -11,7 +12,6 @@ const galeraDirectories = [
 ];
 
 /**
- * The server refuses to run as root, and its user cannot enter every directory of root's.
  * Initialization may be killed midway, so the data directory is renamed into place only when
  * complete.
  *
@@ -36,12 +36,7 @@ if grep -q ^wsrep_on my.cnf; then
 fi
 # The copying asks who the others are, though no name server answers where they are alone.
 export RES_OPTIONS='timeout:1 attempts:1'
-as=
-if [ "$(id -u)" = 0 ]; then
-  chown -R mysql .
-  entry='--inh-caps=+dac_override --ambient-caps=+dac_override'
-  as="setpriv --reuid=mysql --regid=mysql --clear-groups $entry env HOME=/tmp"
-fi
+${runAs('mysql')}
 server="$as mariadbd --defaults-file=$PWD/my.cnf"
 if [ "$2" = 0 ] && [ ! -e data ]; then
   rm -rf new
@@ -51,7 +46,7 @@ if [ "$2" = 0 ] && [ ! -e data ]; then
 fi
 [ "$3" = 1 ] && exec $server
 mkdir -p data
-[ "$(id -u)" = 0 ] && chown mysql data
+[ "$(id -u)" = 0 ] && chown $owner data
 if [ "$2" = 0 ] && [ ! -e data/grastate.dat ]; then $server --wsrep-new-cluster; fi
 while :; do
   rm -f recovery.log

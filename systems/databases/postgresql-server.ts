@@ -13,37 +13,40 @@ export const accessRules = [
   'host replication all all trust',
 ].join('\n');
 
-/**
- * Sets `$as`. The server refuses to run as root, and its user cannot enter every directory of
- * root's.
- */
-export const asPostgres = `
-for bin in /usr/lib/postgresql/*/bin; do PATH=$bin:$PATH; done
+/** Sets `$as`. A server refuses to run as root, and its user cannot enter every directory of root's. */
+export const runAs = (owner: string, options = ''): string => `
 as=
 if [ "$(id -u)" = 0 ]; then
-  owner=postgres
-  id postgres >/dev/null 2>&1 || owner=nobody
+  owner=${owner}
+  id $owner >/dev/null 2>&1 || owner=nobody
   chown -R $owner .
-  entry='--inh-caps=+dac_override --ambient-caps=+dac_override'
+  entry='--inh-caps=+dac_override --ambient-caps=+dac_override ${options}'
   as="setpriv --reuid=$owner --regid=$(id -g $owner) --clear-groups $entry env HOME=/tmp"
 fi`;
+
+/** Prefers the server on PATH to Debian's. */
+export const asPostgres = `
+command -v postgres >/dev/null || for bin in /usr/lib/postgresql/*/bin; do PATH=$bin:$PATH; done
+${runAs('postgres')}`;
 
 /**
  * Initialization may be killed midway, so the data directory is renamed into place only when
  * complete. The first node initializes the data. The others, and a demoted primary, copy it from
  * the primary.
  */
-export function createStartScript(user: string, initdbOptions = ''): string {
+export function createStartScript(user: string, initdbOptions = '--locale=C'): string {
   return `
 cd "$1" || exit
 ${asPostgres}
+# On macOS, the server exits without a valid locale. The C locale folds only ASCII letters.
+export LC_ALL=$(locale -a | grep -ixE -m 1 '(C|en_US).utf-?8' || echo C)
 # After a kill its children go on for a moment, and no other server may start meanwhile.
 while [ -e data ] && ls -l /proc/[0-9]*/cwd 2>/dev/null | grep -q "$PWD/data$"; do sleep 0.1; done
 if grep -qs ${demoted} data/postgresql.auto.conf; then rm -rf old; mv data old; fi
 while [ ! -e data ]; do
   rm -rf new
   if [ "$2" = 0 ] && [ ! -e old ]; then
-    $as initdb -D new -U ${user} --auth=trust -E UTF8 --locale=C ${initdbOptions} >initdb.log && mv new data || exit
+    $as initdb -D new -U ${user} --auth=trust -E UTF8 ${initdbOptions} >initdb.log && mv new data || exit
   else
     $as pg_basebackup -d "$3" -U ${user} -D new -R -X stream -c fast && mv new data || sleep 0.2
   fi

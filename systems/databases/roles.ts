@@ -1,14 +1,17 @@
-// `postgres()` and `redis()`. Every system file loads this module, so the drivers load on demand.
-import { existsSync, readdirSync } from 'node:fs';
+// The database roles. Every system file loads this module, so the drivers load on demand.
+// cspell:ignore mysqlx securebits
+import { globSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { delimiter, join, resolve } from 'node:path';
 import type { Address } from '../../core/cluster.ts';
 import { assertKnown } from '../../core/nearest.ts';
 import type { DatabaseEngine, RoleDefinition } from '../custom/definition.ts';
-import { accessRules, createStartScript, listServerArguments } from './postgresql-server.ts';
+import { toRoleEndpoint } from '../custom/database-role.ts';
+import type { RoleEndpoint } from '../custom/peer.ts';
+import { accessRules, createStartScript, listServerArguments, runAs } from './postgresql-server.ts';
 import { createRedisCommand } from './redis/command.ts';
 
-/** The options of `postgres` and `redis`. */
+/** The options of `postgres`, `mysql` and `redis`. */
 export interface DatabaseOptions {
   /**
    * The URL of a server that you started, for example with Testcontainers. dtest never clears, stops
@@ -16,11 +19,11 @@ export interface DatabaseOptions {
    */
   readonly url?: string;
   /**
-   * Runs once, before the other roles start: a function that receives the server's URL, or for
-   * PostgreSQL the path of an SQL file. Default: none.
+   * Runs once, before the other roles start: a function that receives the server's URL, host and
+   * port, or the path of an SQL file. Default: none.
    */
-  readonly setup?: string | ((database: { readonly url: string }) => unknown);
-  /** The Debian-based image for `--world docker`. Default: `postgres:15` or `redis:7.0`. */
+  readonly setup?: string | ((database: RoleEndpoint) => unknown);
+  /** The Debian-based image for `--world docker`. Default: `postgres:15`, `mariadb:10.11` or `redis:7.0`. */
   readonly image?: string;
 }
 
@@ -30,23 +33,55 @@ export function postgres(options: DatabaseOptions = {}): RoleDefinition {
   return createRole(options, {
     protocol: 'postgres',
     schemes: ['postgres:', 'postgresql:'],
-    defaultUrl: 'postgres://postgres@localhost:5432/postgres',
+    defaultUrl: 'postgresql://postgres@localhost:5432/postgres?sslmode=disable',
     defaultImage: 'postgres:15',
     debianPackage: 'postgresql',
     homebrewFormula: 'postgresql',
     program: 'initdb',
-    listDirectories: () => listSubdirectories('/usr/lib/postgresql').map((at) => join(at, 'bin')),
+    directory: '/usr/lib/postgresql/*/bin',
     files: { 'access.conf': accessRules },
-    command: (node) => [
-      'sh',
-      '-c',
-      start,
-      'sh',
-      node.dataDir,
-      '0',
-      '',
-      ...listServerArguments(node),
-    ],
+    command(node) {
+      // As by default, a statement goes on after its caller has died.
+      const settings = listServerArguments(node, { client_connection_check_interval: '0' });
+      return ['sh', '-c', start, 'sh', node.dataDir, '0', '', ...settings];
+    },
+  });
+}
+
+/** Initialization may be killed midway, so the data directory is renamed into place when complete. */
+const startMysql = `
+cd "$1" || exit
+# MariaDB looks for its files with access(2), which otherwise ignores capabilities.
+${runAs('mysql', '--securebits=+no_setuid_fixup')}
+PATH=$PATH:/usr/sbin
+server=$(command -v mysqld || command -v mariadbd)
+export TMPDIR="$PWD"
+options='--no-defaults --skip-name-resolve --loose-innodb-log-file-size=16M'
+case $("$server" --version) in
+  *MariaDB*) install="mariadb-install-db $options --auth-root-authentication-method=normal --skip-test-db" ;;
+  *) install="mysqld $options --initialize-insecure" ;;
+esac
+[ -e data ] || { rm -rf new && $as $install --datadir="$PWD/new" && mv new data; } || exit
+exec $as "$server" $options --datadir="$PWD/data" --init-file="$PWD/init.sql" --socket=db.sock \
+  --bind-address="$2" --port="$3" --character-set-server=utf8mb4 --skip-log-bin --loose-mysqlx=OFF`;
+
+const initializeMysql = `CREATE DATABASE IF NOT EXISTS app;
+CREATE USER IF NOT EXISTS root@'%';
+GRANT ALL ON *.* TO root@'%' WITH GRANT OPTION;`;
+
+/** Defines a role that is a MySQL or MariaDB server. Other roles find it at `roles.NAME.url`. */
+export function mysql(options: DatabaseOptions = {}): RoleDefinition {
+  return createRole(options, {
+    protocol: 'mysql',
+    schemes: ['mysql:', 'mariadb:'],
+    defaultUrl: 'mysql://root@localhost:3306/app',
+    defaultImage: 'mariadb:10.11',
+    debianPackage: 'mariadb-server',
+    homebrewFormula: 'mysql',
+    program: '{mysqld,mariadbd}',
+    directory: '/usr/sbin',
+    files: { 'init.sql': initializeMysql },
+    command: ({ dataDir, host, port }) => ['sh', '-c', startMysql, 'sh', dataDir, host, `${port}`],
   });
 }
 
@@ -63,7 +98,6 @@ export function redis(options: DatabaseOptions = {}): RoleDefinition {
     debianPackage: 'redis-server',
     homebrewFormula: 'redis',
     program: 'redis-server',
-    listDirectories: () => [],
     files: {},
     command: (node) => createRedisCommand(node, node.dataDir, 'always'),
   });
@@ -78,8 +112,8 @@ interface Product extends Required<Pick<RoleDefinition, 'command' | 'files'>> {
   readonly debianPackage: string;
   readonly homebrewFormula: string;
   readonly program: string;
-  /** Where the program may be, besides `PATH`. */
-  readonly listDirectories: () => readonly string[];
+  /** Where the program may be, besides `PATH`. Both are glob patterns. */
+  readonly directory?: string;
 }
 
 function createRole(options: DatabaseOptions, product: Product): RoleDefinition {
@@ -101,18 +135,31 @@ function createRole(options: DatabaseOptions, product: Product): RoleDefinition 
     ping: (at) => run(at, protocol === 'redis' ? 'PING' : 'SELECT 1'),
     async setUp(at, directory) {
       if (typeof setup !== 'string') {
-        await setup?.({ url: at });
+        await setup?.(toRoleEndpoint(parseServerAddress(at, product), at));
         return;
       }
-      const script = await readFile(resolve(directory, setup), 'utf8');
+      const text = await readFile(resolve(directory, setup), 'utf8');
       // pg_dump frames its output with these commands of psql.
-      await run(at, script.replaceAll(/^\uFEFF|^\\(?:un)?restrict \w+\r?$/gm, ''));
+      const script = text.replaceAll(/^\uFEFF|^\\(?:un)?restrict \w+\r?$/gm, '');
+      if (protocol !== 'postgres' || !(await runPsql(at, script, setup))) await run(at, script);
     },
   };
   const common = { kind: 'server', clients: false, database } as const;
   if (url !== undefined) return { ...common, nodes: 0 };
   const ready = (node: Address) => database.ping(database.formatUrl(node));
   return { ...common, nodes: 1, command, env: {}, files, ready };
+}
+
+/** Unlike a single query, psql runs any dump or migration. Returns false if it is missing or cannot connect. */
+async function runPsql(at: string, input: string, name: string): Promise<boolean> {
+  const { execa } = await import('execa');
+  const url = new URL(at);
+  const env = { PGPASSWORD: decodeURIComponent(url.password), PGCLIENTENCODING: 'UTF8' };
+  url.password = '';
+  const flags = ['-Xqw', '--set=ON_ERROR_STOP=1', '--file=-', url.href];
+  const { exitCode, stderr } = await execa('psql', flags, { input, env, reject: false });
+  if (exitCode === 3) throw new Error(stderr.replaceAll('psql:<stdin>', name));
+  return exitCode === 0;
 }
 
 function parseServerAddress(text: string, { protocol, schemes, defaultUrl }: Product): Address {
@@ -135,15 +182,14 @@ function replaceAddress(text: string, { host, port }: Address): string {
 
 function checkInstalled(product: Product): string | null {
   const { protocol, program, debianPackage, homebrewFormula } = product;
-  const directories = [...(process.env.PATH ?? '').split(delimiter), ...product.listDirectories()];
-  if (directories.some((directory) => existsSync(join(directory, program)))) return null;
+  const directories = [
+    ...(process.env.PATH ?? '').split(delimiter),
+    product.directory ?? [],
+  ].flat();
+  if (globSync(directories.map((directory) => join(directory, program))).length > 0) return null;
   return (
     `expected the program ${program} on PATH for ${protocol}(), but it was not found. Install it ` +
-    `(apt-get install ${debianPackage}, or brew install ${homebrewFormula}), use --world docker, ` +
+    `(apt-get install ${debianPackage}, or brew install ${homebrewFormula}), ` +
     `or pass the URL of a running server: ${protocol}({ url })`
   );
-}
-
-function listSubdirectories(path: string): readonly string[] {
-  return existsSync(path) ? readdirSync(path).map((name) => join(path, name)) : [];
 }

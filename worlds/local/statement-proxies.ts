@@ -28,6 +28,8 @@ export interface LocalStatementProxies extends AsyncDisposable {
   attach(node: LocalNode): LocalNode;
 }
 
+const asksForTls = /[?&][\w-]*(?:ssl|tls)[\w-]*=(?!disable|false)/i;
+
 type Relay = HelperProcess<RelayRequest>;
 
 /** Opens a proxy for every route. Those of a node refuse connections until it has started. */
@@ -46,14 +48,16 @@ export async function startStatementProxies(
   const portName = specs[0]?.name ?? '';
   for (const [index, route] of routes.entries()) {
     const address = { host: loopback, port: ports[index] ?? 0 };
-    const server = databases.find(({ role }) => role === route.callee)?.server;
-    const external = typeof server === 'object' ? server : undefined;
+    const database = databases.find(({ role, server }) => [role, server].includes(route.callee));
+    const external = typeof database?.server === 'object' ? database.server : undefined;
     const target = external ?? listCalleeAddresses(route, links)[portName];
     if (target === undefined) continue;
     const relay = relays.get(route.caller);
     const dialed =
       relay === undefined || external !== undefined ? target : await forward(relay, target);
-    await proxies.open(route, dialed, () =>
+    // Unless its URL asks for TLS, dtest's own client also reaches the server in clear text.
+    const declinesTls = database !== undefined && !asksForTls.test(database.formatUrl(target));
+    await proxies.open(route, { ...dialed, declinesTls }, () =>
       relay === undefined ? listenOn(address) : listenInNamespace(relay, address),
     );
     addresses.set(route, address);

@@ -15,7 +15,7 @@ export function localWorld(stateDir: string): World {
     unavailable: () =>
       Promise.resolve(
         getOs() === 'win32'
-          ? 'local needs process groups and SIGSTOP, which Windows lacks; use docker, or WSL'
+          ? 'local needs process groups and SIGSTOP, which Windows lacks; use WSL'
           : null,
       ),
     // Nodes have different working directories, so paths must be absolute.

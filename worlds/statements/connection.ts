@@ -16,6 +16,7 @@ import { resetSocket } from '../shared/sockets.ts';
 import type { Codec, Failures, RequestDescription, Substitution } from './codec.ts';
 import { sendCopy } from './duplicate.ts';
 import { Inbox, Withheld } from './inbox.ts';
+import { MysqlCodec, isGreeting } from './mysql/codec.ts';
 import { adoptSocket, createSocket } from './sockets.ts';
 
 /** Of a larger request the proxy withholds only the beginning, and of a larger reply only the end. */
@@ -33,10 +34,13 @@ export interface ConnectionHost {
   onClosed(connection: Connection): void;
 }
 
+/** With `declinesTls`, the server appears to have no encryption, so a caller that only prefers it goes on. */
+export type ProxyTarget = Address & { readonly declinesTls?: boolean };
+
 export interface ConnectionOptions {
   readonly id: number;
   readonly route: StatementRoute;
-  readonly target: Address;
+  readonly target: ProxyTarget;
   readonly createCodec: () => Codec;
   readonly host: ConnectionHost;
 }
@@ -64,8 +68,8 @@ interface Exchange {
  * arrives. With one, it queues the chunks and serves one statement at a time, as the server would.
  */
 export class Connection {
-  readonly #options: ConnectionOptions;
-  readonly #codec: Codec;
+  #options: ConnectionOptions;
+  #codec: Codec;
   readonly #caller: Socket;
   readonly #server: Socket;
   readonly #requests: Inbox;
@@ -75,6 +79,7 @@ export class Connection {
   readonly #ended = new AbortController();
   #arrival: Arrival | null = null;
   #exchange: Exchange | null = null;
+  #probe: Substitution | null = null;
   #isOpaque = false;
   #hasEnded = false;
 
@@ -152,6 +157,11 @@ export class Connection {
   #receiveRequests(data: Buffer): boolean {
     if (this.#hasEnded) return false;
     const codec = this.#codec;
+    const refusal = this.#options.target.declinesTls ? codec.refuseTls?.(data) : undefined;
+    if (refusal !== undefined) {
+      this.#caller.write(refusal);
+      return false;
+    }
     const isIntercepting = (this.#options.host.interceptor ?? this.#arrival) !== null;
     if (isIntercepting || !this.#canForward(this.#requests, this.#server)) {
       return this.#enqueue(this.#requests, data, this.#request, this.#server);
@@ -168,7 +178,14 @@ export class Connection {
 
   #receiveReplies(data: Buffer): boolean {
     if (this.#hasEnded) return false;
+    const { route, target } = this.#options;
+    // A role with its own command is assumed to speak HTTP, but no HTTP server speaks first.
+    if (route.protocol === 'http' && this.#caller.bytesRead === 0 && isGreeting(data)) {
+      this.#options = { ...this.#options, route: { ...route, protocol: 'mysql' } };
+      this.#codec = new MysqlCodec();
+    }
     const codec = this.#codec;
+    if (target.declinesTls) codec.hideTls?.(data);
     if (!this.#canForward(this.#replies, this.#caller)) {
       return this.#enqueue(this.#replies, data, this.#reply, this.#caller);
     }
@@ -183,7 +200,8 @@ export class Connection {
   }
 
   #canForward(inbox: Inbox, receiver: Socket): boolean {
-    return this.#exchange === null && inbox.peek() === undefined && !receiver.writableNeedDrain;
+    const isIdle = this.#exchange === null && this.#probe === null;
+    return isIdle && inbox.peek() === undefined && !receiver.writableNeedDrain;
   }
 
   /**
@@ -227,16 +245,26 @@ export class Connection {
       this.#arrival = null;
       this.#server.end(this.#request.take());
     }
-    if (data === undefined || this.#server.writableNeedDrain) return false;
+    if (data === undefined || this.#server.writableNeedDrain || this.#probe !== null) return false;
     if (exchange !== null && exchange.phase !== 'sent') return false;
     if (this.#isOpaque) {
       this.#server.write(this.#requests.take(data.length));
       return true;
     }
+    if (exchange?.isRequestComplete === false) {
+      const boundary = codec.findBoundary?.(data[0] ?? 0) ?? null;
+      if (boundary === 'finished') this.#answer(exchange);
+      if (boundary !== null) return false;
+    }
     const continues = this.#arrival !== null || exchange?.isRequestComplete === false;
     if (!continues && codec.beginsRequest(data[0] ?? 0)) {
       const { interceptor } = this.#options.host;
       if (exchange !== null || (interceptor !== null && codec.unanswered > 0)) return false;
+      this.#probe = interceptor && (codec.beginProbe?.() ?? null);
+      if (this.#probe !== null) {
+        this.#server.write(this.#probe.request);
+        return true;
+      }
       if (interceptor !== null) this.#arrival = { interceptor, transaction: codec.transaction };
     }
     const piece = this.#requests.take(codec.scanRequest(data, 0));
@@ -298,6 +326,13 @@ export class Connection {
     const isObserved = exchange?.phase === 'sent';
     const size = this.#isOpaque ? data.length : codec.scanReply(data, 0, isObserved);
     const piece = this.#replies.take(size);
+    if (this.#probe !== null) {
+      this.#reply.add(piece);
+      if (codec.replyProgress !== 'answered') return true;
+      this.#caller.write(this.#probe.rewrite(this.#reply.take()));
+      this.#probe = null;
+      return true;
+    }
     if (!isObserved) {
       this.#caller.write(piece);
       return true;
@@ -306,7 +341,7 @@ export class Connection {
       exchange.isReplyStreamed = true;
       this.#caller.write(this.#reply.take());
     };
-    if (this.#reply.size > maxWithheldBytes) release();
+    if (this.#reply.size > maxWithheldBytes && exchange.substitution === undefined) release();
     if (exchange.isReplyStreamed === true && codec.replyProgress !== 'answered') {
       this.#caller.write(piece);
       return true;
@@ -320,9 +355,8 @@ export class Connection {
 
   #answer(exchange: Exchange): void {
     const { interceptor, statement, substitution } = exchange;
-    const { transaction } = this.#codec;
-    const description = this.#codec.describeReply();
-    const reply = { ...(substitution?.description ?? description), transaction };
+    const description = this.#codec.describeReply(substitution?.description);
+    const reply = { ...description, transaction: this.#codec.transaction };
     const received = this.#reply.take();
     exchange.phase = 'after';
     void this.#decide(exchange, 'after', substitution?.rewrite(received) ?? received, () =>
@@ -369,6 +403,7 @@ export class Connection {
     if (this.#hasEnded) return;
     if (moment === 'before') {
       exchange.phase = 'sent';
+      exchange.substitution?.onSent?.();
       this.#server.write(exchange.substitution?.request ?? bytes);
     } else {
       this.#exchange = null;
@@ -384,7 +419,7 @@ export class Connection {
     if (this.#isOpaque) return;
     this.#isOpaque = true;
     this.#options.host.onOpaque(this.#options.route, reason);
-    this.#arrival = null;
+    this.#arrival = this.#probe = null;
     if (this.#request.size > 0) this.#server.write(this.#request.take());
     if (this.#reply.size > 0) this.#caller.write(this.#reply.take());
     if (this.#exchange?.phase === 'sent') this.#loseExchange();

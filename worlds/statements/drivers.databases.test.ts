@@ -1,4 +1,7 @@
 import { once } from 'node:events';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { execa } from 'execa';
 import { Redis } from 'ioredis';
 import pg from 'pg';
@@ -8,7 +11,7 @@ import type { StatementFailure, StatementMoment } from '../../core/statement.ts'
 import { eventually } from '../../core/testing/eventually.ts';
 import { postgres, redis } from '../../systems/databases/roles.ts';
 import { type ProxiedCluster, startProxiedCluster } from './testing/cluster.ts';
-import { recordInto } from './testing/proxied-pair.ts';
+import { recordEffects, recordInto } from './testing/proxied-pair.ts';
 
 let cluster: ProxiedCluster;
 let sql: Readonly<Record<'direct' | 'proxied', Address>>;
@@ -149,7 +152,7 @@ describe('a failure leaves the server in the state that its error describes', ()
       await connectPostgres(sql.direct),
     ];
     await observer.query('DROP TABLE IF EXISTS charges; CREATE TABLE charges (id int)');
-    await client.query('BEGIN');
+    await client.query('BEGIN ISOLATION LEVEL SERIALIZABLE');
     const [{ backendPid } = { backendPid: 0 }] = cluster.statements.listBusyConnections();
     expect((await client.query('SELECT pg_backend_pid() AS pid')).rows).toEqual([
       { pid: backendPid },
@@ -184,6 +187,163 @@ describe('a failure leaves the server in the state that its error describes', ()
     expect(String(result)).toContain(expected);
     expect(await client.mget('a', 'b')).toEqual([null, null]);
   });
+});
+
+describe('PostgreSQL', () => {
+  beforeAll(async () => {
+    const create = 'CREATE TABLE seats (id bigint PRIMARY KEY, holder text)';
+    await execa('psql', [...toFlags(sql.direct), '-U', 'postgres', '-Xc', create]);
+  });
+
+  it.each([
+    ['read committed', 'ok 40P01 40P01 40P01 ok ok'],
+    ['repeatable read', 'ok 40001 40001 40P01 ok ok'],
+    ['serializable', '40001 40001 40001 40P01 ok 40001'],
+  ])(
+    'has only the conflicts of the level %s, set before any interceptor',
+    async (level, expected) => {
+      const client = await connectPostgres(sql.proxied);
+      await client.query(`SET default_transaction_isolation = '${level}'`);
+      const codes = [];
+      for (const text of [
+        'SELECT FROM seats',
+        'SELECT FROM seats FOR UPDATE',
+        "UPDATE seats SET holder = 'a'",
+        'SELECT pg_advisory_xact_lock(1)',
+        'SELECT pg_advisory_unlock(1)',
+        'COMMIT',
+      ]) {
+        failAt(text, 'conflict');
+        await client.query('BEGIN');
+        await client.query('INSERT INTO seats VALUES (0); DELETE FROM seats');
+        codes.push(
+          await client.query(text).then(
+            () => 'ok',
+            (error: unknown) => (error as pg.DatabaseError).code,
+          ),
+        );
+        await client.query('ROLLBACK');
+      }
+      expect(codes.join(' ')).toBe(expected);
+    },
+  );
+
+  it('has a commit point only where a change becomes durable', async () => {
+    const client = await connectPostgres(sql.proxied);
+    const lines: string[] = [];
+    cluster.statements.intercept(recordEffects(lines));
+    const insert = 'INSERT INTO seats VALUES (1)';
+    const remove = 'DELETE FROM seats';
+    for (const [texts, expected] of [
+      [
+        ['BEGIN', 'SET TRANSACTION ISOLATION LEVEL SERIALIZABLE', remove, 'COMMIT'],
+        'BEGIN, SET, DELETE seats, COMMIT',
+      ],
+      [['BEGIN', insert, 'ROLLBACK'], 'BEGIN, INSERT seats*, ROLLBACK'],
+      [['BEGIN', insert, insert, 'COMMIT'], 'BEGIN, INSERT seats*, INSERT seats, COMMIT'],
+      [
+        ['BEGIN', 'SET TRANSACTION ISOLATION LEVEL SERIALIZABLE', insert, 'COMMIT'],
+        'BEGIN, SET, INSERT seats*, COMMIT!',
+      ],
+      [
+        [insert, 'TABLE seats', `BEGIN; ${remove}; COMMIT`],
+        'INSERT seats, TABLE seats, DELETE seats*!',
+      ],
+    ] as const) {
+      for (const text of texts) await client.query(text).catch(() => undefined);
+      expect(lines.splice(0).join(', ')).toBe(expected);
+    }
+  });
+
+  it('shows binary parameters, limited results and each statement of a pipeline', async () => {
+    const program = `
+import asyncio, asyncpg, psycopg, sys
+with psycopg.connect(sys.argv[1]) as db, db.pipeline():
+    db.execute("INSERT INTO seats VALUES (%s) RETURNING id", [-70000]).fetchall()
+    db.execute("SAVEPOINT a")
+async def claim():
+    db = await asyncpg.connect(sys.argv[1])
+    await db.fetchrow("DELETE FROM seats WHERE id < $1::int RETURNING $2::text", 1633837924, "abcd")
+asyncio.run(claim())`;
+    const lines = await expectTransparent(sql, async ({ host, port }) => {
+      await execa('/usr/bin/python3', ['-c', program, `postgresql://postgres@${host}:${port}`]);
+    });
+    expect(lines).toContainEqual(
+      expect.stringContaining('RETURNING id | -70000 | INSERT 0 1 | open'),
+    );
+    expect(lines).toContainEqual(expect.stringMatching(/^SAVEPOINT a/));
+    expect(lines.at(-1)).toContain('| 1633837924,abcd | FETCH 1 | idle');
+  });
+
+  it('is set up by any file that psql accepts, and folds letters beyond ASCII', async () => {
+    using directory = mkdtempDisposableSync(join(tmpdir(), 'dtest-setup-'));
+    const database = postgres({ setup: 'dump.sql' }).database!;
+    const setUp = (...lines: string[]) => {
+      writeFileSync(join(directory.path, 'dump.sql'), lines.join('\n'));
+      return database.setUp(database.formatUrl(sql.direct), directory.path);
+    };
+    await setUp(
+      'CREATE TABLE d (a text);',
+      'COPY d FROM stdin;',
+      'É',
+      '\\.',
+      'CREATE INDEX CONCURRENTLY ON d (a);',
+    );
+    await expect(setUp('SELECT 1;', 'TABLE absent;')).rejects.toThrow('dump.sql:2: ERROR');
+    const client = await connectPostgres(sql.direct);
+    expect((await client.query("SELECT FROM d WHERE lower(a) = 'é'")).rowCount).toBe(1);
+  });
+});
+
+describe('Redis', () => {
+  function failOnce(failure: StatementFailure): void {
+    const actions = [{ kind: 'fail', failure } as const];
+    cluster.statements.intercept({ before: () => actions.pop() });
+  }
+
+  it('lacks a script after a failover until any connection sends it again', async () => {
+    const [client, other] = [connectRedis(cache.proxied), connectRedis(cache.proxied)];
+    const sha = String(await client.script('LOAD', 'return 7'));
+    await other.ping();
+    failOnce('failover');
+    await expect(client.evalsha(sha, 0)).rejects.toThrow('NOSCRIPT');
+    await expect(client.evalsha(sha, 0)).rejects.toThrow('NOSCRIPT');
+    await other.script('LOAD', 'return 7');
+    expect(await client.evalsha(sha, 0)).toBe(7);
+  });
+
+  it('refuses writes after a demotion until the caller reconnects', async () => {
+    const client = connectRedis(cache.proxied);
+    await client.set('r', 1);
+    failOnce('read-only');
+    await expect(client.incr('r')).rejects.toThrow('READONLY');
+    await expect(client.del('r')).rejects.toThrow('READONLY');
+    expect(await client.get('r')).toBe('1');
+    expect(await connectRedis(cache.proxied).incr('r')).toBe(2);
+  });
+
+  it.each([2, 3] as const)(
+    'shows changes and commit points after a subscription in RESP%d',
+    async (protocol) => {
+      const client = new Redis({ ...cache.proxied, protocol });
+      onTestFinished(() => client.disconnect());
+      await client.del('k', 'list');
+      const lines: string[] = [];
+      cluster.statements.intercept(recordEffects(lines));
+      await client.subscribe('a', 'b');
+      await Promise.all([
+        once(client, 'message'),
+        connectRedis(cache.direct).publish('a', 'hello'),
+      ]);
+      await client.unsubscribe('a', 'b');
+      await client.pipeline().set('k', 1, 'NX').set('k', 2, 'NX').decr('k').lpop('list').exec();
+      await client.multi().rpush('list', 'message', 'a', 'b').exec();
+      await client.lrange('list', 0, -1);
+      expect(lines.join(', ')).toBe(
+        'SET k*!, SET k, DECR k*!, LPOP list, MULTI, RPUSH list*, EXEC*!, LRANGE list',
+      );
+    },
+  );
 });
 
 it('a cancel request reaches the statement that the proxy reports as pending', async () => {

@@ -118,7 +118,7 @@ describe('what is not a statement', () => {
       'TLS after an SSLRequest',
       'postgres',
       [toTurn(toMessage('', toInt32(80_877_103)), 'S'), toTurn('\x16abc', '\x16def')],
-      ['the connection is encrypted'],
+      ['the connection is encrypted (use sslmode=disable)'],
     ],
     [
       'a subscription',
@@ -127,10 +127,10 @@ describe('what is not a statement', () => {
       [],
     ],
     [
-      'a command after a subscription',
+      'a command after MONITOR',
       'redis',
-      [toTurn('psubscribe a\r\n', ':1\r\n'), toTurn('GET a\r\n', '_\r\n')],
-      ['the connection sends commands after it has subscribed'],
+      [toTurn('monitor\r\n', '+OK\r\n'), toTurn('GET a\r\n', '_\r\n')],
+      ['the connection sends commands after MONITOR or SYNC'],
     ],
     [
       'a command without a reply',

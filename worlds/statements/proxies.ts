@@ -12,13 +12,16 @@ import {
   clientCaller,
 } from '../../core/statement.ts';
 import type { Codec } from './codec.ts';
-import { Connection, type ConnectionHost } from './connection.ts';
+import { Connection, type ConnectionHost, type ProxyTarget } from './connection.ts';
 import { HttpCodec } from './http/codec.ts';
+import { MysqlCodec } from './mysql/codec.ts';
 import { PostgresCodec } from './postgres/codec.ts';
 import { RedisCodec } from './redis/codec.ts';
+import { withLastingFailures } from './redis/lasting-failures.ts';
 
 const codecs: Readonly<Record<StatementProtocol, () => Codec>> = {
   postgres: () => new PostgresCodec(),
+  mysql: () => new MysqlCodec(),
   redis: () => new RedisCodec(),
   http: () => new HttpCodec(),
 };
@@ -35,7 +38,7 @@ interface Listener {
 /** The statement proxies of one cluster. They run in this process, like their interceptor. */
 export interface ProxySet extends StatementProxies, AsyncDisposable {
   /** Opens the proxy of a route, and resolves with its address. Default: a free port on loopback. */
-  open(route: StatementRoute, target: Address, listen?: Listen): Promise<Address>;
+  open(route: StatementRoute, target: ProxyTarget, listen?: Listen): Promise<Address>;
   /** Makes the proxies of a callee refuse new connections, as it does while it is down, or accept them. */
   setListening(callee: NodeId, isListening: boolean): Promise<void>;
 }
@@ -95,7 +98,7 @@ export function createProxySet(
         }
       }),
     intercept(interceptor) {
-      host.interceptor = interceptor;
+      host.interceptor = interceptor && withLastingFailures(interceptor);
     },
     listBusyConnections: () => [...connections].flatMap((each) => each.describeIfBusy() ?? []),
     closeConnection(id) {

@@ -5,11 +5,16 @@ import { maskExternalText } from '../../core/secrets/mask.ts';
 export const maxDecodedBytes = 32 * 1024;
 export const maxTextLength = 2000;
 export const maxValueLength = 200;
+export const maxLabelLength = 80;
 export const maxValues = 100;
 
 /** Masks a string, puts it on one line, and truncates it. */
 export function formatText(text: string, maxLength = maxTextLength): string {
-  return truncate(maskExternalText(text).replaceAll(/\s+/g, ' ').trim(), maxLength);
+  return toLine(maskExternalText(text), maxLength);
+}
+
+export function toLine(masked: string, maxLength = maxTextLength): string {
+  return truncate(masked.replaceAll(/\s+/g, ' ').trim(), maxLength);
 }
 
 /** Returns a value as masked and truncated text, or its size if it is binary. */

@@ -1,32 +1,36 @@
+import { everything } from '../../../core/statement.ts';
 import {
-  type Codec,
+  Codec,
   type Failures,
   type ReplyDescription,
-  type ReplyProgress,
   type RequestDescription,
-  type RequestProgress,
   encrypted,
   tlsHandshake,
 } from '../codec.ts';
-import { formatText, formatValue, maxTextLength, removeIdentifiers } from '../text.ts';
+import {
+  formatText,
+  formatValue,
+  maxLabelLength,
+  maxTextLength,
+  removeIdentifiers,
+} from '../text.ts';
 import { type BodyLength, MessageScanner } from './message-scanner.ts';
 
 const requestLine = /^([\w!#$%&'*+.^`|~-]+) (\S+) HTTP\/1\.[01]$/;
 const statusLine = /^HTTP\/1\.[01] (\d{3})(?: (.*))?$/;
 
+/** RFC 9110, §9.2.1. */
+const safeMethods = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE']);
+
 const malformed = 'the connection does not follow HTTP/1.1';
 
 /** Statements leave out all headers, and with them the credentials. */
-export class HttpCodec implements Codec {
-  opaqueReason: string | null = null;
-  readonly transaction = 'idle';
-  unanswered = 0;
-  requestProgress: RequestProgress = 'partial';
-  replyProgress: ReplyProgress = 'partial';
+export class HttpCodec extends Codec {
   readonly #requests = new MessageScanner(requestLine);
   readonly #replies = new MessageScanner(statusLine);
   /** The methods of the requests whose final response has not begun. */
   readonly #methods: string[] = [];
+  #isSafe = true;
 
   beginsRequest(): boolean {
     return this.#requests.isBetweenMessages();
@@ -35,7 +39,7 @@ export class HttpCodec implements Codec {
   scanRequest(data: Buffer, start: number): number {
     const scanner = this.#requests;
     if (scanner.isBetweenMessages() && data[start] === tlsHandshake) {
-      return this.#giveUp(encrypted, data);
+      return this.giveUp(encrypted, data);
     }
     const end = scanner.scan(data, start);
     const hasNewHead = scanner.milestone === 'head';
@@ -44,7 +48,7 @@ export class HttpCodec implements Codec {
       this.#methods.push(scanner.start[0] ?? '');
       scanner.beginBody(scanner.getBodyLength() ?? 0);
     }
-    if (scanner.milestone === 'malformed') return this.#giveUp(malformed, data);
+    if (scanner.milestone === 'malformed') return this.giveUp(malformed, data);
     if (scanner.isBetweenMessages()) this.requestProgress = 'complete';
     else if (scanner.isInHead()) this.requestProgress = 'partial';
     else if (hasNewHead && scanner.getHeader('expect') !== undefined)
@@ -67,7 +71,7 @@ export class HttpCodec implements Codec {
       this.replyProgress = 'answered';
       scanner.beginBody(this.#beginResponse(status));
     }
-    if (scanner.milestone === 'malformed') return this.#giveUp(malformed, data);
+    if (scanner.milestone === 'malformed') return this.giveUp(malformed, data);
     if (scanner.milestone === 'end' && this.unanswered > 0) this.unanswered--;
     return end;
   }
@@ -82,20 +86,25 @@ export class HttpCodec implements Codec {
     return this.#replies.getBodyLength() ?? 'unlimited';
   }
 
-  #giveUp(reason: string, data: Buffer): number {
-    this.opaqueReason = reason;
-    return data.length;
-  }
-
   describeRequest(request: Buffer): RequestDescription | null {
     const [method, target = ''] = this.#requests.start;
     if (method === undefined) return null;
     const body = extractBody(request);
     const isUpgrade = method === 'CONNECT' || this.#requests.getHeader('upgrade') === 'websocket';
+    const path = target.replace(/\?.*/, '');
+    this.#isSafe = safeMethods.has(method);
     return {
       text: formatText(`${method} ${target}`),
-      shape: formatText(`${method} ${removeIdentifiers(target.replace(/\?.*/, ''))}`),
+      shape: formatText(`${method} ${removeIdentifiers(path)}`),
       parameters: body.length === 0 ? [] : [formatValue(body, maxTextLength)],
+      access: {
+        verb: method,
+        target: formatText(path, maxLabelLength),
+        condition: '',
+        reads: this.#isSafe ? [everything] : [],
+        writes: this.#isSafe ? [] : [everything],
+        locks: [],
+      },
       failures,
       canDuplicate: this.requestProgress === 'complete' && !isUpgrade,
     };
@@ -104,7 +113,8 @@ export class HttpCodec implements Codec {
   describeReply(): ReplyDescription {
     const [status = '', reason = ''] = this.#replies.start;
     const summary = formatText(`${status} ${reason}`);
-    return Number(status) < 400 ? { summary } : { summary, error: status };
+    const reply = { summary, hasChanged: !this.#isSafe, isCommitPoint: !this.#isSafe };
+    return Number(status) < 400 ? reply : { ...reply, hasChanged: false, error: status };
   }
 }
 

@@ -1,25 +1,29 @@
 // Follows https://www.postgresql.org/docs/current/protocol-flow.html.
 // cspell:ignore QFPBDEC BCDEFHPQS Xcdfp ACDEGHIKNRSTVW Zcdnstv
-import type { TransactionState } from '../../../core/statement.ts';
 import {
-  type Codec,
+  Codec,
   Prefix,
   type ReplyDescription,
-  type ReplyProgress,
+  type ReplySummary,
   type RequestDescription,
-  type RequestProgress,
+  type Substitution,
   encrypted,
   tlsHandshake,
 } from '../codec.ts';
+import { maxSqlBytes } from '../sql/parse.ts';
+import { SqlSession, usesTables } from '../sql/session.ts';
 import { maxDecodedBytes } from '../text.ts';
 import {
   type PreparedStatements,
-  describeCompletion,
+  askIsolation,
+  defaultIsolation,
   describeError,
-  describeQueries,
+  failover,
+  findConflict,
+  listQueries,
   recordParse,
 } from './describe.ts';
-import { MessageScanner } from './messages.ts';
+import { BodyReader, MessageScanner } from './messages.ts';
 
 const toByte = (type: string): number => type.charCodeAt(0);
 
@@ -27,6 +31,9 @@ const startup = 0;
 const query = toByte('Q');
 const functionCall = toByte('F');
 const parse = toByte('P');
+const bind = toByte('B');
+const describe = toByte('D');
+const ofStatement = toByte('S');
 const execute = toByte('E');
 const flush = toByte('H');
 const sync = toByte('S');
@@ -36,6 +43,11 @@ const firstOfRequest = Buffer.from('QFPBDEC');
 
 const backendKeyData = toByte('K');
 const commandComplete = toByte('C');
+const dataRow = toByte('D');
+const portalSuspended = toByte('s');
+const emptyQueryResponse = toByte('I');
+const parameterDescription = toByte('t');
+const parameterStatus = toByte('S');
 const errorResponse = toByte('E');
 const copyInResponse = toByte('G');
 const readyForQuery = toByte('Z');
@@ -44,27 +56,33 @@ const inFailedTransaction = toByte('E');
 const refusesEncryption = toByte('N');
 
 const cancelRequest = 80_877_102;
-const sslRequest = 80_877_103;
-const gssEncryptionRequest = 80_877_104;
+/** SSLRequest and GSSENCRequest. */
+const encryptionRequests = [80_877_103, 80_877_104];
 
 const malformed = 'the connection does not follow the protocol of PostgreSQL';
-const emptyReply: ReplyDescription = { summary: 'OK' };
+const usesTls = `${encrypted} (use sslmode=disable)`;
+const emptyReply: ReplySummary = { summary: 'OK' };
 
-export class PostgresCodec implements Codec {
-  opaqueReason: string | null = null;
-  transaction: TransactionState = 'idle';
-  backendPid: number | undefined;
-  unanswered = 0;
-  requestProgress: RequestProgress = 'partial';
-  replyProgress: ReplyProgress = 'partial';
+export class PostgresCodec extends Codec {
   readonly #requests = new MessageScanner('BCDEFHPQSXcdfp');
   readonly #replies = new MessageScanner('123ACDEGHIKNRSTVWZcdnstv');
-  readonly #requestBody = new Prefix(maxDecodedBytes);
+  readonly #requestBody = new Prefix(2 * maxSqlBytes);
   readonly #replyBody = new Prefix(maxDecodedBytes);
   readonly #prepared: PreparedStatements = new Map();
+  /** The statements whose ParameterDescription is due. */
+  readonly #described: string[] = [];
+  readonly #session = new SqlSession();
+  /** Null if it may have changed since the server was asked. */
+  #isolation: string | null = null;
+  #reportsSettings = false;
+  /** Whether a message of the extended protocol still lacks its Sync. */
+  #needsSync = false;
+  /** The Execute messages without a result. After an error, the server skips all until Sync. */
+  #executing = 0;
+  #dataRows = 0;
   #hasStarted = false;
   #awaitsEncryption = false;
-  #isNamedParse = false;
+  #keepsBody = false;
   /** The Sync messages since the last Execute, or null after a simple query. */
   #syncsAfterExecute: number | null = null;
   #reply = emptyReply;
@@ -73,13 +91,32 @@ export class PostgresCodec implements Codec {
     return this.#hasStarted && this.#requests.isBetweenMessages() && firstOfRequest.includes(byte);
   }
 
+  /** A pipeline may read results after a Flush, and then go on without a Sync. */
+  override findBoundary(byte: number): 'running' | 'finished' | null {
+    if (this.requestProgress !== 'waiting' || (byte !== parse && byte !== bind)) return null;
+    return this.#executing > 0 ? 'running' : 'finished';
+  }
+
+  override refuseTls(request: Buffer): string | undefined {
+    const isFirst = !this.#hasStarted && this.#requests.isBetweenMessages() && request.length === 8;
+    return isFirst && encryptionRequests.includes(request.readInt32BE(4)) ? 'N' : undefined;
+  }
+
+  override beginProbe(): Substitution | null {
+    const isReady = !this.#needsSync && this.#replies.isBetweenMessages();
+    const canAnswer = this.#reportsSettings && this.transaction !== 'failed';
+    if (this.#isolation !== null || !isReady || !canAnswer) return null;
+    this.unanswered++;
+    return askIsolation((level) => (this.#isolation = level));
+  }
+
   scanRequest(data: Buffer, start: number): number {
     if (!this.#hasStarted) return this.#scanStartup(data, start);
     const scanner = this.#requests;
     const end = scanner.scan(data, start);
     this.requestProgress = 'partial';
-    if (scanner.isMalformed) return this.#giveUp(malformed, data);
-    if (scanner.type === parse) this.#scanParse(data, end);
+    if (scanner.isMalformed) return this.giveUp(malformed, data);
+    if (scanner.type === parse || scanner.type === describe) this.#scanPreparation(data, end);
     if (!scanner.isBetweenMessages()) return end;
     switch (scanner.type) {
       case query:
@@ -91,7 +128,13 @@ export class PostgresCodec implements Codec {
         if (this.#syncsAfterExecute !== null) this.#syncsAfterExecute++;
         this.#completeRequest();
         break;
+      case parse:
+      case bind:
+        this.#needsSync = true;
+        break;
       case execute:
+        this.#needsSync = true;
+        this.#executing++;
         this.#syncsAfterExecute = 0;
         this.requestProgress = 'open';
         break;
@@ -109,20 +152,26 @@ export class PostgresCodec implements Codec {
   }
 
   #completeRequest(): void {
+    this.#needsSync = false;
     this.unanswered++;
     this.requestProgress = 'complete';
   }
 
   /** A named statement may be executed long after it was prepared, when an interceptor is set. */
-  #scanParse(data: Buffer, end: number): void {
+  #scanPreparation(data: Buffer, end: number): void {
     const scanner = this.#requests;
+    const isParse = scanner.type === parse;
     if (scanner.isBodyNew) {
-      this.#isNamedParse = data[scanner.bodyStart] !== 0;
-      if (!this.#isNamedParse) this.#prepared.delete('');
+      const first = data[scanner.bodyStart];
+      this.#keepsBody = isParse ? first !== 0 : first === ofStatement;
+      if (isParse && first === 0) this.#prepared.delete('');
     }
-    if (!this.#isNamedParse) return;
+    if (!this.#keepsBody) return;
     this.#requestBody.add(data, scanner.bodyStart, end);
-    if (scanner.isBetweenMessages()) recordParse(this.#prepared, this.#requestBody.take());
+    if (!scanner.isBetweenMessages()) return;
+    const body = this.#requestBody.take();
+    if (isParse) recordParse(this.#prepared, body);
+    else this.#described.push(new BodyReader(body, 1).readString());
   }
 
   #scanStartup(data: Buffer, start: number): number {
@@ -131,22 +180,22 @@ export class PostgresCodec implements Codec {
       // It is the highest byte of a length that is at most 10,000.
       const first = data[start];
       if (first !== startup)
-        return this.#giveUp(first === tlsHandshake ? encrypted : malformed, data);
+        return this.giveUp(first === tlsHandshake ? encrypted : malformed, data);
       scanner.expectStartup();
     }
     const end = scanner.scan(data, start);
-    if (scanner.isMalformed) return this.#giveUp(malformed, data);
+    if (scanner.isMalformed) return this.giveUp(malformed, data);
     this.#requestBody.add(data, scanner.bodyStart, end);
     if (!scanner.isBetweenMessages()) return end;
     const body = this.#requestBody.take();
     const code = body.length < 4 ? 0 : body.readInt32BE();
-    if (code === sslRequest || code === gssEncryptionRequest) {
+    if (encryptionRequests.includes(code)) {
       this.#awaitsEncryption = true;
     } else if (code >> 16 === 3) {
       this.#hasStarted = true;
       this.unanswered++;
     } else if (code !== cancelRequest) {
-      return this.#giveUp(malformed, data);
+      return this.giveUp(malformed, data);
     }
     return end;
   }
@@ -155,7 +204,7 @@ export class PostgresCodec implements Codec {
     this.replyProgress = 'partial';
     if (this.#awaitsEncryption) {
       this.#awaitsEncryption = false;
-      return data[start] === refusesEncryption ? start + 1 : this.#giveUp(encrypted, data);
+      return data[start] === refusesEncryption ? start + 1 : this.giveUp(usesTls, data);
     }
     // Without a Sync, the caller has asked for what the server sends.
     if (this.unanswered === 0) this.replyProgress = 'urgent';
@@ -163,12 +212,15 @@ export class PostgresCodec implements Codec {
     let at = start;
     while (at < data.length) {
       at = scanner.scan(data, at);
-      if (scanner.isMalformed) return this.#giveUp(malformed, data);
+      if (scanner.isMalformed) return this.giveUp(malformed, data);
       const { type } = scanner;
       const isResult = isObserved && (type === commandComplete || type === errorResponse);
-      if (isResult || type === backendKeyData) this.#scanBody(data, at);
+      if (isResult || type === backendKeyData || type === parameterDescription)
+        this.#scanBody(data, at);
       if (!scanner.isBetweenMessages()) break;
+      this.#countMessage(type);
       if (type === readyForQuery) {
+        if (!isObserved) this.#isolation = null;
         this.#finishReply(data[at - 1]);
         break;
       }
@@ -187,29 +239,56 @@ export class PostgresCodec implements Codec {
     this.#replyBody.add(data, scanner.bodyStart, end);
     if (!scanner.isBetweenMessages()) return;
     const body = this.#replyBody.take();
-    if (scanner.type === commandComplete) this.#reply = describeCompletion(body);
-    else if (scanner.type === errorResponse) this.#reply = describeError(body);
-    else if (body.length >= 4) this.backendPid = body.readInt32BE();
+    if (scanner.type === commandComplete) {
+      const tag = new BodyReader(body).readString();
+      this.#addResult(tag, Number(/\d+$/.exec(tag)?.[0]));
+    } else if (scanner.type === errorResponse) {
+      this.#reply = { ...this.#reply, ...describeError(body) };
+    } else if (scanner.type === parameterDescription) {
+      const statement = this.#prepared.get(this.#described.shift() ?? '');
+      if (statement !== undefined) statement.types = new BodyReader(body).readIntegers(4);
+    } else if (body.length >= 4) this.backendPid = body.readInt32BE();
+  }
+
+  #countMessage(type: number): void {
+    if (type === dataRow) this.#dataRows++;
+    if (type === parameterStatus) this.#reportsSettings = true;
+    if (type === errorResponse) this.#executing = -Infinity;
+    if (type === portalSuspended) this.#addResult(`FETCH ${this.#dataRows}`, this.#dataRows);
+    if (type === commandComplete || type === portalSuspended || type === emptyQueryResponse) {
+      this.#executing--;
+      this.#dataRows = 0;
+    }
+  }
+
+  #addResult(summary: string, rows: number): void {
+    const total = Number.isNaN(rows) ? {} : { rows: rows + (this.#reply.rows ?? 0) };
+    this.#reply = { ...this.#reply, summary, ...total };
   }
 
   #finishReply(status: number | undefined): void {
+    this.#executing = this.#dataRows = 0;
+    if (this.unanswered <= 1 && !this.#needsSync) this.#described.length = 0;
     if (status === inTransaction) this.transaction = 'open';
     else this.transaction = status === inFailedTransaction ? 'failed' : 'idle';
     if (this.unanswered > 0) this.unanswered--;
     this.replyProgress = 'answered';
   }
 
-  #giveUp(reason: string, data: Buffer): number {
-    this.opaqueReason = reason;
-    return data.length;
-  }
-
   describeRequest(request: Buffer): RequestDescription | null {
     this.#reply = emptyReply;
-    return describeQueries(request, this.#prepared, this.requestProgress === 'complete');
+    const queries = listQueries(request, this.#prepared);
+    const description = this.#session.describeRequest(queries, this.transaction);
+    const canFail = this.requestProgress === 'complete' && this.transaction !== 'failed';
+    const conflict = canFail && findConflict(this.#session, this.#isolation ?? defaultIsolation);
+    const failures = { before: { failover, ...conflict }, after: { failover } };
+    return description && { ...description, failures };
   }
 
   describeReply(): ReplyDescription {
-    return this.#reply;
+    // Until the Sync, even a pipeline without BEGIN is a transaction.
+    if (this.#needsSync && this.transaction === 'idle') this.transaction = 'open';
+    if (!this.#session.commands.every(usesTables)) this.#isolation = null;
+    return this.#session.describeReply(this.#reply, this.transaction);
   }
 }

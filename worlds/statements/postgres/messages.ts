@@ -1,4 +1,5 @@
 // The framing of https://www.postgresql.org/docs/current/protocol-message-formats.html.
+import { ByteReader } from '../codec.ts';
 
 const headerBytes = 5;
 
@@ -77,34 +78,23 @@ export function encodeMessage(type: string, body: string | Buffer = ''): Buffer 
   return message;
 }
 
-/** Reads the fields of a body. Past its end, which a truncated one lacks, they are empty. */
-export class BodyReader {
-  readonly #body: Buffer;
-  #at = 0;
-
-  constructor(body: Buffer) {
-    this.#body = body;
-  }
-
-  isDone(): boolean {
-    return this.#at >= this.#body.length;
-  }
-
-  readBytes(size: number): Buffer {
-    return this.#body.subarray(this.#at, (this.#at += size));
-  }
-
+export class BodyReader extends ByteReader {
   readInteger(size: 2 | 4): number {
     const bytes = this.readBytes(size);
     if (bytes.length < size) return 0;
     return size === 2 ? bytes.readUInt16BE() : bytes.readInt32BE();
   }
 
+  /** Reads a list that begins with its length. */
+  readIntegers(size: 2 | 4): readonly number[] {
+    return Array.from({ length: this.readInteger(2) }, () => this.readInteger(size));
+  }
+
   readString(maxBytes = Infinity): string {
-    const start = this.#at;
-    const terminator = this.#body.indexOf(0, start);
-    const end = terminator < 0 ? this.#body.length : terminator;
-    this.#at = end + 1;
-    return this.#body.toString('utf8', start, Math.min(end, start + maxBytes));
+    const start = this.at;
+    const terminator = this.body.indexOf(0, start);
+    const end = terminator < 0 ? this.body.length : terminator;
+    this.at = end + 1;
+    return this.body.toString('utf8', start, Math.min(end, start + maxBytes));
   }
 }

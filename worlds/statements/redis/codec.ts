@@ -1,15 +1,15 @@
-import type { TransactionState } from '../../../core/statement.ts';
+import type { StatementAccess } from '../../../core/statement.ts';
 import {
-  type Codec,
+  Codec,
   Prefix,
   type ReplyDescription,
-  type ReplyProgress,
+  type ReplySummary,
   type RequestDescription,
-  type RequestProgress,
   encrypted,
   tlsHandshake,
 } from '../codec.ts';
 import { maxDecodedBytes } from '../text.ts';
+import { provesNoChange } from './access.ts';
 import { describeCommand, describeValue } from './describe.ts';
 import { RespScanner } from './resp-scanner.ts';
 
@@ -46,17 +46,16 @@ const ping = encodeWord('ping');
 const quit = encodeWord('quit');
 
 /** After these, the server's messages no longer correspond to commands. */
-const subscriptions = [
-  ...['', 'p', 's'].flatMap((prefix) => [`${prefix}subscribe`, `${prefix}unsubscribe`]),
-  ...['monitor', 'sync', 'psync'],
-].map(encodeWord);
+const streams = ['monitor', 'sync', 'psync'].map(encodeWord);
 
-export class RedisCodec implements Codec {
-  opaqueReason: string | null = null;
-  transaction: TransactionState = 'idle';
-  unanswered = 0;
-  requestProgress: RequestProgress = 'complete';
-  replyProgress: ReplyProgress = 'partial';
+/** These are answered by pushes, which in RESP2 are arrays. */
+const subscriptions = ['', 'p', 's']
+  .flatMap((prefix) => [`${prefix}subscribe`, `${prefix}unsubscribe`])
+  .map(encodeWord);
+const confirmation = /^\*3\r\n\$\d+\r\n[ps]?(?:un)?subscribe\r\n.*\r\n:(\d+)\r\n$/s;
+const publication = /^\*[34]\r\n\$\d\r\n[ps]?message\r\n/;
+
+export class RedisCodec extends Codec {
   readonly #requests = new RespScanner();
   readonly #replies = new RespScanner();
   readonly #reply = new Prefix(maxDecodedBytes);
@@ -65,19 +64,24 @@ export class RedisCodec implements Codec {
   #inlineWord = 0;
   #command = 0;
   #subcommand = 0;
-  #isSubscribed = false;
+  #isStreaming = false;
+  #hasSubscribed = false;
+  #subscriptionCount = 0;
+  #queued: StatementAccess[] = [];
+  #described: RequestDescription | null = null;
+  #lastReply: Buffer = Buffer.alloc(0);
   #isResp3 = false;
   #isWatching = false;
   #wasWatching = false;
   #wasInTransaction = false;
 
   beginsRequest(): boolean {
-    return this.requestProgress === 'complete' && !this.#isSubscribed;
+    return this.requestProgress === 'complete' && !this.#isStreaming;
   }
 
   scanRequest(data: Buffer, start: number): number {
     if (this.requestProgress === 'complete') {
-      if (data[start] === tlsHandshake) return this.#giveUp(encrypted, data);
+      if (data[start] === tlsHandshake) return this.giveUp(encrypted, data);
       this.requestProgress = 'partial';
       this.#isInline = data[start] !== array;
       this.#command = this.#subcommand = this.#inlineWord = 0;
@@ -87,7 +91,7 @@ export class RedisCodec implements Codec {
     let at = start;
     do {
       const end = scanner.scan(data, at);
-      if (scanner.isMalformed) return this.#giveUp(malformed, data);
+      if (scanner.isMalformed) return this.giveUp(malformed, data);
       if (scanner.wasInBlob && (scanner.blobs === 1 || this.#command === client)) {
         const last = Math.min(end, at + 10);
         for (; at < last; at++) this.#addLetter(scanner.blobs - 1, data[at] ?? 0);
@@ -101,7 +105,7 @@ export class RedisCodec implements Codec {
   #scanInline(data: Buffer, start: number): number {
     for (let at = start; at < data.length; at++) {
       const byte = data[at] ?? 0;
-      if (byte === 0) return this.#giveUp(malformed, data);
+      if (byte === 0) return this.giveUp(malformed, data);
       if (byte === newline) {
         this.#completeRequest(this.#command !== 0);
         return at + 1;
@@ -123,13 +127,14 @@ export class RedisCodec implements Codec {
     this.requestProgress = 'complete';
     if (!hasCommand) return;
     const command = this.#command;
-    this.unanswered++;
+    if (subscriptions.includes(command)) this.#hasSubscribed = true;
+    else this.unanswered++;
     this.#wasWatching = this.#isWatching;
     this.#wasInTransaction = this.transaction !== 'idle';
-    if (subscriptions.includes(command)) {
-      this.#isSubscribed = true;
-    } else if (this.#isSubscribed && command !== ping && command !== quit) {
-      this.opaqueReason = 'the connection sends commands after it has subscribed';
+    if (streams.includes(command)) {
+      this.#isStreaming = true;
+    } else if (this.#isStreaming && command !== ping && command !== quit) {
+      this.opaqueReason = 'the connection sends commands after MONITOR or SYNC';
     } else if (command === client && this.#subcommand === reply) {
       this.opaqueReason = 'the connection uses CLIENT REPLY';
     } else if (command === exec || command === discard || command === reset) {
@@ -143,19 +148,25 @@ export class RedisCodec implements Codec {
 
   scanReply(data: Buffer, start: number, isObserved: boolean): number {
     this.replyProgress = 'partial';
-    if (this.#isSubscribed) return data.length;
+    if (this.#isStreaming) return data.length;
     const scanner = this.#replies;
     let at = start;
     do {
       at = scanner.scan(data, at);
-      if (scanner.isMalformed) return this.#giveUp(malformed, data);
+      if (scanner.isMalformed) return this.giveUp(malformed, data);
     } while (at < data.length && !scanner.isBetweenValues());
     if (scanner.type === push) {
       this.replyProgress = 'urgent';
       return at;
     }
-    if (isObserved) this.#reply.add(data, start, at);
+    const isKept = isObserved || this.#hasSubscribed;
+    if (isKept) this.#reply.add(data, start, at);
     if (!scanner.isBetweenValues()) return at;
+    if (isKept) this.#lastReply = this.#reply.take();
+    if (this.#hasSubscribed && this.#readPush(this.#lastReply.toString('latin1'))) {
+      this.replyProgress = 'urgent';
+      return at;
+    }
     // The reply to HELLO 3 is the first map.
     if (scanner.type === map) this.#isResp3 = true;
     const isLast = this.unanswered === 1;
@@ -167,22 +178,32 @@ export class RedisCodec implements Codec {
     return at;
   }
 
-  #giveUp(reason: string, data: Buffer): number {
-    this.opaqueReason = reason;
-    return data.length;
+  /** Returns whether a value of RESP2 belongs to a subscription. */
+  #readPush(value: string): boolean {
+    const [, count] = confirmation.exec(value) ?? [];
+    if (count !== undefined) this.#subscriptionCount = Number(count);
+    return count !== undefined || (this.#subscriptionCount > 0 && publication.test(value));
   }
 
   describeRequest(request: Buffer): RequestDescription | null {
-    if (this.#isSubscribed) return null;
-    return describeCommand(request, {
+    const isKeepAlive = this.#hasSubscribed && this.#command === ping;
+    if (this.#isStreaming || isKeepAlive || subscriptions.includes(this.#command)) return null;
+    if (!this.#wasInTransaction) this.#queued = [];
+    this.#described = describeCommand(request, {
       isComplete: this.requestProgress === 'complete',
       isInTransaction: this.#wasInTransaction,
       isWatching: this.#wasWatching,
       isResp3: this.#isResp3,
+      queued: this.#queued,
     });
+    if (this.#described !== null) this.#queued.push(this.#described.access);
+    return this.#described;
   }
 
-  describeReply(): ReplyDescription {
-    return describeValue(this.#reply.take());
+  describeReply(summary: ReplySummary = describeValue(this.#lastReply)): ReplyDescription {
+    const { access, text = '' } = this.#described ?? {};
+    const writes = access !== undefined && access.writes.length > 0;
+    const hasChanged = writes && !provesNoChange(access.verb, text, summary);
+    return { ...summary, hasChanged, isCommitPoint: hasChanged && this.transaction === 'idle' };
   }
 }

@@ -1,25 +1,23 @@
 import { mask } from '../../../core/secrets/mask.ts';
 import { isSecretName } from '../../../core/secrets/positions.ts';
-import type { Failures, ReplyDescription, RequestDescription, Substitution } from '../codec.ts';
+import type { StatementAccess } from '../../../core/statement.ts';
+import type { Failures, ReplySummary, RequestDescription, Substitution } from '../codec.ts';
 import { formatText, formatValue, maxValueLength, maxValues, removeIdentifiers } from '../text.ts';
+import { findAccess, isFlagged } from './access.ts';
 import { RespScanner } from './resp-scanner.ts';
 
-/** What the possible failures of a command depend on. */
+/** What the description of a command depends on. */
 export interface CommandContext {
   readonly isComplete: boolean;
   readonly isInTransaction: boolean;
   readonly isWatching: boolean;
   readonly isResp3: boolean;
+  /** The commands since MULTI. */
+  readonly queued: readonly StatementAccess[];
 }
 
 /** These set up or end a connection. */
 const handshake = new Set(['AUTH', 'HELLO', 'CLIENT', 'SELECT', 'QUIT', 'RESET']);
-
-/** A server that is loading its data still executes these. */
-const allowedWhileLoading = new Set([
-  ...['MULTI', 'DISCARD', 'WATCH', 'UNWATCH'],
-  ...['INFO', 'CONFIG', 'COMMAND', 'TIME', 'PUBLISH', 'SPUBLISH'],
-]);
 
 /** In these, a word such as `requirepass` or `AUTH` introduces credentials. */
 const configuration = new Set(['CONFIG', 'MIGRATE', 'SENTINEL', 'ACL']);
@@ -33,10 +31,17 @@ export function describeCommand(
   const name = first.toUpperCase();
   if (name === '' || handshake.has(name)) return null;
   const words = maskCredentials(name, given);
+  const access = findAccess(name, words);
+  const executed = name === 'EXEC' ? context.queued : [access];
   return {
     text: formatText([name, ...words.map(quote)].join(' ')),
     shape: formatText(toShape(name, words)),
     parameters: [],
+    access: {
+      ...access,
+      reads: [...new Set(executed.flatMap(({ reads }) => reads))],
+      writes: [...new Set(executed.flatMap(({ writes }) => writes))],
+    },
     failures: { before: context.isComplete ? listFailures(name, context) : {}, after: {} },
     canDuplicate: false,
   };
@@ -77,12 +82,19 @@ function toShape(name: string, words: readonly string[]): string {
 }
 
 const loading = 'LOADING Redis is loading the dataset in memory';
+const readOnly = "READONLY You can't write against a read only replica.";
 
 function listFailures(name: string, context: CommandContext): Failures {
-  if (allowedWhileLoading.has(name)) return {};
+  if (name === 'CONFIG' || (name !== 'EXEC' && isFlagged(name, 'loading'))) return {};
+  if (name.startsWith('EVALSHA') && !context.isInTransaction) {
+    return { failover: substitute('GET', '-NOSCRIPT No matching script. Please use EVAL.') };
+  }
   if (name !== 'EXEC') {
     // The server rejects GET without a key, which also marks an open transaction as failed.
-    return { failover: substitute('GET', `-${loading}`) };
+    return {
+      failover: substitute('GET', `-${loading}`),
+      ...(isFlagged(name, 'write') && { 'read-only': substitute('GET', `-${readOnly}`) }),
+    };
   }
   if (!context.isInTransaction) return {};
   return {
@@ -101,7 +113,7 @@ function substitute(command: string, line: string): Substitution {
 }
 
 /** Describes a reply, given its beginning. */
-export function describeValue(reply: Buffer): ReplyDescription {
+export function describeValue(reply: Buffer): ReplySummary {
   const lineEnd = reply.includes('\r\n') ? reply.indexOf('\r\n') : reply.length;
   const type = reply.toString('latin1', 0, 1);
   const line = reply.toString('utf8', 1, lineEnd);

@@ -178,7 +178,9 @@ function converse(handshake: readonly Turn[], statement: fc.Arbitrary<readonly T
     .map((statements): readonly Turn[] => [...handshake, ...statements.flat()]);
 }
 
-export const conversations: Readonly<Record<StatementProtocol, fc.Arbitrary<readonly Turn[]>>> = {
+export const conversations: Readonly<
+  Record<Exclude<StatementProtocol, 'mysql'>, fc.Arbitrary<readonly Turn[]>>
+> = {
   postgres: converse(postgresHandshake, postgresStatement),
   redis: converse(
     [{ request: toCommand('AUTH', 'hunter2'), reply: bytes('+OK\r\n') }],

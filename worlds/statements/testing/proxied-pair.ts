@@ -71,6 +71,17 @@ function toEnd(socket: Socket): End {
   };
 }
 
+/** Creates an interceptor that adds `verb target`, and marks changes with `*` and commit points with `!`. */
+export function recordEffects(lines: string[]): StatementInterceptor {
+  return {
+    after({ access }, { hasChanged, isCommitPoint }) {
+      const marks = (hasChanged ? '*' : '') + (isCommitPoint ? '!' : '');
+      lines.push(`${access.verb} ${access.target}`.trim() + marks);
+      return undefined;
+    },
+  };
+}
+
 /** Creates an interceptor that adds `text | parameters | summary | transaction` for each statement. */
 export function recordInto(lines: string[]): StatementInterceptor {
   return {

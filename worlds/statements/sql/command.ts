@@ -1,0 +1,176 @@
+/*
+ * Finds the tables of an SQL command by following its clauses. It skips expressions, which is where
+ * dialects differ most and where the parsers that know both reject what ORMs send. The test compares
+ * it with PostgreSQL's own parser.
+ */
+// cspell:ignore currval lastval nextval
+import { everything } from '../../../core/statement.ts';
+import { type Dialect, type Token, unquote } from './tokens.ts';
+
+export interface Command {
+  /** In upper case. */
+  readonly shape: string;
+  verb: string;
+  /** The first WHERE clause of the outermost query that has one. */
+  condition: readonly Token[];
+  readonly reads: string[];
+  readonly writes: string[];
+  readonly locks: string[];
+  /** Whether it may have an effect although its reply counts no rows. */
+  hasUncountedEffect: boolean;
+}
+
+export const advisoryLock = '(advisory lock)';
+
+const toSet = (words: string): ReadonlySet<string> => new Set(words.split(' '));
+
+export const changeVerbs = toSet('INSERT REPLACE UPDATE DELETE MERGE');
+const queryVerbs = changeVerbs.union(toSet('SELECT VALUES TABLE'));
+const knownVerbs = queryVerbs
+  .union(toSet('BEGIN START COMMIT END ROLLBACK ABORT SAVEPOINT RELEASE LOCK UNLOCK'))
+  .union(toSet('SET RESET SHOW USE DISCARD DEALLOCATE LISTEN UNLISTEN NOTIFY FETCH MOVE CLOSE'));
+const modifiers = toSet('INTO ONLY LATERAL TABLE TABLES IGNORE LOW_PRIORITY HIGH_PRIORITY DELAYED');
+const clauses = toSet('SELECT SET VALUES WHERE GROUP HAVING WINDOW ORDER LIMIT OFFSET FETCH').union(
+  toSet('FOR LOCK UPDATE RETURNING UNION INTERSECT EXCEPT'),
+);
+
+/** The syntax and the functions without effects that drivers and ORMs use outside of tables. */
+const builtIn = toSet('SELECT FROM AS AND OR NOT IN ANY EXISTS CAST COALESCE COUNT ARRAY VALUES')
+  .union(toSet('NOW VERSION DATABASE CURRENT_DATABASE CURRENT_SCHEMA CURRENT_SETTING SET_CONFIG'))
+  .union(toSet('LAST_INSERT_ID ROW_COUNT FOUND_ROWS NEXTVAL CURRVAL LASTVAL CONVERT_TZ SLEEP'))
+  .union(toSet('UNNEST GENERATE_SERIES'));
+
+/** Reads nested tokens. A command that is not understood writes everything. */
+export function readCommand(tokens: readonly Token[], shape: string, dialect: Dialect): Command {
+  const verb = findVerb(tokens)?.keyword ?? '';
+  const command: Command = {
+    shape,
+    verb,
+    condition: [],
+    reads: [],
+    writes: [],
+    locks: [],
+    hasUncountedEffect: verb === 'NOTIFY',
+  };
+  const calls: string[] = [];
+  const { reads, writes } = command;
+  if (knownVerbs.has(verb) && !/^(?:\w+ PREPARED|SET STATEMENT)\b/.test(shape))
+    readGroup({ command, dialect, tokens, calls }, tokens, []);
+  else writes.push(everything);
+  const isOnlyCalls = verb === 'SELECT' && reads.length + writes.length === 0;
+  for (const name of calls) readCall(name, isOnlyCalls, command);
+  if (writes.includes(everything)) command.hasUncountedEffect = true;
+  return command;
+}
+
+interface Scope {
+  readonly command: Command;
+  readonly dialect: Dialect;
+  readonly tokens: readonly Token[];
+  /** The functions that its expressions call. */
+  readonly calls: string[];
+}
+
+/** `outer` receives the tables of a join in parentheses. `inherited` has the names of WITH queries. */
+function readGroup(
+  scope: Scope,
+  group: readonly Token[],
+  inherited: readonly string[],
+  outer?: string[],
+): void {
+  const { command, dialect, calls, tokens } = scope;
+  const { verb, reads, writes, locks } = command;
+  const head = findVerb(group);
+  const isQuery = queryVerbs.has(head?.keyword ?? '');
+  const firstRead = reads.length;
+  const aliases = [...inherited];
+  let list = isQuery && group[0]?.text !== '(' ? undefined : outer;
+  let expectsTable = list !== undefined;
+  for (const [at, token] of group.entries()) {
+    const { keyword } = token;
+    const previous = group[at - 1]?.keyword;
+    const next = group[at + 1]?.keyword ?? '';
+    const isFolded = dialect === 'postgres' && !token.text.startsWith('"');
+    const name = isFolded ? token.text.toLowerCase() : unquote(token);
+    if (keyword === '(') {
+      // A WITH query may read the table whose name it takes.
+      const isDefinition = previous === 'AS' || previous === 'MATERIALIZED';
+      const visible = isDefinition ? aliases.slice(0, -1) : aliases;
+      readGroup(scope, token.children, visible, expectsTable ? list : undefined);
+      expectsTable = false;
+    } else if (group[0]?.keyword === 'WITH' && at < group.indexOf(head ?? token)) {
+      if (['WITH', 'RECURSIVE', ','].includes(previous ?? '')) aliases.push(name);
+    } else if (expectsTable) {
+      const isModifier = modifiers.has(keyword) && (keyword !== 'TABLES' || verb === 'LOCK');
+      if (isModifier || keyword === '.' || next === '.') continue;
+      expectsTable = false;
+      if (token.kind !== 'name') writes.push(everything);
+      else if (list !== reads) list?.push(name);
+      else if (next === '(') readCall(name, true, command);
+      else if (keyword !== 'DUAL' && (previous === '.' || !aliases.includes(name)))
+        reads.push(name);
+    } else if (token === head && changeVerbs.has(keyword)) {
+      list = keyword === 'DELETE' ? undefined : writes;
+      expectsTable = list !== undefined;
+      if (group !== tokens) command.hasUncountedEffect = true;
+    } else if (token === tokens[0] && keyword === 'LOCK') {
+      list = locks;
+      expectsTable = true;
+    } else if (isQuery && beginsTables(keyword, previous, next)) {
+      list = head?.keyword === 'DELETE' ? writes : reads;
+      expectsTable = true;
+    } else if (keyword === ',' || keyword === 'JOIN' || keyword === 'STRAIGHT_JOIN') {
+      expectsTable = list !== undefined;
+    } else if (keyword === 'INTO' && next !== '@') {
+      writes.push(everything);
+    } else if (clauses.has(keyword) && previous !== 'INDEX') {
+      list = undefined;
+      if (keyword === 'WHERE' && isQuery && (group === tokens || command.condition.length === 0)) {
+        const end = group.findIndex((each, index) => index > at && clauses.has(each.keyword));
+        command.condition = group.slice(at + 1, end < 0 ? undefined : end);
+      }
+      const mode = lockModes[`${keyword} ${next}`];
+      if (mode !== undefined) locks.push(...reads.slice(firstRead));
+      if (mode !== undefined && verb === 'SELECT') command.verb = `SELECT FOR ${mode}`;
+    } else if (token.kind === 'name' && next === '(') {
+      calls.push(name);
+    }
+  }
+}
+
+const lockModes: Readonly<Record<string, string>> = {
+  'FOR UPDATE': 'UPDATE',
+  'FOR NO': 'UPDATE',
+  'FOR SHARE': 'SHARE',
+  'FOR KEY': 'SHARE',
+  'LOCK IN': 'SHARE',
+};
+
+function findVerb(group: readonly Token[]): Token | undefined {
+  const [first, second] = group;
+  if (first?.text === '(') return findVerb(first.children);
+  if (first?.keyword === 'WITH' || first?.keyword === 'DECLARE') {
+    return group.find(({ keyword }) => queryVerbs.has(keyword)) ?? first;
+  }
+  // INSERT and REPLACE are also functions.
+  return second?.text === '(' && /^(?:INSERT|REPLACE)$/.test(first?.keyword ?? '')
+    ? undefined
+    : first;
+}
+
+/** `IS DISTINCT FROM` and `JOIN … USING (…)` do not. */
+function beginsTables(keyword: string, previous: string | undefined, next: string): boolean {
+  if (keyword === 'FROM') return previous !== 'DISTINCT';
+  return keyword === 'TABLE' || (keyword === 'USING' && next !== '(');
+}
+
+/** A function that takes the place of tables may be the application's own, and do anything. */
+function readCall(name: string, replacesTables: boolean, command: Command): void {
+  if (/^(?:pg_(?:try_)?advisory_\w+|(?:get|release)_lock)$/i.test(name)) {
+    command.locks.push(advisoryLock);
+  } else if (name === 'pg_notify') {
+    command.hasUncountedEffect = true;
+  } else if (replacesTables && !builtIn.has(name.toUpperCase()) && !/^(?:pg|jsonb?)_/i.test(name)) {
+    command.writes.push(everything);
+  }
+}
