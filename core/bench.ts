@@ -125,6 +125,8 @@ export interface BenchRound {
    * counts it. Null if the world cannot measure it or a node restarted. Absent from older benchmarks.
    */
   readonly serverCpuPerOperationUs?: number | null;
+  /** The fraction of that CPU time that the busiest node used, if it was measured. */
+  readonly busiestNodeCpuShare?: number;
   /** Present if the system did not store strings, so that keys and values were small integers. */
   readonly hasIntegerValues?: true;
   /** Present if the cell has a `geography`. */

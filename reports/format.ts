@@ -94,3 +94,8 @@ export function formatFields(
 export function formatFaultEffects({ injected, effects }: FaultEffect, limit: number): string {
   return formatFields(effects, limit) || (injected === 0 ? 'not injected' : 'no observable effect');
 }
+
+/** Joins items as in a sentence: `a, b and c`. */
+export function joinWithAnd(items: readonly string[]): string {
+  return new Intl.ListFormat('en-GB').format(items);
+}

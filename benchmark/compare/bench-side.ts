@@ -2,6 +2,7 @@ import { errorPercent } from '../../core/errors.ts';
 import type { Bench, BenchCell, BenchRound, FailedRound } from '../../core/bench.ts';
 import { type Validity, mergeValidity } from '../../core/verdict.ts';
 import { describeCell, describeSubjectCell } from '../../reports/benchmark/cell-labels.ts';
+import { findLimit } from '../../reports/benchmark/cells.ts';
 import { decodeLatencies } from '../../reports/benchmark/latencies.ts';
 import { quantiles } from './metrics.ts';
 import type { Rounds, Side } from './sides.ts';
@@ -38,7 +39,7 @@ export function benchToSide(bench: Bench, { label, path, subject, named }: Bench
           own,
           (bench.failures ?? []).filter((each) => each.cell === cell.id),
         ),
-        isGeneratorLimited: own.some(({ generator }) => generator.limitedBy !== null),
+        isGeneratorLimited: findLimit(own) !== null,
       };
     }),
   };
@@ -63,8 +64,8 @@ export function hasSeveralSubjects(benches: readonly Bench[]): boolean {
 
 /** Builds the matching key of a cell from its parameters, with its subject only if `named`. */
 export function getCellKey(cell: BenchCell, named: boolean): string {
-  const { subject, world, nodes, load, mix, keys, valueBytes, fault } = cell;
-  const conditions = [world, nodes, load, mix.shares, keys, valueBytes, fault];
+  const { subject, world, nodes, load, mix, keys, valueBytes, fault, geography } = cell;
+  const conditions = [world, nodes, load, mix.shares, keys, valueBytes, fault, geography];
   return JSON.stringify(named ? [subject, ...conditions] : conditions);
 }
 
@@ -130,11 +131,10 @@ function collectCaveats(
     const { length } = rounds.filter(is);
     return length === 0 ? [] : [`${length} of ${rounds.length} rounds ${what}`];
   };
-  const isLimited = ({ generator }: BenchRound): boolean => generator.limitedBy !== null;
+  const isLimited = (round: BenchRound): boolean => findLimit([round]) !== null;
   const isInvalid = ({ verdict }: BenchRound): boolean => verdict.valid === 'invalid';
-  const limit = rounds.find(isLimited)?.generator.limitedBy ?? '';
   const result = [
-    ...describe(isLimited, `limited by the load generator (${limit})`),
+    ...describe(isLimited, `limited by ${findLimit(rounds) ?? ''}`),
     ...describe(isInvalid, `failed the check (${rounds.find(isInvalid)?.verdict.reason ?? ''})`),
     ...describe(
       ({ unissued }) => unissued > 0,

@@ -4,7 +4,7 @@ import { listFindings } from '../../reports/comparison/findings.ts';
 import { formatRoundsNeeded } from '../../reports/comparison/format.ts';
 import { plural } from '../../reports/format.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
-import { type Basis, pairCells, compareSides } from './compare-sides.ts';
+import { type Basis, pairCells, compareOverall, compareSides } from './compare-sides.ts';
 import { defaultMetrics } from './metrics.ts';
 import { type Gate, evaluateGate } from './gate.ts';
 import { defaultMarginPercent } from './outcome.ts';
@@ -50,7 +50,8 @@ export function buildComparison(request: ComparisonRequest): Comparison {
   const gated = gates.map(({ figure }) => figure);
   const metrics = [...new Set([...wanted, ...gated])];
   const primary = [gated, request.metrics].find((names) => names.length > 0) ?? [headline];
-  const analyzed = compareSides(sides, { basis, metrics, primary, alpha, marginPercent });
+  const options = { basis, metrics, primary, alpha, marginPercent };
+  const analyzed = compareSides(sides, options);
   const outcomes = gates.map((gate) => evaluateGate(gate, analyzed));
   const warnings = [
     ...request.warnings,
@@ -68,6 +69,7 @@ export function buildComparison(request: ComparisonRequest): Comparison {
     confidence: 1 - falseAlarmRate,
     marginPercent,
     rows: analyzed.map(({ row }) => row),
+    overall: compareOverall(sides, options),
     gates: outcomes,
     warnings,
   } as const;
@@ -90,7 +92,7 @@ function summarizeGates(gates: readonly GateOutcome[], kind: Comparison['kind'])
   const open = gates.filter(({ isInconclusive }) => isInconclusive);
   if (open.length === 0) return describe(gates, 'met');
   if (open.some(({ isGeneratorLimited }) => isGeneratorLimited)) {
-    return `${describe(open, 'inconclusive')}; the load generator was the bottleneck, so use more --threads or cores, or less load`;
+    return `${describe(open, 'inconclusive')}; dtest itself was the bottleneck, so use more --threads or cores, or less load`;
   }
   const needed = open.map(({ roundsNeeded }) => roundsNeeded);
   return `${describe(open, 'inconclusive')}; ${formatRoundsNeeded(needed, kind)}`;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Bench, BenchRound } from '../../core/bench.ts';
-import { chooseTone } from '../../reports/comparison/findings.ts';
+import { chooseTone, listOtherFindings } from '../../reports/comparison/findings.ts';
 import { type SavedBench, compareBenches } from './compare-benches.ts';
 import { parseGates } from './gate.ts';
 import { type SampleOptions, sampleBench } from './testing/sample-bench.ts';
@@ -19,7 +19,7 @@ describe('a comparison of benchmarks', () => {
     const throughput = rows.filter(({ figure }) => figure === 'throughput');
     expect(throughput.map(({ verdict }) => verdict)).toEqual(['worse', 'worse']);
     expect(throughput[0]!.change!.estimate).toBeCloseTo(-25, -1);
-    expect(reason).toMatch(/^old: 1\.\d\d to 1\.\d\d times new's throughput in 2 of 2 cells$/u);
+    expect(reason).toMatch(/^In throughput over 2 cells, new \(0\.\d\d×\) is slower than old$/u);
     expect(exitCode).toBe(0);
   });
 
@@ -127,13 +127,15 @@ describe('a comparison of benchmarks', () => {
 
   it('calls systems equivalent only if the intervals lie within the margin', () => {
     const quiet = compareBenches(pair({ noise: 0.005 }), none);
-    expect(quiet.reason).toBe('equivalent: throughput of paxos and raft, within 5 %');
+    expect(quiet.reason).toBe(
+      'In throughput over 2 cells, paxos (1.00×) is within 5 % of raft on average',
+    );
     expect(chooseTone(quiet)).toBe('valid');
     const noisy = compareBenches(pair({ noise: 0.08 }), none);
     expect(noisy.reason).toMatch(/^inconclusive: .*about \d+ rounds would settle it$/u);
     expect(chooseTone(noisy)).toBe('unknown');
     expect(compareBenches(pair({ noise: 0.08 }), { ...none, marginPercent: 50 }).reason).toContain(
-      'equivalent',
+      'within 50 %',
     );
   });
 
@@ -158,9 +160,42 @@ describe('a comparison of benchmarks', () => {
       return [saved({ ...bench, rounds })];
     };
     expect(compareBenches(limit(' c64'), none).reason).toMatch(
-      /^raft: [\d.]+ times paxos's throughput; 1 generator-limited cell left out$/u,
+      /^In throughput over 1 of 2 cells, paxos \(0\.\d\d×\) is slower than raft$/u,
     );
-    expect(compareBenches(limit(' c'), none).reason).toMatch(/^inconclusive: the load generator/u);
+    expect(compareBenches(limit(' c'), none).reason).toMatch(/^inconclusive: dtest itself/u);
+  });
+
+  /** Sets the throughput of paxos relative to raft, for each of two cells and three rounds. */
+  const withRatios = (...cells: readonly number[][]): [SavedBench] => {
+    const [{ bench }] = pair({ rounds: 3 });
+    const rounds = bench.rounds.map((each) => {
+      const ratio = cells[each.cell.includes(' c16') ? 0 : 1]![each.round - 1]!;
+      const ok = 10_000 * (each.cell.startsWith('paxos') ? ratio : 1);
+      return { ...each, counts: { ...each.counts, ok } };
+    });
+    return [saved({ ...bench, rounds })];
+  };
+
+  it('calls a system slower over all cells although no single cell shows it, which misses no gate', () => {
+    const noisy = withRatios([0.5, 0.7, 0.9], [0.85, 0.7, 0.55]);
+    const { rows, reason } = compareBenches(noisy, { ...none, metrics: ['throughput'] });
+    expect(rows.map(({ outcome }) => outcome)).toEqual(['inconclusive', 'inconclusive']);
+    expect(reason).toBe('In throughput over 2 cells, paxos (0.68×) is slower than raft');
+    const gated = compareBenches(noisy, { ...none, gates: parseGates('throughput<-5%') });
+    expect(gated).toMatchObject({ exitCode: 0, gates: [{ isInconclusive: true }] });
+  });
+
+  it('gains no confidence from a cell that repeats another', () => {
+    const ratios = [0.5, 0.7, 0.9];
+    expect(compareBenches(withRatios(ratios, ratios), none).reason).toMatch(/^inconclusive/u);
+  });
+
+  it('reports cells whose differences cancel out', () => {
+    const crossing = compareBenches(withRatios([0.5, 0.5, 0.5], [2, 2, 2]), none);
+    expect(crossing.reason).toContain('on average');
+    expect(listOtherFindings(crossing)).toEqual([
+      "paxos: 0.50 to 2.0 times raft's throughput in 2 of 2 cells",
+    ]);
   });
 
   it('has wider intervals if the number of rounds depended on the results', () => {

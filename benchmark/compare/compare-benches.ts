@@ -152,8 +152,6 @@ function isPinned({ pinning }: Bench): boolean {
 }
 
 function subjectDifferences(one: Bench, other: Bench): readonly string[] {
-  const before = listSubjects(one);
-  const after = listSubjects(other);
-  const same = before.length === after.length && before.every((each) => after.includes(each));
-  return same ? [] : [`systems (${before.join(', ')} → ${after.join(', ')})`];
+  const [before, after] = [one, other].map((bench) => listSubjects(bench).toSorted().join(', '));
+  return before === after ? [] : [`systems (${before} → ${after})`];
 }

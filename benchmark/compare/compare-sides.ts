@@ -1,12 +1,14 @@
 import type { ComparedMetric } from '../../reports/comparison/comparison.ts';
+import { plural } from '../../reports/format.ts';
 import {
   type Interval,
   type MetricSamples,
   computeIntervals,
   computeMean,
+  minRounds,
   usesLogarithms,
 } from './intervals.ts';
-import { type MetricSpec, findMetric } from './metrics.ts';
+import { type MetricSpec, findMetric, isRatio } from './metrics.ts';
 import { concludeMetric } from './outcome.ts';
 import type { Cell, Side } from './sides.ts';
 
@@ -79,6 +81,55 @@ export function compareSides(
   });
 }
 
+/**
+ * Compares each candidate with the baseline over all cells, in the first primary ratio. The cells of
+ * a round share the machine's state, so they count as one observation: their geometric mean. Only
+ * cells that every side measured without a limit count. Returns no rows if one has no interval.
+ */
+export function compareOverall(
+  sides: readonly [Side, ...Side[]],
+  { basis, primary, alpha, marginPercent }: CompareSidesOptions,
+): readonly ComparedMetric[] {
+  const [baseline, ...candidates] = sides;
+  const figure = primary.find(isRatio) ?? '';
+  const findRounds = ({ cells }: Side, { key }: Cell): readonly (number | null)[] =>
+    cells.find((cell) => cell.key === key && !cell.isGeneratorLimited)?.rounds[figure] ?? [];
+  const shared = baseline.cells.filter((cell) =>
+    sides.every((side) => findRounds(side, cell).filter(isMeasured).length >= minRounds),
+  );
+  const mergeCells = (side: Side): Cell => {
+    const cells = shared.map((cell) => findRounds(side, cell));
+    // A round that lacks a cell becomes NaN, and is left out.
+    const means = (cells[0] ?? []).map((_, round) =>
+      computeGeometricMean(cells.map((values) => values[round] ?? Number.NaN)),
+    );
+    const total = plural(baseline.cells.length, 'cell');
+    const label = shared.length < baseline.cells.length ? `${shared.length} of ${total}` : total;
+    return { name: '', key: '', label, rounds: { [figure]: means }, caveats: [] };
+  };
+  if (shared.length === 0) return [];
+  // A slow session slows all its cells, so this variation does not average out.
+  const spread = computeMean(shared.map((cell) => basis.betweenSessions(figure, cell)));
+  const pending = candidates.flatMap((side) =>
+    prepareRow(
+      { before: mergeCells(baseline), after: mergeCells(side), figure, side },
+      { ...basis, betweenSessions: () => spread },
+    ),
+  );
+  const samples = pending.map(({ measured }) => ({ ...measured, pool: figure }));
+  const intervals = computeIntervals(samples, alpha, { sharesBaseline: true });
+  if (intervals.includes(null)) return [];
+  return pending.map(({ row, spec }, at) => ({
+    ...row,
+    ...concludeMetric(spec, intervals[at] ?? null, marginPercent),
+    isPrimary: true,
+  }));
+}
+
+function computeGeometricMean(values: readonly number[]): number {
+  return Math.exp(computeMean(values.map(Math.log)));
+}
+
 /** Pairs the cells that both sides have, in the baseline's order. */
 export function pairCells(
   baseline: Side,
@@ -117,7 +168,7 @@ function prepareRow({ before, after, figure, side }: RowRequest, basis: Basis): 
   const isGeometric = usesLogarithms({ baseline, candidate, effect });
   const average = (values: readonly number[]): number | null => {
     if (values.length === 0) return null;
-    return isGeometric ? Math.exp(computeMean(values.map(Math.log))) : computeMean(values);
+    return isGeometric ? computeGeometricMean(values) : computeMean(values);
   };
   const isLimited = before.isGeneratorLimited === true || after.isGeneratorLimited === true;
   return [

@@ -47,6 +47,13 @@ const maxBorrowedDegrees = 6;
 const threeRoundAllowance = 2.5;
 
 /**
+ * Ratios that share their baseline's rounds have correlated variances, so their pool says less than
+ * its size suggests. They get no allowance, and the test of each one's own rounds runs at this
+ * fraction of its level. The same simulations verify it.
+ */
+const sharedBaselineLevel = 0.6;
+
+/**
  * Computes t intervals that all contain their true values with probability `1 - alpha`
  * (Bonferroni). A few rounds say little about a cell's variance, so it is combined with that of the
  * other cells in its pool, as in the moderated t-test (Smyth 2004), but never lowered. A cell may
@@ -56,6 +63,7 @@ const threeRoundAllowance = 2.5;
 export function computeIntervals(
   measured: readonly MetricSamples[],
   alpha: number,
+  { sharesBaseline = false } = {},
 ): readonly (Interval | null)[] {
   const effects = measured.map(estimateEffect);
   const usable = effects.filter((each) => each !== null);
@@ -64,7 +72,7 @@ export function computeIntervals(
     if (effect === null) return null;
     const pool = effect.pool === undefined ? [] : (pools.get(effect.pool) ?? []);
     const others = pool.filter((each) => each !== effect);
-    return buildInterval(effect, others, { alpha, comparisons: usable.length });
+    return buildInterval(effect, others, { alpha, comparisons: usable.length, sharesBaseline });
   });
 }
 
@@ -134,10 +142,17 @@ function linearizeLog(values: readonly number[]): number[] {
   return values.map((value) => Math.log(mean) + value / mean - 1);
 }
 
+/** Intervals that hold together. */
+interface Family {
+  readonly alpha: number;
+  readonly comparisons: number;
+  readonly sharesBaseline: boolean;
+}
+
 function buildInterval(
   effect: Effect,
   others: readonly Effect[],
-  { alpha, comparisons }: { readonly alpha: number; readonly comparisons: number },
+  { alpha, comparisons, sharesBaseline }: Family,
 ): Interval {
   const { estimate, rounds, degrees, beyondRounds } = effect;
   const otherDegrees = sum(others.map((each) => each.degrees));
@@ -147,14 +162,18 @@ function buildInterval(
   const moderated = (degrees * effect.variance + borrowed * otherVariance) / (degrees + borrowed);
   const variance = Math.max(effect.variance, moderated);
   const isUnanimous = others.every((each) => each.estimate * estimate > 0);
+  const ownAlpha = sharesBaseline && comparisons > 1 ? alpha * sharedBaselineLevel : alpha;
   const predictHalfWidth = (count: number): number => {
     const ownDegrees = (degrees * (count - 1)) / (rounds - 1);
     const hasAllowance =
-      isUnanimous && ownDegrees <= minRounds - 1 && borrowed === maxBorrowedDegrees;
+      !sharesBaseline &&
+      isUnanimous &&
+      ownDegrees <= minRounds - 1 &&
+      borrowed === maxBorrowedDegrees;
     const pooledAlpha = (alpha / comparisons) * (hasAllowance ? threeRoundAllowance : 1);
     const withinRounds = Math.max(
       findCriticalValue(ownDegrees + borrowed, pooledAlpha) * Math.sqrt(variance / count),
-      findCriticalValue(ownDegrees, alpha) * Math.sqrt(effect.variance / count),
+      findCriticalValue(ownDegrees, ownAlpha) * Math.sqrt(effect.variance / count),
     );
     // Each source of error has its own critical value (Banerjee 1961).
     return Math.hypot(

@@ -14,7 +14,7 @@ export interface Cell {
   readonly rounds: Rounds;
   /** Reasons to distrust the cell's metrics, each as a clause. */
   readonly caveats: readonly string[];
-  /** Whether the load generator was the bottleneck in some round. */
+  /** Whether the load generator or the delay mechanism limited some round. */
   readonly isGeneratorLimited?: boolean;
 }
 

@@ -68,6 +68,7 @@ export async function analyzeRound(options: AnalyzeRoundOptions): Promise<BenchR
     const successesMs = listSuccessTimes(columns, fromNs, each.beginMs);
     return measureFaultCost(each, { windows, windowMs, warmUpMs, successesMs, roundMs });
   });
+  const { cpuMs = 0, busiestNodeMs = 0 } = options.cpuUsage ?? {};
   return {
     cell: cell.id,
     round: options.round,
@@ -86,6 +87,7 @@ export async function analyzeRound(options: AnalyzeRoundOptions): Promise<BenchR
       isOpen: cell.load.kind === 'open',
     }),
     costs,
+    ...(cpuMs > 0 && { busiestNodeCpuShare: busiestNodeMs / cpuMs }),
     serverCpuPerOperationUs: computeCpuPerOperationUs(options),
     ...(options.hasIntegerValues && { hasIntegerValues: true }),
     ...(network && { network: { ...network, clientRegions } }),

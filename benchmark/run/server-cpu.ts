@@ -8,6 +8,7 @@ export interface CpuUsage {
   readonly fromNs: number;
   readonly untilNs: number;
   readonly cpuMs: number;
+  readonly busiestNodeMs: number;
 }
 
 export interface CpuUsageOptions {
@@ -32,13 +33,17 @@ export async function measureCpuUsage(
   const first = await sampleAt(fromNs);
   if (first === null) return null;
   const last = await sampleAt(untilNs);
-  if (last?.starts !== first.starts || last.cpuMs < first.cpuMs) return null;
-  return { fromNs: first.atNs, untilNs: last.atNs, cpuMs: last.cpuMs - first.cpuMs };
+  if (last?.starts !== first.starts) return null;
+  const usedMs = last.timesMs.map((timeMs, at) => timeMs - (first.timesMs[at] ?? 0));
+  if (usedMs.some((each) => each < 0)) return null;
+  const cpuMs = usedMs.reduce((sum, each) => sum + each, 0);
+  return { fromNs: first.atNs, untilNs: last.atNs, cpuMs, busiestNodeMs: Math.max(...usedMs) };
 }
 
 interface CpuSample {
   readonly atNs: number;
-  readonly cpuMs: number;
+  /** The CPU time of each node. */
+  readonly timesMs: readonly number[];
   /** How often nodes have been started. */
   readonly starts: number;
 }
@@ -55,6 +60,5 @@ async function sampleCpuTime(
   const incarnations = await Promise.all(
     nodes.map(async (node) => (isMonitored(node) ? node.incarnations() : [])),
   );
-  const cpuMs = times.reduce((sum, each) => sum + each, 0);
-  return { atNs, cpuMs, starts: incarnations.flat().length };
+  return { atNs, timesMs: times, starts: incarnations.flat().length };
 }

@@ -44,7 +44,7 @@ const once = [...short, '--rounds', '1'];
 it('the null system measures the load generator, and reports it as the bottleneck', async () => {
   const { stdout, exitCode } = await start(['null', '--concurrency', '8', ...once]);
   expect({ stdout, exitCode }).toMatchObject({ exitCode: 0 });
-  expect(stdout).toContain('limited by the generator in 1 round');
+  expect(stdout).toContain('limited by the load generator');
   const { rounds, cells } = await savedBench();
   expect(cells.map(({ id }) => id)).toEqual(['null n1 c8 r0.5 v16']);
   expect(rounds[0]?.generator.limitedBy).toContain('busy for');
@@ -69,6 +69,8 @@ it('two systems are interleaved, and every round is checked, counted and saved',
     expect(round.verdict).toMatchObject({ valid: 'valid' });
     expect(round.costs?.messages).toBeGreaterThan(1);
     expect(round.serverCpuPerOperationUs).toBeGreaterThan(1);
+    expect(round.busiestNodeCpuShare).toBeGreaterThanOrEqual(1 / 3);
+    expect(round.busiestNodeCpuShare).toBeLessThanOrEqual(1);
     expect(decodeLatencies(Object.values(round.latencies)).count).toBe(round.counts.ok);
     const inWindows = round.windows
       .filter(({ atMs }) => atMs >= round.warmUpMs)
@@ -109,7 +111,7 @@ it('a cluster that does not start is reported, skipped after two rounds, and doe
   const kept = (name: string): Promise<string> => readFile(join(directory, name), 'utf8');
   expect(await kept('junit.xml')).toContain('errors="1"');
   expect(await kept('result.md')).toMatch(/^## ❌ not all was measured: .*, 2 of them failed/u);
-  expect(await kept('store/latest/bench-report.html')).toContain('✗ not measured');
+  expect(await kept('store/latest/bench-report.html')).toContain('2 rounds could not be measured');
   expect(await readdir(join(directory, 'store/latest/rounds'))).toHaveLength(3);
   expect(await readdir(join(directory, 'store/latest'))).not.toContain('progress.json');
 });

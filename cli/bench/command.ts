@@ -1,7 +1,7 @@
 import { Args } from '@oclif/core';
 import { benchOptions } from '../../benchmark/run/options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
-import { flagsFor, junitFlag, markdownFlag, quietFlag } from '../shared/flags.ts';
+import { allCellsFlag, flagsFor, junitFlag, markdownFlag, quietFlag } from '../shared/flags.ts';
 import { type ParsedLine, givenOptions } from '../shared/given-options.ts';
 import { runFlags } from '../run/flags.ts';
 import { warnOfIgnoredSystem } from '../shared/system-file.ts';
@@ -51,6 +51,7 @@ export default class Bench extends BaseCommand {
     junit: junitFlag,
     markdown: markdownFlag,
     quiet: quietFlag,
+    verbose: allCellsFlag,
   };
 
   static readonly commonFlags: CommonFlags = {
@@ -72,7 +73,7 @@ export default class Bench extends BaseCommand {
       (configured) => this.parse(Bench, [...configured, ...this.argv]),
       { allowed: Object.keys(runFlags), takes: appliesToBench },
     );
-    const { junit, markdown, quiet, system } = line.flags;
+    const { junit, markdown, quiet, system, verbose } = line.flags;
     const [
       { bench },
       { validateOutputPaths },
@@ -98,7 +99,7 @@ export default class Bench extends BaseCommand {
       (progress) => bench({ ...options, systems, ...progress }).catch(line.blame),
     );
     const isGated = options.failOn !== undefined;
-    const outcome = await outputBench(finished, { junit, markdown }, { isGated });
+    const outcome = await outputBench(finished, { junit, markdown }, { isGated, verbose });
     const isChosen = systems.some((name) => name !== '');
     return this.finish(isChosen ? outcome : warnOfIgnoredSystem(outcome, '--system'));
   }

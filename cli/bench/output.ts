@@ -1,5 +1,4 @@
 import type { BenchResult } from '../../benchmark/run/bench.ts';
-import { formatComparison } from '../../reports/comparison/text.ts';
 import { exitCodeOf, exitCodes } from '../../core/exit-codes.ts';
 import {
   renderBenchJunit,
@@ -16,7 +15,7 @@ import { formatBench } from './result-text.ts';
 export async function outputBench(
   finished: BenchResult,
   { junit, markdown }: ReportFiles,
-  { isGated }: { readonly isGated: boolean },
+  { isGated, verbose }: { readonly isGated: boolean; readonly verbose: boolean },
 ): Promise<CommandOutcome> {
   const { valid: _, comparison, notCompared, notDrawn, interrupted, path, ...bench } = finished;
   const report = { bench, path, comparison };
@@ -27,8 +26,7 @@ export async function outputBench(
   ]);
   await publishToGitHub({ notices: buildBenchNotices(report), summary: summaryMarkdown });
   const text = [
-    ...(comparison === null ? [] : [formatComparison(comparison, { color: wantsColor() })]),
-    formatBench(bench, { path, interrupted, problem: notDrawn }),
+    formatBench(bench, { ...report, interrupted, problem: notDrawn, color: wantsColor(), verbose }),
     ...(notCompared === null ? [] : [`not compared: ${notCompared}`]),
   ];
   return {

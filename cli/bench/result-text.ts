@@ -1,26 +1,38 @@
 import { formatWorld } from '../../core/cluster.ts';
 import { sumReasons } from '../../core/errors.ts';
 import type { Bench } from '../../core/bench.ts';
-import { describeCellById, describeSharedConditions } from '../../reports/benchmark/cell-labels.ts';
-import { type MeasuredCell, summarizeCells } from '../../reports/benchmark/cells.ts';
-import { buildBenchTable } from '../../reports/benchmark/metrics-table.ts';
-import { describeObjective } from '../../reports/benchmark/objectives.ts';
+import { describeSharedConditions } from '../../reports/benchmark/cell-labels.ts';
 import {
-  describeIntegerValues,
-  describeWeakConsistency,
-  describePinning,
-} from '../../reports/benchmark/notes.ts';
+  type MeasuredCell,
+  chooseLeadGroup,
+  selectKeyCells,
+  summarizeCells,
+} from '../../reports/benchmark/cells.ts';
+import { buildCostTable, costCaption, explainDifference } from '../../reports/benchmark/costs.ts';
+import { buildBenchTable } from '../../reports/benchmark/metrics-table.ts';
+import { buildNetworkTable, networkCaption } from '../../reports/benchmark/network.ts';
+import { describeObjective } from '../../reports/benchmark/objectives.ts';
+import { describePinning, listNotes, listProblems } from '../../reports/benchmark/notes.ts';
+import type { Comparison } from '../../reports/comparison/comparison.ts';
+import {
+  type TextOptions,
+  formatComparison,
+  formatConclusion,
+  joinParagraphs,
+  limitLines,
+} from '../../reports/comparison/text.ts';
 import { digits, duration, plural } from '../../reports/format.ts';
 import { oneLine } from '../../reports/markup/one-line.ts';
 import { formatErrors } from '../../reports/outcomes.ts';
 import { computeMean } from '../../benchmark/compare/intervals.ts';
-import { formatTextTable } from '../../reports/table.ts';
+import { type Table, formatTextTable } from '../../reports/table.ts';
 
-/** The printed length of a round's error; `bench.json` has the full text. */
-const maxReasonLength = 500;
+/** With more cells, the short output shows only the main one of each system. */
+const maxBriefCells = 8;
 
 /** Where a benchmark was saved and how it finished. */
-export interface BenchOutcome {
+export interface BenchOutcome extends TextOptions {
+  readonly comparison: Comparison | null;
   readonly path: string;
   /** Whether Ctrl-C interrupted it. */
   readonly interrupted: boolean;
@@ -28,45 +40,50 @@ export interface BenchOutcome {
   readonly problem: string | null;
 }
 
-/** Formats a benchmark for the terminal: one row per cell, followed by notes. */
-export function formatBench(bench: Bench, { path, interrupted, problem }: BenchOutcome): string {
-  const measured = summarizeCells(bench)
-    .filter(({ rounds }) => rounds.length > 0)
-    .map((each) => ({ ...each, label: describeCellById(bench, each.cell.id) }));
+/** Formats a benchmark for the terminal: the answer, its reasons, and notes. */
+export function formatBench(bench: Bench, outcome: BenchOutcome): string {
+  const { comparison, interrupted, verbose } = outcome;
+  const measured = summarizeCells(bench).filter(({ rounds }) => rounds.length > 0);
+  const shown = verbose ? measured : selectKeyCells(chooseLeadGroup(measured));
+  const formatCells = (caption: string, table: Table<MeasuredCell>): string[] =>
+    table.rows.length === 0 ? [] : [caption, formatTextTable(table)];
+  // The notes below do not cover an earlier benchmark.
+  const hasBaseline = new Set(comparison?.things.flatMap(({ paths }) => paths)).size > 1;
+  const formatAnswer = verbose || hasBaseline ? formatComparison : formatConclusion;
+  const metrics = buildBenchTable(measured.length > maxBriefCells ? shown : measured);
+  const notes = [errorLines(measured), faultLines(measured), ...listNotes(bench)];
+  return joinParagraphs([
+    interrupted ? [`ended early, after ${plural(bench.rounds.length, 'round')}`] : [],
+    listProblems(bench),
+    bench.objectives.map((objective) => describeObjective(bench, objective).sentence),
+    comparison === null ? [] : [formatAnswer(comparison, outcome)],
+    verbose || comparison === null ? [formatTextTable(metrics) || 'nothing was measured'] : [],
+    [...formatCells(costCaption, buildCostTable(shown)), ...explainDifference(measured)],
+    formatCells(networkCaption, buildNetworkTable(shown)),
+    notes.flatMap((lines) => limitLines(lines, outcome)),
+    factLines(bench, outcome),
+  ]);
+}
+
+function factLines(bench: Bench, { path, problem, verbose }: BenchOutcome): string[] {
+  const valid = bench.rounds.filter(({ verdict }) => verdict.valid === 'valid');
   return [
-    ...(interrupted ? [`ended early, after ${plural(bench.rounds.length, 'round')}`] : []),
-    ...(measured.length === 0
-      ? ['nothing was measured']
-      : [describeSharedConditions(bench.cells), formatTextTable(buildBenchTable(bench, measured))]),
-    ...errorLines(measured),
-    ...faultLines(measured),
-    ...bench.objectives.map((objective) => describeObjective(bench, objective).sentence),
-    ...verdictLines(bench),
-    ...[describeWeakConsistency(bench), describeIntegerValues(bench)].filter(
-      (note) => note !== null,
-    ),
-    ...limitLines(measured),
-    ...failureLines(bench),
-    '',
+    `measured   ${oneLine(describeSharedConditions(bench.cells), 300)}`,
+    `valid      ${valid.length} of ${plural(bench.rounds.length, 'round')}${verbose ? '' : '; --verbose prints every cell'}`,
     `saved      ${path}/bench.json`,
     ...(bench.rounds.length === 0 ? [] : [`report     ${problem ?? `${path}/bench-report.html`}`]),
     ...(typeof bench.facts.world === 'string'
       ? [`world      ${formatWorld(bench.facts.world)}`]
       : []),
-    ...(bench.pinning === undefined
+    ...(bench.pinning === undefined || !verbose
       ? []
       : [`pinning    ${oneLine(describePinning(bench.pinning), 200)}`]),
     `reproduce  ${bench.command}`,
-  ].join('\n');
-}
-
-/** A measured cell with its description. */
-interface LabeledCell extends MeasuredCell {
-  readonly label: string;
+  ];
 }
 
 /** Formats the error counts of each cell that had errors. */
-function errorLines(measured: readonly LabeledCell[]): string[] {
+function errorLines(measured: readonly MeasuredCell[]): string[] {
   return measured.flatMap(({ label, rounds }) => {
     const sum = (of: 'ok' | 'fail' | 'info'): number =>
       rounds.reduce((total, { counts }) => total + counts[of], 0);
@@ -78,7 +95,7 @@ function errorLines(measured: readonly LabeledCell[]): string[] {
   });
 }
 
-function faultLines(measured: readonly LabeledCell[]): string[] {
+function faultLines(measured: readonly MeasuredCell[]): string[] {
   return measured.flatMap(({ label, rounds }) => {
     const faults = rounds.flatMap((round) => round.faults);
     if (faults.length === 0) return [];
@@ -94,32 +111,5 @@ function faultLines(measured: readonly LabeledCell[]): string[] {
     return [
       `${label}: ${duration(without)} without service, ${recovered}, ${digits(errors)} errors`,
     ];
-  });
-}
-
-function verdictLines(bench: Bench): string[] {
-  const wrong = bench.rounds.filter(({ verdict }) => verdict.valid !== 'valid');
-  const byReason = Map.groupBy(wrong, ({ verdict }) => `${verdict.valid}: ${verdict.reason}`);
-  return [...byReason].map(([reason, all]) => {
-    const [first] = all;
-    const more = all.length > 1 ? ` and ${plural(all.length - 1, 'other round')}` : '';
-    return `${describeCellById(bench, first?.cell ?? '')}, round ${first?.round ?? 0}${more}: ${reason}`;
-  });
-}
-
-/** Formats one line per cell, so that a cluster that never starts does not hide other failures. */
-function failureLines(bench: Bench): string[] {
-  return [...Map.groupBy(bench.failures ?? [], ({ cell }) => cell)].map(
-    ([cell, all]) =>
-      `✗ ${describeCellById(bench, cell)}: ${plural(all.length, 'round')} could not be measured: ${oneLine(all[0]?.why ?? '', maxReasonLength)}`,
-  );
-}
-
-/** Warns about cells in which the load generator was the bottleneck. */
-function limitLines(measured: readonly LabeledCell[]): string[] {
-  return measured.flatMap(({ label, rounds, limitedBy }) => {
-    if (limitedBy === null) return [];
-    const limited = rounds.filter(({ generator }) => generator.limitedBy !== null);
-    return `${label}: limited by the generator in ${plural(limited.length, 'round')}: ${limitedBy}`;
   });
 }

@@ -1,7 +1,7 @@
 import { Args, Flags } from '@oclif/core';
 import { compareOptions } from '../../benchmark/compare/command/options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
-import { flagsFor, junitFlag, markdownFlag } from '../shared/flags.ts';
+import { allCellsFlag, flagsFor, junitFlag, markdownFlag } from '../shared/flags.ts';
 import { givenOptions } from '../shared/given-options.ts';
 import type { CommonFlags } from '../shared/help.ts';
 
@@ -45,6 +45,7 @@ export default class Compare extends BaseCommand {
       description: 'Write the comparison as a self-contained HTML page.',
     }),
     junit: junitFlag,
+    verbose: allCellsFlag,
   };
 
   static readonly commonFlags: CommonFlags = {
@@ -65,6 +66,6 @@ export default class Compare extends BaseCommand {
     const sources = line.argv as string[];
     const compared = await compare({ ...givenOptions(line, compareOptions), sources });
     const files = { markdown, junit, html, command: this.typed() };
-    return this.finish(await outputComparison(compared, files));
+    return this.finish(await outputComparison(compared, files, line.flags));
   }
 }

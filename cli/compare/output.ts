@@ -24,6 +24,7 @@ export interface ComparisonFiles extends ReportFiles {
 export async function outputComparison(
   { sources, ...comparison }: CompareResult,
   { markdown, junit, html, command }: ComparisonFiles,
+  { verbose }: { readonly verbose: boolean },
 ): Promise<CommandOutcome> {
   const summaryMarkdown = renderComparisonMarkdown(comparison);
   const unwritten = await writeFiles([
@@ -33,7 +34,7 @@ export async function outputComparison(
   ]);
   await publishToGitHub({ notices: buildComparisonNotices(comparison), summary: summaryMarkdown });
   return {
-    text: formatComparison(comparison, { color: wantsColor() }),
+    text: formatComparison(comparison, { color: wantsColor(), verbose }),
     json: comparison,
     exitCode: comparison.exitCode,
     unwritten,

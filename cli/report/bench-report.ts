@@ -4,7 +4,6 @@ import { readBench } from '../../benchmark/compare/command/sources.ts';
 import { openInBrowser } from '../shared/open-in-browser.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
 import { hasComparableSubjects } from '../../benchmark/run/baseline.ts';
-import { formatComparison } from '../../reports/comparison/text.ts';
 import { wantsColor } from '../shared/color.ts';
 import { compareSubjects, renderReport } from '../../benchmark/run/render.ts';
 import { formatBench } from '../bench/result-text.ts';
@@ -12,19 +11,16 @@ import { formatBench } from '../bench/result-text.ts';
 /** Regenerates the report of a saved benchmark from its measurements. */
 export async function reportBench(
   path: string,
-  { open }: { readonly open: boolean },
+  { open, verbose }: { readonly open: boolean; readonly verbose: boolean },
 ): Promise<CommandOutcome> {
   const { bench } = await readBench(path);
   const problem = await renderReport(bench, { path });
   if (open && problem === null) await openInBrowser(join(path, 'bench-report.html'));
   const comparison = hasComparableSubjects(bench) ? compareSubjects(bench, path) : null;
-  const text = [
-    ...(comparison === null ? [] : [formatComparison(comparison, { color: wantsColor() })]),
-    formatBench(bench, { path, interrupted: false, problem }),
-  ].join('\n\n');
+  const outcome = { path, comparison, interrupted: false, problem, color: wantsColor(), verbose };
   const exitCode = problem === null ? exitCodes.valid : exitCodes.error;
   return {
-    text,
+    text: formatBench(bench, outcome),
     json: { path, ...bench, ...(comparison === null ? {} : { comparison }) },
     exitCode,
   };

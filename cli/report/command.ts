@@ -1,6 +1,7 @@
 import { Args, Flags } from '@oclif/core';
 import { historyFileFlags, pickHistoryFileOptions } from '../check/flags.ts';
 import { BaseCommand } from '../shared/base-command.ts';
+import { allCellsFlag } from '../shared/flags.ts';
 import type { CommonFlags } from '../shared/help.ts';
 
 export default class Report extends BaseCommand {
@@ -48,6 +49,7 @@ export default class Report extends BaseCommand {
       helpGroup: 'Output',
       description: 'Open the report in a browser.',
     }),
+    verbose: allCellsFlag,
     ...historyFileFlags,
   };
 
@@ -63,10 +65,9 @@ export default class Report extends BaseCommand {
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Report);
     const { generateReport } = await import('./report.ts');
-    const { store, open, system } = flags;
+    const { store, open, system, verbose } = flags;
     const fileOptions = pickHistoryFileOptions(flags);
-    return this.finish(
-      await generateReport(args.run, { store, open, system, fileOptions, command: this.typed() }),
-    );
+    const request = { store, open, system, verbose, fileOptions, command: this.typed() };
+    return this.finish(await generateReport(args.run, request));
   }
 }

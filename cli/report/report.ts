@@ -30,6 +30,7 @@ import { outputExploration } from '../explore/output.ts';
 
 export interface ReportRequest extends HistoryReportRequest {
   readonly store: string;
+  readonly verbose: boolean;
 }
 
 /**

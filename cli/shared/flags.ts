@@ -15,6 +15,8 @@ export const verboseFlag = Flags.boolean({
   description: 'For an invalid run, also print the counts, latencies and fault effects.',
 });
 
+export const allCellsFlag = { ...verboseFlag, description: 'Print every cell of a benchmark.' };
+
 export const junitFlag = Flags.string({
   helpGroup: 'Output',
   helpValue: 'FILE',

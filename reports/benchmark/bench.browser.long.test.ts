@@ -37,6 +37,13 @@ describe.skipIf(lacksBrowser)('bench-report.html in a browser (skipped without C
     },
   );
 
+  it('has the answer and the chart of latency against throughput on the first screen', async () => {
+    const { page } = await open(report, { width: 1280 });
+    expect(await page.locator('h1').textContent()).toContain('slower than raft');
+    const box = await page.locator('[data-chart="throughput-median-1"] canvas').boundingBox();
+    expect(box!.y + box!.height).toBeLessThan(800);
+  });
+
   it('renders the charts of a collapsed group when it is opened', async () => {
     const { page, complaints } = await open(report);
     const canvas = page.locator('details canvas').first();

@@ -11,7 +11,7 @@ import { buildBenchCharts } from './charts.ts';
 import { mergeRoundLatencies } from './latencies.ts';
 import { renderBenchPage } from './page.ts';
 import { renderBench } from './render-bench.ts';
-import { summarizeValues } from './summary.ts';
+import { summarizeRounds } from './summary.ts';
 
 const bench = sampleBench({ clients: [1, 16, 64], faults: [null, 'kill'], nodes: [3, 5] });
 const compared = (of: Bench): Comparison =>
@@ -26,16 +26,19 @@ async function pageFor(of: Bench, comparison: Comparison | null): Promise<string
 describe('benchmark charts', () => {
   it('include load curves, percentiles, time series and costs per group, and scaling', () => {
     const names = charts(bench).map(({ name }) => name);
-    expect(names.slice(0, 9)).toEqual([
-      'throughput-p99-1',
+    expect(names.slice(0, 12)).toEqual([
       'throughput-median-1',
-      'latency-distribution-1',
-      'rate-over-time-1',
-      'p99-over-time-1',
+      'scaling-1',
+      'scaling-2',
+      'load-1',
       'server-cpu-1',
       'messages-1',
       'bytes-1',
       'fsyncs-1',
+      'throughput-p99-1',
+      'latency-distribution-1',
+      'rate-over-time-1',
+      'p99-over-time-1',
     ]);
     expect(names.filter((name) => name.startsWith('throughput-p99'))).toHaveLength(4);
     expect(names.filter((name) => name.startsWith('scaling'))).toHaveLength(2);
@@ -43,7 +46,7 @@ describe('benchmark charts', () => {
   });
 
   it('plot latency against throughput in order of load, with the range of the rounds', () => {
-    const [curve] = charts(bench);
+    const curve = charts(bench).find(({ name }) => name === 'throughput-p99-1');
     const raft = curve!.series.find(({ label }) => label === 'raft')!;
     expect(raft.pointLabels).toEqual(['1', '16', '64']);
     expect([...raft.x].sort((a, b) => a - b)).toEqual(raft.x);
@@ -61,14 +64,14 @@ describe('benchmark charts', () => {
     const curve = charts(limited)[0]!;
     const none = curve.series.find(({ label }) => label === 'null')!;
     expect(none.limited).toEqual([false, true]);
-    expect(none.names![1]).toContain('limited by the generator');
+    expect(none.names![1]).toContain('limited');
   });
 
   it('omit percentiles with too few operations', () => {
     const [few] = bench.rounds;
     const lonely = { ...bench, rounds: [{ ...few!, latencies: {} }] };
     expect(charts(lonely).map(({ name }) => name)).not.toContain('latency-distribution-1');
-    const [, , distribution] = charts(bench);
+    const distribution = charts(bench).find(({ name }) => name === 'latency-distribution-1');
     for (const { x } of distribution!.series) expect(10 ** x.at(-1)!).toBeLessThanOrEqual(24_000);
   });
 
@@ -88,14 +91,18 @@ describe('benchmark charts', () => {
       subjects: ['raft'],
     });
     const { sections, omitted } = buildBenchCharts(large);
-    expect(sections.flatMap((each) => each.charts)).toHaveLength(40);
+    expect(sections.flatMap((each) => each.charts)).toHaveLength(44);
     expect(omitted).toBeGreaterThan(20);
   });
 });
 
 it('a summary has the mean and the range', () => {
-  expect(summarizeValues([1, 100, 10])).toEqual({ mean: 37, min: 1, max: 100 });
-  expect(summarizeValues([])).toBeNull();
+  expect(summarizeRounds([1, null, 100, 10], (each) => each)).toEqual({
+    mean: 37,
+    min: 1,
+    max: 100,
+  });
+  expect(summarizeRounds([], (each) => each)).toBeNull();
 });
 
 describe('the result of a rate search', () => {
@@ -115,7 +122,7 @@ describe('the result of a rate search', () => {
 
   it.each([
     [null, 'raft (3 nodes, 50 % reads, 16-byte values) meets p99<9ms up to 450 operations/s'],
-    ['late', 'inconclusive: the load generator limited raft (3 nodes'],
+    ['late', 'inconclusive: dtest itself limited raft (3 nodes'],
   ])('is the headline; generator limited by: %s', async (limitedBy, headline) => {
     const searched: Bench = {
       ...base,
@@ -139,13 +146,14 @@ describe('bench-report.html', () => {
   it('starts with which system is faster, by how much and with what confidence', () => {
     const { reason } = comparison;
     expect(reason).toMatch(
-      /^raft: 1\.\d\d( to 1\.\d\d)? times paxos's throughput in 2 of 2 cells/u,
+      /^In throughput over 1 of 2 cells, paxos \(0\.7\d×\) and null \(0\.\d\d×\) are slower than raft$/u,
     );
     const places = [
       reason,
-      'class="ranking"',
+      'data-chart="throughput-median-1"',
+      'against raft',
       few.command,
-      'Ratios to raft',
+      'Costs</h2>',
       'Charts</h2>',
       'Metrics</h2>',
       'Load generator</h2>',
@@ -156,7 +164,7 @@ describe('bench-report.html', () => {
   });
 
   it('shows server CPU time, or that it is not available, and no cell IDs', () => {
-    expect(plain).toContain('<th scope="col">serverCpu</th>');
+    expect(plain).toContain('>serverCpu</th>');
     expect(plain).toContain('not available');
     expect(plain).not.toMatch(/n3 c\d+/u);
   });
@@ -176,7 +184,7 @@ describe('bench-report.html', () => {
       ),
     };
     const page = await pageFor(wrong, compared(wrong));
-    expect(page).toContain('△ limited by the load generator');
+    expect(page).toContain('△ null, 256 clients: limited by the load generator');
     expect(page).toContain('its busiest thread had no time left');
     expect(page).toContain('a stale read');
     expect(page).toContain('class="verdict invalid"');
@@ -202,7 +210,20 @@ describe('bench-report.html', () => {
       verdict: { valid: 'valid' as const, reason: value },
       faults: tiny.rounds[0]!.faults.map((fault) => ({ ...fault, kind: value, summary: value })),
     }));
-    const [report] = await renderBench({ ...poisoned, rounds }, { comparison: null, path: 'x' });
+    const [report, ...files] = await renderBench(
+      { ...poisoned, rounds },
+      { comparison: null, path: 'x' },
+    );
+    const vector = files.find(({ path }) => path === 'charts/throughput-median-1.svg')!;
+    const tags = new Set(
+      Buffer.from(vector.content)
+        .toString()
+        .match(/(?<=<)\w+/gu),
+    );
+    expect(tags).toContain('path');
+    expect(['svg', 'g', 'path', 'rect', 'clipPath', 'ellipse']).toEqual(
+      expect.arrayContaining([...tags]),
+    );
     const page = report!.content as string;
     expect([...page.matchAll(/<script/gu)]).toHaveLength(2);
     for (const value of hostileValues) {

@@ -1,4 +1,5 @@
 import type { Bench, BenchCell, Mix, ObjectiveFound } from '../../core/bench.ts';
+import { formatGeography } from '../../core/geography.ts';
 import { count, digits, plural, rate } from '../format.ts';
 
 /**
@@ -7,7 +8,7 @@ import { count, digits, plural, rate } from '../format.ts';
  */
 export function describeCell(cell: BenchCell, all: readonly BenchCell[]): string {
   const shared = listSharedConditions(all);
-  const varying = listConditions(cell).filter((text) => !shared.includes(text));
+  const varying = listConditions(cell, all).filter((text) => !shared.includes(text));
   const { load } = cell;
   const clients = plural(load.clients, 'client');
   const offered = load.kind === 'open' ? `${rate(load.rate)} from ${clients}` : clients;
@@ -30,8 +31,10 @@ export function formatConditionsId({
   nodes,
   mix,
   valueBytes,
-}: Pick<BenchCell, 'nodes' | 'mix' | 'valueBytes'>): string {
-  return `n${nodes} ${mix.name} v${valueBytes}`;
+  geography,
+}: Pick<BenchCell, 'nodes' | 'mix' | 'valueBytes' | 'geography'>): string {
+  const distance = geography === undefined ? '' : ` @${formatGeography(geography)}`;
+  return `n${nodes} ${mix.name} v${valueBytes}${distance}`;
 }
 
 /** Describes the conditions of a rate search in words: `3 nodes, 50 % reads, 16-byte values`. */
@@ -40,7 +43,7 @@ export function describeSearch(
   { conditions = '' }: ObjectiveFound,
 ): string {
   const cell = cells.find((each) => formatConditionsId(each) === conditions);
-  return cell === undefined ? conditions : listConditions(cell).slice(0, -1).join(', ');
+  return cell === undefined ? conditions : listConditions(cell, cells).slice(0, -1).join(', ');
 }
 
 /** Describes the conditions that all cells share, such as `3 nodes, 128-byte values, no fault`. */
@@ -54,19 +57,26 @@ const sharedConditions = new WeakMap<readonly BenchCell[], readonly string[]>();
 function listSharedConditions(cells: readonly BenchCell[]): readonly string[] {
   const known = sharedConditions.get(cells);
   if (known !== undefined) return known;
-  const [first = [], ...others] = cells.map(listConditions);
+  const [first = [], ...others] = cells.map((cell) => listConditions(cell, cells));
   const shared = first.filter((text, at) => others.every((each) => each[at] === text));
   sharedConditions.set(cells, shared);
   return shared;
 }
 
-function listConditions({ nodes, mix, valueBytes, fault }: BenchCell): readonly string[] {
+function listConditions(cell: BenchCell, all: readonly BenchCell[]): readonly string[] {
+  const { nodes, mix, valueBytes, fault } = cell;
   return [
     plural(nodes, 'node'),
     describeMix(mix),
     `${count(valueBytes)}-byte values`,
+    ...(all.some(({ geography }) => geography !== undefined) ? [describeDistance(cell)] : []),
     fault === null ? 'no fault' : `fault ${fault}`,
   ];
+}
+
+/** Describes the network of a cell: `20 ms round trip`, `regions world`. */
+export function describeDistance({ geography = { rttMs: 0 } }: BenchCell): string {
+  return 'regions' in geography ? `regions ${geography.name}` : `${geography.rttMs} ms round trip`;
 }
 
 /** Describes a mix of reads and writes by its shares, and a named workload by its name. */

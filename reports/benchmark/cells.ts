@@ -1,16 +1,20 @@
 import { formatWorld } from '../../core/cluster.ts';
 import { countErrors } from '../../core/errors.ts';
 import type { Bench, BenchCell, BenchRound, Load } from '../../core/bench.ts';
+import { sameData } from '../../core/same-data.ts';
 import { type MarkName, type Series, getLineMark } from '../charts/definition.ts';
 import { count, plural, rate } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
-import { describeMix } from './cell-labels.ts';
-import { type Summary, summarizeValues } from './summary.ts';
+import { describeCell, describeDistance, describeMix, describeSubjectCell } from './cell-labels.ts';
+import { type Summary, summarizeRounds } from './summary.ts';
 import { type Latencies, mergeRoundLatencies } from './latencies.ts';
 
 /** A cell with statistics over its rounds. */
 export interface MeasuredCell {
   readonly cell: BenchCell;
+  /** The cell in words, without and with its system. */
+  readonly conditions: string;
+  readonly label: string;
   readonly rounds: readonly BenchRound[];
   /** The line style of its system, which is the same in all charts. */
   readonly mark: MarkName;
@@ -26,7 +30,7 @@ export interface MeasuredCell {
    * Fraction of operations that were errors or were never sent. NaN if there were no operations.
    */
   readonly errorShare: number;
-  /** The reason why the load generator was the bottleneck in some round, or `null`. */
+  /** The part of dtest that limited some round, with the reason, or `null`. */
   readonly limitedBy: string | null;
 }
 
@@ -47,18 +51,16 @@ export function summarizeCells(bench: Bench): readonly MeasuredCell[] {
   const subjects = [...new Set(bench.cells.map(({ subject }) => subject))];
   const measured = bench.cells.map((cell) => ({
     ...measure(cell, byCell.get(cell.id) ?? []),
+    conditions: describeCell(cell, bench.cells),
+    label: describeSubjectCell(cell, bench.cells),
     mark: getLineMark(subjects.indexOf(cell.subject)),
   }));
   cache.set(bench, measured);
   return measured;
 }
 
-function measure(cell: BenchCell, rounds: readonly BenchRound[]): Omit<MeasuredCell, 'mark'> {
+function measure(cell: BenchCell, rounds: readonly BenchRound[]) {
   const each = rounds.map((round) => mergeRoundLatencies([round]));
-  const over = (percentile: number): Summary | null =>
-    summarizeValues(
-      each.flatMap((latencies) => (latencies === null ? [] : [latencies.percentileMs(percentile)])),
-    );
   let all = 0;
   let errors = 0;
   for (const round of rounds) {
@@ -66,34 +68,56 @@ function measure(cell: BenchCell, rounds: readonly BenchRound[]): Omit<MeasuredC
     all += counts.ok + counts.fail + counts.info + unissued;
     errors += countErrors(round) + unissued;
   }
-  const limited = rounds.find(({ generator }) => generator.limitedBy !== null);
   return {
     cell,
     rounds,
-    p50Ms: over(50),
-    p99Ms: over(99),
+    p50Ms: summarizeRounds(each, (latencies) => latencies?.percentileMs(50)),
+    p99Ms: summarizeRounds(each, (latencies) => latencies?.percentileMs(99)),
     latencies: mergeRoundLatencies(rounds),
-    throughput: summarizeValues(
-      rounds.map(({ counts, measuredMs }) => (1000 * counts.ok) / measuredMs),
-    ),
-    serverCpuMs: summarizeValues(
-      rounds.flatMap(({ serverCpuPerOperationUs: us = null }) => (us === null ? [] : us / 1000)),
-    ),
+    throughput: summarizeRounds(rounds, (round) => (1000 * round.counts.ok) / round.measuredMs),
+    serverCpuMs: summarizeRounds(rounds, ({ serverCpuPerOperationUs: us }) => us && us / 1000),
     errorShare: errors / all,
-    limitedBy: limited?.generator.limitedBy ?? null,
+    limitedBy: findLimit(rounds),
   };
 }
 
+/** Names the part of dtest that limited one of the rounds, with the reason. */
+export function findLimit(rounds: readonly BenchRound[]): string | null {
+  for (const { generator, network } of rounds) {
+    if (generator.limitedBy !== null) return `the load generator (${generator.limitedBy})`;
+    if (network?.limitedBy != null) return `the delay mechanism (${network.limitedBy})`;
+  }
+  return null;
+}
+
+/** Returns the mean of the round trips that a cell achieved, or 0 if it added no delay. */
+export function getRoundTripMs({ rounds }: MeasuredCell): number {
+  const links = rounds.flatMap(({ network }) => network?.roundTrips ?? []);
+  return summarizeRounds(links, ({ measuredMs }) => measuredMs)?.mean ?? 0;
+}
+
+/** Chooses the group that a report starts with: the first one at the longest distance. */
+export function chooseLeadGroup(measured: readonly MeasuredCell[]): Group {
+  const [farthest] = measured.toSorted((one, other) => getRoundTripMs(other) - getRoundTripMs(one));
+  const distant = measured.filter(({ cell }) => sameData(cell.geography, farthest?.cell.geography));
+  return groupCells(distant)[0] ?? { name: '', cells: [] };
+}
+
+/** A parameter that may vary within a group, in addition to subject and load. */
+export type Dimension = 'nodes' | 'geography';
+
 /** Groups cells by all parameters except subject and load, in the benchmark's order. */
-export function groupCells(measured: readonly MeasuredCell[]): Group[] {
-  const groups = Map.groupBy(measured, ({ cell }) => describeConditions(cell));
+export function groupCells(measured: readonly MeasuredCell[], varied?: Dimension): Group[] {
+  const groups = Map.groupBy(measured, ({ cell }) => describeConditions(cell, varied));
   return [...groups].map(([name, cells]) => ({ name, cells }));
 }
 
-function describeConditions(cell: BenchCell): string {
+function describeConditions(cell: BenchCell, varied?: Dimension): string {
   const { world, nodes, load, mix, keys, valueBytes, fault } = cell;
   return [
-    `${formatWorld(world)}, ${plural(nodes, 'node')}`,
+    formatWorld(world),
+    ...(varied === 'nodes' ? [] : [plural(nodes, 'node')]),
+    ...(varied === 'geography' || !cell.geography ? [] : [shorten(describeDistance(cell), 200)]),
     shorten(describeMix(mix), 24),
     `values of ${count(valueBytes)} B`,
     `${keys.distribution} over ${count(keys.count)} keys`,
@@ -117,17 +141,10 @@ export function loadSize(load: Load): number {
   return load.kind === 'closed' ? load.clients : load.rate;
 }
 
-/** Lists the distinct names of the benchmarked systems. */
-export function listSubjectNames(cells: readonly MeasuredCell[]): string[] {
-  return [...new Set(cells.map(({ cell }) => cell.subject))];
-}
-
-/**
- * Returns the median of the measured loads, at which the system is likely busy but not saturated.
- */
-export function medianLoad({ cells }: Group): number {
+/** Selects each system's cell at the median load, at which it is likely busy but not saturated. */
+export function selectKeyCells({ cells }: Group): MeasuredCell[] {
   const sizes = [...new Set(cells.map(({ cell }) => loadSize(cell.load)))].sort((a, b) => a - b);
-  return sizes[Math.floor(sizes.length / 2)] ?? 0;
+  return cells.filter(({ cell }) => loadSize(cell.load) === sizes[Math.floor(sizes.length / 2)]);
 }
 
 /** Groups cells by subject, each sorted by load. */

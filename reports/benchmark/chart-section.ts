@@ -13,10 +13,13 @@ export function chartSection({ sections, omitted }: BenchCharts): Markup | null 
   const timed = sections.some(({ charts }) =>
     charts.some(({ xAxis = 'time' }) => xAxis === 'time'),
   );
-  const grid = ({ name, charts }: ChartSection, still: boolean): Markup =>
-    markup`<div class="charts dense">${charts.map((chart) => chartFigure(chart, { still, within: name }))}</div>`;
   return markup`<section id="charts-section"><h2>Charts</h2>
 ${timed && chartControls()}${omitted > 0 && markup`<p class="faint">${plural(omitted, 'chart')} omitted because the benchmark has too many combinations.</p>`}
-<h3 class="group value">${first.name}</h3>${grid(first, true)}
-${others.map((each) => markup`<details><summary class="group value">${each.name}</summary>${grid(each, false)}</details>`)}</section>`;
+<h3 class="group value">${first.name}</h3>${renderChartGrid(first, true)}
+${others.map((each) => markup`<details><summary class="group value">${each.name}</summary>${renderChartGrid(each, false)}</details>`)}</section>`;
+}
+
+/** Renders charts side by side, with fallback images if `still` is set. */
+export function renderChartGrid({ name, charts }: ChartSection, still: boolean): Markup {
+  return markup`<div class="charts dense">${charts.map((chart) => chartFigure(chart, { still, within: name }))}</div>`;
 }

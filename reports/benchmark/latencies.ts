@@ -33,6 +33,16 @@ export function mergeRoundLatencies(rounds: readonly BenchRound[]): Latencies | 
   return all.count === 0 ? null : all;
 }
 
+/** Returns the median latency of one kind of operation, if any succeeded. */
+export function findMedianMs(
+  { latencies }: Pick<BenchRound, 'latencies'>,
+  kind: string,
+): number | undefined {
+  const encoded = latencies[kind];
+  const histogram = encoded === undefined ? undefined : decodeHistogram(encoded);
+  return histogram?.totalCount ? getPercentile(histogram, 50) / 1000 : undefined;
+}
+
 function decodeHistogram(text: string): Histogram {
   try {
     return decodeFromCompressedBase64(text, 64);

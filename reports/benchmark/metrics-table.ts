@@ -1,25 +1,16 @@
-import type { Bench, BenchRound } from '../../core/bench.ts';
 import { countErrors } from '../../core/errors.ts';
 import { count, digits, duration } from '../format.ts';
 import { markup } from '../markup/markup.ts';
 import { shorten } from '../markup/visible.ts';
 import type { Table, Column, Cell } from '../table.ts';
-import { describeCellById } from './cell-labels.ts';
 import type { MeasuredCell } from './cells.ts';
-import { type Summary, summarizeValues } from './summary.ts';
+import type { Summary } from './summary.ts';
 
-/** The columns that the benchmark's page omits, because other sections cover them. */
-export const contextColumns: readonly Column<MeasuredCell>[] = [
-  metric('generator', (each) => `${formatMean(each, (round) => 100 * round.generator.cpuShare)} %`),
-  metric('messages', (each) => formatMean(each, ({ costs }) => costs?.messages)),
-  metric('fsyncs', (each) => formatMean(each, ({ costs }) => costs?.fsyncs)),
-  { title: 'verdict', kind: 'label', cell: summarizeVerdicts },
-];
+export const rateColumn = metric('ops/s', (each) => digits(each.throughput?.mean ?? Number.NaN));
 
 /** Builds the table of a benchmark's metrics, with a row for each of the given cells. */
-export function buildBenchTable(bench: Bench, rows: readonly MeasuredCell[]): Table<MeasuredCell> {
-  const describe = ({ cell, limitedBy }: MeasuredCell): Cell => {
-    const text = describeCellById(bench, cell.id);
+export function buildBenchTable(rows: readonly MeasuredCell[]): Table<MeasuredCell> {
+  const describe = ({ label: text, limitedBy }: MeasuredCell): Cell => {
     const mark =
       limitedBy !== null &&
       markup` <span class="mark unsure" title="${shorten(limitedBy, 200)}">△</span>`;
@@ -29,7 +20,7 @@ export function buildBenchTable(bench: Bench, rows: readonly MeasuredCell[]): Ta
     rows,
     columns: [
       { title: 'cell', kind: 'header', cell: describe },
-      metric('ops/s', ({ throughput }) => digits(throughput?.mean ?? Number.NaN)),
+      rateColumn,
       metric('range', ({ throughput }) => formatRange(throughput)),
       metric('p50', ({ p50Ms }) => describeDuration(p50Ms)),
       metric('p99', ({ p99Ms }) => describeDuration(p99Ms)),
@@ -41,12 +32,22 @@ export function buildBenchTable(bench: Bench, rows: readonly MeasuredCell[]): Ta
       metric('errors', describeErrors),
       metric('server CPU/op', describeServerCpu),
       { ...metric('rounds', ({ rounds }) => count(rounds.length)), shown: 'in HTML' },
-      ...contextColumns,
     ],
   };
 }
 
-function metric(title: string, cell: Column<MeasuredCell>['cell']): Column<MeasuredCell> {
+/** Builds a table with a row for each system, under a heading for each cell. */
+export function buildSystemTable(
+  rows: readonly MeasuredCell[],
+  columns: readonly Column<MeasuredCell>[],
+): Table<MeasuredCell> {
+  const name = (each: MeasuredCell): string => each.cell.subject + (each.limitedBy ? ' △' : '');
+  const group: Column<MeasuredCell> = { title: 'measured', cell: ({ conditions }) => conditions };
+  return { rows, group, columns: [{ title: 'system', kind: 'header', cell: name }, ...columns] };
+}
+
+/** Creates a numeric column, which is hidden if it has no values. */
+export function metric(title: string, cell: Column<MeasuredCell>['cell']): Column<MeasuredCell> {
   return { title, kind: 'number', shown: 'if used', cell };
 }
 
@@ -78,19 +79,4 @@ function describeServerCpu({ serverCpuMs }: MeasuredCell): Cell {
   return serverCpuMs === null
     ? { text: 'n/a', html: 'not available' }
     : describeDuration(serverCpuMs);
-}
-
-/** Formats the mean over the rounds that have a value. */
-function formatMean(
-  { rounds }: MeasuredCell,
-  pick: (round: BenchRound) => number | undefined,
-): string {
-  return digits(summarizeValues(rounds.flatMap((round) => pick(round) ?? []))?.mean ?? Number.NaN);
-}
-
-function summarizeVerdicts({ rounds }: MeasuredCell): string {
-  const groups = [...Map.groupBy(rounds, ({ verdict }) => verdict.valid)];
-  return groups
-    .map(([valid, all]) => (groups.length === 1 ? valid : `${all.length} ${valid}`))
-    .join(', ');
 }

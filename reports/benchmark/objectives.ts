@@ -3,9 +3,10 @@ import type { Finding } from '../comparison/findings.ts';
 import { count, plural } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
 import { describeSearch, formatConditionsId } from './cell-labels.ts';
+import { findLimit } from './cells.ts';
 
 /**
- * States the result of a rate search. It is inconclusive if the load generator limited the lowest
+ * States the result of a rate search. It is inconclusive if dtest itself limited the lowest
  * rate that missed the objective, because the system may sustain more.
  */
 export function describeObjective(
@@ -18,9 +19,9 @@ export function describeObjective(
   const [missed] = tried
     .filter((each) => !each.met && each.rate > (rate ?? 0))
     .sort((one, other) => one.rate - other.rate);
-  if (missed !== undefined && isGeneratorLimited(bench, objective, missed.rate)) {
+  if (missed !== undefined && isLimited(bench, objective, missed.rate)) {
     const met = rate === null ? '' : `, after it was met at ${count(rate)}/s`;
-    const sentence = `inconclusive: the load generator limited ${where} in the search for ${text}${met}`;
+    const sentence = `inconclusive: dtest itself limited ${where} in the search for ${text}${met}`;
     return { sentence, outcome: 'inconclusive' };
   }
   const found = rate === null ? 'at none of the rates' : `up to ${count(rate)} operations/s`;
@@ -30,8 +31,8 @@ export function describeObjective(
   return { sentence: `${where} meets ${text} ${found} (${rates} tried${why})` };
 }
 
-/** Returns whether the load generator limited every round of the search at this rate. */
-function isGeneratorLimited(
+/** Returns whether dtest itself limited every round of the search at this rate. */
+function isLimited(
   { cells, rounds }: Bench,
   { subject, conditions }: ObjectiveFound,
   rate: number,
@@ -44,5 +45,5 @@ function isGeneratorLimited(
       each.load.rate === rate,
   );
   const own = rounds.filter((round) => round.cell === cell?.id);
-  return own.length > 0 && own.every(({ generator }) => generator.limitedBy !== null);
+  return own.length > 0 && own.every((round) => findLimit([round]) !== null);
 }

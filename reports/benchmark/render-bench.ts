@@ -1,24 +1,19 @@
 import type { Bench } from '../../core/bench.ts';
 import type { Artifact } from '../../core/reporter.ts';
-import { canDraw, renderPng } from '../charts/png.ts';
-import type { Comparison } from '../comparison/comparison.ts';
+import { type PictureSize, canDraw, renderPng, renderSvg } from '../charts/png.ts';
 import { buildBenchCharts } from './charts.ts';
-import { renderBenchPage } from './page.ts';
+import { type BenchPage, renderBenchPage } from './page.ts';
 
-export interface BenchRendering {
-  /** Comparison of the systems with the first one, or `null` for a single system. */
-  readonly comparison: Comparison | null;
-  /** The benchmark's directory, for display. */
-  readonly path: string;
-}
+/** Small enough that the text stays readable in a README or a paper. */
+const figureSize: PictureSize = { width: 720, height: 450, scale: 2 };
 
 /**
- * Renders `bench-report.html` and, if PNG rendering is available, `charts/*.png`. Throws if a
+ * Renders `bench-report.html` and, if drawing is available, each chart as PNG and SVG. Throws if a
  * histogram is malformed.
  */
 export async function renderBench(
   bench: Bench,
-  { comparison, path }: BenchRendering,
+  { comparison, path }: Pick<BenchPage, 'comparison' | 'path'>,
 ): Promise<readonly Artifact[]> {
   const drawn = buildBenchCharts(bench);
   const pictures = canDraw ? drawn.sections.flatMap(({ charts }) => charts) : [];
@@ -27,9 +22,9 @@ export async function renderBench(
       path: 'bench-report.html',
       content: await renderBenchPage({ bench, drawn, comparison, path }),
     },
-    ...pictures.map((chart) => ({
-      path: `charts/${chart.name}.png`,
-      content: renderPng(chart),
-    })),
+    ...pictures.flatMap((chart) => [
+      { path: `charts/${chart.name}.png`, content: renderPng(chart, figureSize) },
+      { path: `charts/${chart.name}.svg`, content: renderSvg(chart, figureSize) },
+    ]),
   ];
 }

@@ -4,11 +4,30 @@ import type { Markup } from '../markup/markup.ts';
 import { clip } from '../markup/visible.ts';
 import { renderSection, renderNote } from '../page/elements.ts';
 import { type Column, type Cell, renderHtmlTable } from '../table.ts';
-import type { Mark } from '../verdict-marks.ts';
-import { describeSearch, describeSubjectCell } from './cell-labels.ts';
+import { describeSearch } from './cell-labels.ts';
 import type { MeasuredCell } from './cells.ts';
+import { buildCostTable, costCaption, explainDifference } from './costs.ts';
+import { buildNetworkTable, networkCaption } from './network.ts';
 
 type Tried = ObjectiveFound['tried'][number];
+
+/** Renders what each system spends on an operation, after the explanation of the main cell. */
+export function renderCostSection(measured: readonly MeasuredCell[]): Markup {
+  return renderSection('costs', 'Costs', [
+    renderNote(...explainDifference(measured), `${costCaption}.`),
+    renderHtmlTable(buildCostTable(measured.slice(0, 1000)), { layout: ['tall'] }),
+  ]);
+}
+
+/** Renders the results of each client region. Returns `null` if no delay was added. */
+export function renderNetworkSection(measured: readonly MeasuredCell[]): Markup | null {
+  const table = buildNetworkTable(measured.slice(0, 1000));
+  if (table.rows.length === 0) return null;
+  return renderSection('regions', 'Regions', [
+    renderNote(`${networkCaption}.`),
+    renderHtmlTable(table, { layout: ['tall'] }),
+  ]);
+}
 
 /** Renders the highest rate that met each objective. Returns `null` if there are no objectives. */
 export function renderObjectiveSection(bench: Bench): Markup | null {
@@ -42,15 +61,14 @@ function triedText({ rate: tried, met, measuredMs, why }: Tried): string {
 
 /** Renders the cost of each fault. Returns `null` if none was injected. */
 export function renderFaultCostSection(measured: readonly MeasuredCell[]): Markup | null {
-  const cells = measured.map(({ cell }) => cell);
-  const rows = measured.flatMap(({ cell, rounds }) =>
-    rounds.flatMap(({ round, faults }) => faults.map((fault) => ({ ...fault, cell, round }))),
+  const rows = measured.flatMap(({ label, rounds }) =>
+    rounds.flatMap(({ round, faults }) => faults.map((fault) => ({ ...fault, label, round }))),
   );
   if (rows.length === 0) return null;
   const describeRecovery = (afterMs: number | null): Cell =>
     afterMs === null ? { text: '✗ never', tone: 'bad' } : { text: duration(afterMs) };
   const columns: Column<(typeof rows)[number]>[] = [
-    { title: 'cell', kind: 'header', cell: ({ cell }) => describeSubjectCell(cell, cells) },
+    { title: 'cell', kind: 'header', cell: ({ label }) => label },
     { title: 'round', kind: 'number', cell: ({ round }) => count(round) },
     { title: 'fault', kind: 'text', cell: ({ summary }) => summary },
     { title: 'lasted', kind: 'number', cell: ({ beginMs, endMs }) => duration(endMs - beginMs) },
@@ -73,26 +91,19 @@ export function renderFaultCostSection(measured: readonly MeasuredCell[]): Marku
 
 /** Renders the load generator's utilization. A saturated generator distorts the results. */
 export function renderGeneratorSection(measured: readonly MeasuredCell[]): Markup {
-  const cells = measured.map(({ cell }) => cell);
   const percent = (share: number): string => `${digits(100 * share)} %`;
-  const markLimit = ({ limitedBy }: MeasuredCell): Mark =>
-    limitedBy === null
-      ? { text: '✓ no', tone: 'good' }
-      : { text: `△ ${limitedBy}`, tone: 'unsure' };
   const columns: Column<MeasuredCell>[] = [
-    { title: 'cell', kind: 'header', cell: ({ cell }) => describeSubjectCell(cell, cells) },
+    { title: 'cell', kind: 'header', cell: ({ label }) => label },
     worstRoundColumn('threads', 'threads', count),
     worstRoundColumn('CPU per thread', 'cpuShare', percent),
     worstRoundColumn('CPU per operation', 'cpuPerOperationUs', (us) => `${digits(us)} µs`),
     worstRoundColumn('busiest thread', 'busyShare', percent),
     worstRoundColumn('loop delay p99', 'eventLoopDelayP99Ms', duration),
     worstRoundColumn('start delay p99', 'lateP99Ms', duration),
-    { title: 'bottleneck', kind: 'text', cell: markLimit },
+    { title: 'bottleneck', kind: 'text', cell: ({ limitedBy }) => limitedBy ?? 'no' },
   ];
   return renderSection('generator', 'Load generator', [
-    renderNote(
-      'The worst round of each cell. Cells in which the generator was the bottleneck are marked.',
-    ),
+    renderNote('The worst round of each cell. The last column says if dtest itself limited it.'),
     renderHtmlTable({ columns, rows: measured.slice(0, 1000) }, { layout: ['tall'] }),
   ]);
 }

@@ -8,8 +8,12 @@ export interface Summary {
   readonly max: number;
 }
 
-/** Summarizes values with their arithmetic mean and their range. Returns `null` for no values. */
-export function summarizeValues(values: readonly number[]): Summary | null {
+/** Summarizes a metric over the rounds that have a value. Returns `null` if none has. */
+export function summarizeRounds<Round>(
+  rounds: readonly Round[],
+  pick: (round: Round) => number | null | undefined,
+): Summary | null {
+  const values = rounds.flatMap((round) => pick(round) ?? []);
   if (values.length === 0) return null;
   const mean = values.reduce((sum, each) => sum + each, 0) / values.length;
   return { mean, min: Math.min(...values), max: Math.max(...values) };

@@ -8,8 +8,7 @@ import {
   type Group,
   type MeasuredCell,
   formatLoad,
-  loadSize,
-  medianLoad,
+  selectKeyCells,
   identifySeries,
 } from './cells.ts';
 
@@ -18,9 +17,8 @@ import {
  * faults and the warm-up shaded.
  */
 export function buildTimeCharts(group: Group, number: number): ChartDefinition[] {
-  const load = medianLoad(group);
-  const plotted = group.cells.flatMap((measured) => {
-    const round = loadSize(measured.cell.load) === load ? medianRound(measured) : null;
+  const plotted = selectKeyCells(group).flatMap((measured) => {
+    const round = medianRound(measured);
     return round === null ? [] : [{ measured, round }];
   });
   const [first] = plotted;

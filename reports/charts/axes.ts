@@ -42,3 +42,8 @@ export function buildRateAxis(
   const yMax = Math.max(1, findMax(listValues(series))) * 1.08;
   return { yLabel, yUnit: 'ops/s', yScale: 'linear', yMin: 0, yMax };
 }
+
+/** Returns whether a linear axis would crowd the small values. A logarithmic one has no zero. */
+export function needsLogScale(values: readonly number[]): boolean {
+  return findMin(values) > 0 && findMax(values) > 20 * findMin(values);
+}

@@ -1,5 +1,6 @@
 import type { Chart, ChartConfiguration, Plugin } from 'chart.js';
-import type { ChartDefinition } from './definition.ts';
+import { getLabelFont } from './chart-config.ts';
+import type { ChartDefinition, Series } from './definition.ts';
 import type { Theme } from './theme.ts';
 
 /** Converts a base configuration to a bar chart, with a group per name and a bar per series. */
@@ -8,95 +9,58 @@ export function toBarChartConfig(
   theme: Theme,
   base: ChartConfiguration<'scatter'>,
 ): ChartConfiguration<'scatter'> {
-  const font = { family: theme.font, size: theme.fontSize };
-  const names = definition.names ?? [];
-  const { x } = base.options?.scales ?? {};
+  const datasets = definition.series.map(({ label, x, y, mark, limited = [] }) => ({
+    label,
+    data: x.map((at) => ({ x: at, y: y[at] })),
+    backgroundColor: x.map((at) => (limited[at] ? theme.background : theme.marks[mark].color)),
+    borderColor: theme.marks[mark].color,
+    borderWidth: 2,
+    maxBarThickness: 64,
+  }));
+  const { x: axis, y } = base.options?.scales ?? {};
+  const x = { ...axis, type: 'category', min: 0, max: undefined, grid: { display: false } };
   const bars = {
-    ...base,
     type: 'bar',
-    data: {
-      labels: names,
-      datasets: definition.series.map((series) => ({
-        label: series.label,
-        data: series.y,
-        backgroundColor: theme.marks[series.mark].color,
-        maxBarThickness: 64,
-      })),
-    },
+    data: { labels: definition.names, datasets },
     plugins: [...(base.plugins ?? []), barLabelPlugin(definition, theme)],
-    options: {
-      ...base.options,
-      parsing: undefined,
-      interaction: { mode: 'nearest', intersect: true },
-      scales: {
-        x: {
-          type: 'category',
-          title: (x as { readonly title?: object } | undefined)?.title,
-          border: { color: theme.gridMajor },
-          grid: { display: false },
-          ticks: { color: theme.faint, font, maxRotation: 30 },
-        },
-        y: base.options?.scales?.y,
-      },
-      plugins: {
-        ...base.options?.plugins,
-        tooltip: {
-          ...base.options?.plugins?.tooltip,
-          callbacks: {
-            label: (item: { readonly datasetIndex: number; readonly dataIndex: number }) => {
-              const series = definition.series[item.datasetIndex];
-              const value = series?.y[item.dataIndex]?.toLocaleString('en-US') ?? '–';
-              return `${series?.label ?? ''}: ${value} ${definition.yUnit}`;
-            },
-          },
-        },
-      },
-    },
+    options: { ...base.options, scales: { x, y } },
   };
   return bars as unknown as ChartConfiguration<'scatter'>;
 }
 
-interface Bar {
-  readonly x: number;
-  readonly y: number;
-  readonly base: number;
-}
+type Bar = Readonly<Record<'x' | 'base' | 'width', number>>;
 
-/** A plugin that writes the value above each bar and the series name on it. */
+/** A plugin that writes the value above each bar and the series name on it, where they fit. */
 function barLabelPlugin(definition: ChartDefinition, theme: Theme): Plugin<'scatter'> {
-  // Writes the name inside the bar if it fits, otherwise above the value.
-  const nameBar = (ctx: CanvasRenderingContext2D, label: string, { x, y, base }: Bar): void => {
-    const size = theme.fontSize;
-    const isInside = base - y > ctx.measureText(label).width + size;
+  const size = theme.fontSize;
+  const labelBar = ({ ctx, scales }: Chart, series: Series, index: number, bar: Bar): void => {
+    const value = series.y[index];
+    if (value === null || value === undefined) return;
+    const top = scales.y?.getPixelForValue(series.high?.[index] ?? value) ?? 0;
+    const room = bar.base - (scales.y?.getPixelForValue(series.low?.[index] ?? value) ?? 0);
+    const text = value.toLocaleString('en-US', { maximumSignificantDigits: 3 });
     ctx.save();
-    ctx.translate(x, isInside ? base - size * 0.5 : y - size * 1.6);
-    ctx.rotate(-Math.PI / 2);
-    ctx.textAlign = 'left';
+    ctx.font = getLabelFont(theme);
+    ctx.fillStyle = theme.text;
     ctx.textBaseline = 'middle';
-    ctx.fillStyle = isInside ? theme.background : theme.text;
-    ctx.fillText(label, 0, 0);
+    const { width } = ctx.measureText(text);
+    if (width <= bar.width + 1) ctx.fillText(text, bar.x - width / 2, top - size * 0.6);
+    if (bar.width >= size && room > ctx.measureText(series.label).width + size) {
+      ctx.translate(bar.x, bar.base - size * 0.5);
+      ctx.rotate(-Math.PI / 2);
+      ctx.fillStyle = series.limited?.[index] ? theme.text : theme.background;
+      ctx.fillText(series.label, 0, 0);
+    }
     ctx.restore();
   };
   return {
     id: 'dtest-bars',
     afterDatasetsDraw(chart: Chart) {
-      const ctx = chart.ctx;
-      ctx.save();
-      ctx.font = `${String(theme.fontSize * 0.85)}px ${theme.font.includes(',') ? theme.font : `"${theme.font}"`}`;
-      ctx.textAlign = 'center';
-      ctx.fillStyle = theme.text;
       definition.series.forEach((series, at) => {
         if (!chart.isDatasetVisible(at)) return;
         const bars = chart.getDatasetMeta(at).data as unknown as readonly Bar[];
-        bars.forEach(({ x, y, base }, index) => {
-          const value = series.y[index];
-          if (value === null || value === undefined) return;
-          const digits = { maximumSignificantDigits: 3 };
-          nameBar(ctx, series.label.slice(0, 16), { x, y, base });
-          ctx.fillText(value.toLocaleString('en-US', digits), x, y - theme.fontSize * 0.4);
-        });
+        bars.forEach((bar, index) => labelBar(chart, series, index, bar));
       });
-      ctx.restore();
     },
   };
 }

@@ -17,7 +17,7 @@ export function chartConfig(
   const font = { family: theme.font, size };
   const heading = (text: string, scale: number, bottom: number) => ({
     display: theme.titled,
-    text,
+    text: text.split('\n'),
     align: 'start' as const,
     color: scale > 1 ? theme.text : theme.faint,
     font: { family: theme.font, size: size * scale, weight: 'normal' as const },
@@ -28,7 +28,7 @@ export function chartConfig(
     data: { datasets: definition.series.map((each, at) => buildDataset(each, at, theme)) },
     options: {
       animation: false,
-      responsive: true,
+      responsive: theme.devicePixelRatio === null,
       maintainAspectRatio: false,
       parsing: false,
       ...(theme.devicePixelRatio === null ? {} : { devicePixelRatio: theme.devicePixelRatio }),
@@ -70,9 +70,16 @@ export function chartConfig(
 /** Builds the x axis. On a percentile axis, each nine takes the same space. */
 function buildXAxis(definition: ChartDefinition, theme: Theme) {
   const kind = definition.xAxis ?? 'time';
-  const range = { min: definition.xMin ?? 0, max: definition.xMax, logarithmic: false };
+  const range = {
+    min: definition.xMin ?? 0,
+    max: definition.xMax,
+    logarithmic: kind === 'logarithmic',
+  };
   const axis = buildAxis(definition.xLabel, range, theme);
-  if (kind === 'whole') return { ...axis, ticks: { ...axis.ticks, precision: 0 } };
+  if (kind === 'names') {
+    const callback = (value: number | string) => definition.names?.[Number(value)];
+    return { ...axis, ticks: { ...axis.ticks, stepSize: 1, maxRotation: 30, callback } };
+  }
   const { idlePeriods = [] } = definition;
   if (kind === 'time' && idlePeriods.length > 0) return withIdlePeriods(axis, idlePeriods);
   if (kind !== 'nines') return axis;
@@ -115,13 +122,13 @@ function buildDataset(series: Series, at: number, theme: Theme): ChartDataset<'s
   const mark: Mark = theme.marks[series.mark];
   const pointCount = series.drawn === 'line' ? series.x.length * 12 : series.x.length;
   const radius = (theme.fontSize / 13) * (pointCount > 4000 ? 1.5 : pointCount > 800 ? 2 : 3);
-  const emphasis = mark.shape === 'circle' ? 1 : 1.5;
+  const emphasis = mark.shape === 'circle' && series.low === undefined ? 1 : 1.5;
   const fill = series.drawn === 'line' || pointCount < 800 ? mark.color : `${mark.color}99`;
   return {
     label: series.label,
     data: series.x.map((x, index) => ({ x, y: series.y[index] ?? Number.NaN })),
     showLine: series.drawn === 'line',
-    spanGaps: false,
+    spanGaps: series.low !== undefined,
     borderColor: mark.color,
     backgroundColor: fill,
     borderWidth: series.drawn === 'line' ? mark.width : mark.shape === 'circle' ? 0 : mark.width,
@@ -180,6 +187,11 @@ function buildAxis(label: string, { min, max, logarithmic }: AxisRange, theme: T
       },
     },
   };
+}
+
+/** Returns the CSS font for the labels that plugins draw. */
+export function getLabelFont({ font, fontSize }: Theme, scale = 0.85): string {
+  return `${fontSize * scale}px ${font.includes(',') ? font : `"${font}"`}`;
 }
 
 /** Returns the color of a fault type, which is the same in all charts of a run. */

@@ -18,10 +18,9 @@ export interface ChartDefinition {
    * The type of the x axis. Default: `time`.
    * - `time`: seconds, shared by all charts of a page.
    * - `nines`: minus the decimal logarithm of the tail fraction, so 2 is the 99th percentile.
-   * - `whole`: integers.
-   * - `names`: the categories in `names`.
+   * - `names`: the categories in `names`, evenly spaced; `x` is an index into them.
    */
-  readonly xAxis?: 'time' | 'linear' | 'whole' | 'nines' | 'names';
+  readonly xAxis?: 'time' | 'linear' | 'logarithmic' | 'nines' | 'names';
   /** Default: 0. */
   readonly xMin?: number;
   readonly xMax: number;
@@ -51,9 +50,7 @@ export interface Series {
   readonly label: string;
   /** Selects the color, point style and dash pattern from the theme. */
   readonly mark: MarkName;
-  /**
-   * Spans extend from `x` to `xEnd` in row `y`. For bars, `x` is an index into the chart's `names`.
-   */
+  /** Spans extend from `x` to `xEnd` in row `y`. */
   readonly drawn: 'points' | 'line' | 'spans' | 'bars';
   readonly x: readonly number[];
   readonly xEnd?: readonly number[];
@@ -62,12 +59,12 @@ export interface Series {
   /** Tooltip labels. `nameOf` contains each point's index into them. */
   readonly names?: readonly string[];
   readonly nameOf?: readonly number[];
-  /** The 95 % confidence interval of each point. */
+  /** The ends of each point's error bar. */
   readonly low?: readonly (number | null)[];
   readonly high?: readonly (number | null)[];
   /** A label to draw beside each point. */
   readonly pointLabels?: readonly string[];
-  /** Marks points that the load generator limited. They are drawn hollow. */
+  /** Marks points that dtest itself limited. They are drawn hollow. */
   readonly limited?: readonly boolean[];
 }
 

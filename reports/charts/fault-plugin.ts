@@ -1,5 +1,5 @@
 import type { Chart, Plugin } from 'chart.js';
-import { faultColor } from './chart-config.ts';
+import { faultColor, getLabelFont } from './chart-config.ts';
 import type { ChartDefinition } from './definition.ts';
 import { type FaultBand, labelLimitS, placeLabel } from './fault-bands.ts';
 import type { Theme } from './theme.ts';
@@ -34,7 +34,7 @@ export function createFaultPlugin(definition: ChartDefinition, theme: Theme): Pl
     ctx.strokeStyle = tint;
     ctx.lineWidth = 1;
     ctx.strokeRect(from + 0.5, y + 0.5, Math.max(0, width - 1), height - 1);
-    ctx.font = `${String(theme.fontSize * 0.85)}px ${theme.font.includes(',') ? theme.font : `"${theme.font}"`}`;
+    ctx.font = getLabelFont(theme);
     ctx.textBaseline = 'middle';
     ctx.fillStyle = theme.text;
     const place = placeLabel(band.labels, {

@@ -43,10 +43,12 @@ export function listNines(operations: number): number[] {
 /** Builds a chart of latency by percentile, with equal space for each nine. */
 export function buildPercentileChart(
   series: readonly Series[],
-  texts: Pick<ChartDefinition, 'name' | 'title' | 'subtitle' | 'description'>,
+  texts: Pick<ChartDefinition, 'name' | 'title' | 'subtitle'>,
 ): ChartDefinition {
+  const formatNines = (x: number) => (Number.isInteger(x) ? `p${100 - 100 / 10 ** x}` : '');
   return {
     ...texts,
+    description: `${texts.title}, in ms. ${describeSeries(series, formatNines)}`,
     xAxis: 'nines',
     xLabel: 'percentile',
     xMax: Math.max(1, ...series.flatMap(({ x }) => x)) + 0.05,
@@ -54,4 +56,11 @@ export function buildPercentileChart(
     series,
     faults: [],
   };
+}
+
+/** Lists the points that `formatX` names, as a chart's alternative text. */
+export function describeSeries(series: readonly Series[], formatX: (x: number) => string): string {
+  const describe = ({ x, y }: Series): string[] =>
+    x.map(formatX).flatMap((place, at) => (place === '' ? [] : `${y[at] ?? '–'} at ${place}`));
+  return series.map((each) => `${each.label}: ${describe(each).join(', ')}.`).join(' ');
 }

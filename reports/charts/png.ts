@@ -1,5 +1,7 @@
+import type * as ChartJs from 'chart.js';
 import { ChartJSNodeCanvas } from 'chartjs-node-canvas';
 import { fontPath } from '../package-files.ts';
+import { wrapText } from '../wrap.ts';
 import { buildChartConfig } from './chart-kit.ts';
 import type { ChartDefinition } from './definition.ts';
 import { lightTheme } from './theme.ts';
@@ -30,27 +32,48 @@ const renderersBySize = new Map<PictureSize, ChartJSNodeCanvas>();
  * canvas binary or the font is missing.
  */
 export function renderPng(definition: ChartDefinition, size = pictureSize): Uint8Array {
-  registerFont(lightTheme.font);
+  loadCanvas();
+  // The asynchronous variant uses a callback API that this canvas does not support.
+  return getRenderer(size).renderToBufferSync(buildPictureConfig(definition, size));
+}
+
+/** Renders a chart as an SVG. Its text becomes paths, so that a reader does not need the font. */
+export function renderSvg(definition: ChartDefinition, size: PictureSize): Uint8Array {
+  const { createCanvas, SvgExportFlag } = loadCanvas();
+  const canvas = createCanvas(size.width, size.height, SvgExportFlag.ConvertTextToPaths);
+  // The renderer cannot create such a canvas, but it has loaded chart.js.
+  const { _chartJs: chartJs } = getRenderer(size) as unknown as { _chartJs: typeof ChartJs };
+  const context = canvas.getContext('2d') as unknown as CanvasRenderingContext2D;
+  const chart = new chartJs.Chart(context, buildPictureConfig(definition, { ...size, scale: 1 }));
+  const content = canvas.getContent();
+  chart.destroy();
+  return content;
+}
+
+function getRenderer(size: PictureSize): ChartJSNodeCanvas {
   const renderer = renderersBySize.get(size) ?? new ChartJSNodeCanvas(size);
   renderersBySize.set(size, renderer);
-  const config = buildChartConfig(definition, { ...lightTheme, devicePixelRatio: size.scale });
-  // The asynchronous variant uses a callback API that this canvas does not support.
-  return renderer.renderToBufferSync(config);
+  return renderer;
+}
+
+function buildPictureConfig(definition: ChartDefinition, { width, scale }: PictureSize) {
+  const subtitle = wrapText(definition.subtitle, width / (0.55 * lightTheme.fontSize)).join('\n');
+  return buildChartConfig({ ...definition, subtitle }, { ...lightTheme, devicePixelRatio: scale });
 }
 
 /** Registers the bundled font under a unique name, so that system fonts do not affect the image. */
-function registerFont(name: string): void {
+function loadCanvas(): NonNullable<typeof canvasModule> {
   if (canvasModule === undefined) {
     throw new Error(
       'expected the binary of @napi-rs/canvas for this platform, got none; if the platform is supported, run npm install without --omit=optional',
     );
   }
   const { GlobalFonts: fonts } = canvasModule;
-  if (fonts.has(name)) return;
   const path = fontPath();
-  if (!fonts.registerFromPath(path, name)) {
+  if (!fonts.has(lightTheme.font) && !fonts.registerFromPath(path, lightTheme.font)) {
     throw new Error(
       `expected to load the font ${path}, got nothing; reinstall the package, because charts would have no text`,
     );
   }
+  return canvasModule;
 }

@@ -1,19 +1,23 @@
 import type { Chart, Plugin } from 'chart.js';
+import { getLabelFont } from './chart-config.ts';
 import type { ChartDefinition } from './definition.ts';
 import type { Theme } from './theme.ts';
 
-/** A plugin that draws each point's confidence interval as an error bar. */
+/** A plugin that draws each point's error bar. */
 export function createErrorBarPlugin(definition: ChartDefinition, theme: Theme): Plugin<'scatter'> {
   const foot = theme.fontSize * 0.3;
   return {
     id: 'dtest-whiskers',
-    afterDatasetsDraw(chart: Chart) {
+    // Error bars lie over bars, but under points, which may be hollow.
+    [definition.series[0]?.drawn === 'bars' ? 'afterDatasetsDraw' : 'beforeDatasetsDraw'](
+      chart: Chart,
+    ) {
       const ctx = chart.ctx;
       ctx.save();
       ctx.lineWidth = 1.25;
       definition.series.forEach((series, at) => {
         if (series.low === undefined || !chart.isDatasetVisible(at)) return;
-        ctx.strokeStyle = theme.marks[series.mark].color;
+        ctx.strokeStyle = series.drawn === 'bars' ? theme.faint : theme.marks[series.mark].color;
         chart.getDatasetMeta(at).data.forEach(({ x }, index) => {
           const low = series.low?.[index];
           const high = series.high?.[index];
@@ -36,7 +40,10 @@ export function createErrorBarPlugin(definition: ChartDefinition, theme: Theme):
   };
 }
 
-/** A plugin that labels each point, unless the label would overlap another. */
+/** A rectangle by its center. */
+type Box = Readonly<Record<'x' | 'y' | 'width' | 'height', number>>;
+
+/** A plugin that labels each point on a side that is free of other labels, points and error bars. */
 export function createPointLabelPlugin(
   definition: ChartDefinition,
   theme: Theme,
@@ -44,27 +51,54 @@ export function createPointLabelPlugin(
   return {
     id: 'dtest-point-labels',
     afterDatasetsDraw(chart: Chart) {
-      const ctx = chart.ctx;
-      ctx.save();
-      ctx.font = `${String(theme.fontSize * 0.85)}px ${theme.font.includes(',') ? theme.font : `"${theme.font}"`}`;
-      ctx.textAlign = 'left';
-      ctx.textBaseline = 'top';
-      ctx.fillStyle = theme.faint;
-      const drawn: Record<'x' | 'y' | 'right', number>[] = [];
-      definition.series.forEach((series, at) => {
-        if (series.pointLabels === undefined || !chart.isDatasetVisible(at)) return;
-        chart.getDatasetMeta(at).data.forEach(({ x, y }, index) => {
-          const label = series.pointLabels?.[index] ?? '';
-          const right = x + ctx.measureText(label).width + theme.fontSize * 0.5;
-          const isTaken = drawn.some(
-            (other) => x < other.right && other.x < right && Math.abs(y - other.y) < theme.fontSize,
-          );
-          if (isTaken) return;
-          drawn.push({ x, y, right });
-          ctx.fillText(label, x + theme.fontSize * 0.5, y + theme.fontSize * 0.3);
-        });
+      const { ctx, scales, chartArea } = chart;
+      const size = theme.fontSize;
+      const toPixel = (value?: number | null): number =>
+        scales.y?.getPixelForValue(value ?? 0) ?? 0;
+      const points = definition.series.flatMap((series, at) => {
+        const drawn = chart.isDatasetVisible(at) ? chart.getDatasetMeta(at).data : [];
+        return drawn.map(({ x, y }, index) => ({ x, y, series, index }));
       });
+      const taken = points.map(({ x, series, index }): Box => {
+        const top = toPixel(series.high?.[index]);
+        const bottom = toPixel(series.low?.[index]);
+        return { x, y: (top + bottom) / 2, width: size * 0.7, height: bottom - top + size * 0.7 };
+      });
+      const isFree = (box: Box): boolean =>
+        box.x - box.width / 2 > chartArea.left &&
+        box.x + box.width / 2 < chart.width &&
+        !taken.some((other) => overlaps(box, other));
+      ctx.save();
+      ctx.font = getLabelFont(theme);
+      ctx.textAlign = 'center';
+      ctx.textBaseline = 'middle';
+      for (const { x, y, series, index } of points) {
+        const label = series.pointLabels?.[index] ?? '';
+        const { width } = ctx.measureText(label);
+        // Curves rise to the right, which leaves room at the lower right and the upper left.
+        const box = [0.5, -0.5]
+          .map((side) => ({
+            x: x + side * (width + size),
+            y: y + 1.4 * side * size,
+            width,
+            height: size,
+          }))
+          .find(isFree);
+        if (box === undefined) continue;
+        taken.push({ ...box, width: width + size });
+        // A halo keeps the label readable where it crosses a line.
+        ctx.strokeStyle = theme.background;
+        ctx.lineWidth = 3;
+        ctx.strokeText(label, box.x, box.y);
+        ctx.fillStyle = theme.marks[series.mark].color;
+        ctx.fillText(label, box.x, box.y);
+      }
       ctx.restore();
     },
   };
+}
+
+function overlaps(one: Box, other: Box): boolean {
+  const sharesColumn = 2 * Math.abs(one.x - other.x) < one.width + other.width;
+  return sharesColumn && 2 * Math.abs(one.y - other.y) < one.height + other.height;
 }

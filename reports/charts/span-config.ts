@@ -1,4 +1,5 @@
 import type { Chart, ChartConfiguration, Plugin } from 'chart.js';
+import { getLabelFont } from './chart-config.ts';
 import type { ChartDefinition } from './definition.ts';
 import { timeAt } from './idle-periods.ts';
 import type { Theme } from './theme.ts';
@@ -92,7 +93,7 @@ function spanLabelPlugin(definition: ChartDefinition, theme: Theme): Plugin<'sca
     afterDatasetsDraw(chart) {
       const ctx = chart.ctx;
       ctx.save();
-      ctx.font = `bold ${String(theme.fontSize * 0.9)}px ${theme.font.includes(',') ? theme.font : `"${theme.font}"`}`;
+      ctx.font = `bold ${getLabelFont(theme, 0.9)}`;
       ctx.textBaseline = 'middle';
       definition.series.forEach((series, at) => {
         if (!chart.isDatasetVisible(at)) return;

@@ -6,13 +6,14 @@ import {
   type Series,
   roundTime,
   roundValue,
-  getLineMark,
 } from './definition.ts';
 import { columnAt, fail, info, mismatch, ok, open, outcomes } from './observations.ts';
 import { type ChartData, describeFaultBands } from './chart-data.ts';
 import { type Windows, getFinerWindows, formatWindowWidth, divideIntoWindows } from './windows.ts';
 
-const maxKinds = 5;
+/** Orange and black are left to the operations that did not succeed. */
+const kindMarks = ['kind0', 'kind1', 'kind2', 'kind5', 'kind6'] as const;
+const maxKinds = kindMarks.length;
 
 /**
  * Builds the chart of completions per second: successes by operation type, and the rest by outcome.
@@ -67,7 +68,7 @@ function seriesOf(subject: ChartData, windows: Windows): Series[] {
     ),
   });
   return [
-    ...kinds.map((kind, at) => line(`${kind} ok`, getLineMark(at), byKind[at])),
+    ...kinds.map((kind, at) => line(`${kind} ok`, kindMarks[at] ?? 'kind7', byKind[at])),
     ...(seen.outcome.includes(mismatch)
       ? [line('any mismatch', 'mismatch', byOutcome[mismatch])]
       : []),

@@ -13,6 +13,11 @@ export interface Comparison {
   /** Ratios within this many percent of each other are equivalent. */
   readonly marginPercent: number;
   readonly rows: readonly ComparedMetric[];
+  /**
+   * One row for each candidate over all cells, in the first primary ratio. These intervals hold
+   * together, and no gate uses them. Empty without a common cell or enough rounds.
+   */
+  readonly overall?: readonly ComparedMetric[];
   readonly gates: readonly GateOutcome[];
   /** Other differences between the results, and reasons to distrust the metrics. */
   readonly warnings: readonly string[];
@@ -54,7 +59,7 @@ export interface ComparedMetric {
   readonly roundsNeeded?: number | null;
   /** Whether a gate or the headline uses this row. */
   readonly isPrimary: boolean;
-  /** Present if the load generator was the bottleneck in a round of either side. */
+  /** Present if the load generator or the delay mechanism limited a round of either side. */
   readonly isGeneratorLimited?: true;
 }
 

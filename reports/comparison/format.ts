@@ -50,20 +50,24 @@ function formatInterval(change: Change | null): string {
 /** Larger bounds are shown as "over +999 %", because they are uninformative. */
 const maxPercent = 999;
 
-/** Describes the cell of a row, and says so if the load generator limited it. Empty for runs. */
+/** Describes the cell of a row, and says so if dtest itself limited it. Empty for runs. */
 export function describeRowCell({ cellLabel, isGeneratorLimited }: ComparedMetric): string {
   const label = shorten(cellLabel, 120);
-  return isGeneratorLimited ? `${label}, limited by the load generator` : label;
+  return isGeneratorLimited ? `${label}, limited by dtest` : label;
 }
 
-/** The numeric columns of a comparison's table. */
-export const numberColumns: readonly Column<ComparedMetric>[] = [
-  { title: 'before', kind: 'number', cell: ({ baseline, unit }) => formatMetric(baseline, unit) },
-  { title: 'after', kind: 'number', cell: ({ candidate, unit }) => formatMetric(candidate, unit) },
-  { title: 'change', kind: 'number', cell: ({ change }) => formatEstimate(change) },
-  { title: 'interval', kind: 'number', cell: ({ change }) => formatInterval(change) },
-  { title: 'rounds', kind: 'number', cell: formatRounds },
-];
+/** Lists the numeric columns of a comparison's table. Sides with short names head their columns. */
+export function listNumberColumns({ things }: Comparison): readonly Column<ComparedMetric>[] {
+  const names = things.map(({ label }) => (label.length > 16 ? undefined : shorten(label, 16)));
+  const [baseline = 'baseline', candidate = 'candidate'] = names.slice(0, names.length > 2 ? 1 : 2);
+  return [
+    { title: baseline, kind: 'number', cell: (row) => formatMetric(row.baseline, row.unit) },
+    { title: candidate, kind: 'number', cell: (row) => formatMetric(row.candidate, row.unit) },
+    { title: 'change', kind: 'number', cell: ({ change }) => formatEstimate(change) },
+    { title: 'interval', kind: 'number', cell: ({ change }) => formatInterval(change) },
+    { title: 'rounds', kind: 'number', cell: formatRounds },
+  ];
+}
 
 function formatRounds({ rounds: { baseline, candidate } }: ComparedMetric): string {
   return baseline === candidate ? String(baseline) : `${baseline}/${candidate}`;
@@ -78,15 +82,19 @@ export function formatChange(row: ComparedMetric): string {
 
 /** Formats a ratio with the precision that a benchmark supports: `0.23`, `1.05`, `3.0`, `12`. */
 export function formatFactor(factor: number): string {
+  if (factor < 0.1) return factor.toPrecision(2);
   return factor.toFixed(factor < 2 ? 2 : factor < 10 ? 1 : 0);
 }
 
 /** Formats the ratio of candidate to baseline: `1.32× (1.25× to 1.40×)`. */
 export function formatRatio({ change }: ComparedMetric): string {
   if (change?.kind !== 'percent') return '–';
-  const times = (percent: number | null): string =>
-    percent === null ? 'open' : `${formatFactor(1 + percent / 100)}×`;
-  return `${times(change.estimate)} (${times(change.low)} to ${times(change.high)})`;
+  return `${formatTimes(change.estimate)} (${formatTimes(change.low)} to ${formatTimes(change.high)})`;
+}
+
+/** Formats a change in percent as a ratio: `1.32×`. */
+export function formatTimes(percent: number | null): string {
+  return percent === null ? 'open' : `${formatFactor(1 + percent / 100)}×`;
 }
 
 /** Says what would settle inconclusive rows or gates, given the `roundsNeeded` of each. */
@@ -130,5 +138,5 @@ export function describeConfidence({ confidence, rows }: Comparison): string {
   const primary = new Set(rows.filter(({ isPrimary }) => isPrimary).map(({ figure }) => figure));
   const level = `${Math.round(100 * confidence)} % confidence`;
   if (primary.size === 0) return `The intervals of each metric hold together with ${level}.`;
-  return `The intervals of ${[...primary].join(' and ')} hold together with ${level}; those of each other metric do so separately.`;
+  return `The intervals of ${[...primary].join(' and ')} hold together with ${level}; those of each other metric, and those over all cells, do so separately.`;
 }

@@ -4,7 +4,7 @@ import { verdictStyles } from '../verdict-marks.ts';
 import type { Comparison, ComparedMetric } from './comparison.ts';
 import { chooseTone, listOtherFindings } from './findings.ts';
 import { describeConfidence } from './format.ts';
-import { buildGateTable, buildChangeTable } from './tables.ts';
+import { buildGateTable, buildChangeTable, buildRankingTable } from './tables.ts';
 
 /**
  * Row limit for a pull request comment. Significant differences come first, so they are not cut
@@ -22,6 +22,7 @@ export function renderComparisonMarkdown(comparison: Comparison): string {
     ...listOtherFindings(comparison).map((each) => cell(each, 500)),
     `Baseline ${cell(baseline?.label ?? '')} against ${candidates.map(({ label }) => cell(label)).join(', ')}.`,
     formatMarkdownTable(buildGateTable(comparison, 3)),
+    formatMarkdownTable(buildRankingTable(comparison)),
     ...rowTables(comparison),
     warnings
       .slice(0, 20)

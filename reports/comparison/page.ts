@@ -10,9 +10,14 @@ import { type Column, renderHtmlTable } from '../table.ts';
 import type { Comparison, ComparedMetric } from './comparison.ts';
 import { comparisonStyle } from './style.ts';
 import { chooseTone, listOtherFindings } from './findings.ts';
-import { describeConfidence, numberColumns } from './format.ts';
-import { renderRankingChart } from './ranking-chart.ts';
-import { metricColumn, outcomeColumn, buildGateTable, buildChangeTable } from './tables.ts';
+import { describeConfidence, listNumberColumns } from './format.ts';
+import {
+  metricColumn,
+  outcomeColumn,
+  buildGateTable,
+  buildChangeTable,
+  renderRanking,
+} from './tables.ts';
 
 /** Renders a comparison as a self-contained HTML page, with charts if any are given. */
 export function renderComparisonPage(
@@ -36,22 +41,21 @@ function listSections(comparison: Comparison, charts: Markup | null): PageSectio
     ['verdict', 'Result', verdictSection(comparison)],
     ['gates', 'Gates', gateSection(comparison)],
     ['charts-section', 'Charts', charts],
-    ['figures', 'Metrics', rowSection(comparison)],
+    ['figures', 'Changes', renderChangeSection(comparison)],
     ['notes', 'Notes', warnings && renderSection('notes', 'Notes', warnings)],
     ['things', 'Compared', resultsSection(comparison)],
   ];
 }
 
 function verdictSection(comparison: Comparison): Markup {
-  const { things, reason, basis } = comparison;
+  const { things, reason } = comparison;
   const [baseline, ...candidates] = things.map(({ label }) => renderValue(label, 200));
   const findings = listOtherFindings(comparison).slice(0, 20);
   return markup`<section id="verdict" class="verdict ${chooseTone(comparison)}">
 <p class="about small">Compared with ${baseline}: ${candidates.map((each, at) => [at > 0 && ', ', each])}</p>
 <h1><span class="word value">${shorten(reason, 300)}</span></h1>
 ${findings.map((each) => markup`<p class="reason value">${each}</p>`)}
-${renderRankingChart(comparison)}
-<p class="small">${basis} ${describeConfidence(comparison)}</p>
+${renderRanking(comparison)}
 </section>`;
 }
 
@@ -66,7 +70,8 @@ function gateSection(comparison: Comparison): Markup | null {
   ]);
 }
 
-function rowSection(comparison: Comparison): Markup {
+/** Renders the change of each metric in each cell, with its interval. */
+export function renderChangeSection(comparison: Comparison): Markup {
   const { kind, rows } = comparison;
   const means =
     kind === 'runs'
@@ -78,10 +83,12 @@ function rowSection(comparison: Comparison): Markup {
     cell: (row) => ({ html: intervalPlot(row, reach) }),
   };
   // The outcome comes second, so that a phone shows it without scrolling.
-  const columns = [metricColumn, outcomeColumn, ...numberColumns, plot];
-  return renderSection('figures', 'Metrics', [
+  const columns = [metricColumn, outcomeColumn, ...listNumberColumns(comparison), plot];
+  return renderSection('figures', 'Changes', [
     renderNote(
       `${means}. If an interval does not touch the dashed line (no change), the difference is statistically significant.`,
+      comparison.basis,
+      describeConfidence(comparison),
     ),
     renderHtmlTable(
       { ...buildChangeTable(comparison), columns },

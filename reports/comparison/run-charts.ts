@@ -118,7 +118,6 @@ function byPercentile(plotted: readonly PlottedRun[]): ChartDefinition[] {
       name: 'runs-percentiles',
       title: 'Latency by percentile',
       subtitle: 'successful operations, measured from their due time',
-      description: `Latency by percentile: ${series.map(({ label, y }) => `${label} up to ${String(y.at(-1))} ms`).join('; ')}.`,
     }),
   ];
 }

@@ -1,6 +1,8 @@
-import type { Table, Column } from '../table.ts';
+import type { Markup } from '../markup/markup.ts';
+import { shorten } from '../markup/visible.ts';
+import { type Table, type Column, renderHtmlTable } from '../table.ts';
 import type { ComparedMetric, Comparison, GateOutcome } from './comparison.ts';
-import { describeRowCell, markGate, markMetric, numberColumns } from './format.ts';
+import { describeRowCell, formatRatio, listNumberColumns, markGate, markMetric } from './format.ts';
 
 export const metricColumn: Column<ComparedMetric> = {
   title: 'metric',
@@ -15,16 +17,39 @@ export const outcomeColumn: Column<ComparedMetric> = {
 };
 
 /** Builds the table of changes, grouped by candidate and cell. */
-export function buildChangeTable({ rows, things }: Comparison): Table<ComparedMetric> {
+export function buildChangeTable(comparison: Comparison): Table<ComparedMetric> {
+  const { rows, things } = comparison;
   const describeGroup = (row: ComparedMetric): string =>
     [things.length > 2 ? row.thing : '', describeRowCell(row)]
       .filter((part) => part !== '')
       .join(', ');
   return {
     rows,
-    columns: [metricColumn, ...numberColumns, outcomeColumn],
+    columns: [metricColumn, ...listNumberColumns(comparison), outcomeColumn],
     group: { title: 'measured', cell: describeGroup },
   };
+}
+
+/** Builds the table of each candidate's ratio over all cells, the best first. */
+export function buildRankingTable({ overall = [], things }: Comparison): Table<ComparedMetric> {
+  const score = ({ change, better }: ComparedMetric): number =>
+    (change?.estimate ?? 0) * (better === 'higher' ? 1 : -1);
+  const baseline = shorten(things[0]?.label ?? '', 40);
+  const ratio = `${overall[0]?.figure ?? ''} (95 % interval)`;
+  return {
+    rows: overall.toSorted((one, other) => score(other) - score(one)),
+    columns: [
+      { title: `against ${baseline}`, kind: 'header', cell: ({ thing }) => thing },
+      { title: ratio, kind: 'label', cell: formatRatio },
+      outcomeColumn,
+    ],
+  };
+}
+
+/** Renders the ranking, if there is one. */
+export function renderRanking(comparison: Comparison): Markup | false {
+  const table = buildRankingTable(comparison);
+  return table.rows.length > 0 && renderHtmlTable(table, { layout: ['narrow'] });
 }
 
 /** Builds the table of gates, with up to `maxReasons` reasons for each. */

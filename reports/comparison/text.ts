@@ -3,44 +3,62 @@ import { oneLine } from '../markup/one-line.ts';
 import { shorten } from '../markup/visible.ts';
 import { formatTextTable } from '../table.ts';
 import type { Comparison } from './comparison.ts';
-import { formatRanking, listOtherFindings } from './findings.ts';
+import { listOtherFindings } from './findings.ts';
 import { describeConfidence, markGate } from './format.ts';
-import { buildChangeTable } from './tables.ts';
+import { buildChangeTable, buildRankingTable } from './tables.ts';
 
-/** Formats the conclusion of a comparison: its summary, the other findings and the ranking. */
-function formatConclusion(comparison: Comparison): string {
-  return [comparison.reason, ...listOtherFindings(comparison), formatRanking(comparison) ?? []]
-    .flat()
-    .map((line) => oneLine(line, 500))
-    .join('\n');
+export interface TextOptions {
+  readonly color: boolean;
+  /** Whether to print more than fits on one screen. */
+  readonly verbose: boolean;
 }
 
-/** Formats a comparison for the terminal: summary, table, gates, warnings and method. */
-export function formatComparison(comparison: Comparison, { color = false } = {}): string {
-  const { things, gates, warnings, basis } = comparison;
-  const [baseline, ...candidates] = things;
-  return [
-    formatConclusion(comparison),
-    '',
-    `baseline  ${formatResult(baseline)}`,
-    ...candidates.map((each) => `against   ${formatResult(each)}`),
-    '',
-    formatTextTable(buildChangeTable(comparison), { color }) || 'no metric was measured in both',
-    ...(gates.length === 0 ? [] : ['']),
-    ...gates.flatMap((gate) => [
+/** The number of rows, and of notes of one kind, that the short output shows. */
+const maxBriefRows = 8;
+const maxBriefNotes = 4;
+
+/** Formats the answer for the terminal: the summary, the ranking and the gates. */
+export function formatConclusion(comparison: Comparison, options: TextOptions): string {
+  return joinParagraphs([
+    [comparison.reason, ...listOtherFindings(comparison)].map((line) => oneLine(line, 500)),
+    [formatTextTable(buildRankingTable(comparison), options)],
+    comparison.gates.flatMap((gate) => [
       `gate  ${oneLine(gate.text, 100)}  ${markGate(gate).text}`,
-      ...gate.reasons.slice(0, 10).map((each) => `        ${oneLine(each, 300)}`),
+      ...limitLines(gate.reasons, options).map((each) => `        ${oneLine(each, 300)}`),
     ]),
-    ...(warnings.length === 0 ? [] : ['']),
-    ...warnings.slice(0, 20).map((each) => `note: ${oneLine(each, 500)}`),
-    '',
-    oneLine(basis, 1000),
-    describeConfidence(comparison),
-  ].join('\n');
+  ]);
 }
 
-function formatResult(result: Comparison['things'][number] | undefined): string {
-  if (result === undefined) return '';
+/** Formats a comparison for the terminal: conclusion, table, warnings and method. */
+export function formatComparison(comparison: Comparison, options: TextOptions): string {
+  const { things, rows, warnings, basis } = comparison;
+  const { verbose } = options;
+  const fitsTable = verbose || rows.length <= maxBriefRows;
+  const notes = limitLines(warnings, options);
+  return joinParagraphs([
+    [formatConclusion(comparison, options)],
+    things.map((each, at) => `${at === 0 ? 'baseline' : 'against '}  ${formatResult(each)}`),
+    fitsTable ? [formatTextTable(buildChangeTable(comparison), options)] : [],
+    notes.map((each) => `note: ${oneLine(each, 500)}`),
+    verbose
+      ? [oneLine(basis, 1000), describeConfidence(comparison)]
+      : ['--verbose prints every cell and the method.'],
+  ]);
+}
+
+/** Shortens a list of notes, unless the output is verbose. */
+export function limitLines(lines: readonly string[], { verbose }: TextOptions): readonly string[] {
+  if (verbose || lines.length <= maxBriefNotes) return lines;
+  return [...lines.slice(0, maxBriefNotes - 1), `…and ${lines.length - maxBriefNotes + 1} more`];
+}
+
+/** Joins groups of lines with blank lines, and omits empty groups. */
+export function joinParagraphs(paragraphs: readonly (readonly string[])[]): string {
+  const texts = paragraphs.map((lines) => lines.join('\n'));
+  return texts.filter((text) => text !== '').join('\n\n');
+}
+
+function formatResult(result: Comparison['things'][number]): string {
   const runs = result.paths.length > 1 ? `, ${result.paths.length} runs` : '';
   return `${shorten(result.label, 120)}  (${result.valid}, ${formatStartTime(result.startedAt)}${runs})`;
 }

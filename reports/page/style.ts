@@ -52,14 +52,12 @@ pre { background: var(--raised); border: 1px solid var(--line); border-radius: 8
 .verdict.valid { background: var(--good-wash); border-color: var(--good); }
 .verdict.invalid { background: var(--bad-wash); border-color: var(--bad); }
 .verdict.open { background: var(--raised); border-color: var(--loose); }
-.ranking { width: 100%; max-width: 48rem; margin-top: 1rem; background: none; }
-.ranking caption { text-align: left; padding-bottom: 0.3rem; }
-.ranking th, .ranking td { border: 0; background: none; padding: 0.2rem 0.6rem 0.2rem 0; vertical-align: middle; }
-.ranking .bar { width: 65%; }
-.ranking svg { display: block; width: 100%; height: 1.3rem; fill: var(--faint); }
+.verdict:has(.charts) h1 { font-size: clamp(1.15rem, 0.9rem + 0.8vw, 1.5rem); }
+.verdict .charts { margin: 1rem 0; } .verdict .plot, .verdict .scroll { background: var(--paper); }
+.verdict figure { display: grid; grid-template: 1fr auto / minmax(0, 1fr); }
 .verdict.unknown { background: var(--unsure-wash); border-color: var(--unsure); }
 .verdict .reason { font-size: 1.15rem; max-width: 80ch; margin: 0.6rem 0 0; overflow-wrap: anywhere; }
-.verdict .about { margin: 0 0 0.4rem; color: var(--faint); }
+.verdict .about { max-width: none; margin: 0 0 0.4rem; color: var(--faint); }
 .valid .word { color: var(--good); } .invalid .word { color: var(--bad); } .unknown .word { color: var(--unsure); }
 .command { display: flex; gap: 0.6rem; align-items: start; margin-top: 1rem; }
 .command pre { flex: 1; margin: 0; max-height: 8rem; background: var(--paper); min-width: 0; }

@@ -176,7 +176,7 @@ function simulateCells(
   );
 }
 
-function toSide(label: string, cells: readonly number[][], rounds: number): Side {
+export function toSide(label: string, cells: readonly number[][], rounds: number): Side {
   return {
     label,
     paths: [],

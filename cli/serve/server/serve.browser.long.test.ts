@@ -80,7 +80,9 @@ describe.skipIf(lacksBrowser)('in a browser (skipped without Chromium)', () => {
     await page.locator('button', { hasText: 'Compare' }).focus();
     await page.keyboard.press('Enter');
     await page.waitForURL(/\/compare\?run=.*&run=/u);
-    expect(await page.locator('h1').textContent()).toMatch(/times .*'s throughput/u);
+    expect(await page.locator('h1').textContent()).toMatch(
+      /^In throughput .* is (slower|faster) than/u,
+    );
   });
 
   it('follows a run in progress and reports when it has finished', async () => {

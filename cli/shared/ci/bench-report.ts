@@ -3,6 +3,7 @@ import type { Side } from '../../../benchmark/compare/sides.ts';
 import type { Bench } from '../../../core/bench.ts';
 import { describeCellById } from '../../../reports/benchmark/cell-labels.ts';
 import { summarizeCells } from '../../../reports/benchmark/cells.ts';
+import { buildCostTable } from '../../../reports/benchmark/costs.ts';
 import { buildBenchTable } from '../../../reports/benchmark/metrics-table.ts';
 import type { Comparison } from '../../../reports/comparison/comparison.ts';
 import { buildComparisonCases } from '../../../reports/comparison/junit.ts';
@@ -32,10 +33,12 @@ export function renderBenchMarkdown({ bench, path, comparison }: BenchReport): s
   const notes = side.cells
     .flatMap(({ label, caveats }) => caveats.map((caveat) => `${label}: ${caveat}`))
     .filter((note) => comparison?.warnings.includes(note) !== true);
+  const measured = summarizeCells(bench).slice(0, maxCells);
   const parts = [
     ...(comparison === null ? [] : [renderComparisonMarkdown(comparison).trimEnd()]),
     formatHeading(bench, side),
-    formatMarkdownTable(buildBenchTable(bench, summarizeCells(bench).slice(0, maxCells))),
+    formatMarkdownTable(buildBenchTable(measured)),
+    formatMarkdownTable(buildCostTable(measured)),
     rest > 0 ? `…and ${plural(rest, 'more cell')}` : '',
     notes
       .slice(0, 20)

@@ -1,4 +1,8 @@
 // Prints how often `dtest compare` reports a difference in simulated benchmarks.
+import {
+  measureOverallRates,
+  overallScenarios,
+} from '../../../benchmark/compare/testing/overall-scenarios.ts';
 import { measureDetectionRate, scenarios } from '../../../benchmark/compare/testing/scenarios.ts';
 
 const trials = 10_000;
@@ -6,4 +10,10 @@ const trials = 10_000;
 for (const scenario of scenarios) {
   const percent = (100 * measureDetectionRate(scenario, trials)).toFixed(1);
   process.stdout.write(`${scenario.name}\t${scenario.rounds}\t${percent} %\n`);
+}
+
+for (const scenario of overallScenarios) {
+  const { errorRate, power } = measureOverallRates(scenario, trials);
+  const percents = [errorRate, power].map((share) => `${(100 * share).toFixed(1)} %`);
+  process.stdout.write(`${scenario.name}\t${scenario.rounds}\t${percents.join('\t')}\n`);
 }

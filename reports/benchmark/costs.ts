@@ -1,0 +1,80 @@
+// Why systems differ: what each one spends on an operation.
+import type { BenchRound } from '../../core/bench.ts';
+import { formatFactor } from '../comparison/format.ts';
+import { digits, duration, joinWithAnd } from '../format.ts';
+import { shorten } from '../markup/visible.ts';
+import type { Table } from '../table.ts';
+import { type MeasuredCell, chooseLeadGroup, getRoundTripMs, selectKeyCells } from './cells.ts';
+import { findMedianMs } from './latencies.ts';
+import { buildSystemTable, metric, rateColumn } from './metrics-table.ts';
+import { summarizeRounds } from './summary.ts';
+
+interface Cost {
+  readonly title: string;
+  /** Its name in a sentence. */
+  readonly noun: string;
+  readonly pick: (round: BenchRound, measured: MeasuredCell) => number | null | undefined;
+}
+
+const roundTripCosts = ['read', 'write'].map((kind): Cost => ({
+  title: `${kind} RTTs`,
+  noun: `round trips per ${kind}`,
+  // Each region counts equally, although near clients complete more operations.
+  pick({ network }, measured) {
+    const medians = summarizeRounds(network?.clientRegions ?? [], (at) => findMedianMs(at, kind));
+    return medians && medians.mean / getRoundTripMs(measured);
+  },
+}));
+
+const allCosts: readonly Cost[] = [
+  ...roundTripCosts,
+  { title: 'msgs', noun: 'messages', pick: ({ costs }) => costs?.messages },
+  { title: 'fsyncs', noun: 'fsyncs', pick: ({ costs }) => costs?.fsyncs },
+  // Over a distance, most of the CPU time is that of idle nodes.
+  {
+    title: 'CPU µs',
+    noun: 'CPU time',
+    pick: (round) => (round.network ? null : round.serverCpuPerOperationUs),
+  },
+  {
+    title: 'busiest %',
+    noun: "busiest node's share",
+    pick: ({ busiestNodeCpuShare: share }) => share && Math.round(100 * share),
+  },
+];
+
+function measureCost({ pick }: Cost, measured: MeasuredCell): number {
+  return summarizeRounds(measured.rounds, (round) => pick(round, measured))?.mean ?? Number.NaN;
+}
+
+export const costCaption = "Costs per operation, and the busiest node's share of the CPU time";
+
+/** Builds the table of each system's throughput and costs. */
+export function buildCostTable(rows: readonly MeasuredCell[]): Table<MeasuredCell> {
+  const costs = allCosts.map((cost) =>
+    metric(cost.title, (measured) => digits(measureCost(cost, measured))),
+  );
+  const p99 = metric('p99', ({ p99Ms }) => duration(p99Ms?.mean ?? Number.NaN));
+  return buildSystemTable(rows, [rateColumn, p99, ...costs]);
+}
+
+/** Smaller ratios between costs are not worth a mention. */
+const minCostRatio = 1.15;
+
+/** Names the costs in which the slowest system of the main cell exceeds the fastest, if there are any. */
+export function explainDifference(all: readonly MeasuredCell[]): string[] {
+  const [fastest, ...others] = selectKeyCells(chooseLeadGroup(all))
+    .filter(({ limitedBy, p50Ms }) => limitedBy === null && p50Ms !== null)
+    .sort((one, other) => (one.latencies?.meanMs ?? 0) - (other.latencies?.meanMs ?? 0));
+  const slowest = others.at(-1);
+  if (fastest === undefined || slowest === undefined) return [];
+  const excess = allCosts.flatMap((cost) => {
+    const ratio = measureCost(cost, slowest) / measureCost(cost, fastest);
+    const isHigher = ratio >= minCostRatio && Number.isFinite(ratio);
+    return isHigher ? `${formatFactor(ratio)}× the ${cost.noun}` : [];
+  });
+  if (excess.length === 0) return [];
+  const [slow, fast] = [slowest, fastest].map(({ cell }) => shorten(cell.subject, 60));
+  const where = shorten(slowest.conditions, 120);
+  return [`At ${where}, ${slow} (slowest) has ${joinWithAnd(excess)} of ${fast} (fastest).`];
+}
