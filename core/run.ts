@@ -126,6 +126,8 @@ export interface PlannedFault {
   readonly draw: number;
   /** Fixed targets, which may be a majority. */
   readonly nodes?: readonly NodeId[];
+  /** The leader when the targets were chosen. If another node leads, they move with it. */
+  readonly leader?: NodeId;
   /** The role among whose nodes it chooses targets. Default: any role that allows faults. */
   readonly role?: string;
   /** The role at the other end of the links that it affects. Default: all nodes. */

@@ -78,6 +78,7 @@ function toPlannedFault(
   const { afterElections: _, ...rest } = planned;
   const startMs = timeNs / 1e6;
   const atMs = startMs - planned.atMs < waitedMs ? planned.atMs : startMs;
+  if (followsLeader && planned.leader !== undefined) return { ...rest, atMs };
   const isAtLeader = planned.variant.includes('leader') || planned.kind === 'transfer';
   // A forced failover may have replaced its partition with a kill, and will do so again.
   const fault =

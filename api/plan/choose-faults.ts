@@ -72,7 +72,7 @@ export function chooseFaults(
 }
 
 /** The faults of a run: the user's schedule, the requested kinds, or the defaults. */
-function draftFaults(options: FaultOptions, context: FaultPlanContext): FaultDraft {
+export function draftFaults(options: FaultOptions, context: FaultPlanContext): FaultDraft {
   const { schedule } = options;
   const { parts, timeMs, seed, swarm } = context;
   const scope = createScope(context);

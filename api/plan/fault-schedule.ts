@@ -22,6 +22,13 @@ export interface ScheduledFault {
    * Default: at most a minority.
    */
   readonly nodes?: readonly string[];
+  /**
+   * The node that stands for the leader. If another one leads, the targets move with it: with
+   * `"leader": "n1"`, `"nodes": ["n1", "n2"]` means the leader and the next node.
+   */
+  readonly leader?: string;
+  /** Fixes the fault's random choices, such as the direction of a cut. Default: derived from the run's seed. */
+  readonly seed?: number;
   /** Wait until this many new leaders have been observed since the workload started. */
   readonly afterElections?: number;
   /** Repeat the fault at random times, with this mean interval. */
@@ -122,7 +129,7 @@ function parseEntry(value: unknown): ScheduledFault {
   const entries = Object.entries(value).filter(([, each]) => each !== undefined);
   assertKnown(
     entries.map(([name]) => name),
-    [...stringFields, 'nodes', 'afterElections', 'intensity', 'file'],
+    [...stringFields, 'nodes', 'leader', 'seed', 'afterElections', 'intensity', 'file'],
     'a field',
   );
   for (const [name, each] of entries) validateField(name, each);
@@ -146,6 +153,10 @@ function validateField(name: string, value: unknown): void {
     if (!isList || value.length === 0) reject('an array of nodes, such as ["n1", "n2"]');
   } else if (name === 'afterElections') {
     if (!Number.isInteger(value) || Number(value) < 1) reject('a positive integer');
+  } else if (name === 'seed') {
+    if (!Number.isSafeInteger(value) || Number(value) < 0) reject('a non-negative integer');
+  } else if (name === 'leader') {
+    if (typeof value !== 'string') reject('a node, such as "n1"');
   } else if (name === 'intensity') {
     if (!intensities.some((each) => each === value)) reject(`one of ${intensities.join(', ')}`);
   } else if (name === 'file') {

@@ -37,8 +37,11 @@ export function planSchedule(
 
 function planOne(scheduled: ScheduledFault, context: ScheduleContext): PlannedFault[] {
   const { scope, timeMs, hasNoLeader, rng } = context;
-  const { afterElections, every, intensity, file } = scheduled;
+  const { afterElections, every, intensity, file, seed } = scheduled;
   const nodes = scheduled.nodes && resolveNodes(scheduled.nodes, scope);
+  const [leader, ...others] =
+    scheduled.leader === undefined ? [] : resolveNodes([scheduled.leader], scope);
+  if (others.length > 0) throw new Error('expected one node as "leader", got a role');
   if (afterElections !== undefined && hasNoLeader) {
     throw new Error('expected no "afterElections": the system has no leader');
   }
@@ -58,6 +61,8 @@ function planOne(scheduled: ScheduledFault, context: ScheduleContext): PlannedFa
   const durationMs = scheduled.for === undefined ? undefined : parseTime(scheduled.for, 'for');
   const common = {
     ...(nodes === undefined ? {} : { nodes }),
+    ...(leader === undefined ? {} : { leader }),
+    ...(seed === undefined ? {} : { draw: seed }),
     ...(afterElections === undefined ? {} : { afterElections }),
     ...(intensity === undefined ? {} : { intensity }),
     ...(file === undefined ? {} : { file }),

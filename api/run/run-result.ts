@@ -37,7 +37,10 @@ export async function cleanAndRun(
 ): Promise<RunResult> {
   for (const warning of request.parts.system.warnings ?? []) onNote?.(`warning: ${warning}`);
   for (const line of await removeLeftovers(request.world)) onNote?.(line);
-  const { run, problems } = await executeAndKeepData(request, { signal, onProgress, onNote });
+  return toRunResult(await executeAndKeepData(request, { signal, onProgress, onNote }), signal);
+}
+
+export function toRunResult({ run, problems }: ExecutedRun, signal?: AbortSignal): RunResult {
   const { name, path, startedAt, command, plan, facts, results } = run;
   return {
     ...results,

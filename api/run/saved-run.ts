@@ -98,9 +98,14 @@ function toFileName(system: string): string {
 /** Executes a run, saves it and writes its reports. Rejects if the harness fails. */
 export async function executeRun(request: RunRequest, listener: RunListener): Promise<ExecutedRun> {
   const recorded = await recordRun(request, listener);
-  const { run, directory, problems } = recorded;
-  request.onVerdict?.(run);
-  if (request.dropsValid === true && run.results.valid === 'valid') return recorded;
+  request.onVerdict?.(recorded.run);
+  if (request.dropsValid === true && recorded.run.results.valid === 'valid') return recorded;
+  return addReports(recorded, listener);
+}
+
+/** Explains a recorded run, and writes its reports. */
+export async function addReports(saved: ExecutedRun, listener: RunListener): Promise<ExecutedRun> {
+  const { run, directory, problems } = saved;
   const explained = await withRecords(run, directory, { signal: listener.signal });
   return {
     run: explained,

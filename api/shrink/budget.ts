@@ -6,7 +6,8 @@ import { UsageError } from '../../core/failure.ts';
  * does not.
  */
 export interface Budget {
-  isSpent(): boolean;
+  /** Whether this share of it is used up. Default: all of it. */
+  isSpent(share?: number): boolean;
   /** Counts a run. */
   spend(): void;
   readonly runs: () => number;
@@ -16,13 +17,14 @@ export interface Budget {
  * Parses `--budget`: `1000` is a number of runs and `60s` a time limit. Aborting the signal
  * exhausts the budget.
  */
-export function createBudget(text: string, signal?: AbortSignal): Budget {
+export function createBudget(text = '1000', signal?: AbortSignal): Budget {
   let runs = 0;
   const limit = parseLimit(text);
-  const endMs = 'timeMs' in limit ? performance.now() + limit.timeMs : Infinity;
-  const maxRuns = 'runs' in limit ? limit.runs : Infinity;
+  const startMs = performance.now();
+  const measureUse = (): number =>
+    'runs' in limit ? runs / limit.runs : (performance.now() - startMs) / limit.timeMs;
   return {
-    isSpent: () => signal?.aborted === true || runs >= maxRuns || performance.now() >= endMs,
+    isSpent: (share = 1) => signal?.aborted === true || measureUse() >= share,
     spend() {
       runs++;
     },

@@ -1,8 +1,10 @@
-import type { Results } from '../../core/run.ts';
+import type { Plan, Results, Run } from '../../core/run.ts';
 import type { Progress } from '../../runner/test.ts';
 import type { Completed } from '../../core/option.ts';
 import type { SavedRun } from '../run/open-run.ts';
 import type { ProgressOptions } from '../progress-options.ts';
+import type { RunRequest } from '../run/saved-run.ts';
+import type { Budget } from './budget.ts';
 import type { shrinkOptions } from './options.ts';
 
 /** A saved run that can be shrunk. */
@@ -27,3 +29,23 @@ export type ShrinkStep =
 
 /** The validated options of shrinking, with its progress callbacks. */
 export type ShrinkWork = Completed<typeof shrinkOptions> & ProgressOptions<ShrinkStep>;
+
+/** What a search for a smaller run needs, in any world. */
+export interface RunSearch {
+  readonly saved: FailedRun;
+  readonly request: Omit<RunRequest, 'plan'>;
+  readonly budget: Budget;
+  readonly work: ShrinkWork;
+  readonly onAttempt: (pass: string, best: Plan) => void;
+}
+
+/** The smallest failing run that a search found. It is saved, but has no reports yet. */
+export interface Reduction {
+  readonly run: Run;
+  /** Whether nothing more can be removed. False if the budget ran out first. */
+  readonly isMinimal: boolean;
+  /** Whether the failure was seen to disappear without each of the remaining faults. */
+  readonly areFaultsNecessary?: boolean;
+  /** How often replays of the result failed in the same way. Only on a real cluster. */
+  readonly recurrence?: { readonly failures: number; readonly times: number };
+}

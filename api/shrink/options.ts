@@ -1,15 +1,22 @@
 import type { Options } from '../../core/option.ts';
+import { kubernetesOptions } from '../options/kubernetes.ts';
 import { storeOption } from '../options/store.ts';
 import { trustValuesOption } from '../saved-data/trust-option.ts';
 
 export const shrinkOptions = {
+  rerun: {
+    kind: 'switch',
+    group: 'Execution',
+    description:
+      'Run a failure of a real cluster again, with less time and fewer faults, keys and clients.',
+  },
   budget: {
     kind: 'text',
-    default: '1000',
     group: 'Execution',
     valueName: 'N|DURATION',
     accepts: 'number',
-    description: 'Maximum number of runs to try, or a time limit such as 60s.',
+    description:
+      'Maximum number of runs to try, or a time limit such as 60s. Default: 1000, or 5m on a real cluster.',
   },
   system: {
     kind: 'text',
@@ -18,6 +25,15 @@ export const shrinkOptions = {
     valueName: 'FILE',
     description: 'System file of the run, if it has moved or dtest does not trust it.',
   },
+  set: {
+    kind: 'list',
+    group: 'System',
+    valueName: 'NAME=VALUE',
+    accepts: 'record',
+    description:
+      'Value of a secret setting for --rerun, which the saved run does not have. Repeatable.',
+  },
+  ...kubernetesOptions,
   trustValues: trustValuesOption,
   store: storeOption,
 } as const satisfies Options;

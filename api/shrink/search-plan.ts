@@ -32,7 +32,7 @@ export interface PlanSearch {
 export async function searchPlan(
   recorded: RecordedRun,
   { signature, verdict, budget, onAttempt }: PlanSearch,
-): Promise<(Shrunk<Plan> & { readonly first: Plan }) | null> {
+): Promise<Shrunk<Plan> | null> {
   const { system, workload } = await loadParts(recorded.plan);
   const setup = extractSetup(createExplicitPlan(recorded), workload.setup ?? []);
   const rules = { setup, workload };
@@ -56,7 +56,7 @@ export async function searchPlan(
     isSpent: () => budget.isSpent(),
     ...(onAttempt === undefined ? {} : { onAttempt }),
   });
-  return { first, best: setup.with(best), isMinimal };
+  return { best: setup.with(best), isMinimal };
 }
 
 function findClue({ history, plan }: RecordedRun, verdict: Verdict): Clue {

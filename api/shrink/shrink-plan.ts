@@ -1,59 +1,92 @@
+import { join } from 'node:path';
 import { labelFailureKind } from '../../core/display-labels.ts';
-import type { Plan } from '../../core/run.ts';
-import { plural } from '../../reports/format.ts';
+import type { Plan, Run } from '../../core/run.ts';
+import { duration, plural } from '../../reports/format.ts';
 import { createExplicitPlan } from '../../runner/explicit-plan.ts';
-import { shellQuote } from '../../core/shell-quote.ts';
+import { markAsLocal } from '../../results/local-mark.ts';
+import { planFile, readJson, toRunDirectory, writeJson } from '../../results/run-directory.ts';
 import { UsageError } from '../../core/failure.ts';
+import { maskPlan, unmaskPlan } from '../plan/masked-settings.ts';
 import { loadParts } from '../registry/parts.ts';
 import { toRecordedRun } from '../replay/repetition.ts';
-import { admitRun } from '../run/open-run.ts';
-import { type RunResult, cleanAndRun } from '../run/run-result.ts';
+import { admitRun, readStatusSamples } from '../run/open-run.ts';
+import { type RunResult, toRunResult } from '../run/run-result.ts';
+import { addReports, recordRun } from '../run/saved-run.ts';
 import { assertValuesTrusted } from '../saved-data/trust.ts';
+import { removeLeftovers } from '../worlds/clean-worlds.ts';
 import { chooseWorld } from '../worlds/worlds.ts';
-import { type Budget, createBudget } from './budget.ts';
+import { createBudget } from './budget.ts';
+import { createScheduledPlan, toScheduledFault } from './scheduled-plan.ts';
+import { searchCluster } from './search-cluster.ts';
 import { searchPlan } from './search-plan.ts';
-import type { FailedRun, ShrinkWork } from './failed-run.ts';
+import type { FailedRun, Reduction, RunSearch, ShrinkWork } from './failed-run.ts';
 
-/** The result of shrinking a simulated run. */
-export interface ShrunkRun {
+/** The result of shrinking a run by running smaller ones. */
+export interface ShrunkRun extends Omit<Reduction, 'run'> {
   readonly kind: 'run';
   readonly shrunkFrom: string;
   readonly signature: string;
   /** How many candidates were run. */
   readonly runs: number;
-  /** Whether nothing more can be removed. False if the budget ran out first. */
-  readonly isMinimal: boolean;
+  /** The remaining faults, as a file for `--nemesis-file`. Only on a real cluster. */
+  readonly schedulePath?: string;
   readonly before: Plan;
   readonly after: Plan;
   /** The smallest run, saved as a separate run. */
   readonly run: RunResult;
 }
 
-/**
- * Shrinks the operations, faults and nodes of a simulated run, and saves the smallest as a new run.
- */
+/** Runs smaller versions of a failed run in its own world, and saves the smallest as a new run. */
 export async function shrinkPlan(failed: FailedRun, work: ShrinkWork): Promise<ShrunkRun> {
-  const saved = await admitRun(failed, work.system);
-  const { system } = await loadParts(saved.test.plan);
-  const trust = { origin: saved.origin, trustValues: work.trustValues };
-  assertValuesTrusted(createExplicitPlan(toRecordedRun(saved)), system, trust);
-  const budget = createBudget(work.budget, work.signal);
-  const { best, isMinimal, first } = await searchFrom(saved, budget, work);
-  const run = await save(best, saved, { budget, work });
-  return {
-    kind: 'run',
-    shrunkFrom: saved.directory.path,
-    signature: saved.signature,
-    runs: budget.runs(),
-    isMinimal,
-    before: withFaultsEndingBy(first, saved.results.stats.durationMs),
-    after: withFaultsEndingBy(best, run.run.results.stats.durationMs),
-    run,
+  const { signature, directory, origin } = failed;
+  const { test } = await admitRun(failed, work.system);
+  const parts = await loadParts(test.plan);
+  const plan = unmaskPlan(test.plan, parts.system, work.set ?? []);
+  const saved = { ...failed, test: { ...test, plan } };
+  const recorded = toRecordedRun(saved);
+  const isReal = plan.world !== 'sim';
+  const first = isReal
+    ? createScheduledPlan(recorded, await readStatusSamples(directory), parts)
+    : createExplicitPlan(recorded);
+  assertValuesTrusted(first, parts.system, { ...work, origin });
+  const budget = createBudget(work.budget ?? (isReal ? '5m' : undefined), work.signal);
+  const { world } = await chooseWorld(plan.world, parts.system, work);
+  for (const line of await removeLeftovers(world)) work.onNote?.(line);
+
+  const label = labelFailureKind(signature);
+  work.onNote?.(`dtest shrink ${directory.path} · ${label} · ${formatPlanSize(first)}`);
+  const onAttempt = (pass: string, best: Plan): void => {
+    const smallest = formatPlanSize(best);
+    work.onProgress?.({ phase: 'shrinking', tried: budget.runs(), pass, smallest });
   };
+  const request = { parts, world, store: work.store, keep: false };
+  const search = { saved, request, budget, work, onAttempt };
+  const reduction = await (isReal ? searchCluster(first, search) : searchSimulation(search));
+  if (reduction === null) {
+    const advice = isReal
+      ? 'raise --budget, or leave out --rerun to shrink only the history'
+      : `dtest or the system has changed since, so shrink it with the code that saved it, or try other seeds of: ${test.command}`;
+    throw new UsageError(
+      `expected the run to fail again in the same way (${label}), but it did in 0 of ${plural(budget.runs(), 'run')}, which does not show a fix; ${advice}`,
+    );
+  }
+
+  const { run: found, ...findings } = reduction;
+  const facts = { ...findings, shrunkFrom: directory.path, signature };
+  const masked = { ...found, plan: maskPlan(found.plan, parts.system) };
+  const run = await finishRun(masked, { ...facts, shrinkRuns: budget.runs() }, work);
+  const before = maskPlan(isReal ? first : withFaultsEndingBy(first, saved), parts.system);
+  const after = isReal ? run.plan : withFaultsEndingBy(run.plan, run.run);
+  const shrunk: ShrunkRun = { kind: 'run', ...facts, runs: budget.runs(), before, after, run };
+  if (!isReal || after.faults.length === 0) return shrunk;
+  const schedulePath = join(run.path, 'faults.json');
+  await writeJson(schedulePath, after.faults.map(toScheduledFault));
+  return { ...shrunk, schedulePath };
 }
 
 /** The end of the main phase, which a violation brings forward, heals the faults that are active. */
-function withFaultsEndingBy(plan: Plan, endMs: number): Plan {
+function withFaultsEndingBy(plan: Plan, { results }: Pick<Run, 'results'>): Plan {
+  const endMs = results.stats.durationMs;
   const faults = plan.faults.map((fault) => ({
     ...fault,
     durationMs: Math.max(0, Math.min(fault.durationMs, Math.round(endMs - fault.atMs))),
@@ -61,49 +94,31 @@ function withFaultsEndingBy(plan: Plan, endMs: number): Plan {
   return { ...plan, faults };
 }
 
-async function searchFrom(
-  saved: FailedRun,
-  budget: Budget,
-  { onNote, onProgress }: ShrinkWork,
-): Promise<{ readonly first: Plan; readonly best: Plan; readonly isMinimal: boolean }> {
-  const { signature, directory, test } = saved;
-  const recorded = toRecordedRun(saved);
-  onNote?.(
-    `dtest shrink ${directory.path} · ${labelFailureKind(signature)} · ${formatPlanSize(createExplicitPlan(recorded))}`,
+async function searchSimulation(search: RunSearch): Promise<Reduction | null> {
+  const { saved, request, work } = search;
+  const failure = { signature: saved.signature, verdict: saved.results.verdict };
+  const shrunk = await searchPlan(toRecordedRun(saved), { ...search, ...failure });
+  if (shrunk === null) return null;
+  // Without the signal, which would cut the best result short after Ctrl-C.
+  const { run } = await recordRun(
+    { ...request, plan: shrunk.best },
+    { onProgress: work.onProgress },
   );
-  const onAttempt = (pass: string, best: Plan): void =>
-    onProgress?.({
-      phase: 'shrinking',
-      tried: budget.runs(),
-      pass,
-      smallest: formatPlanSize(best),
-    });
-  const shrunk = await searchPlan(recorded, {
-    signature,
-    verdict: saved.results.verdict,
-    budget,
-    onAttempt,
-  });
-  if (shrunk !== null) return shrunk;
-  throw new UsageError(
-    `expected the run to fail again in the same way (${labelFailureKind(signature)}), but it does not: dtest or the system has changed since, which does not show a fix; shrink it with the code that saved it, or try other seeds of: ${test.command}`,
-  );
+  return { run, isMinimal: shrunk.isMinimal, areFaultsNecessary: shrunk.isMinimal };
 }
 
-async function save(
-  plan: Plan,
-  { directory, signature }: FailedRun,
-  { budget, work }: { readonly budget: Budget; readonly work: ShrinkWork },
-): Promise<RunResult> {
-  const { world } = await chooseWorld('sim');
-  const facts = { shrunkFrom: directory.path, shrinkRuns: budget.runs(), signature };
-  work.onNote?.(`running and saving the smallest plan, shrunk from ${shellQuote(directory.path)}`);
-  const parts = await loadParts(plan);
-  return cleanAndRun({ plan, parts, world, store: work.store, keep: false, facts }, work);
+/** Adds facts to a saved run, and writes its reports. */
+async function finishRun(found: Run, added: Run['facts'], work: ShrinkWork): Promise<RunResult> {
+  const directory = toRunDirectory(found.path);
+  const path = join(directory.path, planFile);
+  const run = { ...found, facts: { ...found.facts, ...added } };
+  await writeJson(path, { ...((await readJson(path)) as object), facts: run.facts });
+  await markAsLocal(directory.path, planFile);
+  return toRunResult(await addReports({ run, directory, problems: [] }, {}), work.signal);
 }
 
 /** Formats the size of a plan: `12 operations, 2 faults, 3 nodes`. */
-function formatPlanSize({ operations = [], faults, nodes }: Plan): string {
-  const parts = [plural(operations.length, 'operation'), plural(faults.length, 'fault')];
-  return [...parts, plural(nodes, 'node')].join(', ');
+function formatPlanSize({ operations, timeMs, faults, nodes }: Plan): string {
+  const length = operations ? plural(operations.length, 'operation') : duration(timeMs);
+  return [length, plural(faults.length, 'fault'), plural(nodes, 'node')].join(', ');
 }

@@ -24,26 +24,29 @@ export interface ShrinkOptions
 
 /**
  * Shrinks a failed run to a smaller one that fails in the same way. A simulated run is rerun with
- * fewer operations and faults. Other runs are not deterministic, so only their history is shrunk.
+ * fewer operations and faults. Of other runs only the history is shrunk, unless `rerun` is set.
  */
 export async function shrink(call: ShrinkOptions = {}): Promise<ShrunkRun | ShrunkHistory> {
-  const {
-    run = 'latest',
-    signal,
-    onProgress,
-    onNote,
-    budget,
-    system,
-    trustValues,
-    store,
-    ...ofFile
-  } = call;
-  const options = validateOptions(shrinkOptions, { budget, system, trustValues, store });
+  const { run = 'latest', signal, onProgress, onNote, ...given } = call;
+  const { rerun, budget, system, set, context, helperImage, trustValues, store, ...ofFile } = given;
+  const own = { rerun, budget, system, set, context, helperImage, trustValues, store };
+  const options = validateOptions(shrinkOptions, own);
   const work = { ...options, signal, onProgress, onNote };
+  if (options.rerun && isHistoryFile(run)) {
+    throw new UsageError(
+      `expected a saved run for --rerun, got the history ${run}; dtest replay makes a run of it`,
+    );
+  }
   if (isHistoryFile(run)) return shrinkFile(run, ofFile, work);
   rejectHistoryFileOptions(ofFile, run);
   const failed = await openFailed(run, options.store);
-  return failed.test.plan.world === 'sim' ? shrinkPlan(failed, work) : shrinkHistory(failed, work);
+  const { world } = failed.test.plan;
+  if (options.rerun && world === 'there' && system === undefined) {
+    throw new UsageError(
+      'expected --system FILE, because --rerun would write to an existing cluster and inject faults many times; name its file as for dtest run',
+    );
+  }
+  return options.rerun || world === 'sim' ? shrinkPlan(failed, work) : shrinkHistory(failed, work);
 }
 
 async function openFailed(run: string, store: string): Promise<FailedRun> {

@@ -12,7 +12,15 @@ export function formatChangesTable(before: Plan, after: Plan): string {
 }
 
 function measurePlan(plan: Plan): [string, string][] {
-  const { operations = [], faults, nodes, conditions } = plan;
+  const { operations, faults, nodes, conditions } = plan;
+  if (operations === undefined) {
+    return [
+      ['main phase', duration(plan.timeMs)],
+      ['faults', String(faults.length)],
+      ['keys', String(plan.keys)],
+      ['clients', String(plan.concurrency)],
+    ];
+  }
   const distinct = (values: readonly unknown[]): string => String(new Set(values).size);
   const percent = (value: number): string => `${(100 * value).toFixed(1)} %`;
   const lastMs = Math.max(0, ...operations.map(({ atNs }) => atNs)) / 1e6;

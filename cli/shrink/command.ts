@@ -12,7 +12,8 @@ export default class Shrink extends BaseCommand {
 
   static override readonly description = [
     'For a simulated run, dtest removes operations, clients, keys, faults, nodes and delays. The result is a new run that `dtest replay` reproduces.',
-    'Runs in other worlds are not deterministic, so only the history is reduced, ' +
+    'With --rerun, a failure of a real cluster is run again in its own world, with less time and fewer faults, keys and clients. The result is a new run, its rate of recurrence and a fault schedule. Ctrl-C keeps the best result so far.',
+    'Otherwise only the history is reduced, ' +
       'to shrunk.jsonl in the run directory. For a history file in any format that `dtest check` ' +
       'reads, the reduced history is written next to it.',
     'The exit codes are those of `dtest run`: 1 for a failing run.',
@@ -20,6 +21,7 @@ export default class Shrink extends BaseCommand {
 
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %> latest',
+    '<%= config.bin %> <%= command.id %> latest --rerun',
     '<%= config.bin %> <%= command.id %> store/register-raft/2026-01-31T12-00-00.000 --budget 5000',
     '<%= config.bin %> <%= command.id %> latest --budget 30s --json',
     '<%= config.bin %> <%= command.id %> history.edn --model cas-register --init 0',
@@ -40,6 +42,7 @@ export default class Shrink extends BaseCommand {
   };
 
   static readonly commonFlags: CommonFlags = {
+    rerun: 'Shrink the faults and the time on a real cluster.',
     budget: 'Maximum number of runs, or a time limit.',
     store: 'Results directory.',
     checker: 'Checkers to run; see `dtest list checkers`.',

@@ -19,14 +19,18 @@ export function outputShrink(shrunk: ShrunkRun | ShrunkHistory): CommandOutcome 
 }
 
 function formatShrunkRun({ kind: _, before, after, run, ...shrunk }: ShrunkRun): CommandOutcome {
-  const { shrunkFrom, runs, isMinimal, signature } = shrunk;
+  const { shrunkFrom, runs, isMinimal, signature, recurrence, schedulePath } = shrunk;
   const text = [
     `shrunk  ${shrunkFrom} in ${runs} runs${isMinimal ? '' : '; the budget is exhausted, so a larger --budget may shrink it further'}`,
     `fails   ${labelFailureKind(signature)}`,
+    ...(recurrence
+      ? [`recurs  in ${recurrence.failures} of ${plural(recurrence.times, 'replay')}`]
+      : []),
     '',
     formatChangesTable(before, after),
     '',
     formatSummary(run.run),
+    ...(schedulePath === undefined ? [] : [`schedule   ${schedulePath}`]),
   ].join('\n');
   const json = {
     schema: 1,
@@ -38,8 +42,8 @@ function formatShrunkRun({ kind: _, before, after, run, ...shrunk }: ShrunkRun):
   return { text, json, exitCode: run.exitCode };
 }
 
-function summarizePlan({ operations = [], faults, ...plan }: Plan): unknown {
-  return { ...plan, operations: operations.length, faults: faults.length };
+function summarizePlan({ operations, faults, ...plan }: Plan): unknown {
+  return { ...plan, operations: operations?.length, faults: faults.length };
 }
 
 function formatShrunkHistory({ kind: _, operations, ...shrunk }: ShrunkHistory): CommandOutcome {

@@ -42,6 +42,8 @@ export interface Workers extends AsyncDisposable {
    * may all be followers that reject requests.
    */
   rotate(): Promise<void>;
+  /** Binds each worker to the node that takes the place of its own. */
+  move(mapping: (node: NodeId) => NodeId): Promise<void>;
   /** Raises the timeout to at least 2 s: a short one may be all that keeps a slow cluster from responding. */
   extendTimeout(): Promise<void>;
 }
@@ -128,6 +130,13 @@ export function createWorkers(options: WorkersOptions): Workers {
       await dropClients();
       for (const worker of workers) {
         worker.node = nodeAt(nodes.indexOf(worker.node) + workers.length);
+      }
+    },
+    async move(mapping) {
+      for (const worker of workers) {
+        const node = nodes.find(({ id }) => id === mapping(worker.node.id)) ?? worker.node;
+        if (node !== worker.node) await dropClient(worker);
+        worker.node = node;
       }
     },
     async extendTimeout() {

@@ -7,6 +7,7 @@ import type { SystemTraits } from '../../core/system.ts';
 import { type Observer, findMembers } from '../observer.ts';
 import { worldTraits } from '../world-traits.ts';
 import { type FaultScope, listFaultScopes } from './fault-scopes.ts';
+import { followLeader } from './follow-leader.ts';
 import { observeStandbyRoles } from '../standbys.ts';
 
 /** A fault that is currently injected. */
@@ -53,7 +54,9 @@ export function chooseFault(
     faulted: listAffectedNodes(busy),
     observer,
   });
-  const { nodes: named } = planned;
+  const topology = { nodes: cluster.nodes.length, roles: traits?.roles };
+  const move = followLeader(planned.leader, observer.leaders(), topology);
+  const named = planned.nodes?.map(move);
   const members = observer.members();
   const initialMembers = findInitialMembers(observer);
   const context = {
@@ -70,7 +73,12 @@ export function chooseFault(
   };
   let fault = reuseRecordedFault(planned, scopes);
   if (fault !== null) fault = relabelLeader(fault, scopes);
-  for (const scope of scopes) fault ??= nemesis.choose(planned.variant, { ...context, ...scope });
+  for (const scope of scopes)
+    fault ??= nemesis.choose(planned.variant, {
+      ...context,
+      ...scope,
+      nodes: scope.nodes.map(move),
+    });
   return fault?.alone === true && busy.length > 0 ? 'must wait' : fault;
 }
 

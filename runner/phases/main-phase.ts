@@ -3,6 +3,7 @@ import { listReads } from '../clients/operation-kinds.ts';
 import type { WorkSource } from '../clients/workers.ts';
 import { type WorkloadDriver, createWorkloadDriver } from '../clients/workload-driver.ts';
 import { createFaultLoop } from '../faults/fault-loop.ts';
+import { followLeader } from '../faults/follow-leader.ts';
 import { warnOfIdleLinks } from '../faults/link-use.ts';
 import { Pace } from '../faults/pace.ts';
 import { UpdatesInFlight } from '../faults/updates-in-flight.ts';
@@ -35,6 +36,12 @@ export interface MainPhase {
 export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   const { test, cluster, recorder, observer, workers, meter, stopConditions, listener } = context;
   const { plan, clock, nemeses } = test;
+  const formerLeader = plan.faults[0]?.leader;
+  if (formerLeader !== undefined) {
+    // The clients of the former leader must be on the same side of a fault as before.
+    await observer.look();
+    await workers.move(followLeader(formerLeader, observer.leaders(), plan));
+  }
   const ended = new AbortController();
   const trackers = createTrackers(context);
   const faults = createFaultLoop({

@@ -1,5 +1,6 @@
 import type { Conditions } from '../../core/conditions.ts';
 import type { Plan } from '../../core/run.ts';
+import { sameData } from '../../core/same-data.ts';
 import type { Pass, Search } from './search.ts';
 
 /**
@@ -24,7 +25,7 @@ type Place = readonly [part: keyof Conditions, name: string];
 async function calmDown(search: Search<Plan>, calm: Conditions, place: Place): Promise<void> {
   const wanted = valueAt(calm, place);
   const now = (): unknown => valueAt(search.best().conditions ?? calm, place);
-  if (isSame(now(), wanted) || (await tryWith(search, changed(search, place, wanted)))) return;
+  if (sameData(now(), wanted) || (await tryWith(search, changed(search, place, wanted)))) return;
   for (let value = now(); typeof value === 'number' && wanted === 0; value = now()) {
     const half = Math.floor(value * 500) / 1000;
     if (half === 0 || !(await tryWith(search, changed(search, place, half)))) return;
@@ -32,7 +33,7 @@ async function calmDown(search: Search<Plan>, calm: Conditions, place: Place): P
 }
 
 async function tryWith(search: Search<Plan>, conditions: Conditions): Promise<boolean> {
-  if (isSame(search.best().conditions, conditions)) return true;
+  if (sameData(search.best().conditions, conditions)) return true;
   return search.attempt({ ...search.best(), conditions });
 }
 
@@ -43,8 +44,4 @@ function valueAt(conditions: Conditions, [part, name]: Place): unknown {
 function changed(search: Search<Plan>, [part, name]: Place, value: unknown): Conditions {
   const conditions = search.best().conditions as Conditions;
   return { ...conditions, [part]: { ...conditions[part], [name]: value } };
-}
-
-function isSame(one: unknown, other: unknown): boolean {
-  return JSON.stringify(one) === JSON.stringify(other);
 }

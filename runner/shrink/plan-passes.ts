@@ -30,14 +30,14 @@ export function listPlanPasses({ settings, calm, clue }: PassesOptions): readonl
     ...(clue === undefined ? [] : [createTruncationPass(clue)]),
     beginningPass,
     { name: 'end time', run: endEarlier },
-    listPass('faults', ({ faults }) => faults, withFaults),
+    faultsPass,
     ...(clue === undefined ? [] : [createEvidenceOnlyPass(clue)]),
     { name: 'earlier operations', run: keepLastOperations },
     thinningPass,
     listPass('clients', workersIn, withWorkers),
     listPass('keys', keysIn, withKeys),
     conditionsPass(calm),
-    { name: 'operations', run: fewerOperations },
+    listPass('operations', getPlannedOperations, withOperations),
     { name: 'nodes', run: fewerNodes },
     { name: 'clients', run: renumberWorkers },
     { name: 'settings', run: (search) => plainSettings(search, settings) },
@@ -45,6 +45,8 @@ export function listPlanPasses({ settings, calm, clue }: PassesOptions): readonl
     durationsPass,
   ];
 }
+
+export const faultsPass = listPass('faults', ({ faults }) => faults, withFaults);
 
 /** Creates a pass that removes items from one list of the plan. */
 function listPass<Item>(
@@ -91,14 +93,6 @@ async function keepLastOperations(search: Search<Plan>): Promise<void> {
       if (await search.attempt(withOperations(search.best(), few))) return;
     }
   }
-}
-
-async function fewerOperations(search: Search<Plan>): Promise<void> {
-  await ddmin(
-    getPlannedOperations(search.best()),
-    (left) => search.attempt(withOperations(search.best(), left)),
-    search.maxChunks,
-  );
 }
 
 function workersIn(plan: Plan): readonly number[] {

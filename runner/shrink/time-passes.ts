@@ -25,7 +25,7 @@ async function shorterGaps(search: Search<Plan>): Promise<void> {
 }
 
 /** Lists the times at which anything begins or ends, in order. */
-function listTimes({ operations = [], faults }: Plan): number[] {
+export function listTimes({ operations = [], faults }: Plan): number[] {
   const moments = [
     ...operations.map(({ atNs }) => atNs / 1e6),
     ...faults.flatMap(({ atMs, durationMs }) => [atMs, atMs + durationMs]),
@@ -34,7 +34,7 @@ function listTimes({ operations = [], faults }: Plan): number[] {
 }
 
 /** Moves everything after a time earlier, and shortens the faults that span it. */
-function earlier(
+export function earlier(
   plan: Plan,
   { afterMs, cutMs }: { readonly afterMs: number; readonly cutMs: number },
 ): Plan {
@@ -43,11 +43,11 @@ function earlier(
     const atMs = moved(planned.atMs);
     return { ...planned, atMs, durationMs: moved(planned.atMs + planned.durationMs) - atMs };
   });
-  const operations = (plan.operations ?? []).map((each) => ({
+  const operations = plan.operations?.map((each) => ({
     ...each,
     atNs: Math.round(moved(each.atNs / 1e6) * 1e6),
   }));
-  return { ...plan, operations, faults, timeMs: plan.timeMs - cutMs };
+  return { ...plan, ...(operations && { operations }), faults, timeMs: plan.timeMs - cutMs };
 }
 
 const shortestFaultMs = 100;

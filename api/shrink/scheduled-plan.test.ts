@@ -1,0 +1,55 @@
+import { expect, it } from 'vitest';
+import type { Plan } from '../../core/run.ts';
+import { listFaultWindows } from '../../runner/faults/fault-windows.ts';
+import { createExplicitPlan } from '../../runner/explicit-plan.ts';
+import { listLeaders } from '../../runner/observer.ts';
+import { findFaultSchedule } from '../plan/fault-schedule.ts';
+import { simulate } from '../plan/simulate.ts';
+import { loadParts } from '../registry/parts.ts';
+import { planBundled } from '../testing/plans.ts';
+import { createScheduledPlan, planFromSchedule } from './scheduled-plan.ts';
+
+async function record(plan: Plan) {
+  const { execution } = await simulate(plan);
+  const parts = await loadParts(plan);
+  const first = createScheduledPlan({ ...execution, plan }, execution.statusSamples, parts);
+  return { ...execution, plan, scheduled: planFromSchedule(first, parts) };
+}
+
+it('a schedule can express every fault of a run', async () => {
+  const choices = { time: '60s', rate: 5, seed: 3 };
+  const { scheduled, history } = await record(
+    planBundled({ ...choices, nemesis: 'all', nemesisInterval: '1s' }),
+  );
+  const injected = listFaultWindows(history).filter(({ activeNs }) => activeNs !== undefined);
+  const schedule = await findFaultSchedule({ nemesis: scheduled.nemesisSchedule });
+  const { faults } = planBundled({ ...choices, time: '70s', seed: 4, schedule });
+  expect(faults).toEqual(scheduled.faults);
+  expect(faults).toMatchObject(injected.map(({ fault, variant }) => ({ kind: fault, variant })));
+});
+
+it.each(['majority', 'bridge', 'one-way'])(
+  'the partition %s and the clients keep their places relative to the leader',
+  async (variant) => {
+    const schedule = { faults: [{ fault: `partition:${variant}`, at: '500ms', for: '200ms' }] };
+    const original = await record(
+      planBundled({ time: '1s', rate: 50, nodes: 5, seed: 1, schedule }),
+    );
+    const replay = createExplicitPlan(await record(original.scheduled));
+    const runs = [original];
+    for (const seed of [2, 3, 4, 5]) runs.push(await record({ ...replay, seed }));
+    const seen = runs.map(({ history, statusSamples }) => {
+      const [leader] = listLeaders(statusSamples[0]!);
+      const locate = (node = ''): number => (5 + Number(node[1]) - Number(leader?.[1])) % 5;
+      const cut = listFaultWindows(history)[0]!.cut!.map(
+        ({ from, to }) => `${locate(from)}>${locate(to)}`,
+      );
+      const [client] = [...history.events()].flatMap((event) =>
+        event.phase === 'invoke' && event.process === 0 ? [locate(event.node)] : [],
+      );
+      return { leader, places: { cut: cut.sort(), client } };
+    });
+    expect(new Set(seen.map(({ leader }) => leader)).size).toBeGreaterThan(1);
+    for (const { places } of seen) expect(places).toEqual(seen[0]?.places);
+  },
+);

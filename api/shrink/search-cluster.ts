@@ -1,0 +1,70 @@
+import { rm } from 'node:fs/promises';
+import { messageOf } from '../../core/failure.ts';
+import type { Plan, Run } from '../../core/run.ts';
+import { pointLatestAt } from '../../results/latest.ts';
+import { createExplicitPlan } from '../../runner/explicit-plan.ts';
+import { listRerunPasses } from '../../runner/shrink/rerun-passes.ts';
+import { type Rerun, searchByRerunning } from '../../runner/shrink/rerun-search.ts';
+import { getFailureSignature } from '../../runner/shrink/signature.ts';
+import { BrokenOff, recordRun } from '../run/saved-run.ts';
+import type { Reduction, RunSearch } from './failed-run.ts';
+import { planFromSchedule } from './scheduled-plan.ts';
+
+/** The shares of the budget after which no further run begins. The rest is for the reports. */
+const shares = { search: 0.65, replays: 0.85 };
+const maxReplays = 10;
+
+/** Runs smaller plans on real clusters, and keeps one failing run of the best. Null if none fails. */
+export async function searchCluster(first: Plan, search: RunSearch): Promise<Reduction | null> {
+  const { saved, request, budget, onAttempt, work } = search;
+  const paths: string[] = [];
+  const rerun = createRerun(search, paths);
+  let kept = saved.directory.path;
+  try {
+    const isSpent = (): boolean => budget.isSpent(shares.search);
+    const { failure: run, areFaultsNecessary } = await searchByRerunning(
+      first,
+      (plan) => rerun(planFromSchedule(plan, request.parts)),
+      { passes: listRerunPasses(first, saved.results.witness), isSpent, onAttempt },
+    );
+    if (run === undefined) return null;
+    kept = run.path;
+    const isMinimal = !isSpent();
+    // The runs that selected the result overstate its rate, so new ones measure it.
+    const replay = createExplicitPlan({ ...run, mainEndNs: 1e6 * run.results.stats.durationMs });
+    const recurrence = { failures: 0, times: 0 };
+    while (recurrence.times < maxReplays && !budget.isSpent(shares.replays)) {
+      onAttempt('replays', run.plan);
+      const outcome = await rerun(replay);
+      if (work.signal?.aborted !== true) recurrence.times++;
+      if (typeof outcome !== 'string') recurrence.failures++;
+    }
+    return { run, isMinimal, areFaultsNecessary, ...(recurrence.times > 0 && { recurrence }) };
+  } finally {
+    for (const path of paths) if (path !== kept) await rm(path, { recursive: true, force: true });
+    if (paths.length > 0) await pointLatestAt(work.store, kept);
+  }
+}
+
+/** Each run adds its directory to `paths`. */
+function createRerun({ saved, request, budget, work }: RunSearch, paths: string[]): Rerun<Run> {
+  const { signal, onNote } = work;
+  return async (plan) => {
+    budget.spend();
+    try {
+      const { run } = await recordRun({ ...request, plan }, { signal });
+      paths.push(run.path);
+      if (signal?.aborted === true) return 'inconclusive';
+      if (getFailureSignature(run.results.verdict) === saved.signature) return { ...run, plan };
+      if (run.results.valid === 'valid') return 'passed';
+      onNote?.(`a candidate did not fail in the same way: ${run.results.reason}`);
+    } catch (error) {
+      // An existing cluster may still have a fault, and must get no further ones.
+      const isFatal = signal?.aborted !== true && (paths.length === 0 || plan.world === 'there');
+      if (isFatal || !(error instanceof BrokenOff)) throw error;
+      paths.push(error.path);
+      onNote?.(`a candidate was aborted: ${messageOf(error.cause)}`);
+    }
+    return 'inconclusive';
+  };
+}

@@ -1,0 +1,78 @@
+import { cpSync, readdirSync, realpathSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { beforeAll, expect, it } from 'vitest';
+import { type ShrunkRun, shrink } from '../../index.ts';
+import { createWorkspace } from '../testing/workspace.ts';
+
+const { directory, dtest, json, read, write } = createWorkspace({ hasReports: false });
+const store = join(directory, 'store');
+const command =
+  'run set --system redis-sentinel --nodes 1 --set appendonly=no --world local --rate 50 --keys 2 --concurrency 1 --read-ratio 0 --time 3s';
+let failed = '';
+
+beforeAll(async () => {
+  const faults = [
+    { fault: 'kill', at: '1500ms', for: '100ms' },
+    { fault: 'pause', at: '2s', for: '100ms' },
+  ];
+  failed = resolve(directory, (await json(command, '--nemesis', JSON.stringify(faults))).path);
+});
+
+it('saves one run with the necessary fault, its rate, and a schedule that fails again', async () => {
+  const {
+    run,
+    recurrence,
+    schedulePath = '',
+  } = await json<ShrunkRun>('shrink --rerun --budget 7', failed);
+  expect(recurrence).toEqual({ failures: 1, times: 1 });
+  expect(JSON.parse(read(run.path, 'test.json'))).toMatchObject({
+    facts: { recurrence, areFaultsNecessary: true },
+  });
+  expect(JSON.parse(read(schedulePath))).toMatchObject([
+    { fault: expect.stringMatching(/^kill/) as string },
+  ]);
+  expect(readdirSync(dirname(failed))).toHaveLength(2);
+  expect(realpathSync(join(store, 'latest'))).toBe(resolve(directory, run.path));
+  expect((await json(command, '--nemesis-file', schedulePath)).valid).toBe('invalid');
+}, 240_000);
+
+it('keeps the best result when it is interrupted', async () => {
+  const interrupt = new AbortController();
+  const shrunk = await shrink({
+    run: failed,
+    store,
+    rerun: true,
+    signal: interrupt.signal,
+    onProgress(step) {
+      if (step.phase === 'shrinking' && step.tried > 0) interrupt.abort();
+    },
+  });
+  expect(shrunk).toMatchObject({
+    isMinimal: false,
+    areFaultsNecessary: false,
+    after: { faults: [{ kind: 'kill' }] },
+    run: { valid: 'invalid' },
+  });
+  expect(shrunk).not.toHaveProperty('recurrence');
+}, 240_000);
+
+it.each([
+  ['there', '--system FILE'],
+  ['kubernetes', '--context'],
+])('does not use a cluster of the world %s without %s', async (world, flag) => {
+  cpSync(failed, join(directory, world), { recursive: true });
+  write(
+    `${world}/test.json`,
+    read(failed, 'test.json').replace('"world": "local"', `"world": "${world}"`),
+  );
+  const { exitCode, stderr } = await dtest('shrink --rerun', world);
+  expect([exitCode, stderr]).toEqual([254, expect.stringContaining(flag)]);
+});
+
+it('refuses a history file', async () => {
+  const { exitCode, stderr } = await dtest(
+    'shrink --rerun',
+    write('calls.jsonl', read(failed, 'history.jsonl')),
+  );
+  expect([exitCode, stderr]).toEqual([254, expect.stringContaining('expected a saved run')]);
+});
