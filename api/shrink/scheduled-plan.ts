@@ -20,7 +20,7 @@ export function createScheduledPlan(
   { system }: Parts,
 ): Plan {
   const { operations, fullRestart: _, ...plan } = recorded.plan;
-  const events = Iterator.from(recorded.history.events()).filter(isFaultEvent).toArray();
+  const events = [...recorded.history.events()].filter(isFaultEvent);
   const faults = collectFaultSpans(events).map(({ begin, active = begin, heal }): PlannedFault => {
     const { variant } = begin.value as Pick<PlannedFault, 'variant'>;
     const nemesis = getNemeses(system)[begin.fault];

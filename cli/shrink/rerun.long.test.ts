@@ -1,7 +1,8 @@
 import { cpSync, readdirSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
-import { type ShrunkRun, shrink } from '../../index.ts';
+import type { ShrunkRun } from '../../api/shrink/shrink-plan.ts';
+import { shrink } from '../../index.ts';
 import { createWorkspace } from '../testing/workspace.ts';
 
 const { directory, dtest, json, read, write } = createWorkspace({ hasReports: false });

@@ -88,13 +88,9 @@ export function chooseFault(
  */
 function reuseRecordedFault({ fault }: PlannedFault, scopes: readonly FaultScope[]): Fault | null {
   if (fault === undefined) return null;
-  const canSpareTargets = ({
-    nodes,
-    afflicted: faulted,
-    maxAfflicted: maxFaulted,
-  }: FaultScope): boolean => {
+  const canSpareTargets = ({ nodes, afflicted, maxAfflicted }: FaultScope): boolean => {
     const targets = fault.targets.filter((node) => nodes.includes(node));
-    return faulted.size === 0 || new Set([...faulted, ...targets]).size <= maxFaulted;
+    return afflicted.size === 0 || new Set([...afflicted, ...targets]).size <= maxAfflicted;
   };
   return scopes.every(canSpareTargets) ? fault : null;
 }

@@ -109,10 +109,8 @@ function keysIn(plan: Plan): readonly unknown[] {
 }
 
 function withKeys(plan: Plan, keys: readonly unknown[]): Plan {
-  return withOperations(
-    plan,
-    getPlannedOperations(plan).filter(({ key }) => keys.includes(key)),
-  );
+  const kept = getPlannedOperations(plan).filter(({ key }) => keys.includes(key));
+  return withOperations(plan, kept);
 }
 
 /** Removes clients that have no operation, since every client takes part in the final reads. */

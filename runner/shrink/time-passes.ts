@@ -53,18 +53,11 @@ export function earlier(
 const shortestFaultMs = 100;
 
 async function shorterFaults(search: Search<Plan>): Promise<void> {
-  for (const at of search.best().faults.keys()) {
-    for (;;) {
-      const durationMs = search.best().faults[at]?.durationMs ?? 0;
-      const halfMs = Math.max(shortestFaultMs, Math.floor(durationMs / 2));
-      if (halfMs >= durationMs || !(await search.attempt(lasting(search.best(), at, halfMs))))
-        break;
+  for (const [at, fault] of search.best().faults.entries()) {
+    for (let { durationMs } = fault; durationMs > shortestFaultMs;) {
+      durationMs = Math.max(shortestFaultMs, Math.floor(durationMs / 2));
+      const faults = search.best().faults.with(at, { ...fault, durationMs });
+      if (!(await search.attempt({ ...search.best(), faults }))) break;
     }
   }
-}
-
-function lasting(plan: Plan, at: number, durationMs: number): Plan {
-  const planned = plan.faults[at];
-  if (planned === undefined) return plan;
-  return { ...plan, faults: plan.faults.with(at, { ...planned, durationMs }) };
 }
