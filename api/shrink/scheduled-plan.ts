@@ -19,9 +19,12 @@ export function createScheduledPlan(
   samples: readonly StatusSample[],
   { system }: Parts,
 ): Plan {
-  const { operations, fullRestart: _, ...plan } = recorded.plan;
+  const { operations, stopsEarly, fullRestart: _, ...plan } = recorded.plan;
+  // An early stop cut the last faults short, and the next failover may be slower.
+  const slackMs = stopsEarly === true ? 1500 : 0;
   const events = [...recorded.history.events()].filter(isFaultEvent);
-  const faults = collectFaultSpans(events).map(({ begin, active = begin, heal }): PlannedFault => {
+  const faults = collectFaultSpans(events).map((span): PlannedFault => {
+    const { begin, active = begin, heal = active } = span;
     const { variant } = begin.value as Pick<PlannedFault, 'variant'>;
     const nemesis = getNemeses(system)[begin.fault];
     const nodes = listFaultTargets({ begin });
@@ -33,6 +36,7 @@ export function createScheduledPlan(
     const leader = leaders.find((node) => nodes.includes(node)) ?? leaders[0];
     const canName =
       nemesis && nodes.length > 0 && targetsExactly(nodes, { nemesis, variant, topology: plan });
+    const heldMs = Math.max(1, Math.round((heal.timeNs - active.timeNs) / 1e6));
     return {
       draw: begin.faultId,
       ...planned,
@@ -41,11 +45,11 @@ export function createScheduledPlan(
       ...(canName && { nodes }),
       ...(leader && !isLiteral && { leader }),
       atMs: Math.floor(begin.timeNs / 1e6),
-      durationMs: Math.max(1, Math.round(((heal ?? active).timeNs - active.timeNs) / 1e6)),
+      durationMs: heldMs + (heal.timeNs >= recorded.mainEndNs ? slackMs : 0),
     };
   });
   const ends = faults.map(({ atMs, durationMs }) => atMs + durationMs);
-  const timeMs = Math.max(1000, Math.ceil(recorded.mainEndNs / 1e6), ...ends);
+  const timeMs = Math.max(1000, Math.ceil(recorded.mainEndNs / 1e6) + slackMs, ...ends);
   const rate =
     operations === undefined ? plan.rate : Math.ceil((1000 * operations.length) / timeMs);
   const file = system.file && { systemFile: system.file };
