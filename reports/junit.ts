@@ -13,6 +13,7 @@ import {
   junitDocument,
 } from './junit-document.ts';
 import { shorten } from './markup/visible.ts';
+import { formatGeography } from '../core/geography.ts';
 
 /**
  * Renders `junit.xml` for CI: one suite for the run, with a case for each verdict and threshold.
@@ -28,7 +29,7 @@ const firstHarnessCode = 254;
 
 function junitXml(run: Run): string {
   const { plan, results } = run;
-  const { settings, faults, conditions: _, operations: __, seed, roles, ...rest } = plan;
+  const { settings, faults, conditions: _, operations: __, seed, roles, geography, ...rest } = plan;
   const named = Object.entries(settings).map(([name, value]) => [`settings.${name}`, value]);
   return junitDocument({
     name: run.name,
@@ -39,6 +40,7 @@ function junitXml(run: Run): string {
       seed,
       command: run.command,
       ...rest,
+      geography: geography && formatGeography(geography),
       roles: roles && formatRoles(roles),
       ...(Object.fromEntries(named) as JsonObject),
       faults: faults.length,

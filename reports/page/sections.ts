@@ -176,11 +176,12 @@ ${Object.keys(details).length > 0 && factList(details)}${parts.map((part) => che
 
 /** Renders the section that lists a run's plan and environment. */
 export function planSection(run: Run): Markup {
-  const { settings, faults, conditions, operations, roles, ...rest } = run.plan;
+  const { settings, faults, conditions, operations, roles, geography, ...rest } = run.plan;
   const fixedOperations = operations === undefined ? {} : { operations: operations.length };
   const plan: JsonObject = {
     ...rest,
     ...(roles && { roles: formatRoles(roles) }),
+    ...(geography && { geography: { ...geography } }),
     ...fixedOperations,
     ...settings,
     ...(conditions as JsonObject | undefined),
