@@ -124,17 +124,7 @@ export type StatementAction =
   /** Sends a copy first and discards its reply, as a gateway that retries does. Only `before`. */
   | { readonly kind: 'duplicate' };
 
-/** Whether the action is possible at this statement. The proxy ignores one that is not. */
-export function supportsAction(
-  statement: Statement,
-  moment: StatementMoment,
-  action: StatementAction,
-): boolean {
-  if (action.kind === 'fail') return statement.failures[moment].includes(action.failure);
-  return action.kind !== 'duplicate' || (moment === 'before' && statement.canDuplicate);
-}
-
-/** Undefined lets the statement or its reply pass. */
+/** Undefined lets the statement or its reply pass, as does an action that is impossible there. */
 export type StatementDecision = StatementAction | undefined;
 
 /**

@@ -1,16 +1,15 @@
 import type { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../../core/cluster.ts';
-import {
-  type Statement,
-  type StatementConnection,
-  type StatementDecision,
-  type StatementFailure,
-  type StatementInterceptor,
-  type StatementMoment,
-  type StatementRoute,
-  type TransactionState,
-  supportsAction,
+import type {
+  Statement,
+  StatementConnection,
+  StatementDecision,
+  StatementFailure,
+  StatementInterceptor,
+  StatementMoment,
+  StatementRoute,
+  TransactionState,
 } from '../../core/statement.ts';
 import { resetSocket } from '../shared/sockets.ts';
 import type { Codec, Failures, RequestDescription, Substitution } from './codec.ts';
@@ -41,7 +40,6 @@ export interface ConnectionOptions {
   readonly id: number;
   readonly route: StatementRoute;
   readonly target: ProxyTarget;
-  readonly createCodec: () => Codec;
   readonly host: ConnectionHost;
 }
 
@@ -83,9 +81,9 @@ export class Connection {
   #isOpaque = false;
   #hasEnded = false;
 
-  constructor(accepted: Socket, options: ConnectionOptions) {
+  constructor(accepted: Socket, codec: Codec, options: ConnectionOptions) {
     this.#options = options;
-    this.#codec = options.createCodec();
+    this.#codec = codec;
     this.#caller = adoptSocket(accepted, (data) => this.#receiveRequests(data));
     this.#server = createSocket((data) => this.#receiveReplies(data)).connect(options.target);
     this.#requests = new Inbox(this.#caller);
@@ -374,13 +372,14 @@ export class Connection {
     try {
       const action = await ask();
       if (this.#hasEnded) return;
-      if (action !== undefined && supportsAction(exchange.statement, moment, action)) {
+      if (action !== undefined) {
         const { signal } = this.#ended;
-        const { target, createCodec } = this.#options;
         if (action.kind === 'reset') this.reset();
         if (action.kind === 'close') this.#close();
         if (action.kind === 'fail') this.#fail(exchange, exchange.failures[moment][action.failure]);
-        if (action.kind === 'duplicate') await sendCopy(bytes, target, createCodec(), signal);
+        if (action.kind === 'duplicate' && moment === 'before' && exchange.statement.canDuplicate) {
+          await sendCopy(bytes, this.#options.target, signal);
+        }
         if (action.kind === 'delay') {
           await sleep(action.delayMs, undefined, { signal }).catch(() => undefined);
         }

@@ -9,6 +9,7 @@ import { addSecret } from '../../core/secrets/mask.ts';
 import type { Statement, StatementDecision, StatementProtocol } from '../../core/statement.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import { tries } from '../../core/testing/tries.ts';
+import { encodePacket } from './mysql/packets.ts';
 import { createProxySet } from './proxies.ts';
 import {
   type Turn,
@@ -103,6 +104,42 @@ describe.concurrent.each(protocols)('a proxy for %s', (protocol) => {
       expect((await pair.server.receive(Infinity)).equals(sent)).toBe(true);
     });
     await fc.assert(property, { numRuns: tries(200) });
+  });
+});
+
+const greet = (flags: string): Buffer =>
+  encodePacket(0, `\n9.0\0\x07\0\0\0${'s'.repeat(8)}\0${flags}${'\0'.repeat(30)}`);
+
+it.each([1, 3, 7])('a proxy for mysql finds statements in pieces of %d bytes', async (size) => {
+  await using pair = await openProxiedPair('mysql');
+  const lines: string[] = [];
+  const reply = (...payloads: string[]) =>
+    Buffer.concat(payloads.map((each, at) => encodePacket(at + 1, each)));
+  pair.proxies.intercept(recordInto(lines));
+  // The caller asks for no EOF packets, and its first row looks like an OK packet.
+  const query = toTurn(
+    encodePacket(0, '\x03TABLE a'),
+    reply('\x01', '\x03def', '\0', '\x01x', '\xFE\0\0\x01\0\0\0'),
+  );
+  const login = toTurn(encodePacket(1, '\0\x02\0\x01'), encodePacket(2, '\0'.repeat(7)));
+  await play(pair, [toTurn('', greet('\xFF\xFF')), login, query, query], [size]);
+  expect(lines).toEqual(['TABLE a |  | 2 rows | open', 'TABLE a |  | 2 rows | open']);
+});
+
+describe('a proxy that declines TLS', () => {
+  it('answers the request of a PostgreSQL client itself', async () => {
+    await using pair = await openProxiedPair('postgres', true);
+    const [asked, ...rest] = postgresHandshake;
+    await pair.caller.send(asked!.request);
+    expect(String(await pair.caller.receive(1))).toBe('N');
+    await play(pair, rest);
+  });
+
+  it('removes the offer of a MySQL server', async () => {
+    await using pair = await openProxiedPair('mysql', true);
+    const expected = greet('\xFF\xF7');
+    await pair.server.send(greet('\xFF\xFF'));
+    expect(await pair.caller.receive(expected.length)).toEqual(expected);
   });
 });
 

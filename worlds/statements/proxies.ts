@@ -73,13 +73,12 @@ export function createProxySet(
   return {
     routes,
     async open(route, target, listen = () => listenOn({ host: '127.0.0.1', port: 0 })) {
-      const createCodec = codecs[route.protocol];
       const serve: Listen = async () =>
         // A server that arrives over IPC has default options, and reads this one for each connection.
         Object.assign(await listen(), { pauseOnConnect: true })
           .on('connection', (socket) => {
-            const id = ++connectionCount;
-            connections.add(new Connection(socket, { id, route, target, createCodec, host }));
+            const options = { id: ++connectionCount, route, target, host };
+            connections.add(new Connection(socket, codecs[route.protocol](), options));
           })
           // A failed accept, for example without a free file descriptor, affects only that caller.
           .on('error', () => undefined);

@@ -108,6 +108,7 @@ it.each([
   if (begins) await client.query('BEGIN').then(() => insert(1));
   cluster.statements.intercept({ before: () => ({ kind: 'fail', failure: 'conflict' }) });
   await client.query('SELECT * FROM seats');
+  await client.query("SELECT RELEASE_LOCK('a')");
   await expect(insert(2)).rejects.toMatchObject({ code: 'ER_LOCK_DEADLOCK', sqlState: '40001' });
   expect(cluster.statements.listBusyConnections()).toEqual([]);
   await client.query('COMMIT');

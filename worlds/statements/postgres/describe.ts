@@ -1,7 +1,8 @@
+// cspell:ignore SFATAL VFATAL
 import type { Failures, ReplySummary, Substitution } from '../codec.ts';
 import { advisoryLock } from '../sql/command.ts';
 import { maxSqlBytes, parseSql } from '../sql/parse.ts';
-import { type Query, type SqlSession, isCommit, mayWait } from '../sql/session.ts';
+import { type Query, type SqlSession, isCommit, mayWait, usesTables } from '../sql/session.ts';
 import { formatText, formatValue, maxValueLength, maxValues } from '../text.ts';
 import { BodyReader, encodeMessage, splitMessages } from './messages.ts';
 
@@ -71,20 +72,12 @@ function formatBinary(value: Buffer, type = 0): string {
   return value.length <= 8 && value.includes(0) ? `\\x${hex}` : formatValue(value);
 }
 
-export const failover = {
-  lastReply: encodeMessage(
-    'E',
-    Object.entries({
-      S: 'FATAL',
-      V: 'FATAL',
-      C: '57P01',
-      M: 'terminating connection due to administrator command',
-    })
-      .map(([field, value]) => `${field}${value}\0`)
-      .join('') + '\0',
-  ),
-};
+const shutdown = 'terminating connection due to administrator command';
+/** Each field begins with its type. */
+const shutdownFields = ['SFATAL', 'VFATAL', 'C57P01', `M${shutdown}`];
+export const failover = { lastReply: encodeMessage('E', `${shutdownFields.join('\0')}\0\0`) };
 
+const accessesRows = /^(?:SELECT|TABLE|EXECUTE)/;
 const raiseConflict =
   "DO $$BEGIN RAISE serialization_failure USING MESSAGE = 'could not serialize access due to concurrent update'; END$$";
 const raiseDeadlock =
@@ -107,7 +100,7 @@ export function findConflict(session: SqlSession, isolation: string): Failures {
     // A commit that fails also ends the transaction.
     if (isCommit(command) && session.hasUncommittedChanges())
       return failWith('ROLLBACK', raiseConflict);
-    if (command.reads.length > 0) return failWith(raiseConflict);
+    if (usesTables(command) && accessesRows.test(command.verb)) return failWith(raiseConflict);
   }
   if (!mayWait(command)) return {};
   const locksRows = command.verb !== 'LOCK' && !command.locks.includes(advisoryLock);

@@ -3,7 +3,7 @@
  * dialects differ most and where the parsers that know both reject what ORMs send. The test compares
  * it with PostgreSQL's own parser.
  */
-// cspell:ignore currval lastval nextval
+// cspell:ignore hashtext hashtextextended currval lastval nextval
 import { everything } from '../../../core/statement.ts';
 import { type Dialect, type Token, unquote } from './tokens.ts';
 
@@ -24,21 +24,25 @@ export const advisoryLock = '(advisory lock)';
 
 const toSet = (words: string): ReadonlySet<string> => new Set(words.split(' '));
 
-export const changeVerbs = toSet('INSERT REPLACE UPDATE DELETE MERGE');
+const insertVerbs = toSet('INSERT REPLACE MERGE');
+const changeVerbs = insertVerbs.union(toSet('UPDATE DELETE'));
 const queryVerbs = changeVerbs.union(toSet('SELECT VALUES TABLE'));
 const knownVerbs = queryVerbs
   .union(toSet('BEGIN START COMMIT END ROLLBACK ABORT SAVEPOINT RELEASE LOCK UNLOCK'))
   .union(toSet('SET RESET SHOW USE DISCARD DEALLOCATE LISTEN UNLISTEN NOTIFY FETCH MOVE CLOSE'));
-const modifiers = toSet('INTO ONLY LATERAL TABLE TABLES IGNORE LOW_PRIORITY HIGH_PRIORITY DELAYED');
+const modifiers: Readonly<Record<Dialect, ReadonlySet<string>>> = {
+  postgres: toSet('INTO ONLY LATERAL TABLE'),
+  mysql: toSet('INTO LATERAL TABLE IGNORE LOW_PRIORITY HIGH_PRIORITY DELAYED'),
+};
 const clauses = toSet('SELECT SET VALUES WHERE GROUP HAVING WINDOW ORDER LIMIT OFFSET FETCH').union(
-  toSet('FOR LOCK UPDATE RETURNING UNION INTERSECT EXCEPT'),
+  toSet('FOR RETURNING UNION INTERSECT EXCEPT'),
 );
 
 /** The syntax and the functions without effects that drivers and ORMs use outside of tables. */
 const builtIn = toSet('SELECT FROM AS AND OR NOT IN ANY EXISTS CAST COALESCE COUNT ARRAY VALUES')
   .union(toSet('NOW VERSION DATABASE CURRENT_DATABASE CURRENT_SCHEMA CURRENT_SETTING SET_CONFIG'))
   .union(toSet('LAST_INSERT_ID ROW_COUNT FOUND_ROWS NEXTVAL CURRVAL LASTVAL CONVERT_TZ SLEEP'))
-  .union(toSet('UNNEST GENERATE_SERIES'));
+  .union(toSet('UNNEST GENERATE_SERIES HASHTEXT HASHTEXTEXTENDED'));
 
 /** Reads nested tokens. A command that is not understood writes everything. */
 export function readCommand(tokens: readonly Token[], shape: string, dialect: Dialect): Command {
@@ -92,7 +96,7 @@ function readGroup(
     const next = group[at + 1]?.keyword ?? '';
     const isFolded = dialect === 'postgres' && !token.text.startsWith('"');
     const name = isFolded ? token.text.toLowerCase() : unquote(token);
-    if (keyword === '(') {
+    if (keyword === '(' || keyword === '[') {
       // A WITH query may read the table whose name it takes.
       const isDefinition = previous === 'AS' || previous === 'MATERIALIZED';
       const visible = isDefinition ? aliases.slice(0, -1) : aliases;
@@ -101,14 +105,15 @@ function readGroup(
     } else if (group[0]?.keyword === 'WITH' && at < group.indexOf(head ?? token)) {
       if (['WITH', 'RECURSIVE', ','].includes(previous ?? '')) aliases.push(name);
     } else if (expectsTable) {
-      const isModifier = modifiers.has(keyword) && (keyword !== 'TABLES' || verb === 'LOCK');
-      if (isModifier || keyword === '.' || next === '.') continue;
+      if (keyword === 'TABLES' && verb === 'LOCK') continue;
+      if (modifiers[dialect].has(keyword) || keyword === '.' || next === '.') continue;
       expectsTable = false;
       if (token.kind !== 'name') writes.push(everything);
       else if (list !== reads) list?.push(name);
       else if (next === '(') readCall(name, true, command);
       else if (keyword !== 'DUAL' && (previous === '.' || !aliases.includes(name)))
         reads.push(name);
+      if (list === writes && insertVerbs.has(head?.keyword ?? '')) list = undefined;
     } else if (token === head && changeVerbs.has(keyword)) {
       list = keyword === 'DELETE' ? undefined : writes;
       expectsTable = list !== undefined;
@@ -123,39 +128,37 @@ function readGroup(
       expectsTable = list !== undefined;
     } else if (keyword === 'INTO' && next !== '@') {
       writes.push(everything);
-    } else if (clauses.has(keyword) && previous !== 'INDEX') {
+    } else if (beginsClause(group, at)) {
       list = undefined;
       if (keyword === 'WHERE' && isQuery && (group === tokens || command.condition.length === 0)) {
-        const end = group.findIndex((each, index) => index > at && clauses.has(each.keyword));
+        const end = group.findIndex((_, index) => index > at && beginsClause(group, index));
         command.condition = group.slice(at + 1, end < 0 ? undefined : end);
       }
-      const mode = lockModes[`${keyword} ${next}`];
-      if (mode !== undefined) locks.push(...reads.slice(firstRead));
-      if (mode !== undefined && verb === 'SELECT') command.verb = `SELECT FOR ${mode}`;
+      if (/^(?:FOR (?:UPDATE|NO|SHARE|KEY)|LOCK IN)$/.test(`${keyword} ${next}`)) {
+        const mode = next === 'UPDATE' || next === 'NO' ? 'UPDATE' : 'SHARE';
+        if (verb === 'SELECT') command.verb = `SELECT FOR ${mode}`;
+        locks.push(...reads.slice(firstRead));
+      }
     } else if (token.kind === 'name' && next === '(') {
       calls.push(name);
     }
   }
 }
 
-const lockModes: Readonly<Record<string, string>> = {
-  'FOR UPDATE': 'UPDATE',
-  'FOR NO': 'UPDATE',
-  'FOR SHARE': 'SHARE',
-  'FOR KEY': 'SHARE',
-  'LOCK IN': 'SHARE',
-};
-
 function findVerb(group: readonly Token[]): Token | undefined {
   const [first, second] = group;
   if (first?.text === '(') return findVerb(first.children);
   if (first?.keyword === 'WITH' || first?.keyword === 'DECLARE') {
-    return group.find(({ keyword }) => queryVerbs.has(keyword)) ?? first;
+    const last = findVerb(group.at(-1)?.children ?? []);
+    return group.find(({ keyword }) => queryVerbs.has(keyword)) ?? last;
   }
   // INSERT and REPLACE are also functions.
-  return second?.text === '(' && /^(?:INSERT|REPLACE)$/.test(first?.keyword ?? '')
-    ? undefined
-    : first;
+  return second?.text === '(' && insertVerbs.has(first?.keyword ?? '') ? undefined : first;
+}
+
+function beginsClause(group: readonly Token[], at: number): boolean {
+  const [first = '', second] = group.slice(at, at + 2).map(({ keyword }) => keyword);
+  return clauses.has(first) || ['LOCK IN', 'DUPLICATE KEY'].includes(`${first} ${second}`);
 }
 
 /** `IS DISTINCT FROM` and `JOIN … USING (…)` do not. */

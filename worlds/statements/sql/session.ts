@@ -19,12 +19,13 @@ export function usesTables({ reads, writes }: Command): boolean {
   return reads.length + writes.length > 0;
 }
 
-/** Whether the command may wait for a lock, and so be the victim of a deadlock. */
+/** Whether the command may wait for a lock, and lose its transaction in a deadlock. */
 export function mayWait({ verb, shape, writes, locks }: Command): boolean {
-  if (writes.includes(everything))
-    return /^(?:SELECT|INSERT|UPDATE|DELETE|EXECUTE|CALL)/.test(verb);
-  const neverWaits = /\b(?:NOWAIT|SKIP LOCKED|PG_TRY_|PG_ADVISORY_UNLOCK)/.test(shape);
-  return writes.length > 0 || (locks.length > 0 && !neverWaits);
+  if (writes.includes(everything)) return /^(?:INSERT|UPDATE|DELETE|CALL)/.test(verb);
+  const isExempt = /\b(?:NOWAIT|SKIP LOCKED|PG_TRY_|PG_ADVISORY_UNLOCK|(?:GET|RELEASE)_LOCK)/.test(
+    shape,
+  );
+  return writes.length > 0 || (locks.length > 0 && !isExempt);
 }
 
 /** Describes the statements of one SQL connection, and follows what its transaction has changed. */
@@ -112,6 +113,7 @@ function formatCondition(tokens: readonly Token[], query: Query): string {
     if (query.sql.secrets.has(token)) return mask;
     const { [token.index]: value = token.text } = query.parameters;
     if (token.kind === 'parameter') return value ?? 'NULL';
+    if (token.text === '[') return `[${formatCondition(token.children, query)}]`;
     if (token.text !== '(') return unquote(token);
     const inner = formatCondition(token.children, query).trim();
     return tokens.length === 1 ? inner : `(${inner})`;

@@ -12,7 +12,7 @@ export interface Token {
   readonly isSpaced: boolean;
   /** The index of a parameter's value. */
   readonly index: number;
-  /** What an opening parenthesis encloses, once `nest` has run. */
+  /** What an opening parenthesis or bracket encloses, once `nest` has run. */
   readonly children: Token[];
 }
 
@@ -62,9 +62,9 @@ export function nest(tokens: readonly Token[]): readonly Token[] {
   const root: Token[] = [];
   const open: Token[] = [];
   for (const token of tokens) {
-    if (token.text === ')') open.pop();
+    if (token.text === ')' || token.text === ']') open.pop();
     else (open.at(-1)?.children ?? root).push(token);
-    if (token.text === '(' && open.push(token) > maxDepth) return [];
+    if ((token.text === '(' || token.text === '[') && open.push(token) > maxDepth) return [];
   }
   return root;
 }

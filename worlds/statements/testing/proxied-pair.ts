@@ -21,13 +21,19 @@ export interface ProxiedPair extends AsyncDisposable {
 }
 
 /** Connects two sockets through a proxy. */
-export async function openProxiedPair(protocol: StatementProtocol): Promise<ProxiedPair> {
+export async function openProxiedPair(
+  protocol: StatementProtocol,
+  declinesTls = false,
+): Promise<ProxiedPair> {
   await using stack = new AsyncDisposableStack();
   const listener = stack.use(createServer({ allowHalfOpen: true }).listen(0, '127.0.0.1'));
   await once(listener, 'listening');
   const proxies = stack.use(createProxySet());
   const target = { host: '127.0.0.1', port: (listener.address() as AddressInfo).port };
-  const address = await proxies.open({ protocol, caller: 'n2', callee: 'n1' }, target);
+  const address = await proxies.open(
+    { protocol, caller: 'n2', callee: 'n1' },
+    { ...target, declinesTls },
+  );
   const caller = toEnd(connect({ ...address, allowHalfOpen: true }));
   const server = toEnd(((await once(listener, 'connection')) as [Socket])[0]);
   for (const { socket } of [caller, server]) stack.defer(() => void socket.destroy());
