@@ -6,6 +6,8 @@ export interface Case {
   readonly faults: readonly PlacedFault[];
   /** Where the requests leave their default order. Absent if dtest lets them run freely. */
   readonly switches?: readonly Switch[];
+  /** The labels of statements in an order that has occurred. The run finds the switches that repeat it. */
+  readonly observed?: readonly string[];
 }
 
 export interface PlacedFault {

@@ -8,20 +8,12 @@ import {
 import type { Problem, ScenarioResult } from '../reports/exploration/exploration.ts';
 import { countCases } from '../reports/exploration/steps.ts';
 import { plural } from '../reports/format.ts';
+import type { BaselineFacts } from './baseline.ts';
 import type { LogFindings } from './node-watch.ts';
+import { maxSteps } from './trace.ts';
 
 // A scenario is valid if it meets every condition below. docs/reference/verdicts.md has a row for
 // each `id`, and a test keeps the two in agreement.
-
-/** What the run without faults showed. */
-export interface BaselineFacts {
-  /** For each request, why the application did not serve it, or null. */
-  readonly outcomes: readonly (string | null)[];
-  readonly statements: number;
-  /** Describes each connection to a database that the proxy could not decode. */
-  readonly opaqueConnections: readonly string[];
-  readonly databases: readonly { readonly name: string; readonly isUsed: boolean }[];
-}
 
 export interface ScenarioFacts
   extends BaselineFacts, Pick<ScenarioResult, 'cases' | 'failures' | 'leftOutBecause'> {
@@ -33,6 +25,9 @@ export interface ScenarioFacts
   readonly isPinned: boolean;
   readonly wantsFaults: boolean;
   readonly hasInjectedFault: boolean;
+  readonly isSerialized: boolean;
+  /** The essential cases that missed a statement that every run without faults had sent. */
+  readonly unreached: readonly string[];
 }
 
 /** If one of these is not met, passing cases would not show that the application was tested. */
@@ -40,9 +35,9 @@ export const baselineConditions: readonly Condition<BaselineFacts>[] = [
   requireEvidence('a-request-succeeded', ({ outcomes }) =>
     outcomes.length === 0 || outcomes.includes(null)
       ? []
-      : [`no request succeeded without faults: ${outcomes[0] ?? ''}`],
+      : [`no request succeeded without faults: ${[...new Set(outcomes)].slice(0, 3).join('; ')}`],
   ),
-  requireEvidence('statements-were-decoded', (facts) => facts.opaqueConnections.slice(0, 1)),
+  requireEvidence('statements-were-decoded', (facts) => facts.opaqueStores.slice(0, 1)),
   requireEvidence('statements-were-seen', ({ databases, statements }) => {
     if (databases.length > 0 && !databases.some(({ isUsed }) => isUsed)) {
       const names = databases.map(({ name }) => name).join(' or ');
@@ -50,6 +45,13 @@ export const baselineConditions: readonly Condition<BaselineFacts>[] = [
     }
     return statements === 0 ? ['the scenario sent no statement through dtest'] : [];
   }),
+  requireEvidence('statements-were-recorded', ({ isTruncated }) =>
+    isTruncated
+      ? [
+          `the scenario sends more than ${plural(maxSteps, 'statement')}; move its fixtures into \`prepare\`, or split it`,
+        ]
+      : [],
+  ),
 ];
 
 /** In order of precedence for the headline. */
@@ -78,6 +80,26 @@ export const scenarioConditions: readonly Condition<ScenarioFacts>[] = [
     assess: ({ logs: { problem } }) => (problem ? violated(problem.message) : met),
   },
   ...baselineConditions,
+  requireEvidence('data-was-written', ({ writeRequest, hasWritten, isPinned }) =>
+    writeRequest === undefined || hasWritten || isPinned
+      ? []
+      : [
+          `nothing that dtest can see was written after ${writeRequest}; either the application refused the request, or its store is not a database role`,
+        ],
+  ),
+  requireEvidence('requests-overlapped', ({ isSerialized }) =>
+    isSerialized
+      ? [
+          'the concurrent requests never overlapped, because the application served one at a time; give it more threads, or its role `nodes: 2`',
+        ]
+      : [],
+  ),
+  requireEvidence('commits-were-reached', ({ unreached }) =>
+    unreached.map(
+      (pin) =>
+        `an essential case was never reached: ${pin}; make every run send the same statements, with its own \`id\` and a login that survives a restart`,
+    ),
+  ),
   requireEvidence('pins-were-reached', ({ cases, isPinned }) => {
     const missed = isPinned ? cases.find(({ result }) => result === 'not-reached') : undefined;
     if (missed === undefined) return [];

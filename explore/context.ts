@@ -1,13 +1,11 @@
-import { Agent } from 'node:http';
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Address } from '../core/cluster.ts';
-import type { Json } from '../core/json.ts';
-import { discoverInHeaders } from '../core/secrets/discover.ts';
 import { formatDuration, parseDuration } from '../api/durations.ts';
 import { UsageError, messageOf } from '../core/failure.ts';
-import { type Exchange, sendRequest } from '../systems/custom/clients/http-exchange.ts';
+import type { Phase } from '../reports/exploration/exploration.ts';
 import type { CaseClock } from './case-clock.ts';
-import type { Scenario, ScenarioResponse, ScenarioRole, ScenarioTools } from './scenario.ts';
+import { createSession, discoverInRequest, parseRequest, sendOnce } from './http-client.ts';
+import type { Scenario, ScenarioRole, ScenarioTools } from './scenario.ts';
 import type { Scheduler } from './scheduler.ts';
 import type { Testbed, TestbedRole } from './testbed.ts';
 
@@ -21,9 +19,17 @@ export interface ContextOptions {
   /** Aborts when the case is over, so that an abandoned scenario cannot disturb the next one. */
   readonly getSignal: () => AbortSignal;
   readonly defer: ScenarioTools['defer'];
+  /** The results of `once`, in the order of its calls. All runs of a scenario share them. */
+  readonly fixtures: Map<number, unknown>;
+  /** By role, to send the requests to its nodes in turn. */
+  readonly requestCounts: Map<string, number>;
+  readonly runPhase: <Result>(
+    phase: Phase,
+    work: () => Result | Promise<Result>,
+  ) => Promise<Result>;
   /** Called with the time for which the scenario is about to wait on purpose. */
   readonly onWait: (timeoutMs: number) => void;
-  /** Called when a request ends, with why the application did not serve it, if so. */
+  /** Called when a function of `concurrently` ends, with its error if it has one. */
   readonly onOutcome: (error: string | null) => void;
   readonly onWarning: (message: string) => void;
 }
@@ -38,6 +44,7 @@ export class TimeoutError extends Error {
   }
 }
 
+/** A role may have the name of any other tool, and then replaces it. */
 export const toolNames: readonly string[] = ['id', 'eventually', 'concurrently', 'defer'];
 
 /** Recognizes the failures of `node:assert`, Vitest, Chai and Jest. */
@@ -46,21 +53,39 @@ export function isAssertion(error: unknown): boolean {
   return 'matcherResult' in error || ('name' in error && error.name === 'AssertionError');
 }
 
-/** Creates the argument of a scenario. */
-export function createContext(options: ContextOptions): Parameters<Scenario>[0] {
-  const { id, defer, testbed } = options;
+/** What `once` returns may use the tools of the first run in a later one. */
+const currentCase = new AsyncLocalStorage<ContextOptions>();
+const enclosingOnce = new AsyncLocalStorage<ContextOptions>();
+
+/** Calls a scenario with its tools and roles. */
+export function callScenario(scenario: Scenario, options: ContextOptions): unknown {
+  const { id, testbed, fixtures } = options;
+  const getCase = (): ContextOptions =>
+    options.getSignal().aborted ? (currentCase.getStore() ?? options) : options;
+  let fixtureCount = 0;
   const tools: ScenarioTools = {
     id,
-    defer,
+    defer: (cleanUp) => getCase().defer(cleanUp),
     eventually: (check, { timeout } = {}) => {
       const timeoutMs =
-        timeout === undefined ? options.timeoutMs : parseDuration(timeout, 'timeout');
-      return pollUntil(check, { ...options, timeoutMs });
+        timeout === undefined ? getCase().timeoutMs : parseDuration(timeout, 'timeout');
+      return pollUntil(AsyncLocalStorage.bind(check), { ...getCase(), timeoutMs });
     },
-    concurrently: (...requests) => runConcurrently(requests, options),
+    concurrently: (...requests) => runConcurrently(requests, getCase()),
+    prepare: (work) => getCase().runPhase('prepare', work),
+    check: (work) => getCase().runPhase('check', work),
+    async once<Result>(work: () => Result | Promise<Result>) {
+      // Later runs skip a nested call, so it must not take a number.
+      if (enclosingOnce.getStore() === options) return work();
+      const number = fixtureCount++;
+      if (!fixtures.has(number)) {
+        fixtures.set(number, await enclosingOnce.run(options, () => tools.prepare(work)));
+      }
+      return fixtures.get(number) as Result;
+    },
   };
-  const roles = testbed.roles.map((role) => [role.name, createRole(role, options)] as const);
-  return Object.assign(Object.fromEntries(roles), tools);
+  const roles = testbed.roles.map((role) => [role.name, createRole(role, getCase)] as const);
+  return currentCase.run(options, scenario, Object.assign({}, tools, Object.fromEntries(roles)));
 }
 
 const maxPollIntervalMs = 100;
@@ -111,89 +136,42 @@ async function runConcurrently<Result>(
 
 const retryIntervalMs = 20;
 
-function createRole(role: TestbedRole, options: ContextOptions): ScenarioRole {
-  const { testbed, scheduler, getSignal, onOutcome } = options;
+function createRole(role: TestbedRole, getCase: () => ContextOptions): ScenarioRole {
   const { name, addresses, database } = role;
-  const query = async (protocol: string, statement: string, parameters?: readonly unknown[]) => {
-    getSignal().throwIfAborted();
-    if (database?.protocol === protocol) return database.client.query(statement, parameters);
+  const query = async (isSql: boolean, statement: string, parameters?: readonly unknown[]) => {
+    getCase().getSignal().throwIfAborted();
+    if (database && isSql === (database.protocol !== 'redis'))
+      return database.client.query(statement, parameters);
     throw new UsageError(
-      `expected \`query\` on a postgres() role or \`command\` on a redis() role, but ${name} is not ${protocol}()`,
+      `expected \`query\` on an SQL database or \`command\` on Redis, but ${name} is ${database?.protocol ?? 'no database'}`,
     );
   };
-  let requestCount = 0;
+  const request: ScenarioRole['request'] = async (text, { headers = {}, retries = 0 } = {}) => {
+    const { id, testbed, scheduler, getSignal, requestCounts } = getCase();
+    const parsed = parseRequest(text, headers);
+    discoverInRequest(parsed, id);
+    const first = requestCounts.get(name) ?? 0;
+    requestCounts.set(name, first + 1);
+    return scheduler.runRequest(async () => {
+      for (let attempt = 0; ; attempt++) {
+        await testbed.waitForRestarts();
+        const address = addresses[(first + attempt) % addresses.length];
+        if (address === undefined || database !== undefined) {
+          throw new UsageError(`expected a role that serves HTTP for "${text}", got ${name}`);
+        }
+        const response = await sendOnce(address, parsed, getSignal());
+        const isError = response.status === 0 || response.status >= 500;
+        if (!isError || attempt >= retries) return response;
+        await sleep(retryIntervalMs * (attempt + 1), undefined, { signal: getSignal() });
+      }
+    });
+  };
   return {
     ...role.endpoint,
     query: async <Row>(sql: string, parameters?: readonly unknown[]) =>
-      (await query('postgres', sql, parameters)) as Row[],
-    command: (command, ...args) => query('redis', command, args),
-    async request(text, { headers = {}, retries = 0 } = {}) {
-      const request = parseRequest(text, headers);
-      // An idempotency key has the name of a credential, but a trace must show it.
-      const others = Object.entries(headers).filter(
-        ([, value]) => !String(value).includes(String(options.id)),
-      );
-      discoverInHeaders(Object.fromEntries(others));
-      const first = requestCount++;
-      return scheduler.runRequest(async () => {
-        for (let attempt = 0; ; attempt++) {
-          await testbed.waitForRestarts();
-          const address = addresses[(first + attempt) % addresses.length];
-          if (address === undefined || database !== undefined) {
-            throw new UsageError(`expected a role that serves HTTP for "${text}", got ${name}`);
-          }
-          const response = await send(address, request, getSignal());
-          const isError = response.status === 0 || response.status >= 500;
-          if (!isError || attempt >= retries) {
-            const isServed = !isError && response.status !== 404;
-            onOutcome(
-              isServed ? null : `${text}: ${response.status} ${JSON.stringify(response.body)}`,
-            );
-            return response;
-          }
-          await sleep(retryIntervalMs * (attempt + 1), undefined, { signal: getSignal() });
-        }
-      });
-    },
+      (await query(true, sql, parameters)) as Row[],
+    command: (command, ...args) => query(false, command, args),
+    request,
+    session: ({ headers } = {}) => createSession(request, headers),
   };
-}
-
-type HttpRequest = Omit<Exchange, 'agent' | 'signal'>;
-
-function parseRequest(
-  text: string,
-  headers: Readonly<Record<string, string | number>>,
-): HttpRequest {
-  const [, method, path, body = ''] = /^([A-Z]+)\s+(\/\S*)\s*(.*)$/s.exec(text) ?? [];
-  if (method === undefined || path === undefined) {
-    throw new UsageError(`expected a request such as POST /orders {"key": 1}, got "${text}"`);
-  }
-  return {
-    method,
-    path,
-    body: body === '' ? undefined : body,
-    headers: Object.fromEntries(Object.entries(headers).map(([name, each]) => [name, `${each}`])),
-    ...(typeof parseBody(body) === 'string' && { contentType: null }),
-  };
-}
-
-function parseBody(text: string): Json {
-  try {
-    return JSON.parse(text) as Json;
-  } catch {
-    return text;
-  }
-}
-
-/** Opens a new connection, because a fault of an earlier request may have broken a pooled one. */
-async function send(
-  address: Address,
-  request: HttpRequest,
-  signal: AbortSignal,
-): Promise<ScenarioResponse> {
-  signal.throwIfAborted();
-  const reply = await sendRequest(address, { ...request, signal, agent: new Agent() }, undefined);
-  if (reply.kind !== 'answer') return { ok: false, status: 0, body: messageOf(reply.error) };
-  const { status, text } = reply;
-  return { ok: status >= 200 && status < 300, status, body: parseBody(text) };
 }

@@ -3,13 +3,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { UsageError } from '../core/failure.ts';
+import { forgetSecrets } from '../core/secrets/mask.ts';
 import type { Exploration } from '../reports/exploration/exploration.ts';
 import { type SystemDefinition, defineSystem } from '../systems/custom/definition.ts';
-import { explore } from './explore.ts';
+import { type ExploreOptions, explore } from './explore.ts';
 import type { Scenario } from './scenario.ts';
 
 const store = mkdtempSync(join(tmpdir(), 'dtest-explore-'));
 afterAll(() => rmSync(store, { recursive: true, force: true }));
+afterAll(forgetSecrets);
 
 const echo = [process.execPath, join(import.meta.dirname, 'testing/echo.ts')];
 const logViolations = ['ledger is off'];
@@ -19,13 +21,17 @@ type Fields = Pick<
   'logs' | 'logViolations' | 'startTimeoutMs' | 'ready' | 'setup'
 >;
 
-async function run(scenario: Scenario<'web'>, fields: Fields = {}) {
+async function run(
+  scenario: Scenario<'web'>,
+  fields: Fields = {},
+  cases: ExploreOptions = { pin: 'fin after test>web GET /' },
+) {
   const system = defineSystem({
     name: 'echo',
     roles: { web: { nodes: 1, command: echo, env: ({ port }) => ({ PORT: port }) } },
     ...fields,
   });
-  const options = { store, pin: 'fin after test>web GET /', timeout: '1m' };
+  const options = { store, ...cases, timeout: '1m' };
   const { scenarios, path } = await explore(system, scenario, options).catch((error: unknown) => {
     if (!(error instanceof Error && 'exploration' in error)) throw error;
     return error.exploration as Exploration;
@@ -113,4 +119,52 @@ it('a node that exits is reported although `setup` never ends', async () => {
   await expect(run(() => undefined, { setup })).rejects.toThrow(
     /its log:\n.*^Error: told to exit$/ms,
   );
+});
+
+it('phases get no faults, and a session from `once` keeps its cookies in later cases', async () => {
+  let logins = 0;
+  const scenario: Scenario<'web'> = async ({ web, once, prepare, check }) => {
+    const user = await once(async () => {
+      logins++;
+      const session = web.session();
+      for (const cookie of ['a=1; Path=/', 'b=2', 'c=3', 'b=; Max-Age=0']) {
+        await session.request(`POST /cookie ${cookie}`);
+      }
+      return session;
+    });
+    const look = async () =>
+      expect((await user.request('GET /')).headers['x-received']).toBe('a=1; c=3');
+    await prepare(() => Promise.all([look(), look()]));
+    await user.request('GET /');
+    await check(look);
+  };
+  expect(await run(scenario, {}, { faults: 'reset', time: '10m' })).toMatchObject({
+    valid: 'valid',
+    cases: [{ pin: 'reset after test>web GET /' }, { pin: 'reset before test>web GET /' }],
+  });
+  expect(logins).toBe(1);
+});
+
+it.each([
+  ['401', 'no request succeeded without faults: POST /status: 401'],
+  ['302', 'no request succeeded without faults: POST /status: 302'],
+  ['200', 'nothing that dtest can see was written after POST /status: 200'],
+])('a request that gets %s and writes nothing is unknown', async (body, reason) => {
+  const scenario: Scenario<'web'> = async ({ web, prepare }) => {
+    await prepare(() => web.request('GET /'));
+    await fetch(`${web.url}/status`, { method: 'POST', body }).catch(() => undefined);
+  };
+  const result = await run(scenario, {}, { faults: 'reset' });
+  expect([result.valid, result.reason]).toEqual(['unknown', expect.stringContaining(reason)]);
+});
+
+it('a secret in the body of a request is masked wherever it appears', async () => {
+  const { path } = await run(async ({ web }) => {
+    await web.request('POST /join {"user": {"password": "plum-tree-41"}}');
+    await web.request('POST /join name=ann&api_key=fig%21tree-42');
+    await web.request('GET / saw plum-tree-41 and fig!tree-42');
+  });
+  const saved = readFileSync(join(path, 'exploration.json'), 'utf8');
+  expect(saved).toContain('saw *** and ***');
+  expect(saved).not.toContain('tree-4');
 });

@@ -84,6 +84,7 @@ describe('an application', () => {
       preemptions: 1,
     });
     expect(result).toMatchObject({ valid: 'valid', leftOut: {}, failures: [] });
+    expect(result.reason).toContain('covering 1 commit, 2 requests, 3 conflicts');
     const passed = result.cases.filter((each) => each.result === 'passed').map(({ pin }) => pin);
     expect(passed).toContain(lostCommit);
     expect(passed).toContain(
@@ -116,6 +117,38 @@ describe('an application', () => {
     expect(valid).toBe('invalid');
     expect(failures).toMatchObject([{ kind, pin }]);
     expect(failures[0]?.steps.filter(({ fault }) => fault !== undefined)).toHaveLength(1);
+  });
+
+  it('has its race found through a client of its own', async () => {
+    const scenario: Scenario<'web' | 'db'> = async ({ web, db, id }) => {
+      const pay = (order: number) => fetch(`${web.url}/orders/${order}`, { method: 'POST' });
+      await pay(0);
+      await Promise.all([pay(id), pay(id)]);
+      expect(await db.query('SELECT FROM charges WHERE id = $1', [id])).toHaveLength(1);
+    };
+    const { failures } = await run(defineShop(db, 'race'), scenario, { faults: 'none' });
+    expect(failures).toMatchObject([
+      { pin: 'run 2 before 1 sends web>db INSERT INTO charges VALUES (?) for id' },
+    ]);
+  });
+
+  it('is unknown if it serves one request at a time', async () => {
+    const options = { faults: 'none', preemptions: 1, timeout: '2s' };
+    const { valid, reason } = await run(defineShop(db, 'one-thread'), payTwice, options);
+    expect([valid, reason]).toEqual(['unknown', expect.stringContaining('never overlapped')]);
+  });
+
+  it.for([
+    ['session', 'valid'],
+    ['session,no-rollback', 'invalid'],
+  ])('with "%s" has its open transactions compared with the usual one', async ([bug, valid]) => {
+    const pay: Scenario<'web'> = ({ web, id }) => web.request(`POST /orders/${id}`);
+    const pin =
+      'conflict before web>db INSERT INTO orders VALUES (?) ON CONFLICT DO NOT~bccb for id';
+    expect(await run(defineShop(db, bug), pay, { pin, timeout: '2s' })).toMatchObject({
+      valid,
+      warnings: ['web keeps a transaction open even without faults'],
+    });
   });
 
   it('survives a kill, a pause and a delay of a worker, whose polls do not move the position', async () => {
@@ -166,6 +199,44 @@ describe('a library in the process of the test', () => {
     const result = await run(defineServer(), scenario, pin === 'none' ? {} : { pin });
     expect(result.valid).toBe('unknown');
     expect(result.reason).toContain(reason);
+  });
+
+  it('has a late commit faulted before any read, although an error escapes at an earlier one', async () => {
+    const scenario: Scenario<'db'> = async ({ db, id, defer }) => {
+      const pool = new pg.Pool({ connectionString: db.url }).on('error', () => undefined);
+      defer(() => pool.end());
+      for (let count = 0; count < 4; count++) await pool.query('INSERT INTO charges VALUES (0)');
+      for (let count = 0; count < 20; count++) await pool.query('SELECT FROM orders');
+      const charge = () => pool.query('INSERT INTO charges VALUES ($1)', [id]);
+      await charge().catch(charge);
+      expect(await db.query('SELECT FROM charges WHERE id = $1', [id])).toHaveLength(1);
+    };
+    const { reason, failures } = await run(defineServer(), scenario);
+    expect(reason).toMatch(/^1 of 5 cases/);
+    expect(failures).toMatchObject([{ kind: 'assertion' }, { kind: 'error' }]);
+  });
+
+  it('has a race that occurred by itself replayed in its order, beyond the limit of preemptions', async () => {
+    let runs = 0;
+    const scenario: Scenario<'db'> = async ({ db, id, defer, concurrently }) => {
+      const pool = new pg.Pool({ connectionString: db.url });
+      defer(() => pool.end());
+      const isFirstRun = ++runs === 1;
+      const reads: Promise<unknown>[] = [];
+      const charge = async () => {
+        const read = pool.query('SELECT FROM charges WHERE id = $1', [id]);
+        reads.push(read);
+        if ((await read).rowCount !== 0) return;
+        if (isFirstRun) await Promise.all(reads);
+        await pool.query('INSERT INTO charges VALUES ($1)', [id]);
+      };
+      await concurrently(charge, charge);
+      expect(await db.query('SELECT FROM charges WHERE id = $1', [id])).toHaveLength(1);
+    };
+    expect(await run(defineServer(), scenario, { preemptions: 0 })).toMatchObject({
+      valid: 'invalid',
+      failures: [{ pin: 'run 2 before 1 sends test>db INSERT INTO charges VALUES (?) for id' }],
+    });
   });
 
   it('has a promise that never settles reported as a hang', async () => {

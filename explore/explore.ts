@@ -34,7 +34,7 @@ import { createPinFormat, recordInputs } from './inputs.ts';
 import { type ExploreFlags, exploreOptions } from './options.ts';
 import { makePathsRelative, saveExploration } from './save.ts';
 import type { Scenario } from './scenario.ts';
-import { Search, type SearchOptions, defaultBudget } from './search.ts';
+import { Search, type SearchOptions } from './search.ts';
 import { Testbed } from './testbed.ts';
 
 /** The options of `explore`: the flags of `dtest explore` in camel case, and progress callbacks. */
@@ -81,16 +81,9 @@ interface ScenarioSource {
 export async function exploreScenarios(
   given: string | DefinedSystem,
   scenarios: Readonly<Record<string, Scenario>>,
-  {
-    file,
-    pinsByScenario,
-    warnings = [],
-    signal,
-    onProgress,
-    onNote,
-    ...flags
-  }: ExploreOptions & ScenarioSource,
+  all: ExploreOptions & ScenarioSource,
 ): Promise<Exploration> {
+  const { file, pinsByScenario, warnings = [], signal, onProgress, onNote, ...flags } = all;
   const startedAt = new Date();
   const options = validateOptions(exploreOptions, flags);
   const limits = { ...parseLimits(options), pinsByScenario };
@@ -136,8 +129,10 @@ export async function exploreScenarios(
     const test = { system, plan: { settings }, clock: realClock };
     undo.use(saveLogsOnDispose(cluster, test, onLog));
     undo.defer(() => system.driver.close?.());
+    const launchedMs = performance.now();
     await waitUntilReady(test, cluster, { signal, onNote: (line) => onNote?.(nameNodes(line)) });
     const testbed = undo.use(new Testbed(test, cluster, await readLogs(cluster.nodes, test)));
+    testbed.startMs = performance.now() - launchedMs;
     results = await searchAll(scenarios, { ...limits, testbed, signal }, onProgress);
   } catch (error) {
     if (error instanceof Error) error.message = nameNodes(error.message);
@@ -168,13 +163,12 @@ async function searchAll(
   onProgress: ExploreOptions['onProgress'],
 ): Promise<readonly ScenarioResult[]> {
   const results: ScenarioResult[] = [];
-  const first = randomInt(...idRange);
-  let current = first;
-  const nextIds = () => ({ first, current: ++current });
+  let id = randomInt(...idRange);
+  const nextId = () => ++id;
   for (const [name, scenario] of Object.entries(scenarios)) {
     const report = (message: string): void => onProgress?.(`${name} · ${message}`);
     const pins = options.pinsByScenario?.get(name) ?? options.pins;
-    const search = new Search({ ...options, pins, name, scenario, nextIds, onProgress: report });
+    const search = new Search({ ...options, pins, name, scenario, nextId, onProgress: report });
     const ended = await search.run();
     results.push(ended.result);
     if ('error' in ended && !results.some(hasFailure)) throw ended.error;
@@ -189,7 +183,7 @@ function hasFailure({ valid, failures }: ScenarioResult): boolean {
 
 type Limits = Omit<
   SearchOptions,
-  'name' | 'scenario' | 'testbed' | 'nextIds' | 'signal' | 'onProgress'
+  'name' | 'scenario' | 'testbed' | 'nextId' | 'signal' | 'onProgress'
 >;
 
 function parseLimits(options: ReturnType<typeof validateOptions<typeof exploreOptions>>): Limits {
@@ -201,10 +195,7 @@ function parseLimits(options: ReturnType<typeof validateOptions<typeof exploreOp
       maxFailures,
       faults: selectFaults(options.faults),
       pins: (options.pin ?? []).flatMap(parsePin),
-      budget:
-        options.time === undefined
-          ? defaultBudget
-          : { timeMs: parseDuration(options.time, '--time'), minCases: 0 },
+      timeMs: options.time === undefined ? undefined : parseDuration(options.time, '--time'),
       timeoutMs: parseDuration(options.timeout, '--timeout'),
       delayMs: parseDuration(options.delay, '--delay'),
     };

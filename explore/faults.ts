@@ -12,7 +12,7 @@ export interface FaultKind {
 
 const faultNames = [
   ...['reset', 'close', 'idle-close', 'failover', 'conflict'],
-  ...['kill', 'pause', 'delay', 'duplicate'],
+  ...['kill', 'pause', 'delay', 'duplicate', 'read-only'],
 ] as const satisfies readonly string[];
 
 type FaultName = (typeof faultNames)[number];
@@ -24,24 +24,35 @@ export const faultKinds: readonly FaultKind[] = [
   { name: 'reset', moment: 'before', effect: 'not sent: the connection broke (RST)' },
   { name: 'close', moment: 'after', effect: 'applied, but the reply was lost (FIN)' },
   { name: 'conflict', moment: 'before', effect: 'failed with a conflict' },
-  { name: 'kill', moment: 'after', effect: 'applied, then the caller was killed' },
   { name: 'failover', moment: 'after', effect: 'applied, but a failover hid the reply' },
   { name: 'failover', moment: 'before', effect: 'refused, as in a failover' },
   { name: 'close', moment: 'before', effect: 'not sent: the connection ended (FIN)' },
   { name: 'duplicate', moment: 'before', effect: 'delivered twice' },
+  { name: 'read-only', moment: 'before', effect: 'refused by a demoted primary' },
+  { name: 'delay', moment: 'before', effect: 'delayed on its way' },
+  { name: 'kill', moment: 'after', effect: 'applied, then the caller was killed' },
   { name: 'kill', moment: 'before', effect: 'not sent: the caller was killed' },
   { name: 'delay', moment: 'after', effect: 'applied, but the reply was delayed' },
   { name: 'pause', moment: 'after', effect: 'applied, then the caller was paused' },
-  { name: 'delay', moment: 'before', effect: 'delayed on its way' },
 ];
 
-/** Resolves `--faults`. Not every request is meant to be idempotent, so `duplicate` must be named. */
+/** Not every request is meant to be idempotent, and not every Redis has replicas. */
+const optionalFaults: readonly FaultName[] = ['duplicate', 'read-only'];
+
+/** Resolves `--faults`. */
 export function selectFaults(given: readonly string[]): readonly FaultKind[] {
   const names = given.map(resolveFault);
   assertKnown(names, [...faultNames, 'default', 'none'], 'faults');
   return faultKinds.filter(
-    ({ name }) => names.includes(name) || (names.includes('default') && name !== 'duplicate'),
+    ({ name }) =>
+      names.includes(name) || (names.includes('default') && !optionalFaults.includes(name)),
   );
+}
+
+/** The faults of a group leave the same data behind. */
+export function getFaultGroup({ name, moment }: FaultKind): FaultName | 'lost reply' | 'not sent' {
+  if (!['reset', 'close', 'failover'].includes(name)) return name === 'pause' ? 'delay' : name;
+  return moment === 'after' ? 'lost reply' : 'not sent';
 }
 
 export function resolveFault(name: string): string {

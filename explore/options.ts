@@ -10,7 +10,7 @@ export const exploreOptions = {
     group: 'Fault',
     valueName: 'NAMES',
     description:
-      'Faults to try at each statement, comma-separated: reset, close (or fin), idle-close, failover, conflict, kill, pause, delay, duplicate, default (all but duplicate) or none.',
+      'Faults to try at each statement, comma-separated: reset, close (or fin), idle-close, failover, conflict, kill, pause, delay, duplicate, read-only, default (all but the last two) or none.',
   },
   pairs: {
     kind: 'switch',
@@ -43,7 +43,7 @@ export const exploreOptions = {
     group: 'Execution',
     valueName: 'DURATION',
     description:
-      'Budget of each scenario; no case starts after it. Default: 10s, but at least 8 faults, and 8 interleavings of two requests.',
+      'Budget of each scenario; no case starts after it. Default: all essential cases, and then 10s for the others.',
   },
   timeout: {
     kind: 'text',

@@ -17,12 +17,6 @@ export interface Position {
   readonly name: string;
 }
 
-/** The IDs that the cases of an exploration have had so far. */
-export interface CaseIds {
-  readonly first: number;
-  readonly current: number;
-}
-
 const idMark = ' for id';
 
 /** Whether a label is that of a statement that mentions the ID of its case. */
@@ -31,49 +25,43 @@ export function mentionsId(label: string): boolean {
 }
 
 export class Positions {
-  readonly #ids: CaseIds;
+  readonly #id: number;
   readonly #getRole: (node: string) => string;
   readonly #counts = new Map<string, number>();
   /** By connection, the last statement with rows in its open transaction. */
   readonly #lastEffects = new Map<number, string>();
 
-  constructor(ids: CaseIds, getRole: (node: string) => string) {
-    this.#ids = ids;
+  constructor(id: number, getRole: (node: string) => string) {
+    this.#id = id;
     this.#getRole = getRole;
-  }
-
-  /** Whether the statement is late work of an earlier case. */
-  isLate(statement: Statement): boolean {
-    const { first, current } = this.#ids;
-    const numbers = listNumbers(statement);
-    return !numbers.includes(current) && numbers.some((each) => each >= first && each < current);
   }
 
   /** Counts a statement that is about to be sent. */
   countBefore(statement: Statement): Position {
-    return this.#count('before', this.#label(statement));
+    return this.#count('before', this.getLabel(statement));
   }
 
   /** Counts a statement that has been answered. */
   countAfter(statement: Statement, reply: StatementReply): Position {
     const hasRows = (reply.rows ?? 0) > 0;
-    const label = this.#label(statement);
-    if (reply.transaction === 'idle') this.#lastEffects.delete(statement.connection);
-    else if (hasRows) this.#lastEffects.set(statement.connection, statement.shape);
+    const label = this.getLabel(statement);
+    if (hasRows) this.#lastEffects.set(statement.connection, statement.shape);
     const isDistinct = hasRows && !this.#mentionsId(statement);
     return this.#count('after', isDistinct ? `${label} with rows` : label);
   }
 
-  #label(statement: Statement): string {
+  getLabel(statement: Statement): string {
     const { caller, callee, shape, connection } = statement;
+    if (statement.transaction === 'idle') this.#lastEffects.delete(connection);
     const label = `${this.#getRole(caller)}>${this.#getRole(callee)} ${abbreviate(shape)}`;
     if (this.#mentionsId(statement)) return label + idMark;
     const effect = shape.includes(' ') ? undefined : this.#lastEffects.get(connection);
     return effect === undefined ? label : `${label} of ${abbreviate(effect)}`;
   }
 
-  #mentionsId(statement: Statement): boolean {
-    return listNumbers(statement).includes(this.#ids.current);
+  #mentionsId({ text, parameters }: Statement): boolean {
+    const numbers = [text, ...parameters].join(' ').match(/\d+/g) ?? [];
+    return numbers.map(Number).includes(this.#id);
   }
 
   #count(moment: StatementMoment, label: string): Position {
@@ -85,10 +73,6 @@ export class Positions {
 
 export function formatPosition(label: string, occurrence: number): string {
   return occurrence === 1 ? label : `${label} #${occurrence}`;
-}
-
-function listNumbers({ text, parameters }: Statement): readonly number[] {
-  return ([text, ...parameters].join(' ').match(/\d+/g) ?? []).map(Number);
 }
 
 const maxShapeLength = 48;

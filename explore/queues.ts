@@ -1,11 +1,25 @@
 // The cases that remain to be tried, each kind in its order. Every run may reveal further ones.
-import { type Case, type PlacedFault, inOrder } from './cases.ts';
+import type { Case, PlacedFault } from './cases.ts';
 import { type FaultKind, faultKinds } from './faults.ts';
 import type { Alternative } from './scheduler.ts';
 import type { Site } from './trace.ts';
 
+/** `site` and `kind` are those of its last fault. */
+export interface FaultCase extends Case {
+  readonly site: Site;
+  readonly kind: FaultKind;
+}
+
+export interface Interleaving extends Case {
+  readonly switches: readonly Alternative[];
+}
+
+/** A preemption at a statement without a conflict costs more than two at conflicts. */
+const commutingCost = 3;
+
 /** The second occurrence of a statement ranks with the first one under a fault this much later. */
 const occurrenceRank = 3;
+const readRank = 1;
 
 /**
  * Lists the cases that add one fault to `earlier`, the most promising first. A statement of a
@@ -14,25 +28,21 @@ const occurrenceRank = 3;
 export function listFaultCases(
   sites: readonly Site[],
   selected: readonly FaultKind[],
-  background: ReadonlySet<string>,
   earlier: readonly PlacedFault[] = [],
-): Case[] {
+): FaultCase[] {
+  const rank = ({ site: { occurrence, isBackground, step }, kind }: FaultCase): number =>
+    faultKinds.indexOf(kind) +
+    occurrenceRank * (occurrence - 1) +
+    (step.hasChanged === true ? 0 : readRank) +
+    (isBackground ? faultKinds.length : 0);
   return sites
-    .map((site) => ({ ...site, isBackground: background.has(site.label) }))
     .filter(({ isBackground, occurrence }) => !isBackground || occurrence === 1)
-    .flatMap(({ name, kinds, occurrence, isBackground }) =>
-      kinds
+    .flatMap((site) =>
+      site.kinds
         .filter((kind) => selected.includes(kind))
-        .map((kind) => ({
-          faults: [...earlier, { kind, position: name }],
-          rank:
-            faultKinds.indexOf(kind) +
-            occurrenceRank * (occurrence - 1) +
-            (isBackground ? faultKinds.length : 0),
-        })),
+        .map((kind) => ({ faults: [...earlier, { kind, position: site.name }], site, kind })),
     )
-    .toSorted((one, other) => one.rank - other.rank)
-    .map(({ faults }) => ({ faults }));
+    .toSorted((one, other) => rank(one) - rank(other));
 }
 
 /**
@@ -40,39 +50,31 @@ export function listFaultCases(
  * from the one without its last switch, so none occurs twice.
  */
 export class Interleavings {
-  /** The switches of each waiting interleaving, by cost. */
-  readonly #byCost: (readonly Alternative[])[][] = [[[]]];
+  readonly #byCost: Interleaving[][] = [];
   readonly #maxPreemptions: number;
-  #taken: readonly Alternative[] = [];
+  readonly #isConflict: (alternative: Alternative) => boolean;
 
-  constructor(maxPreemptions: number) {
+  constructor(maxPreemptions: number, isConflict: (alternative: Alternative) => boolean) {
     this.#maxPreemptions = maxPreemptions;
+    this.#isConflict = isConflict;
   }
 
-  get size(): number {
-    return this.#byCost.flat().length;
+  list(): readonly Interleaving[] {
+    return this.#byCost.flat();
   }
 
-  /** Removes the cheapest interleaving, if it costs no more than this. */
-  take(maxCost = Infinity): Case | undefined {
-    const switches = this.#byCost
-      .find((queue, cost) => cost <= maxCost && queue.length > 0)
-      ?.shift();
-    if (switches === undefined) return undefined;
-    this.#taken = switches;
-    return { ...inOrder, switches };
+  /** Removes the cheapest interleaving. */
+  take(): Interleaving | undefined {
+    return this.#byCost.find((queue) => queue.length > 0)?.shift();
   }
 
-  /** Adds the interleavings that continue the one that was taken last. */
-  extend(alternatives: readonly Alternative[]): void {
-    for (const alternative of alternatives) {
-      const switches = [...this.#taken, alternative];
-      const preemptions = switches.filter(({ isPreemption }) => isPreemption).length;
-      if (preemptions > this.#maxPreemptions) continue;
-      // Otherwise all n! serial orders would come before the first preemption.
-      const cost = preemptions + Math.max(0, switches.length - preemptions - 1);
-      while (this.#byCost.length <= cost) this.#byCost.push([]);
-      this.#byCost[cost]?.push(switches);
-    }
+  add(switches: readonly Alternative[]): void {
+    const preemptions = switches.filter(({ isPreemption }) => isPreemption);
+    if (preemptions.length > this.#maxPreemptions) return;
+    // Otherwise all n! serial orders would come before the first preemption.
+    let cost = Math.max(0, switches.length - preemptions.length - 1);
+    for (const each of preemptions) cost += this.#isConflict(each) ? 1 : commutingCost;
+    while (this.#byCost.length <= cost) this.#byCost.push([]);
+    this.#byCost[cost]?.push({ faults: [], switches });
   }
 }

@@ -2,39 +2,39 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
 import { ExitedAtStart } from '../core/incarnation.ts';
 import { maskExternalText } from '../core/secrets/mask.ts';
-import type { StatementConnection } from '../core/statement.ts';
-import type { Problem, Step } from '../reports/exploration/exploration.ts';
+import type { Statement, StatementConnection } from '../core/statement.ts';
+import type { Phase, Problem, Step } from '../reports/exploration/exploration.ts';
 import { NotReady } from '../runner/phases/readiness.ts';
 import { runWithOwner } from '../systems/custom/stray-errors.ts';
 import { formatDuration } from '../api/durations.ts';
 import { UsageError, messageOf } from '../core/failure.ts';
 import { CaseClock } from './case-clock.ts';
 import type { Case } from './cases.ts';
-import { TimeoutError, createContext, isAssertion } from './context.ts';
-import { type CaseIds, Positions } from './positions.ts';
+import { type ContextOptions, TimeoutError, callScenario, isAssertion } from './context.ts';
+import { type Position, Positions } from './positions.ts';
 import type { Scenario } from './scenario.ts';
-import { type Alternative, Scheduler } from './scheduler.ts';
-import type { Testbed } from './testbed.ts';
+import { type Alternative, Scheduler, type SchedulerOptions } from './scheduler.ts';
 import { type Site, Trace } from './trace.ts';
 
-export interface CaseOptions {
-  readonly testbed: Testbed;
+export interface CaseOptions
+  extends
+    Pick<ContextOptions, 'id' | 'testbed' | 'fixtures' | 'timeoutMs' | 'onWarning'>,
+    Pick<SchedulerOptions, 'stallMs' | 'firstStallMs' | 'usualCounts'> {
   readonly scenario: Scenario;
-  readonly ids: CaseIds;
   readonly background: ReadonlySet<string>;
-  readonly timeoutMs: number;
   readonly delayMs: number;
   /** How long the scenario may take, besides its own waits, before it counts as hung. */
   readonly hangMs: number;
-  readonly stallMs: number;
+  /** Whether a transaction without changes also stays open without faults. */
+  readonly isUsuallyOpen: (connection: StatementConnection, last: Statement | undefined) => boolean;
   readonly signal: AbortSignal | undefined;
   /** Uncaught exceptions in the test's own process, which an earlier case may have started. */
   readonly uncaught: unknown[];
-  readonly onWarning: (message: string) => void;
 }
 
 /** What happened in one run of a scenario. */
 export interface CaseRun {
+  readonly id: number;
   readonly problem: Problem | undefined;
   /** Repeats the check at which `eventually` gave up. False if there is none. */
   readonly passesNow: () => Promise<boolean>;
@@ -42,11 +42,15 @@ export interface CaseRun {
   readonly isReached: boolean;
   /** The most requests that were in progress at the same time. */
   readonly concurrency: number;
-  /** For each request, why the application did not serve it, or null. */
+  /** For each function of `concurrently`, its error or null. */
   readonly outcomes: readonly (string | null)[];
   readonly steps: readonly Step[];
   readonly sites: readonly Site[];
+  /** Whether there were too many statements to record. */
+  readonly isTruncated: boolean;
+  readonly switches: readonly Alternative[];
   readonly alternatives: readonly Alternative[];
+  readonly hasOverlap: boolean;
   /** Of the scenario alone. */
   readonly durationMs: number;
   readonly longestSilenceMs: number;
@@ -55,6 +59,8 @@ export interface CaseRun {
 /** Work after the response, such as the acknowledgement of a job, belongs to the case. */
 const quietMs = 15;
 const maxTrailingMs = 500;
+/** A phase whose statements keep coming counts as hung only after this long. */
+const maxPhaseMs = 120_000;
 const pollMs = 5;
 const exitPollMs = 50;
 
@@ -81,34 +87,35 @@ class Execution implements Disposable {
   #contextSignal = this.#end.signal;
   #failedCheck: TimeoutError['check'] = () => false;
 
-  constructor({ faults, switches }: Case, options: CaseOptions) {
-    const { testbed, ids, background, delayMs, stallMs } = options;
+  constructor(plan: Case, options: CaseOptions) {
+    const { testbed, id, background, delayMs } = options;
     this.#options = options;
     this.#deadlineMs = options.hangMs;
     this.#scheduler = new Scheduler({
-      switches,
-      stallMs,
+      ...plan,
+      ...options,
       checkLockWait: async (statement) => {
         const isWaiting = await testbed.waitsForLock(statement);
         if (isWaiting) this.#trace.annotate(statement, 'waited for a lock');
         return isWaiting;
       },
-      onStall: () => (this.#deadlineMs += stallMs / 2),
+      onStall: (lostMs) => (this.#deadlineMs += lostMs),
     });
     this.#trace = new Trace({
       testbed,
-      faults,
+      faults: plan.faults,
       background,
       delayMs,
-      positions: new Positions(ids, testbed.getRole),
+      positions: new Positions(id, testbed.getRole),
       scheduler: this.#scheduler,
       onFaultWork: (work) => this.#track(work),
+      onStatement: (position) => this.#noteProgress(position),
     });
   }
 
   async run(): Promise<CaseRun> {
     const { testbed, signal } = this.#options;
-    const inherited = this.#listTransactions().map(({ id }) => id);
+    const inherited = testbed.listTransactions().map(({ id }) => id);
     testbed.proxies.intercept(this.#trace);
     const driven = this.#scheduler.drive();
     const watched = this.#watchExits();
@@ -126,6 +133,7 @@ class Execution implements Disposable {
       cleanUpProblem ??
       (await testbed.watch.takeLogs()).problem;
     return {
+      id: this.#options.id,
       problem,
       passesNow: () => this.#repeatCheck(),
       isReached: this.#trace.hasInjectedAll && this.#scheduler.hasMadeAllSwitches,
@@ -133,6 +141,9 @@ class Execution implements Disposable {
       outcomes: this.#outcomes,
       steps,
       sites: this.#trace.sites,
+      isTruncated: this.#trace.isTruncated,
+      switches: this.#scheduler.madeSwitches,
+      hasOverlap: this.#scheduler.hasOverlap,
       alternatives: this.#scheduler.alternatives,
       durationMs: this.#durationMs,
       longestSilenceMs: this.#trace.longestSilenceMs,
@@ -146,21 +157,20 @@ class Execution implements Disposable {
   }
 
   async #runScenario(): Promise<Problem | undefined> {
-    const { scenario, ids, testbed, timeoutMs, signal } = this.#options;
-    const context = createContext({
-      id: ids.current,
-      testbed,
-      timeoutMs,
+    const { scenario, signal } = this.#options;
+    const context: ContextOptions = {
+      ...this.#options,
+      requestCounts: new Map(),
       scheduler: this.#scheduler,
       clock: this.#clock,
       getSignal: () => this.#contextSignal,
-      onWarning: this.#options.onWarning,
+      runPhase: (phase, work) => this.#runPhase(phase, work),
       defer: (cleanUp) => void this.#cleanUps.unshift(cleanUp),
       onWait: (waitMs) => (this.#deadlineMs += waitMs),
-      onOutcome: (error) => this.#outcomes.push(error),
-    });
+      onOutcome: (error) => this.#scheduler.phase ?? this.#outcomes.push(error),
+    };
     const startMs = performance.now();
-    const running = this.#callUser(() => scenario(context));
+    const running = this.#callUser(() => callScenario(scenario, context));
     const getDeadlineMs = (): number => (signal?.aborted === true ? 0 : this.#deadlineMs);
     const hasEnded = await this.#clock.endsBefore(running, getDeadlineMs);
     this.#durationMs = performance.now() - startMs;
@@ -177,6 +187,37 @@ class Execution implements Disposable {
     return { kind: 'hang', message, log: [] };
   }
 
+  /** A run that is still sending its usual statements is slow, but does not hang. */
+  #noteProgress(position: Position | undefined): void {
+    const { usualCounts, timeoutMs } = this.#options;
+    const { elapsedMs } = this.#clock;
+    const isProgress =
+      position === undefined
+        ? elapsedMs < maxPhaseMs
+        : position.occurrence <= (usualCounts.get(position.label) ?? 1);
+    if (isProgress) this.#deadlineMs = Math.max(this.#deadlineMs, elapsedMs + timeoutMs);
+  }
+
+  /** Work that follows a response belongs to the part of the scenario that caused it. */
+  async #runPhase<Result>(phase: Phase, work: () => Result | Promise<Result>): Promise<Result> {
+    if (typeof work !== 'function') {
+      throw new UsageError(`expected a function, as in ${phase}(() => web.request('GET /'))`);
+    }
+    if (phase === 'check') await this.#waitUntilQuiet();
+    return this.#scheduler.runPhase(phase, async () => {
+      const result = await work();
+      await this.#waitUntilQuiet();
+      return result;
+    });
+  }
+
+  async #waitUntilQuiet(): Promise<void> {
+    const endMs = performance.now() + maxTrailingMs;
+    while (performance.now() < Math.min(endMs, this.#trace.lastActivityMs + quietMs))
+      await sleep(pollMs);
+    await Promise.allSettled(this.#faultWork);
+  }
+
   async #repeatCheck(): Promise<boolean> {
     using clock = new CaseClock();
     const end = new AbortController();
@@ -189,15 +230,12 @@ class Execution implements Disposable {
 
   /** Waits until the application is idle. Reports a transaction that stays open without a statement. */
   async #settle(inherited: readonly number[]): Promise<Problem | undefined> {
-    const { testbed, timeoutMs } = this.#options;
+    const { testbed, timeoutMs, isUsuallyOpen } = this.#options;
     this.#scheduler.release();
-    const endMs = performance.now() + maxTrailingMs;
-    while (performance.now() < Math.min(endMs, this.#trace.lastActivityMs + quietMs))
-      await sleep(pollMs);
-    await Promise.allSettled(this.#faultWork);
+    await this.#waitUntilQuiet();
     // A busy worker always has some transaction, so only those that are open now must end.
     const sinceMs = performance.now();
-    let open = this.#listTransactions().filter(({ id }) => !inherited.includes(id));
+    let open = testbed.listTransactions().filter(({ id }) => !inherited.includes(id));
     const deadlineMs = this.#clock.elapsedMs + timeoutMs;
     while (open[0] !== undefined) {
       const { id, caller, callee } = open[0];
@@ -208,17 +246,17 @@ class Execution implements Disposable {
         return { kind: 'open-transaction', message, log: [] };
       }
       await sleep(pollMs);
-      const current = this.#listTransactions().map((each) => each.id);
-      open = open.filter(
-        (each) => current.includes(each.id) && !this.#trace.wasIdleSince(each.id, sinceMs),
-      );
+      const suspects = open.map((each) => each.id);
+      open = testbed
+        .listTransactions()
+        .filter((each) => suspects.includes(each.id) && !this.#trace.wasIdleSince(each.id, sinceMs))
+        .filter(
+          (each) =>
+            this.#trace.uncommitted.has(each.id) ||
+            !isUsuallyOpen(each, this.#trace.findLast(each.id)),
+        );
     }
     return undefined;
-  }
-
-  #listTransactions(): readonly StatementConnection[] {
-    const busy = this.#options.testbed.proxies.listBusyConnections();
-    return busy.filter(({ transaction }) => transaction !== 'idle');
   }
 
   async #finish(): Promise<void> {

@@ -1,14 +1,16 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Failure, Problem } from '../reports/exploration/exploration.ts';
 import { type Case, formatPin, inOrder, withoutFaults } from './cases.ts';
-import { type CaseIds, Positions, mentionsId } from './positions.ts';
+import { listObservedOrder } from './conflicts.ts';
+import { getFaultGroup } from './faults.ts';
+import { IdleBehavior } from './idle-behavior.ts';
 import { type CaseOptions, type CaseRun, runCase } from './run-case.ts';
 
 export interface RunnerOptions extends Pick<
   CaseOptions,
   'testbed' | 'scenario' | 'timeoutMs' | 'delayMs' | 'signal'
 > {
-  readonly nextIds: () => CaseIds;
+  readonly nextId: () => number;
+  readonly onProgress: (message: string) => void;
 }
 
 /** A case's run, and its failure if it could not be explained away. */
@@ -17,9 +19,6 @@ export interface Attempt {
   readonly failure?: Failure;
 }
 
-const shortListenMs = 200;
-/** Many workers poll once per second. */
-const longListenMs = 1100;
 /** A worker counts as ready before it has loaded, and the first request fills pools and caches. */
 const minColdTimeoutMs = 15_000;
 const minStallMs = 200;
@@ -39,32 +38,55 @@ export class Runner {
   isBroken = false;
   /** How the scenario runs without faults: in order, once its requests are known to race. */
   control: Case = withoutFaults;
-  /** The labels of the statements that have been seen while no scenario ran. */
-  readonly background = new Set<string>();
+  /** The order of the conflicting statements in a run that failed although dtest did nothing. */
+  #observedRace: readonly string[] | undefined;
+  /** Whether an interleaving waits long for a silent request, so that the machine's speed does not matter. */
+  isPatient = true;
+  /** The sites of the run before the baseline. */
+  warmUpSites: CaseRun['sites'] = [];
+  readonly #idle: IdleBehavior;
+  readonly #fixtures = new Map<number, unknown>();
+  readonly #usualCounts = new Map<string, number>();
   readonly #options: RunnerOptions;
   readonly #uncaught: unknown[] = [];
   /** The cases since all processes were last started. */
   #history: Case[] = [];
   #usual: Pick<CaseRun, 'durationMs' | 'longestSilenceMs' | 'concurrency'> | undefined;
-  #ids: CaseIds = { first: 0, current: 0 };
   /** How long the first run on new processes took. */
   #coldMs = 0;
 
   constructor(options: RunnerOptions) {
     this.#options = options;
+    this.#idle = new IdleBehavior(options.testbed);
   }
 
   /** Runs the scenario twice without faults: to fill pools and caches, and to record it. */
   async runBaseline(): Promise<CaseRun> {
-    const warmUp = await this.#run(this.control);
+    const warmUp = await this.#learn();
     if (warmUp.problem !== undefined) return warmUp;
-    this.#usual = warmUp;
-    this.#coldMs = warmUp.durationMs;
-    const baseline = await this.#run(this.control);
-    this.#usual = baseline;
-    const mayPoll = baseline.sites.some(({ mayBePoll }) => mayBePoll);
-    await this.#listen(mayPoll ? longListenMs : shortListenMs);
-    return baseline;
+    this.warmUpSites = warmUp.sites;
+    this.#coldMs = Math.max(this.#coldMs, warmUp.durationMs);
+    const baseline = await this.#learn();
+    if (baseline.problem !== undefined) return baseline;
+    for (const warning of await this.#idle.listen(baseline)) this.warnings.add(warning);
+    return { ...baseline, concurrency: Math.max(baseline.concurrency, warmUp.concurrency) };
+  }
+
+  /** Estimates how long a case takes. */
+  estimateMs({ faults }: Case): number {
+    const { testbed, delayMs } = this.#options;
+    const groups = faults.map(({ kind }) => getFaultGroup(kind));
+    const restartMs = groups.includes('kill') ? testbed.startMs + this.#coldMs : 0;
+    return (this.#usual?.durationMs ?? 0) + restartMs + (groups.includes('delay') ? delayMs : 0);
+  }
+
+  /** Follows the order of a race that occurred by itself, and returns the case that repeats it. */
+  async takeObservedRace(): Promise<Case | undefined> {
+    const observed = this.#observedRace;
+    this.#observedRace = undefined;
+    if (observed === undefined) return undefined;
+    const { switches } = await this.#run({ ...inOrder, observed });
+    return { faults: [], switches };
   }
 
   /** Runs a case. If it fails, finds out whether it, an earlier case or neither is the cause. */
@@ -82,7 +104,7 @@ export class Runner {
     const failure = { ...problem, pin, steps: run.steps };
     if (problem.kind === 'error' && isFaulted) {
       const doubt =
-        'A call may fail under a fault. Catch its error, and assert what must hold afterwards.';
+        'A call may fail under a fault. Catch its error and assert what must hold afterwards, or move it into `prepare` or `check`.';
       return { run, failure: { ...failure, doubt } };
     }
     // A crash needs no repetition to count, only to find its case.
@@ -91,17 +113,20 @@ export class Runner {
     const isTimed = timedProblems.includes(problem.kind);
     const earlier = this.#history.filter((each) => each !== plan);
     const sinceKill = earlier.slice(Math.max(0, earlier.findLastIndex(killsProcess)));
+    const hasSurvivors =
+      earlier.length > sinceKill.length && this.#options.testbed.programs.length > 1;
     const suspects = [
       [plan],
       ...(earlier.length > 0 ? [earlier.slice(-1)] : []),
       ...(isFaulted && !isTimed ? Array.from({ length: maxRepeats - 1 }, () => [plan]) : []),
       ...(sinceKill.length > 0 ? [[...sinceKill, plan]] : []),
       // The processes that were not killed have kept their state.
-      ...(earlier.length > sinceKill.length ? [[...earlier, plan]] : []),
+      ...(hasSurvivors ? [[...earlier, plan]] : []),
     ];
     this.unconfirmed = addDoubt('The exploration ended before it could be repeated.');
     let repeated: Failure | undefined;
     for (const cases of suspects) {
+      this.#options.onProgress(`repeating a failure on new processes · ${problem.message}`);
       repeated = await this.#reproduce(cases.filter((each) => formatPin(each) !== ''));
       if (repeated !== undefined || this.isBroken) break;
     }
@@ -146,47 +171,51 @@ export class Runner {
     return undefined;
   }
 
+  async #learn(): Promise<CaseRun> {
+    const run = await this.#run(this.control);
+    if (run.problem === undefined) this.#usual = run;
+    else if (run.problem.kind === 'hang') return run;
+    for (const { label, occurrence, moment } of run.sites) {
+      if (moment === 'before') this.#usualCounts.set(label, occurrence);
+    }
+    return run;
+  }
+
   async #run(plan: Case): Promise<CaseRun> {
-    const { testbed, nextIds } = this.#options;
+    const { testbed, nextId } = this.#options;
     if (testbed.needsReset) {
       this.#history = [];
       await testbed.reset();
     }
-    this.#ids = nextIds();
     const timeoutMs = Math.max(this.#options.timeoutMs, testbed.isCold ? minColdTimeoutMs : 0);
     testbed.isCold = false;
     const isKill = killsProcess(plan);
     // In an interleaving, requests that would overlap run one after the other.
     const turns = plan.switches === undefined ? 1 : Math.max(1, this.#usual?.concurrency ?? 1);
     const usualMs = turns * (this.#usual?.durationMs ?? timeoutMs) + (isKill ? this.#coldMs : 0);
-    const usualStallMs = minStallMs + 1.5 * (this.#usual?.longestSilenceMs ?? minStallMs);
+    const stallMs = minStallMs + 1.5 * (this.#usual?.longestSilenceMs ?? minStallMs);
     const run = await runCase(plan, {
       ...this.#options,
       timeoutMs,
-      ids: this.#ids,
-      background: this.background,
+      id: nextId(),
+      fixtures: this.#fixtures,
+      usualCounts: this.#usualCounts,
+      background: this.#idle.labels,
+      isUsuallyOpen: (connection, last) => this.#idle.isUsuallyOpen(connection, last),
       uncaught: this.#uncaught,
       onWarning: (message) => this.warnings.add(message),
       hangMs: usualMs + timeoutMs,
-      // The run in order is the reference, so a slow request must not let another overtake it.
-      stallMs: Math.max(usualStallMs, plan.switches?.length === 0 ? timeoutMs / 2 : 0),
+      stallMs,
+      firstStallMs: stallMs + (this.isPatient || this.unconfirmed ? timeoutMs / 2 : 0),
     });
-    testbed.needsReset = run.problem !== undefined;
+    const { kind } = run.problem ?? {};
+    const mayBeRace = kind !== undefined && plan === withoutFaults && run.concurrency > 1;
+    if (mayBeRace) this.#observedRace = listObservedOrder(run);
+    // A restart is expensive, and these say nothing against the processes.
+    const isHarmless = kind === 'error' || (kind === 'assertion' && mayBeRace);
+    testbed.needsReset = isHarmless ? testbed.listTransactions().length > 0 : kind !== undefined;
     if (plan.faults.length > 0) this.#history.push(plan);
     return run;
-  }
-
-  /** Learns which statements the application sends while no scenario runs. */
-  async #listen(durationMs: number): Promise<void> {
-    const positions = new Positions(this.#ids, this.#options.testbed.getRole);
-    const learn = ({ label }: { readonly label: string }): undefined => {
-      if (!mentionsId(label)) this.background.add(label);
-    };
-    this.#options.testbed.proxies.intercept({
-      before: (statement) => learn(positions.countBefore(statement)),
-      after: (statement, reply) => learn(positions.countAfter(statement, reply)),
-    });
-    await sleep(durationMs);
   }
 }
 

@@ -1,3 +1,4 @@
+import type { IncomingHttpHeaders } from 'node:http';
 import type { Json } from '../core/json.ts';
 import type { RoleEndpoint } from '../systems/custom/peer.ts';
 
@@ -28,6 +29,15 @@ export interface ScenarioTools {
   readonly concurrently: <Result>(
     ...requests: readonly (() => Promise<Result>)[]
   ) => Promise<PromiseSettledResult<Result>[]>;
+  /** Runs the preparation of a case without faults or interleavings, and resolves with its result. */
+  readonly prepare: <Result>(work: () => Result | Promise<Result>) => Promise<Result>;
+  /**
+   * Like `prepare`, but only in the first run of the scenario. Later runs get the same result, so they
+   * must call `once` in the same order.
+   */
+  readonly once: <Result>(work: () => Result | Promise<Result>) => Promise<Result>;
+  /** Waits until killed or paused processes are back, and runs final checks without faults. */
+  readonly check: <Result>(work: () => Result | Promise<Result>) => Promise<Result>;
   /** Registers a function that runs without faults after the case, for example to close a pool. */
   readonly defer: (cleanUp: () => unknown) => void;
 }
@@ -45,7 +55,11 @@ export interface ScenarioRole extends RoleEndpoint {
       readonly retries?: number;
     },
   ) => Promise<ScenarioResponse>;
-  /** Runs SQL on a `postgres()` role without faults, and resolves with the rows. */
+  /** Creates a client that keeps cookies, and adds these headers to each request. */
+  readonly session: (options?: {
+    readonly headers?: ScenarioSession['headers'];
+  }) => ScenarioSession;
+  /** Runs SQL on a `postgres()` or `mysql()` role without faults, and resolves with the rows. */
   readonly query: <Row = Record<string, unknown>>(
     sql: string,
     parameters?: readonly unknown[],
@@ -54,11 +68,21 @@ export interface ScenarioRole extends RoleEndpoint {
   readonly command: (name: string, ...args: readonly (string | number)[]) => Promise<unknown>;
 }
 
+/** One user of an application. It stays usable in later cases. */
+export interface ScenarioSession extends Pick<ScenarioRole, 'request'> {
+  /** Sent with each request. Add a token here after a login. */
+  readonly headers: Record<string, string | number>;
+  /** The values that responses have set, by name. */
+  readonly cookies: Map<string, string>;
+}
+
 export interface ScenarioResponse {
   /** Whether the status is 2xx. If not, the request may still have taken effect. */
   readonly ok: boolean;
   /** 0 if there was no response. */
   readonly status: number;
+  /** By name in lower case. */
+  readonly headers: Readonly<IncomingHttpHeaders>;
   /** The parsed JSON, or else the text. Without a response, the error. */
   readonly body: Json;
 }

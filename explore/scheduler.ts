@@ -7,66 +7,99 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { UsageError } from '../core/failure.ts';
 import { type Statement, clientCaller } from '../core/statement.ts';
-import type { Switch } from './cases.ts';
+import type { Phase } from '../reports/exploration/exploration.ts';
+import type { Case, Switch } from './cases.ts';
 import { formatPosition } from './positions.ts';
 
 /** A point at which another request could have run. */
 export interface Alternative extends Switch {
   /** Whether it interrupts a request that could continue. */
   readonly isPreemption: boolean;
+  /** The request that has to wait, its next step, and the statement of that step. */
+  readonly from: RequestIdentity;
+  readonly position: string;
+  readonly statement: Statement | undefined;
 }
 
-export interface SchedulerOptions {
-  /** Undefined lets the requests run freely. */
-  readonly switches: readonly Switch[] | undefined;
+export interface SchedulerOptions extends Pick<Case, 'switches' | 'observed'> {
   /** After this long without a statement, a request is assumed to wait for another. */
   readonly stallMs: number;
+  /** Replaces `stallMs` the first time, so that a request that is merely slow is not overtaken. */
+  readonly firstStallMs: number;
+  /** How often the run without faults sent each label. */
+  readonly usualCounts: ReadonlyMap<string, number>;
   /** Queries whether a statement waits for a lock, and records it in the trace. */
   readonly checkLockWait: (statement: Statement) => Promise<boolean>;
-  readonly onStall: () => void;
+  /** Called with the time that the case must not be blamed for. */
+  readonly onStall: (lostMs: number) => void;
 }
 
-interface Request {
+export interface RequestIdentity {
   readonly number: number;
+  /** The number of the first of the requests that are in progress together. */
+  readonly group: number;
+  isConcurrent: boolean;
+}
+
+interface Request extends RequestIdentity {
   readonly gates: Gate[];
   /** Its statements that a database is executing. */
   readonly sent: Set<Statement>;
   readonly counts: Map<string, number>;
   waitsForLock: boolean;
+  hasStalled: boolean;
   isDone: boolean;
 }
 
 /** Something that a request will do when it is next released. */
 interface Gate {
   readonly label: string;
-  readonly step: string;
+  readonly position: string;
+  readonly statement: Statement | undefined;
   readonly open: () => void;
 }
 
 const lockPollMs = 5;
-/** A request that repeats a statement this often may be polling for what another one holds. */
-const maxRepeatsPerTurn = 4;
+/** A request that repeats a statement this much more often than usual polls for what another one holds. */
+const maxExtraRepeats = 4;
+/** Requests that a client starts together reach the proxy within this time. */
+const arrivalMs = 20;
+
+/** Whether a statement is an HTTP request of the scenario itself. */
+export function isOwnRequest({ protocol, caller }: Statement): boolean {
+  return protocol === 'http' && caller === clientCaller;
+}
 
 const enclosingRequest = new AsyncLocalStorage<Request>();
 
 export class Scheduler {
   /** The alternatives after the last switch, in order. */
   readonly alternatives: Alternative[] = [];
+  readonly madeSwitches: Alternative[] = [];
+  /** Whether a request has sent a statement while one of another request was held. */
+  hasOverlap = false;
   /** The most requests that were in progress at the same time. */
   concurrency = 0;
   readonly #options: SchedulerOptions;
   readonly #switches: Switch[];
+  readonly #observed: string[];
+  readonly #phases: Phase[] = [];
+  /** The requests of the scenario's own client, which are known only from the proxy. */
+  readonly #adopted = new Map<Statement, Request>();
   readonly #requests: Request[] = [];
   readonly #ownersByConnection = new Map<number, Request | undefined>();
   #current: Request | undefined;
   #labelsInTurn: string[] = [];
   #change = Promise.withResolvers<true>();
   #isControlling: boolean;
+  #arrivals: Promise<void> | undefined;
 
   constructor(options: SchedulerOptions) {
     this.#options = options;
     this.#switches = [...(options.switches ?? [])];
+    this.#observed = [...(options.observed ?? [])];
     this.#isControlling = options.switches !== undefined;
   }
 
@@ -74,49 +107,62 @@ export class Scheduler {
     return this.#switches.length === 0;
   }
 
+  /** Undefined in the part of the scenario that is explored. */
+  get phase(): Phase | undefined {
+    return this.#phases[0];
+  }
+
+  /** Runs work whose requests are neither numbered nor held. */
+  async runPhase<Result>(phase: Phase, work: () => Promise<Result>): Promise<Result> {
+    if (enclosingRequest.getStore()?.isDone === false) {
+      throw new UsageError(`expected \`${phase}\` before or after \`concurrently\`, got it inside`);
+    }
+    this.#phases.push(phase);
+    return await work().finally(() => this.#phases.pop());
+  }
+
   /** Runs work as one request, unless it is already part of one. */
   async runRequest<Result>(work: () => Result | Promise<Result>): Promise<Result> {
-    if (enclosingRequest.getStore()?.isDone === false) return work();
-    const request: Request = {
-      number: this.#requests.length + 1,
-      gates: [],
-      sent: new Set(),
-      counts: new Map(),
-      waitsForLock: false,
-      isDone: false,
-    };
-    this.#requests.push(request);
-    const running = this.#requests.filter(({ isDone }) => !isDone);
-    this.concurrency = Math.max(this.concurrency, running.length);
+    if (this.phase !== undefined || enclosingRequest.getStore()?.isDone === false) return work();
+    const request = this.#begin();
     await this.#hold(request, 'starts');
     try {
       return await enclosingRequest.run(request, work);
     } finally {
-      request.isDone = true;
-      for (const { open } of request.gates.splice(0)) open();
-      this.#notify();
+      this.#end(request);
     }
   }
 
-  /** Resolves when the statement may be sent, with the number of its request if it has one. */
+  /** Resolves when the statement may be sent, with its request if that is known. */
   async admit(
     statement: Statement,
     label: string,
     isBackground: boolean,
-  ): Promise<number | undefined> {
+  ): Promise<RequestIdentity | undefined> {
+    if (isOwnRequest(statement) && this.#listUnfinished().length === this.#adopted.size) {
+      return this.#adopt(statement);
+    }
     if (!this.#isControlling) return undefined;
     const owner = this.#findOwner(statement);
     this.#ownersByConnection.set(statement.connection, owner);
     if (owner === undefined || owner.isDone || isBackground) return undefined;
-    const isHttp = statement.protocol === 'http';
     // Holding a request's start has the same effect.
-    if (!isHttp || statement.caller !== clientCaller) await this.#hold(owner, `sends ${label}`);
-    if (!isHttp) owner.sent.add(statement);
-    return owner.number;
+    if (isOwnRequest(statement)) return owner;
+    this.hasOverlap ||= this.#requests.some((each) => each !== owner && each.gates[0]?.statement);
+    await this.#hold(owner, label, statement);
+    if (statement.protocol !== 'http') owner.sent.add(statement);
+    return owner;
   }
 
   /** Resolves when the reply may be delivered. A request that got its lock waits for its turn. */
   async complete(statement: Statement): Promise<void> {
+    const adopted = this.#adopted.get(statement);
+    if (adopted !== undefined) {
+      this.#adopted.delete(statement);
+      this.#end(adopted);
+      // Pins count such a request only if it overlaps with another.
+      if (!adopted.isConcurrent) this.#requests.pop();
+    }
     const owner = this.#requests.find(({ sent }) => sent.delete(statement));
     if (owner?.waitsForLock !== true) return;
     owner.waitsForLock = false;
@@ -128,6 +174,7 @@ export class Scheduler {
     while (this.#isControlling) {
       // Requests that start together must all be known before one is chosen.
       await nextTurn();
+      await this.#arrivals;
       // The last step may have released a lock.
       for (const request of this.#requests)
         if (request.waitsForLock) await this.#awaitStep(request);
@@ -140,6 +187,8 @@ export class Scheduler {
       this.#current = next;
       const gate = next.gates.shift();
       this.#labelsInTurn.push(gate?.label ?? '');
+      const observedAt = this.#observed.indexOf(gate?.label ?? '');
+      if (observedAt >= 0) this.#observed.splice(observedAt, 1);
       gate?.open();
       await this.#awaitStep(next);
     }
@@ -152,6 +201,45 @@ export class Scheduler {
     this.#notify();
   }
 
+  #listUnfinished(): readonly Request[] {
+    return this.#requests.filter(({ isDone }) => !isDone);
+  }
+
+  #begin(): Request {
+    const others = this.#listUnfinished();
+    const number = this.#requests.length + 1;
+    const request: Request = {
+      number,
+      group: others[0]?.group ?? number,
+      isConcurrent: others.length > 0,
+      gates: [],
+      sent: new Set(),
+      counts: new Map(),
+      waitsForLock: false,
+      hasStalled: false,
+      isDone: false,
+    };
+    for (const other of others) other.isConcurrent = true;
+    this.#requests.push(request);
+    this.concurrency = Math.max(this.concurrency, others.length + 1);
+    return request;
+  }
+
+  #end(request: Request): void {
+    request.isDone = true;
+    for (const { open } of request.gates.splice(0)) open();
+    this.#notify();
+  }
+
+  async #adopt(statement: Statement): Promise<Request | undefined> {
+    const request = this.#begin();
+    this.#adopted.set(statement, request);
+    if (!this.#isControlling) return undefined;
+    this.#arrivals = sleep(arrivalMs);
+    await this.#hold(request, 'starts');
+    return request;
+  }
+
   #findOwner({ transaction, connection }: Statement): Request | undefined {
     if (transaction !== 'idle') return this.#ownersByConnection.get(connection);
     const isRunning = ({ isDone, gates, sent }: Request): boolean =>
@@ -161,13 +249,13 @@ export class Scheduler {
     return this.#requests.find(isRunning) ?? current;
   }
 
-  #hold(request: Request, label: string): Promise<void> {
+  #hold(request: Request, label: string, statement?: Statement): Promise<void> {
     if (!this.#isControlling) return Promise.resolve();
     const occurrence = (request.counts.get(label) ?? 0) + 1;
     request.counts.set(label, occurrence);
-    const step = `${request.number} ${formatPosition(label, occurrence)}`;
+    const position = formatPosition(statement ? `sends ${label}` : label, occurrence);
     return new Promise((open) => {
-      request.gates.push({ label, step, open });
+      request.gates.push({ label, position, statement, open });
       this.#notify();
     });
   }
@@ -175,27 +263,36 @@ export class Scheduler {
   /** By default the current request continues, and otherwise the next one that can. */
   #choose(): Request | undefined {
     const current = this.#current;
-    const repeats = this.#labelsInTurn.filter((label) => label === current?.gates[0]?.label);
-    const first = (current?.number ?? 1) - (repeats.length < maxRepeatsPerTurn ? 1 : 0);
+    const label = current?.gates[0]?.label ?? '';
+    const repeats = this.#labelsInTurn.filter((each) => each === label).length;
+    const isPolling = repeats >= (this.#options.usualCounts.get(label) ?? 0) + maxExtraRepeats;
+    const first = (current?.number ?? 1) - (isPolling ? 0 : 1);
     const rotated = [...this.#requests.slice(first), ...this.#requests.slice(0, first)];
     const [usual, ...others] = rotated.filter(({ gates }) => gates.length > 0);
-    const before = usual?.gates[0]?.step;
-    if (before === undefined) return undefined;
+    if (usual?.gates[0] === undefined) return undefined;
+    const { position, statement } = usual.gates[0];
+    const before = `${usual.number} ${position}`;
+    const choice = { before, position, statement, from: usual, isPreemption: usual === current };
     const [due] = this.#switches;
-    if (due === undefined) {
-      const isPreemption = usual === current;
-      for (const { number } of others)
-        this.alternatives.push({ request: number, before, isPreemption });
-      return usual;
+    // A step that is not in the observed order may be taken at any time.
+    const getTurn = ({ gates }: Request): number =>
+      Math.max(0, this.#observed.indexOf(gates[0]?.label ?? ''));
+    const wanted =
+      due === undefined
+        ? [usual, ...others].sort((one, other) => getTurn(one) - getTurn(other))[0]
+        : others.find(({ number }) => due.before === before && due.request === number);
+    if (wanted === usual) {
+      for (const { number } of others) this.alternatives.push({ ...choice, request: number });
+    } else if (wanted !== undefined) {
+      this.#switches.shift();
+      this.madeSwitches.push({ ...choice, request: wanted.number });
     }
-    const wanted = others.find(({ number }) => due.before === before && due.request === number);
-    if (wanted !== undefined) this.#switches.shift();
     return wanted ?? usual;
   }
 
   async #awaitStep(request: Request): Promise<void> {
-    const { stallMs, checkLockWait, onStall } = this.#options;
-    const endMs = performance.now() + stallMs;
+    const { stallMs, firstStallMs, checkLockWait, onStall } = this.#options;
+    const endMs = performance.now() + (request.hasStalled ? stallMs : firstStallMs);
     const isOver = (): boolean =>
       request.isDone || request.gates.length > 0 || !this.#isControlling;
     while (!isOver()) {
@@ -207,7 +304,9 @@ export class Scheduler {
       }
       if (performance.now() < endMs || isOver()) continue;
       if (this.#requests.some(({ gates }) => gates.length > 0)) {
-        onStall();
+        // Requests that stall again and again must still reach the deadline.
+        onStall(request.hasStalled ? stallMs / 2 : firstStallMs);
+        request.hasStalled = true;
         return;
       }
       if (request.waitsForLock) return;

@@ -1,9 +1,13 @@
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Statement } from '../core/statement.ts';
+import { Agenda } from './agenda.ts';
 import { type Switch, formatPin, parsePin } from './cases.ts';
 import { Positions } from './positions.ts';
 import { Interleavings } from './queues.ts';
+import type { CaseRun } from './run-case.ts';
 import { Scheduler } from './scheduler.ts';
+import type { Site } from './trace.ts';
 
 function createStatement(text: string, fields: Partial<Statement> = {}): Statement {
   return {
@@ -23,21 +27,30 @@ function createStatement(text: string, fields: Partial<Statement> = {}): Stateme
   };
 }
 
-/** Runs requests of the given numbers of statements, and returns who sent each statement. */
-async function interleave(lengths: readonly number[], switches: readonly Switch[] | undefined) {
+/** Runs requests that have a letter for each statement, and returns who sent each statement. */
+async function interleave(programs: readonly string[], switches: readonly Switch[] = []) {
   const scheduler = new Scheduler({
     switches,
     stallMs: 60_000,
+    firstStallMs: 60_000,
+    usualCounts: new Map(),
     checkLockWait: () => Promise.resolve(false),
     onStall: () => undefined,
   });
   const driven = scheduler.drive();
   let order = '';
-  const requests = lengths.map((length, at) =>
+  const sites: Partial<Site>[] = [];
+  const requests = programs.map((program, at) =>
     scheduler.runRequest(async () => {
-      for (let step = 0; step < length; step++) {
-        const statement = createStatement('SELECT');
-        expect(await scheduler.admit(statement, `step ${step}`, false)).toBe(at + 1);
+      for (const [step, letter] of program.split('').entries()) {
+        const reads = [letter.toLowerCase()];
+        const writes = reads.includes(letter) ? [] : reads;
+        const access = { verb: '', target: '', condition: '', reads, writes, locks: [] };
+        const statement = createStatement(letter, { access });
+        const label = `${letter} ${step}`;
+        const request = await scheduler.admit(statement, label, false);
+        expect(request?.number).toBe(at + 1);
+        sites.push({ request, statement, label, moment: 'before' });
         order += String(at + 1);
         await scheduler.complete(statement);
       }
@@ -47,7 +60,7 @@ async function interleave(lengths: readonly number[], switches: readonly Switch[
   scheduler.release();
   await driven;
   expect(scheduler.hasMadeAllSwitches).toBe(true);
-  return { order, alternatives: scheduler.alternatives };
+  return { order, sites, switches: scheduler.madeSwitches, alternatives: scheduler.alternatives };
 }
 
 /** The reference: all merges of the requests, each with its number of preemptions. */
@@ -69,15 +82,16 @@ describe('interleavings', () => {
   ])(
     'of $lengths statements are all those with up to $bound preemptions',
     async ({ lengths, bound }) => {
-      const queue = new Interleavings(bound);
+      const queue = new Interleavings(bound, () => true);
+      queue.add([]);
       const found = new Set<string>();
       for (let next = queue.take(); next !== undefined; next = queue.take()) {
         const { order, alternatives } = await interleave(
-          lengths,
+          lengths.map((length) => 'a'.repeat(length)),
           parsePin(formatPin(next))[0]?.switches,
         );
         found.add(order);
-        queue.extend(alternatives);
+        for (const each of alternatives) queue.add([...next.switches, each]);
       }
       const expected = new Map(
         listMerges(lengths).filter(([, preemptions]) => preemptions <= bound),
@@ -89,8 +103,59 @@ describe('interleavings', () => {
   );
 });
 
+describe('the essential interleavings', () => {
+  /** Each letter of a request is a statement: `a` reads the table a, and `A` writes it. */
+  async function listEssentialOrders(requests: readonly string[]): Promise<readonly string[]> {
+    const agenda = new Agenda({ faults: [], pairs: false, preemptions: 1 });
+    agenda.plan([], [], 2);
+    const orders: string[] = [];
+    for (let [plan] = agenda.listEssential(); plan; [plan] = agenda.listEssential()) {
+      const { order, ...run } = await interleave(requests, plan.switches);
+      orders.push(order);
+      agenda.record(plan, { ...run, id: 1, concurrency: 2, isReached: true } as unknown as CaseRun);
+    }
+    return orders;
+  }
+
+  /** Two orders are equivalent if they agree on every pair of conflicting statements. */
+  function classify([first = '', second = '']: readonly string[], order: string): string {
+    const [ones = [], twos = []] = [/1/g, /2/g].map((each) => [...order.matchAll(each)]);
+    const isConflict = (pair: string) => /(.)\1/i.test(pair) && /[A-Z]/.test(pair);
+    return ones
+      .map((one, at) =>
+        twos.map((two, to) => isConflict(`${first[at]}${second[to]}`) && one.index < two.index),
+      )
+      .join();
+  }
+
+  it('have an equivalent of every order with one preemption', async () => {
+    const request = fc.stringMatching(/^[abcAB]{1,4}$/);
+    const pairs = fc.uniqueArray(request, { minLength: 2, maxLength: 2 });
+    await fc.assert(
+      fc.asyncProperty(pairs, async (requests) => {
+        const all = listMerges(requests.map(({ length }) => length)).filter(
+          ([, cost]) => cost <= 1,
+        );
+        const essential = await listEssentialOrders(requests);
+        expect(new Set(essential.map((order) => classify(requests, order)))).toEqual(
+          new Set(all.map(([order]) => classify(requests, order))),
+        );
+      }),
+    );
+  });
+
+  it('leave out mirror images, and statements that commute', async () => {
+    expect(await listEssentialOrders(['baA', 'baA'])).toEqual([
+      '111222',
+      '222111',
+      '112221',
+      '122211',
+    ]);
+  });
+});
+
 describe('a position', () => {
-  const create = () => new Positions({ first: 1000, current: 1002 }, (node) => node);
+  const create = () => new Positions(1002, (node) => node);
 
   it.for([0, 1, 7])('is the same after %i empty polls', (polls) => {
     const positions = create();
@@ -102,7 +167,7 @@ describe('a position', () => {
         rows,
         transaction: 'open',
       }).name,
-      positions.countAfter(createStatement('COMMIT'), {
+      positions.countAfter(createStatement('COMMIT', { transaction: 'open' }), {
         hasChanged: false,
         isCommitPoint: false,
         summary: '',
@@ -116,11 +181,12 @@ describe('a position', () => {
     ]);
   });
 
-  it('is not given to the late work of an earlier case', () => {
-    const late = ['1001', '1002', '999'].map((id) =>
-      create().isLate(createStatement('SELECT', { parameters: [id] })),
+  it('is not moved by the late work of an earlier case', () => {
+    const positions = create();
+    const names = ['1001', '1002'].map(
+      (id) => positions.countBefore(createStatement('SELECT', { parameters: [id] })).name,
     );
-    expect(late).toEqual([true, false, false]);
+    expect(names).toEqual(['web>db SELECT', 'web>db SELECT for id']);
   });
 
   it('fits into single quotes and a pin, and still tells long statements apart', () => {

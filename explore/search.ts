@@ -1,50 +1,40 @@
 import { decide } from '../core/decision.ts';
 import { messageOf } from '../core/failure.ts';
 import type { CaseResult, Failure, ScenarioResult } from '../reports/exploration/exploration.ts';
-import { plural } from '../reports/format.ts';
+import { formatCoverage, formatKinds } from '../reports/exploration/steps.ts';
+import { formatRoughDuration, plural } from '../reports/format.ts';
 import { formatDuration } from '../api/durations.ts';
+import { Agenda, type AgendaOptions } from './agenda.ts';
+import { describeBaseline } from './baseline.ts';
 import { type Case, formatPin, inOrder } from './cases.ts';
-import { type BaselineFacts, baselineConditions, scenarioConditions } from './conditions.ts';
-import type { FaultKind } from './faults.ts';
-import { Interleavings, listFaultCases } from './queues.ts';
+import { baselineConditions, scenarioConditions } from './conditions.ts';
 import type { CaseRun } from './run-case.ts';
 import { Runner, type RunnerOptions } from './runner.ts';
 
-export interface SearchOptions extends RunnerOptions {
+export interface SearchOptions extends RunnerOptions, AgendaOptions {
   readonly name: string;
-  readonly faults: readonly FaultKind[];
-  readonly pairs: boolean;
-  readonly preemptions: number;
   /** If there are any, no other case runs. */
   readonly pins: readonly Case[];
-  readonly budget: Budget;
+  /** No case starts after it. Without it, every essential case runs. */
+  readonly timeMs: number | undefined;
   readonly maxFailures: number;
-  readonly onProgress: (message: string) => void;
 }
 
-/** No case starts after `timeMs`, except to reach `minCases` faults and as many interleavings. */
-interface Budget {
-  readonly timeMs: number;
-  readonly minCases: number;
-}
-
-/** The most promising cases run however slow the machine is. */
-export const defaultBudget: Budget = { timeMs: 10_000, minCases: 8 };
-
-/** The simplest interleavings come first, so that a race is not blamed on a fault. */
-const earlyInterleavingShare = 0.15;
+/** For the cases that are not essential. */
+const defaultTimeMs = 10_000;
+/** Interleavings come first, so that a race is not blamed on a fault, but they leave time for faults. */
+const interleavingShare = 0.4;
 const maxInconclusive = 3;
 
 /** Chooses and runs the cases of one scenario, and derives its verdict. */
 export class Search {
   readonly #options: SearchOptions;
   readonly #runner: Runner;
+  readonly #agenda: Agenda;
   #startMs = performance.now();
   readonly #cases: CaseResult[] = [];
   readonly #failures: Failure[] = [];
   #baseline: CaseRun | undefined;
-  #faultCases: Case[] = [];
-  #interleavings: Interleavings | undefined;
   #hasRace = false;
   #hasInjectedFault = false;
   #harnessError: string | undefined;
@@ -52,6 +42,7 @@ export class Search {
   constructor(options: SearchOptions) {
     this.#options = options;
     this.#runner = new Runner(options);
+    this.#agenda = new Agenda(options);
   }
 
   /** `error` is what ended the search, if the harness failed or the scenario misused it. */
@@ -83,8 +74,11 @@ export class Search {
     const { name, testbed, signal, pins, faults } = this.#options;
     const logs = await testbed.scenarioWatch.takeLogs();
     const exits = await testbed.scenarioWatch.takeExits();
-    const leftOut = this.#countLeftOut();
+    const leftOut = countByKind(this.#agenda.listAll());
+    const baseline = describeBaseline(this.#baseline, testbed);
+    const unreached = this.#agenda.listUnreached();
     const coverage = {
+      ...(pins.length === 0 && { coverage: this.#agenda.measureCoverage() }),
       cases: this.#cases,
       leftOut,
       ...(Object.keys(leftOut).length > 0 && { leftOutBecause: this.#explainLeftOut() }),
@@ -93,7 +87,7 @@ export class Search {
       ),
     };
     const { valid, unmet } = decide(scenarioConditions, {
-      ...this.#describeBaseline(),
+      ...baseline,
       ...coverage,
       crash: exits.find(({ problem }) => problem !== undefined)?.problem,
       logs,
@@ -102,48 +96,67 @@ export class Search {
       isPinned: pins.length > 0,
       wantsFaults: faults.length > 0 && pins.length === 0,
       hasInjectedFault: this.#hasInjectedFault,
+      isSerialized: this.#agenda.isSerialized,
+      unreached: unreached.flatMap(({ plan, point }) => (point.isRequired ? formatPin(plan) : [])),
     });
     return {
       name,
       valid,
-      reason: unmet[0]?.reason ?? `${plural(this.#count('passed'), 'case')} passed`,
+      reason: unmet[0]?.reason ?? this.#describeSuccess(),
       ...coverage,
       baseline: { durationMs: this.#baseline?.durationMs ?? 0, steps: this.#baseline?.steps ?? [] },
-      warnings: [...this.#runner.warnings, ...this.#listWarnings(), ...logs.warnings],
+      warnings: [
+        ...this.#runner.warnings,
+        ...(this.#cases.length === 0 ? [] : baseline.warnings),
+        ...unreached.slice(0, 3).map(({ plan }) => `essential but not reached: ${formatPin(plan)}`),
+        ...(this.#harnessError === undefined ? [] : [`aborted: ${this.#harnessError}`]),
+        ...logs.warnings,
+      ],
       elapsedMs: performance.now() - this.#startMs,
     };
   }
 
   async #explore(): Promise<void> {
-    const { pins, faults, preemptions, budget, onProgress } = this.#options;
+    const { pins, testbed, onProgress } = this.#options;
     onProgress('running without faults');
     const baseline = await this.#runBaseline();
     if (baseline.problem !== undefined) return;
-    if (decide(baselineConditions, this.#describeBaseline()).valid !== 'valid') return;
+    const facts = describeBaseline(baseline, testbed);
+    // A refused request that writes, such as a failed login, may still reveal a bug.
+    const outcomes = facts.hasWritten ? [] : facts.outcomes;
+    if (decide(baselineConditions, { ...facts, outcomes }).valid !== 'valid') return;
     if (pins.length > 0) {
       for (const pin of pins) if (!this.#runner.isBroken) await this.#try(pin);
     } else {
-      this.#faultCases = listFaultCases(baseline.sites, faults, this.#runner.background);
-      if (baseline.concurrency > 1) this.#interleavings = new Interleavings(preemptions);
-      const endMs = this.#startMs + budget.timeMs;
-      const earlyEndMs = Math.min(
-        endMs,
-        performance.now() + earlyInterleavingShare * budget.timeMs,
-      );
-      // Of more requests, so few interleavings take long and cover little.
-      const minInterleavings = baseline.concurrency === 2 ? budget.minCases : 0;
-      await this.#tryInterleavings(
-        1,
-        this.#allow(this.#hasRace ? endMs : earlyEndMs, minInterleavings),
-      );
-      await this.#tryFaults(1, this.#allow(endMs, budget.minCases));
-      await this.#tryInterleavings(Infinity, this.#allow(endMs));
-      await this.#tryFaults(2, this.#allow(endMs));
+      this.#agenda.plan(baseline.sites, this.#runner.warmUpSites, baseline.concurrency);
+      await this.#search();
     }
     // The last fault may have left damage that only the next run shows.
-    if (this.#failures.length > 0 || this.#cases.length === 0) return;
-    const { failure } = await this.#runner.attempt(this.#runner.control);
-    if (failure !== undefined) this.#addFailure(failure);
+    if (this.#failures.length === 0 && this.#cases.length > 0) {
+      const { failure } = await this.#runner.attempt(this.#runner.control);
+      if (failure !== undefined) this.#addFailure(failure);
+    }
+    if (pins.length === 0) await this.#tryObservedRace();
+    testbed.needsReset ||= this.#failures.length > 0;
+  }
+
+  async #search(): Promise<void> {
+    const { timeMs } = this.#options;
+    const agenda = this.#agenda;
+    const findEssential = (faultCount: number) => () =>
+      agenda.listEssential().find(({ faults }) => faults.length === faultCount);
+    let endMs = this.#startMs + (timeMs ?? Infinity);
+    await this.#tryUntil(endMs, findEssential(0), interleavingShare);
+    if (performance.now() < endMs) await this.#tryObservedRace();
+    if (!this.#hasRace) await this.#tryUntil(endMs, findEssential(1));
+    await this.#tryUntil(endMs, findEssential(0));
+
+    if (timeMs === undefined) endMs = performance.now() + defaultTimeMs;
+    this.#runner.isPatient = false;
+    await this.#tryUntil(endMs, () => agenda.interleavings.take(), interleavingShare);
+    if (!this.#hasRace) await this.#tryUntil(endMs, () => agenda.takeFaults(1));
+    await this.#tryUntil(endMs, () => agenda.interleavings.take());
+    if (!this.#hasRace) await this.#tryUntil(endMs, () => agenda.takeFaults(2));
   }
 
   /** A scenario that passes only while its requests do not overlap has found a race. */
@@ -164,44 +177,29 @@ export class Search {
     return this.#baseline;
   }
 
-  /** Returns a function that says whether a phase that begins now may start another case. */
-  #allow(endMs: number, minCases = 0): () => boolean {
-    const minTotal = this.#cases.length + minCases;
-    return () =>
-      this.#findStop() === null && (performance.now() < endMs || this.#cases.length < minTotal);
-  }
-
-  async #tryInterleavings(maxCost: number, mayContinue: () => boolean): Promise<void> {
-    while (mayContinue()) {
-      const plan = this.#interleavings?.take(maxCost);
+  /** Starts cases during a share of the time that remains. */
+  async #tryUntil(endMs: number, getNext: () => Case | undefined, share = 1): Promise<void> {
+    const lastStartMs = performance.now() + share * (endMs - performance.now());
+    while (this.#findStop() === null && performance.now() < lastStartMs) {
+      const plan = getNext();
       if (plan === undefined) return;
-      const run = await this.#try(plan);
-      if (run.problem === undefined) this.#interleavings?.extend(run.alternatives);
-      else if (this.#cases.at(-1)?.result === 'failed') this.#hasRace = true;
+      this.#agenda.record(plan, await this.#try(plan));
+      this.#hasRace ||= plan.faults.length === 0 && this.#cases.at(-1)?.result === 'failed';
     }
   }
 
-  async #tryFaults(count: number, mayContinue: () => boolean): Promise<void> {
-    const { faults, pairs } = this.#options;
-    while (mayContinue() && !this.#hasRace) {
-      const plan = this.#faultCases[0];
-      if (plan?.faults.length !== count) return;
-      this.#faultCases.shift();
-      const run = await this.#try(plan);
-      if (!pairs || count > 1 || run.problem !== undefined) continue;
-      this.#faultCases = this.#faultCases.concat(
-        listFaultCases(run.sites, faults, this.#runner.background, plan.faults),
-      );
-    }
+  /** It follows the single preemptions, which give shorter pins. */
+  async #tryObservedRace(): Promise<void> {
+    if (this.#count('failed') > 0 || this.#options.signal?.aborted === true) return;
+    const plan = await this.#runner.takeObservedRace();
+    if (plan !== undefined) await this.#try(plan);
   }
 
   async #try(plan: Case): Promise<CaseRun> {
     const pin = formatPin(plan);
-    const known =
-      this.#cases.length + 1 + this.#faultCases.length + (this.#interleavings?.size ?? 0);
-    this.#options.onProgress(
-      `case ${this.#cases.length + 1} of ${Math.max(known, this.#options.pins.length)} · ${pin}`,
-    );
+    const essential = this.#agenda.listEssential();
+    const rest = `, ${essential.length} essential to go (${this.#estimate(essential)})`;
+    this.#options.onProgress(`case ${this.#cases.length + 1}${essential[0] ? rest : ''} · ${pin}`);
     const startMs = performance.now();
     const { run, failure } = await this.#runner.attempt(plan);
     this.#hasInjectedFault ||= run.isReached && plan.faults.length > 0;
@@ -222,7 +220,9 @@ export class Search {
     if (result === 'failed' && this.#failures[0]?.pin === '' && this.#runner.control === inOrder) {
       this.#failures.shift();
     }
-    this.#failures.push(failure);
+    // An error that the scenario lets escape usually does so in many cases.
+    const hasEscaped = ({ kind, doubt, pin }: Failure) => kind === 'error' && doubt && pin !== '';
+    if (!hasEscaped(failure) || !this.#failures.some(hasEscaped)) this.#failures.push(failure);
   }
 
   #count(wanted: CaseResult['result']): number {
@@ -236,58 +236,42 @@ export class Search {
     if (this.#harnessError !== undefined) return 'the exploration was aborted';
     if (this.#runner.isBroken) return 'the scenario no longer passed without faults';
     if (this.#count('failed') >= maxFailures) return `\`maxFailures\` is ${maxFailures}`;
-    if (this.#count('inconclusive') >= Math.max(maxFailures, maxInconclusive)) {
+    const doubts = this.#failures.filter(({ doubt }) => doubt !== undefined);
+    if (doubts.length >= Math.max(maxFailures, maxInconclusive)) {
       return 'too many cases were inconclusive';
     }
     return null;
   }
 
   #explainLeftOut(): string {
-    if (this.#hasRace && this.#faultCases.length > 0)
-      return 'the requests race even without faults';
-    return this.#findStop() ?? `\`time\` is ${formatDuration(this.#options.budget.timeMs)}`;
+    const { timeMs, faults } = this.#options;
+    if (this.#hasRace && faults.length > 0) return 'the requests race even without faults';
+    const limit =
+      timeMs === undefined
+        ? `cases that are not essential get ${formatDuration(defaultTimeMs)} without \`time\``
+        : `\`time\` is ${formatDuration(timeMs)}`;
+    return this.#findStop() ?? limit;
   }
 
-  #countLeftOut(): Readonly<Record<string, number>> {
-    const counts: Record<string, number> = {};
-    for (const { faults } of this.#faultCases) {
-      const kind = faults.length > 1 ? 'pair' : (faults[0]?.kind.name ?? '');
-      counts[kind] = (counts[kind] ?? 0) + 1;
-    }
-    const interleaving = this.#interleavings?.size ?? 0;
-    return interleaving === 0 ? counts : { ...counts, interleaving };
+  #describeSuccess(): string {
+    const covered = formatCoverage(this.#agenda.measureCoverage());
+    const passed = `${plural(this.#count('passed'), 'case')} passed${covered && `, covering ${covered}`}`;
+    const missing = this.#agenda.listEssential();
+    if (missing.length === 0) return passed;
+    return `${passed}; \`time\` left out ${plural(missing.length, 'essential case')} (${formatKinds(countByKind(missing))}), for which it needs ${this.#estimate(missing)} more`;
   }
 
-  #describeBaseline(): BaselineFacts {
-    const { outcomes = [], steps = [] } = this.#baseline ?? {};
-    return {
-      outcomes,
-      statements: steps.length,
-      opaqueConnections: this.#describeOpaqueConnections('http'),
-      databases: this.#options.testbed.roles
-        .filter(({ database }) => database !== undefined)
-        .map(({ name }) => ({ name, isUsed: steps.some(({ callee }) => callee === name) })),
-    };
+  #estimate(cases: readonly Case[]): string {
+    const totalMs = cases.reduce((sum, plan) => sum + this.#runner.estimateMs(plan), 0);
+    return `about ${formatRoughDuration(Math.max(1000, totalMs))}`;
   }
+}
 
-  #describeOpaqueConnections(exceptProtocol?: string): readonly string[] {
-    const { testbed } = this.#options;
-    return testbed.proxies
-      .listOpaqueConnections()
-      .filter(({ protocol }) => protocol !== exceptProtocol)
-      .map(
-        ({ caller, callee, reason }) =>
-          `dtest cannot see the statements from ${testbed.getName(caller)} to ${testbed.getName(callee)}: ${reason}`,
-      );
+function countByKind(cases: readonly Case[]): Readonly<Record<string, number>> {
+  const counts: Record<string, number> = {};
+  for (const { faults } of cases) {
+    const kind = faults.length > 1 ? 'pair' : (faults[0]?.kind.name ?? 'interleaving');
+    counts[kind] = (counts[kind] ?? 0) + 1;
   }
-
-  #listWarnings(): readonly string[] {
-    if (this.#cases.length === 0) return [];
-    const unused = this.#describeBaseline().databases.filter(({ isUsed }) => !isUsed);
-    return [
-      ...this.#describeOpaqueConnections(),
-      ...unused.map(({ name }) => `no statement reached ${name}`),
-      ...(this.#harnessError === undefined ? [] : [`aborted: ${this.#harnessError}`]),
-    ];
-  }
+  return counts;
 }

@@ -2,7 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address, Cluster, Node } from '../core/cluster.ts';
 import { type Database, findDatabaseAddress } from '../core/database.ts';
 import { type Role, listStartStages, mapNodeNames } from '../core/roles.ts';
-import { type Statement, type StatementProxies, clientCaller } from '../core/statement.ts';
+import {
+  type Statement,
+  type StatementConnection,
+  type StatementProxies,
+  clientCaller,
+} from '../core/statement.ts';
 import type { System } from '../core/system.ts';
 import type { Logs } from '../runner/logs/read.ts';
 import { waitForReadiness } from '../runner/phases/readiness.ts';
@@ -22,14 +27,21 @@ export interface TestbedRole {
   readonly database?: { readonly protocol: Database['protocol']; readonly client: DatabaseClient };
 }
 
+/** A start with data may take longer than the first one, and giving up would leave a failure unconfirmed. */
+const defaultRestartTimeoutMs = 180_000;
+
 /** The running system, which all cases share. It restarts the application's processes, never a database. */
 export class Testbed implements AsyncDisposable {
   readonly roles: readonly TestbedRole[];
+  /** The nodes that are not databases. */
+  readonly programs: readonly Node[];
   readonly proxies: StatementProxies;
   /** Whether a process has started since the scenario last ran without faults. */
   isCold = true;
   /** Whether a failed case may have left damage in the processes. */
   needsReset = false;
+  /** How long the processes took to become ready at first. */
+  startMs = 0;
   /** Attributes exits and log lines to cases. */
   readonly watch: NodeWatch;
   /** Covers a whole scenario, and so what happens between its cases. */
@@ -37,7 +49,6 @@ export class Testbed implements AsyncDisposable {
   readonly #system: System;
   readonly #cluster: Cluster;
   readonly #topology: readonly Role[];
-  readonly #programs: readonly Node[];
   readonly #names: ReadonlyMap<string, string>;
   readonly #restarts = new Set<Promise<void>>();
 
@@ -51,11 +62,12 @@ export class Testbed implements AsyncDisposable {
     this.proxies = cluster.statements;
     this.watch = new NodeWatch(cluster.nodes, declarations, startupLogs);
     this.scenarioWatch = new NodeWatch(cluster.nodes, declarations, startupLogs);
-    this.#system = system;
+    const startTimeoutMs = system.traits?.startTimeoutMs ?? defaultRestartTimeoutMs;
+    this.#system = { ...system, traits: { ...system.traits, startTimeoutMs } };
     this.#cluster = cluster;
     this.#topology = roles;
     this.#names = mapNodeNames({ nodes: cluster.nodes.length, roles });
-    this.#programs = cluster.nodes.filter(
+    this.programs = cluster.nodes.filter(
       ({ id }) => !databases.some(({ server }) => server === id),
     );
     const programRoles = roles.filter(({ name }) => !databases.some(({ role }) => role === name));
@@ -78,7 +90,7 @@ export class Testbed implements AsyncDisposable {
     const isFaultable = this.#topology.some(
       (role) => role.hasFaults && role.nodes.includes(caller),
     );
-    return isFaultable ? this.#programs.find(({ id }) => id === caller) : undefined;
+    return isFaultable ? this.programs.find(({ id }) => id === caller) : undefined;
   }
 
   /** Starts a node once it has ended, as a supervisor would. */
@@ -98,15 +110,19 @@ export class Testbed implements AsyncDisposable {
   /** Replaces every process of the application, and ends the transactions that were left open. */
   async reset(): Promise<void> {
     await this.waitForRestarts();
-    await Promise.all(this.#programs.map((node) => node.kill()));
+    await Promise.all(this.programs.map((node) => node.kill()));
     for (const { id } of this.proxies.listBusyConnections()) this.proxies.closeConnection(id);
     await this.watch.takeExits();
     this.isCold = true;
     for (const ids of listStartStages({ nodes: 0, roles: this.#topology })) {
-      await this.#start(this.#programs.filter(({ id }) => ids.includes(id)));
+      await this.#start(this.programs.filter(({ id }) => ids.includes(id)));
     }
     await this.watch.takeLogs();
     this.needsReset = false;
+  }
+
+  listTransactions(): readonly StatementConnection[] {
+    return this.proxies.listBusyConnections().filter(({ transaction }) => transaction !== 'idle');
   }
 
   /** Asks an SQL server whether a statement waits for a lock. */
@@ -151,7 +167,7 @@ export class Testbed implements AsyncDisposable {
   }
 
   #describeProgram({ name, nodes }: Role): TestbedRole {
-    const addresses = this.#programs
+    const addresses = this.programs
       .filter(({ id }) => nodes.includes(id))
       .flatMap(
         (node) => this.proxies.getClientAddress(node.id) ?? Object.values(node.addresses)[0] ?? [],

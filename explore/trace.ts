@@ -6,21 +6,23 @@ import {
   type StatementInterceptor,
   type StatementMoment,
   type StatementReply,
-  clientCaller,
 } from '../core/statement.ts';
 import { findStatementAction } from '../nemesis/statement-actions.ts';
 import type { Step } from '../reports/exploration/exploration.ts';
 import type { PlacedFault } from './cases.ts';
 import { type FaultKind, faultKinds } from './faults.ts';
-import { type Position, type Positions, mentionsId } from './positions.ts';
-import type { Scheduler } from './scheduler.ts';
+import type { Position, Positions } from './positions.ts';
+import type { RequestIdentity, Scheduler } from './scheduler.ts';
 import type { Testbed } from './testbed.ts';
 
 /** A position that a run has passed, and the faults that are possible there. */
 export interface Site extends Position {
+  readonly statement: Statement;
+  readonly moment: StatementMoment;
+  readonly step: Draft;
+  readonly request: RequestIdentity | undefined;
   readonly kinds: readonly FaultKind[];
-  /** Whether a node sent it on its own, as far as this run can tell. */
-  readonly mayBePoll: boolean;
+  isBackground: boolean;
 }
 
 export interface TraceOptions {
@@ -33,12 +35,16 @@ export interface TraceOptions {
   readonly delayMs: number;
   /** Receives the part of a fault that takes time. The case lasts until it has ended. */
   readonly onFaultWork: (work: Promise<unknown>) => void;
+  /** Called at each statement that is not background work. In a phase, it has no position. */
+  readonly onStatement: (position?: Position) => void;
 }
 
 type Draft = { -readonly [Field in keyof Step]: Step[Field] };
 
 /** A scenario that loops would otherwise fill the memory. */
-const maxSteps = 10_000;
+export const maxSteps = 10_000;
+/** A large fixture must leave room for the statements that are explored. */
+const maxPhaseSteps = 1000;
 
 /** Records the statements of one case, and injects its faults. */
 export class Trace implements StatementInterceptor {
@@ -47,9 +53,13 @@ export class Trace implements StatementInterceptor {
   /** When the last statement or reply passed that is not background work. */
   lastActivityMs = performance.now();
   longestSilenceMs = 0;
+  isTruncated = false;
+  /** The connections whose open transaction has changed data. */
+  readonly uncommitted = new Set<number>();
   readonly #options: TraceOptions;
   readonly #faults: PlacedFault[];
   readonly #steps = new Map<Statement, Draft>();
+  readonly #requests = new Map<Statement, RequestIdentity | undefined>();
   /** By connection, when it last left a transaction or had none. */
   readonly #idleAtMs = new Map<number, number>();
   #isArmed = true;
@@ -65,7 +75,10 @@ export class Trace implements StatementInterceptor {
 
   /** Returns the statements in the order in which they were sent. */
   listSteps(): readonly Step[] {
-    return [...this.#steps.values()].map((step) => ({ ...step }));
+    return [...this.#steps].map(([statement, step]) => {
+      const request = this.#requests.get(statement);
+      return { ...step, ...(request?.isConcurrent === true && { request: request.number }) };
+    });
   }
 
   annotate(statement: Statement, note: string): void {
@@ -89,28 +102,38 @@ export class Trace implements StatementInterceptor {
   }
 
   async before(statement: Statement): Promise<StatementDecision> {
-    const { positions, scheduler, background, testbed } = this.#options;
-    if (!this.#isArmed || positions.isLate(statement) || this.#steps.size >= maxSteps)
+    const { positions, scheduler, background, onStatement } = this.#options;
+    if (!this.#isArmed) return undefined;
+    const { phase } = scheduler;
+    if (phase !== undefined) {
+      if (background.has(positions.getLabel(statement))) return undefined;
+      onStatement();
+      this.lastActivityMs = performance.now();
+      if (this.#steps.size < maxPhaseSteps) this.#record(statement, { phase });
       return undefined;
+    }
+    this.isTruncated ||= this.#steps.size >= maxSteps;
+    if (this.isTruncated) return undefined;
     const position = positions.countBefore(statement);
     const isBackground = background.has(position.label);
-    const request = await scheduler.admit(statement, position.label, isBackground);
-    this.#steps.set(statement, {
-      caller: testbed.getName(statement.caller),
-      callee: testbed.getName(statement.callee),
-      text: statement.text,
-      parameters: statement.parameters,
-      ...(request === undefined ? {} : { request }),
-      ...(isBackground ? { isBackground } : {}),
-    });
+    if (!isBackground) onStatement(position);
+    this.#requests.set(statement, await scheduler.admit(statement, position.label, isBackground));
+    this.#record(statement, isBackground ? { isBackground } : {});
     return this.#pass(statement, 'before', position);
   }
 
   async after(statement: Statement, reply: StatementReply): Promise<StatementDecision> {
-    if (reply.transaction === 'idle') this.#idleAtMs.set(statement.connection, performance.now());
+    if (reply.hasChanged) this.uncommitted.add(statement.connection);
+    if (reply.transaction === 'idle') {
+      this.#idleAtMs.set(statement.connection, performance.now());
+      this.uncommitted.delete(statement.connection);
+    }
     const step = this.#steps.get(statement);
     if (step === undefined) return undefined;
     step.reply = reply.summary;
+    if (reply.hasChanged) step.hasChanged = true;
+    if (reply.isCommitPoint) step.isCommitPoint = true;
+    if (step.phase !== undefined) return undefined;
     const position = this.#options.positions.countAfter(statement, reply);
     // A poll that found something is part of the scenario.
     if (!this.#options.background.has(position.label)) delete step.isBackground;
@@ -122,8 +145,16 @@ export class Trace implements StatementInterceptor {
     void this.#options.scheduler.complete(statement);
   }
 
+  #record(statement: Statement, marks: Partial<Step>): void {
+    const { text, parameters, access } = statement;
+    const caller = this.#options.testbed.getName(statement.caller);
+    const callee = this.#options.testbed.getName(statement.callee);
+    this.#steps.set(statement, { caller, callee, text, parameters, access, ...marks });
+  }
+
   #pass(statement: Statement, moment: StatementMoment, position: Position) {
-    if (!this.#isArmed) return undefined;
+    const step = this.#steps.get(statement);
+    if (!this.#isArmed || step === undefined) return undefined;
     const isBackground = this.#options.background.has(position.label);
     if (!isBackground) {
       const nowMs = performance.now();
@@ -133,18 +164,13 @@ export class Trace implements StatementInterceptor {
     const kinds = faultKinds.filter(
       (kind) => kind.moment === moment && this.#isPossible(kind, statement),
     );
-    const { caller, transaction, shape } = statement;
-    const mayBePoll =
-      caller !== clientCaller &&
-      transaction === 'idle' &&
-      shape.includes(' ') &&
-      !mentionsId(position.label);
-    if (this.hasInjectedAll) this.sites.push({ ...position, kinds, mayBePoll });
+    const request = this.#requests.get(statement);
+    const site = { ...position, statement, moment, step, request, kinds, isBackground };
+    if (this.hasInjectedAll) this.sites.push(site);
     const due = this.#faults.find(
       (fault) => fault.position === position.name && kinds.includes(fault.kind),
     );
-    const step = this.#steps.get(statement);
-    if (due === undefined || step === undefined) return undefined;
+    if (due === undefined) return undefined;
     this.#faults.splice(this.#faults.indexOf(due), 1);
     step.fault = step.fault === undefined ? due.kind.effect : `${step.fault}; ${due.kind.effect}`;
     return this.#inject(due.kind, statement);

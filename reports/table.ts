@@ -33,7 +33,10 @@ export interface Cell {
 }
 
 /** Formats a table for the terminal. Returns an empty string if there are no rows. */
-export function formatTextTable<Row>(table: Table<Row>, { color = false } = {}): string {
+export function formatTextTable<Row>(
+  table: Table<Row>,
+  { color = false, wraps = true } = {},
+): string {
   if (table.rows.length === 0) return '';
   const columns = selectColumns(table, 'text');
   const groups = groupRows(table);
@@ -44,7 +47,7 @@ export function formatTextTable<Row>(table: Table<Row>, { color = false } = {}):
       return { text: shorten(text, column.maxWidth ?? 220), tone: color ? tone : 'none' };
     });
   const body = groups.flatMap(([, rows]) => rows.map(formatRow));
-  if (table.group === undefined) return textTable(head, body);
+  if (table.group === undefined) return textTable(head, body, wraps ? undefined : Infinity);
   // Without wrapping, each row is one line.
   const [header, ...lines] = textTable(head, body, Infinity).split('\n');
   const sections = groups.flatMap(([name, rows]) => [

@@ -8,7 +8,7 @@ it('the tutorial finds, pins and fixes a double charge in an Express service', (
     {
       exitCode: 1,
       output:
-        /^✗ INVALID +1 of 2 cases: expected 1 charge, got 2\n[^]*INSERT INTO charges .*✗ applied, but the reply was lost[^]*--pin 'reset after web>db INSERT INTO charges VALUES \(\?, \?\) for id'/,
+        /^✗ INVALID +1 of 1 case: expected 1 charge, got 2\n[^]*INSERT INTO charges .*✗ applied, but the reply was lost[^]*--pin 'reset after web>db INSERT INTO charges VALUES \(\?, \?\) for id'/,
     },
     { exitCode: 1, output: /✗ INVALID +1 of 1 case: expected 1 charge, got 2/ },
     {

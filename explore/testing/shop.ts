@@ -1,5 +1,5 @@
 // A service that must charge each order once, with a planted bug. With ROLE=worker, it runs jobs.
-import { createServer } from 'node:http';
+import { type IncomingMessage, type ServerResponse, createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 
@@ -16,7 +16,7 @@ async function transact(work: (client: pg.PoolClient) => Promise<unknown>): Prom
     await client.query('COMMIT');
     client.release();
   } catch (error) {
-    if (BUG !== 'no-rollback') client.release(true);
+    if (BUG?.includes('no-rollback') !== true) client.release(true);
     throw error;
   }
 }
@@ -51,16 +51,31 @@ async function work(): Promise<void> {
   }
 }
 
+let session: pg.PoolClient | undefined;
+
+/** Like some ORMs, keeps one transaction open that only reads. */
+async function refreshSession(): Promise<void> {
+  if (BUG?.includes('session') !== true) return;
+  session?.release(true);
+  session = await pool.connect();
+  await session.query('BEGIN; SELECT FROM orders').catch(ignore);
+}
+
 if (ROLE === 'worker') {
   await work();
 } else {
-  createServer((request, response) => {
+  const serve = (request: IncomingMessage, response: ServerResponse) => {
     const [, route, id = ''] = (request.url ?? '').split('/');
-    transact((client) =>
+    return transact((client) =>
       route === 'jobs' ? client.query('INSERT INTO jobs VALUES ($1)', [id]) : pay(client, id),
     ).then(
       () => response.end('{}'),
       () => response.writeHead(500).end(),
     );
+  };
+  let last: Promise<unknown> = Promise.resolve();
+  createServer((request, response) => {
+    const ready = BUG === 'one-thread' ? last : refreshSession();
+    last = ready.then(() => serve(request, response));
   }).listen(Number(PORT));
 }

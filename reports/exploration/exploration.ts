@@ -1,3 +1,4 @@
+import type { StatementAccess } from '../../core/statement.ts';
 import type { Validity } from '../../core/verdict.ts';
 
 /** The result of `explore`, which is also saved as `exploration.json`. */
@@ -33,6 +34,8 @@ export interface ScenarioResult {
   readonly reason: string;
   /** The cases that ran, in order. */
   readonly cases: readonly CaseResult[];
+  /** Absent if cases were pinned, and in older files. */
+  readonly coverage?: Coverage;
   /** How many known cases did not run, by fault, or as `interleaving` or `pair`. */
   readonly leftOut: Readonly<Record<string, number>>;
   /** Why they did not run, as a clause. Absent if none was left out. */
@@ -44,6 +47,17 @@ export interface ScenarioResult {
   readonly warnings: readonly string[];
   readonly elapsedMs: number;
 }
+
+/**
+ * How many commits, HTTP requests that may change data, and conflicts between concurrent requests
+ * there are, and how many have had all their essential cases.
+ */
+export type Coverage = Readonly<
+  Record<'commit' | 'request' | 'conflict', { readonly covered: number; readonly total: number }>
+>;
+
+/** A part of a scenario that has no faults. */
+export type Phase = 'prepare' | 'check';
 
 export interface CaseResult {
   /** The case's faults or its order of requests, as the option `pin` accepts them. */
@@ -80,6 +94,13 @@ export interface Step {
   readonly callee: string;
   readonly text: string;
   readonly parameters: readonly (string | null)[];
+  /** Absent in older files. */
+  readonly access?: StatementAccess;
+  /** It changed data, or may have. */
+  readonly hasChanged?: boolean;
+  /** It made an effect durable, or sent one out of its process. */
+  readonly isCommitPoint?: boolean;
+  readonly phase?: Phase;
   /** In an interleaving, the number of the concurrent request that sent it. */
   readonly request?: number;
   /** Absent if the server did not reply. */

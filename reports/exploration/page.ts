@@ -2,29 +2,15 @@ import { count, duration, plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip } from '../markup/visible.ts';
 import type { PageSection } from '../page/document.ts';
-import {
-  renderTiles,
-  renderCommand,
-  renderMark,
-  renderNote,
-  renderDetails,
-} from '../page/elements.ts';
+import { renderTiles, renderCommand, renderNote, renderDetails } from '../page/elements.ts';
 import { renderPage } from '../page/frame.ts';
 import { type Column, renderHtmlTable } from '../table.ts';
 import { type Tone, type Mark, formatVerdictWord } from '../verdict-marks.ts';
 import type { CaseResult, Exploration, Failure, ScenarioResult, Step } from './exploration.ts';
-import {
-  abridge,
-  countCases,
-  countLeftOut,
-  formatLeftOut,
-  formatReply,
-  formatRoute,
-  formatStatement,
-} from './steps.ts';
+import { countCases, countLeftOut, formatLeftOut } from './steps.ts';
 import type { PinFormat } from './text.ts';
+import { tabulateFailure, tabulateSteps } from './trace-table.ts';
 
-const maxSteps = 500;
 const maxCases = 5000;
 
 /** Renders `report.html`: for each scenario its verdict, its failures and all its cases. */
@@ -80,32 +66,14 @@ function renderFailure(
   pinLine: string,
 ): Markup {
   return markup`<div class="failure"><h3 class="value">${clip(message, 1000)}</h3>
-${doubt !== undefined && markup`<p>${doubt}</p>`}${renderSteps(steps)}
+${doubt !== undefined && markup`<p>${doubt}</p>`}${renderHtmlTable(tabulateFailure(steps))}
+${renderDetails('All statements', renderSteps(steps))}
 ${log.length > 0 && markup`<pre>${clip(log.join('\n'), 4000)}</pre>`}
 ${pin !== '' && [renderNote('To run only this case, as a regression test:'), renderCommand(pinLine, id)]}</div>`;
 }
 
 function renderSteps(steps: readonly Step[]): Markup {
-  // A number stands for that many omitted statements.
-  const ofStep = (format: (step: Step) => string) => (row: Step | number) =>
-    typeof row === 'number' ? '' : format(row);
-  return renderHtmlTable({
-    rows: abridge(steps, maxSteps),
-    columns: [
-      { title: 'request', shown: 'if used', cell: ofStep(({ request }) => String(request ?? '')) },
-      { title: 'connection', kind: 'label', cell: ofStep(formatRoute) },
-      { title: 'statement', kind: 'text', cell: (row) => ({ html: renderStatement(row) }) },
-      { title: 'reply', kind: 'text', cell: ofStep((step) => formatReply(step, 300)) },
-    ],
-  });
-}
-
-function renderStatement(step: Step | number): Markup {
-  if (typeof step === 'number')
-    return markup`<span class="faint">… ${plural(step, 'statement')}</span>`;
-  // On a phone, the column of replies is scrolled out of view.
-  const mark = step.fault !== undefined && renderMark({ text: `✗ ${step.fault}`, tone: 'bad' });
-  return markup`<code>${formatStatement(step, 2000)}</code> ${mark}`;
+  return renderHtmlTable(tabulateSteps(steps), { layout: ['tall'] });
 }
 
 const tones: Readonly<Record<CaseResult['result'], Tone>> = {

@@ -1,15 +1,10 @@
-import { count, duration, plural } from '../format.ts';
+import { count, duration } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
+import { formatTextTable } from '../table.ts';
 import { formatVerdictWord } from '../verdict-marks.ts';
-import type { Exploration, Failure, ScenarioResult, Step } from './exploration.ts';
-import {
-  abridge,
-  countCases,
-  formatLeftOut,
-  formatReply,
-  formatRoute,
-  formatStatement,
-} from './steps.ts';
+import type { Exploration, Failure, ScenarioResult } from './exploration.ts';
+import { countCases, formatLeftOut } from './steps.ts';
+import { tabulateFailure } from './trace-table.ts';
 
 /** Returns the line that runs only one case of a scenario: a command, or the options of `explore`. */
 export type PinFormat = (pin: string, scenario: string) => string;
@@ -19,9 +14,6 @@ export interface TextOptions {
   /** Default: false. */
   readonly color?: boolean;
 }
-
-const maxSteps = 40;
-const maxStatementLength = 64;
 
 /** Formats an exploration for the terminal, or for the error of a test. */
 export function formatExploration(exploration: Exploration, options: TextOptions): string {
@@ -71,28 +63,11 @@ export function formatFailure(
   pin: string | null,
 ): readonly string[] {
   return [
-    ...formatSteps(steps),
+    formatTextTable(tabulateFailure(steps), { wraps: false }),
     ...(log.length === 0 ? [] : ['', ...log.slice(0, 8).map((line) => `  ${oneLine(line, 200)}`)]),
     ...(doubt === undefined ? [] : ['', doubt]),
     ...(pin === null ? [] : ['', label('pin', pin)]),
   ];
-}
-
-function formatSteps(steps: readonly Step[]): readonly string[] {
-  const hasRequests = steps.some(({ request }) => request !== undefined);
-  const rows = abridge(steps, maxSteps).map((step) => {
-    if (typeof step === 'number') return [`… ${plural(step, 'statement')}`];
-    const request = hasRequests
-      ? [step.request === undefined ? '' : `request ${step.request}`]
-      : [];
-    const outcome = step.fault === undefined ? formatReply(step, 50) : `✗ ${step.fault}`;
-    return [...request, formatRoute(step), formatStatement(step, maxStatementLength), outcome];
-  });
-  const getWidth = (column: number): number =>
-    Math.max(...rows.map((row) => (row.length > 1 ? (row[column]?.length ?? 0) : 0)));
-  return rows.map((row) =>
-    `  ${row.map((cell, at) => cell.padEnd(getWidth(at))).join('  ')}`.trimEnd(),
-  );
 }
 
 function label(name: string, text: string): string {

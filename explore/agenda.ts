@@ -1,0 +1,173 @@
+/*
+ * The cases of a scenario that remain to be tried.
+ *
+ * The essential ones come first: the serial orders in which each concurrent request goes first, one
+ * preemption before each statement that conflicts with another request, and one fault of each group
+ * at each commit point. The others are kept, because SQL text hides triggers and cascades, and
+ * because a fault at a read may still crash a process or leak a connection.
+ */
+import type { Coverage } from '../reports/exploration/exploration.ts';
+import type { Case } from './cases.ts';
+import { Footprints } from './conflicts.ts';
+import { type FaultKind, getFaultGroup } from './faults.ts';
+import { type Interleaving, Interleavings, listFaultCases } from './queues.ts';
+import type { CaseRun } from './run-case.ts';
+import { type Alternative, isOwnRequest } from './scheduler.ts';
+import type { Site } from './trace.ts';
+
+export interface AgendaOptions {
+  readonly faults: readonly FaultKind[];
+  readonly pairs: boolean;
+  readonly preemptions: number;
+}
+
+/** What one or several essential cases cover. */
+interface Point {
+  readonly kind: keyof Coverage | 'order';
+  /** Whether every run without faults passed it, so that its cases must reach it. */
+  readonly isRequired?: boolean;
+}
+
+interface Essential {
+  readonly plan: Case;
+  readonly point: Point;
+  attemptsLeft: number;
+  isReached: boolean;
+}
+
+/** What a case sends may depend on timing, such as which of two requests wins. */
+const maxAttempts = { required: 5, other: 2 };
+
+export class Agenda {
+  /** Those that are not essential. */
+  readonly interleavings: Interleavings;
+  readonly #options: AgendaOptions;
+  readonly #essentials = new Map<Case, Essential>();
+  readonly #footprints = new Footprints();
+  /** The continuations of the serial orders, until all of those have shown what the requests do. */
+  readonly #undecided: Interleaving[] = [];
+  #faultCases: Case[] = [];
+  #hasOverlap = false;
+
+  constructor(options: AgendaOptions) {
+    this.#options = options;
+    this.interleavings = new Interleavings(options.preemptions, (each) =>
+      this.#footprints.isConflict(each),
+    );
+  }
+
+  /** Derives the first cases from the two runs without faults. */
+  plan(sites: readonly Site[], warmUp: readonly Site[], concurrency: number): void {
+    const { faults } = this.#options;
+    if (concurrency > 1) this.#add({ faults: [], switches: [] }, { kind: 'order' });
+    const points = new Map<Site['step'], Point>();
+    for (const { step, statement, name, moment, occurrence } of sites) {
+      if (step.isCommitPoint !== true || moment !== 'after') continue;
+      const isRegular = occurrence === 1 && warmUp.some((each) => each.name === name);
+      const kind = statement.protocol === 'http' ? 'request' : 'commit';
+      points.set(step, { kind, isRequired: isRegular && step.isBackground !== true });
+    }
+    const all = listFaultCases(sites, faults);
+    // Before a poll is sent, nothing tells whether it will be the one that finds work.
+    const certain = all.filter(({ site }) => !site.isBackground || site.step.isBackground);
+    const byStep = Map.groupBy(certain, ({ site }) => site.step);
+    for (const group of new Set(faults.map(getFaultGroup))) {
+      for (const [step, point] of points) {
+        const plan = byStep.get(step)?.find(({ kind }) => getFaultGroup(kind) === group);
+        // To the application, a request that is late or never arrives is no fault.
+        const isVoid = group !== 'lost reply' && group !== 'duplicate';
+        if (plan && !(isVoid && isOwnRequest(plan.site.statement))) this.#add(plan, point);
+      }
+    }
+    this.#faultCases = all.filter((plan) => !this.#essentials.has(plan));
+  }
+
+  /** Lists the essential cases that have yet to run. */
+  listEssential(): readonly Case[] {
+    return this.#listPending().map(({ plan }) => plan);
+  }
+
+  listAll(): readonly Case[] {
+    const interleavings = [...this.#undecided, ...this.interleavings.list()];
+    return [...this.listEssential(), ...this.#faultCases, ...interleavings];
+  }
+
+  /** Removes the next case that is not essential, if it has this many faults. */
+  takeFaults(count: number): Case | undefined {
+    return this.#faultCases[0]?.faults.length === count ? this.#faultCases.shift() : undefined;
+  }
+
+  /** Notes what a case has covered, and adds the cases that it has revealed. */
+  record(plan: Case, run: CaseRun): void {
+    const { faults, pairs } = this.#options;
+    const essential = this.#essentials.get(plan);
+    this.#hasOverlap ||= run.hasOverlap;
+    if (essential !== undefined) {
+      essential.isReached = run.isReached;
+      essential.attemptsLeft = run.isReached || run.problem ? 0 : essential.attemptsLeft - 1;
+    }
+    const alternatives = run.problem === undefined ? run.alternatives : [];
+    if (essential?.point.kind === 'order') this.#continueOrder(run, alternatives);
+    else for (const each of alternatives) this.interleavings.add([...run.switches, each]);
+    if (pairs && plan.faults.length === 1 && run.problem === undefined) {
+      this.#faultCases = this.#faultCases.concat(listFaultCases(run.sites, faults, plan.faults));
+    }
+  }
+
+  /** Whether requests were interrupted at their conflicts, but no other ever ran meanwhile. */
+  get isSerialized(): boolean {
+    return !this.#hasOverlap && this.measureCoverage().conflict.covered > 0;
+  }
+
+  /** Lists the essential cases whose statement was not sent in any attempt. */
+  listUnreached(): readonly Essential[] {
+    return [...this.#essentials.values()].filter(
+      (each) => each.attemptsLeft === 0 && !each.isReached,
+    );
+  }
+
+  measureCoverage(): Coverage {
+    const points = [...Map.groupBy(this.#essentials.values(), ({ point }) => point)];
+    const count = (wanted: Point['kind']) => {
+      const all = points.filter(([{ kind }]) => kind === wanted);
+      const covered = all.filter(([, cases]) => cases.every(({ isReached }) => isReached));
+      return { covered: covered.length, total: all.length };
+    };
+    return { commit: count('commit'), request: count('request'), conflict: count('conflict') };
+  }
+
+  #continueOrder(run: CaseRun, alternatives: readonly Alternative[]): void {
+    this.#footprints.learn(run);
+    for (const each of alternatives) {
+      const plan = { faults: [], switches: [...run.switches, each] };
+      const goesFirst = !each.isPreemption && each.from.number === each.from.group;
+      if (goesFirst && run.switches.length === 0) this.#add(plan, { kind: 'order' });
+      else if (!each.isPreemption || this.#options.preemptions > 0) this.#undecided.push(plan);
+    }
+    if (this.#listPending().some(({ point }) => point.kind === 'order')) return;
+    // Most races are a write that relies on an outdated read.
+    const rank = ({ switches }: Interleaving): number =>
+      switches.at(-1)?.statement?.access.writes.length === 0 ? 1 : 0;
+    const keys = new Set<string>();
+    for (const plan of this.#undecided.splice(0).sort((one, other) => rank(one) - rank(other))) {
+      const last = plan.switches.at(-1);
+      const key =
+        last && this.#footprints.isConflict(last) ? this.#footprints.identify(last) : null;
+      if (key === null || keys.has(key)) {
+        this.interleavings.add(plan.switches);
+      } else {
+        keys.add(key);
+        this.#add(plan, { kind: 'conflict' });
+      }
+    }
+  }
+
+  #listPending(): readonly Essential[] {
+    return [...this.#essentials.values()].filter(({ attemptsLeft }) => attemptsLeft > 0);
+  }
+
+  #add(plan: Case, point: Point): void {
+    const attemptsLeft = point.isRequired === true ? maxAttempts.required : maxAttempts.other;
+    this.#essentials.set(plan, { plan, point, attemptsLeft, isReached: false });
+  }
+}
