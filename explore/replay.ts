@@ -2,7 +2,7 @@ import { assertUnmasked } from '../api/plan/masked-settings.ts';
 import { parseSetting } from '../api/plan/settings.ts';
 import type { ProgressOptions } from '../api/progress-options.ts';
 import { findSystem } from '../api/registry/find-system.ts';
-import type { ReplayChoices } from '../api/replay/options.ts';
+import { type ReplayChoices, rejectHistoryOptions } from '../api/replay/options.ts';
 import { getCurrentProject } from '../api/saved-data/project.ts';
 import {
   type Origin,
@@ -30,6 +30,7 @@ export async function replayExploration(
   progress: ProgressOptions<string>,
 ): Promise<Exploration> {
   const { world = 'local', set = [], times, store } = options;
+  rejectHistoryOptions(options);
   const saved = await openExploration(path);
   const { inputs } = saved;
   if (world !== 'local')

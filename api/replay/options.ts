@@ -1,7 +1,31 @@
 import { kubernetesOptions } from '../options/kubernetes.ts';
-import type { Completed, Options } from '../../core/option.ts';
+import type { Completed, Option, Options } from '../../core/option.ts';
 import { storeOption } from '../options/store.ts';
 import { trustValuesOption } from '../saved-data/trust-option.ts';
+import { UsageError } from '../../core/failure.ts';
+import { readingOptions } from '../check/options.ts';
+import { toFlagName } from '../options/accept.ts';
+import { runOptions } from '../plan/options.ts';
+
+/** A saved run has decided all of these. */
+const historyOptions = {
+  workload: {
+    kind: 'text',
+    group: 'Input',
+    valueName: 'NAME',
+    description: 'Workload whose operations a history file has. Default: inferred from them.',
+  },
+  nodes: { ...runOptions.nodes, description: 'Number of nodes for a history file.' },
+  nemesis: {
+    ...runOptions.nemesis,
+    description: 'Faults to add to a history file, as in `dtest run`; none removes its own.',
+  },
+  nemesisInterval: runOptions.nemesisInterval,
+  seed: { ...runOptions.seed, description: 'Random seed for a history file. Default: random.' },
+  staleReads: runOptions.staleReads,
+  consistency: runOptions.consistency,
+  ...readingOptions,
+} as const satisfies Options;
 
 export const replayOptions = {
   times: {
@@ -37,8 +61,17 @@ export const replayOptions = {
     description:
       'Change a setting, or give a secret one, which the saved run does not have. Repeatable.',
   },
+  ...historyOptions,
   trustValues: trustValuesOption,
   store: storeOption,
 } as const satisfies Options;
 
 export type ReplayChoices = Completed<typeof replayOptions>;
+
+/** Throws `UsageError` for an option that would have no effect on a saved result. */
+export function rejectHistoryOptions(given: Readonly<Record<string, unknown>>): void {
+  for (const [name, option] of Object.entries<Option>(historyOptions)) {
+    if (given[name] === ('default' in option ? option.default : undefined)) continue;
+    throw new UsageError(`expected --${toFlagName(name)} only with a history file; leave it out`);
+  }
+}

@@ -27,10 +27,10 @@ it.each([
     }
   }
   const saved = { name, startedAt: 'noon', plan, facts: { recurrence } } as unknown as SavedTest;
-  expect(await findRecurrence(saved, { store, world: 'local' })).toEqual(expected);
-  expect(await findRecurrence(saved, { store, world: 'docker' })).toBeUndefined();
+  expect(await findRecurrence(saved, store, 'local')).toEqual(expected);
+  expect(await findRecurrence(saved, store, 'docker')).toBeUndefined();
   const other = { ...saved, startedAt: 'midnight', facts: {} };
-  expect(await findRecurrence(other, { store, world: 'local' })).toBeUndefined();
+  expect(await findRecurrence(other, store, 'local')).toBeUndefined();
 });
 
 // p is C(times, failures) / C(times + passes, failures).

@@ -18,7 +18,8 @@ export interface Recurrence {
  */
 export async function findRecurrence(
   { name, startedAt, plan, facts }: SavedTest,
-  { store, world }: { readonly store: string; readonly world: WorldName },
+  store: string,
+  world: WorldName,
 ): Promise<Recurrence | undefined> {
   const parent = join(store, basename(name));
   const replays = new Map<unknown, { readonly series: unknown; readonly hasFailed: boolean }>();
@@ -50,19 +51,15 @@ function isRecurrence(value: unknown): value is Recurrence {
   return isCount(failures) && isCount(times) && failures <= times;
 }
 
-/** The probability that chance alone puts no failure among the new runs: Fisher's exact test, one-sided. */
-function computeChanceOfPasses({ failures, times }: Recurrence, passes: number): number {
-  let chance = 1;
-  for (let run = 1; run <= passes; run++) chance *= (times - failures + run) / (times + run);
-  return chance;
-}
-
 /** Says how much it shows that a saved failure did not recur in `passes` valid runs. */
 export function describeStrength(before: Recurrence | undefined, passes: number): string {
   if (before === undefined || before.failures === 0) {
     return 'the saved failure did not recur, which does not prove a fix; measure how often it recurs without the change, with --times 10';
   }
-  const chance = computeChanceOfPasses(before, passes);
+  // The probability that chance alone puts no failure among the new runs: Fisher's exact test, one-sided.
+  let chance = 1;
+  for (let run = 1; run <= passes; run++)
+    chance *= (before.times - before.failures + run) / (before.times + run);
   const p = chance < 0.001 ? 'p < 0.001' : `p = ${chance.toFixed(3)}`;
   return chance < 0.05
     ? `the saved failure did not recur, which is unlikely to be chance (${p})`

@@ -3,7 +3,6 @@ import { defaultRunOptions } from '../plan/options.ts';
 import { getBundledParts } from '../registry/parts.ts';
 import type { SavedRun } from '../run/open-run.ts';
 import { createPlan } from '../plan/plan.ts';
-import type { World } from '../../core/system.ts';
 import { planRepetition } from './repetition.ts';
 
 const parts = getBundledParts('register', 'raft');
@@ -24,7 +23,7 @@ it.each([
     history: { events: () => events },
     results: { stats: { durationMs } },
   } as unknown as SavedRun;
-  const repetition = planRepetition(saved, { parts, world: { name: 'local' } as World, turn: 1 });
-  expect(repetition.plan.operations).toHaveLength(3);
-  expect(repetition.plan.ops).toBe(ops);
+  const repetition = planRepetition(saved, plan);
+  expect(repetition.operations).toHaveLength(3);
+  expect(repetition.ops).toBe(ops);
 });

@@ -28,7 +28,7 @@ it('replays a simulated run in the local world and back, and reports what was no
   const simulated = await dtest('run', 'register', ...args);
   const local = await dtest('replay', simulated.path, '--world', 'local');
   expect(local.notes).toEqual([
-    expect.stringMatching(/^not carried over: \d power:after-syncing faults?, which local/),
+    expect.stringMatching(/^not carried over: power:after-syncing faults, because local/),
     expect.stringContaining('the simulated network'),
   ]);
   const [run] = local.runs;

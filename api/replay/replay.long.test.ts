@@ -91,3 +91,48 @@ describe('a replay with changes', () => {
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining(message)]);
   });
 });
+
+describe('the replay of a history file', () => {
+  const { dtest, json, read, write } = createWorkspace({ hasReports: false });
+  const format = (process: number, f: string, value: string): string =>
+    `${process}\t:invoke\t:${f}\t${value}\n${process}\t:ok\t:${f}\t${value}\n`;
+  const traffic = (first: number): string =>
+    Array.from({ length: 21 }, (_, at) => format(at % 3, 'write', `${first + at}`)).join('');
+  const nemesis = (f: string, value: string): string =>
+    `:nemesis\t:info\t:${f}\tnil\n:nemesis\t:info\t:${f}\t${value}\n`;
+  const grudge = '[:isolated {"n3" #{"n1" "n2"}, "n1" #{"n3"}, "n2" #{"n3"}}]';
+  // Process 5 reads from the isolated node, long after the others have overwritten its value.
+  const parts = [traffic(100), nemesis('start', grudge), traffic(200), traffic(300), traffic(400)];
+  const end = [format(5, 'read', 'nil'), traffic(500), nemesis('stop', 'nil'), traffic(600)];
+  const file = write('jepsen.log', [...parts, ...end].join(''));
+  interface Replayed {
+    valid: string;
+    runs: [{ path: string }];
+  }
+
+  it('is a saved run, whose verdict is that of the new system', async () => {
+    const { valid, runs } = await json<Replayed>(
+      'replay --set reads=local -s raft -w sim --seed 1',
+      file,
+    );
+    const [{ path }] = runs;
+    expect(valid).toBe('invalid');
+    expect((await dtest('check', path)).stdout).toMatch(/^INVALID .* on n3/);
+    expect((await json('replay', path)).notes).toEqual(['the same history, byte for byte']);
+    expect((await json('replay', path, '--set', 'reads=index')).valid).toBe('valid');
+    expect((await dtest('replay', path, '--nemesis', 'kill')).stderr).toContain(
+      'only with a history',
+    );
+
+    const own = write('own.jsonl', read(path, 'history.jsonl'));
+    expect(await json('replay -s paxos -w sim --seed 1', own)).toMatchObject({
+      runs: [{ valid: 'valid', faults: [{ fault: 'partition', effective: 1 }] }],
+    });
+  });
+
+  it('sends free-form text only with --trust-values', async () => {
+    const text = write('text.log', format(0, 'write', '"a; b"'));
+    const { exitCode, stderr } = await dtest('replay -s raft -w sim --workload rw', text);
+    expect([exitCode, stderr]).toEqual([254, expect.stringContaining('--trust-values')]);
+  });
+});

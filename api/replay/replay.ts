@@ -11,13 +11,17 @@ import { assertSettingsEffective, assertValidSettings } from '../worlds/compatib
 import { chooseWorld } from '../worlds/worlds.ts';
 import { readPackageJson } from '../package-root.ts';
 import { compareHistories } from './compare-histories.ts';
+import { isFile, locateResult } from '../../results/kinds.ts';
+import { isFinished } from '../run/open-run.ts';
+import { assertValuesTrusted, queueOrigin } from '../saved-data/trust.ts';
+import { openFile } from './history-source.ts';
 import { replayOptions } from './options.ts';
 import { type Recurrence, describeStrength, findRecurrence } from './recurrence.ts';
-import { type ReplaySource, openRunSource } from './source.ts';
+import { type ReplaySource, openSaved } from './saved-source.ts';
 
 /** The options of `replay`: the flags of `dtest replay` in camel case, and progress callbacks. */
 export interface ReplayOptions extends Given<typeof replayOptions>, ProgressOptions {
-  /** The run's directory or name, or `latest`. Default: `latest`. */
+  /** The run's directory or name, `latest`, or a history file. Default: `latest`. */
   readonly run?: string;
 }
 
@@ -39,42 +43,44 @@ export interface ReplayResult {
 }
 
 /**
- * Replays the operations and faults of a saved run, and counts how often the failure reproduces.
+ * Replays the operations and faults of a saved run or a history, and counts how often the failure reproduces.
  */
 export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
   const { run = 'latest', signal, onProgress, onNote, ...given } = call;
   const options = validateOptions(replayOptions, given);
-  const source = await openRunSource(run, options);
-  const { path, parts, saved } = source;
-  const { system } = parts;
   const { store, times } = options;
-  const runs: RunResult[] = [];
-  const notes = [...source.notes];
+  const left = new Set<string>();
+  const open = isFile(run) && locateResult(store, run) === undefined ? openFile : openSaved;
+  const source = await open(run, options, (what) => left.add(what));
+  const { parts, notes, saved, isChanged = false, hasFileChanged = false } = source;
+  const { system } = parts;
+  const path = saved?.directory.path ?? run;
+  notes.push(...[...left].map((what) => `not carried over: ${what}`));
   const hadFailed = saved?.results?.valid === 'invalid';
-  let before: Recurrence | undefined;
+  const before = hadFailed ? await findRecurrence(saved.test, store, source.plan.world) : undefined;
+  const facts = {
+    replayOf: path,
+    replayStartedAt: new Date().toISOString(),
+    ...(saved && !isChanged && !hasFileChanged && { unchangedFrom: saved.test.startedAt }),
+    ...(left.size > 0 && { notCarriedOver: [...left] }),
+  };
+  const runs: RunResult[] = [];
   let hasDiverged = false;
   for (let turn = 1; turn <= times && signal?.aborted !== true; turn++) {
+    const plan = { ...choosePlan(source, turn), ...(system.file && { systemFile: system.file }) };
     // A simulated world cannot be reused.
-    const { world } = await chooseWorld(options.world ?? source.world, system, options);
-    const { plan, left, isExact } = source.plan(world, turn);
+    const { world } = await chooseWorld(plan.world, system, options);
+    assertValuesTrusted(plan, system, { ...options, origin: saved?.origin ?? queueOrigin });
     assertValidSettings(system, plan.settings, plan.nodes);
-    if (options.set !== undefined) assertSettingsEffective(system, plan.settings, world.name);
-    if (turn === 1) {
-      notes.push(...left.map((what) => `not carried over: ${what}`));
-      if (hadFailed) before = await findRecurrence(saved.test, { store, world: world.name });
-    }
+    if (isChanged) assertSettingsEffective(system, plan.settings, world.name);
     const heading = `replay ${turn} of ${times} · ${path} · ${describePlan(plan)}`;
     onNote?.([heading, ...(turn === 1 ? notes : [])].join('\n'));
-    const request = {
-      plan: { ...plan, ...(system.file && { systemFile: system.file }) },
-      parts,
-      world,
-      store,
-      keep: false,
-      facts: { replayOf: path, ...source.facts, ...(left.length > 0 && { notCarriedOver: left }) },
-    };
+    const request = { plan, parts, world, store, keep: false, facts };
     const finished = await cleanAndRun(request, { signal, onProgress, onNote });
     runs.push(finished);
+    if (saved === undefined && finished.stats.durationMs >= plan.timeMs)
+      notes.push(`replay ${turn} ran out of time before it had sent every operation`);
+    const isExact = turn === 1 && source.seeded && !isChanged && saved && isFinished(saved);
     if (!isExact) continue;
     const { isSame, note } = compareHistories(path, finished.path);
     hasDiverged = !isSame;
@@ -83,6 +89,12 @@ export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
   const result = { ...summarizeReplays(runs, notes), ...(before && { before }) };
   if (!hadFailed || result.valid === 'invalid') return result;
   return qualifyAbsentFailure(result, source, hasDiverged);
+}
+
+/** Other seeds for the simulated network, disks and clocks show how much a failure depends on timing. */
+function choosePlan({ plan, seeded = plan }: ReplaySource, turn: number): Plan {
+  if (turn === 1) return seeded;
+  return plan.world === 'sim' ? { ...plan, seed: plan.seed + turn - 1 } : plan;
 }
 
 /**
@@ -97,9 +109,7 @@ function qualifyAbsentFailure(
   const facts = saved?.test.facts ?? {};
   const isOwnChange = hasFileChanged && facts.dtest === readPackageJson().version;
   if (!hasDiverged || isOwnChange) {
-    const passes = result.runs.filter(
-      ({ valid, interrupted }) => valid === 'valid' && !interrupted,
-    );
+    const passes = result.runs.filter((run) => run.valid === 'valid' && !run.interrupted);
     return { ...result, notes: [...result.notes, describeStrength(result.before, passes.length)] };
   }
   const version = typeof facts.dtest === 'string' ? ` (dtest ${facts.dtest})` : '';

@@ -24,6 +24,7 @@ export interface Origin {
   readonly isLocal: boolean;
 }
 
+/** The origin of a queue's batches, and of a history file. */
 export const queueOrigin: Origin = { directories: [], isLocal: false };
 
 /** Determines the origin of saved directories, whose plans are in `file`. */

@@ -8,7 +8,7 @@ import type { CommonFlags } from '../shared/help.ts';
 
 export default class Replay extends BaseCommand {
   static override readonly summary =
-    'Reproduce a saved run with the same operations and faults, at the same relative times.';
+    'Repeat the operations and faults of a saved run or a history, at the same relative times.';
 
   static override readonly description = [
     'A simulated run is deterministic and repeats byte for byte. ' +
@@ -20,10 +20,10 @@ export default class Replay extends BaseCommand {
   ].join('\n\n');
 
   static override readonly examples = [
-    '<%= config.bin %> <%= command.id %> latest',
     '<%= config.bin %> <%= command.id %> latest --times 5',
     '<%= config.bin %> <%= command.id %> failed-run --set reads=index --times 5 --junit junit.xml',
     '<%= config.bin %> <%= command.id %> explore-shop',
+    '<%= config.bin %> <%= command.id %> history.edn --system etcd',
     '<%= config.bin %> <%= command.id %> ~/Downloads/failed-run --system ./test/kv.system.ts',
     '<%= config.bin %> <%= command.id %> store/register-raft/2026-01-31T12-00-00.000 --world local',
   ];
@@ -31,7 +31,7 @@ export default class Replay extends BaseCommand {
   static override readonly args = {
     run: Args.string({
       default: 'latest',
-      description: 'Directory or name of a run or exploration, or latest.',
+      description: 'Directory or name of a run or exploration, latest, or a history file.',
     }),
   };
 
@@ -57,9 +57,11 @@ export default class Replay extends BaseCommand {
     const { args, flags } = await this.parse(Replay);
     const { quiet, verbose, junit, markdown, json: _, ...options } = flags;
     await validateOutputPaths({ junit, markdown });
-    const { findResult } = await import('../../results/kinds.ts');
+    const { findResult, isFile, locateResult } = await import('../../results/kinds.ts');
     const validated = validateOptions(replayOptions, options);
-    const { kind, path } = await findResult(validated.store, args.run, ['run', 'exploration']);
+    const { kind, path } = isFile(args.run)
+      ? (locateResult(validated.store, args.run) ?? { kind: 'history', path: args.run })
+      : await findResult(validated.store, args.run, ['run', 'exploration']);
     if (kind === 'exploration') {
       const { replayExploration } = await import('../../explore/replay.ts');
       const { showExploration } = await import('../explore/output.ts');

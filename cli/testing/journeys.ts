@@ -1,4 +1,4 @@
-import { globSync, readdirSync } from 'node:fs';
+import { globSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
@@ -57,16 +57,22 @@ export function defineJourneys(world: 'docker' | 'local'): void {
     failedJob = project;
   });
 
-  it('a project that uses pnpm checks, replays and reports the run of that failed job', async () => {
+  it('a project that uses pnpm follows the guide from that failed job to a confirmed fix', async () => {
     if (failedJob === undefined) throw new Error('expected the run of the previous test');
     const project = await createProject('reproduce');
     await project.run('npx --yes pnpm@10.20.0 add --save-dev "$TARBALL"');
     await project.run(`cp -RL '${failedJob.path}/store/latest' failed-run
       rm -rf '${failedJob.path}' failed-run/report.html failed-run/charts`);
-    expect(await project.run('dtest check failed-run', 1)).toContain('INVALID');
-    expect(await project.run('dtest replay failed-run', 1)).toContain('not linearizable');
+    const [check, report, measure, shrink, confirm, ...others] = readGuideCommands();
+    expect(others).toEqual([]);
+    expect(await project.run(`${check}`, 1)).toContain('INVALID');
+    await project.run(`${report}`);
+    expect(await project.run(`${measure}`, 1)).toContain('not linearizable');
     expect(readPlan(project).world).toBe(world);
-    await project.run('dtest report failed-run');
+    expect(await project.run(`${shrink}`, 1)).toMatch(/^shrunk /m);
+    const confirmed = await project.run(`${confirm}`);
+    for (const text of [confirmed, project.read('junit.xml'), project.read('summary.md')])
+      expect(text).toContain('failed 1 of 1 times before, and 0 of 1 now');
     expect(await openPage(project, 'failed-run/report.html')).toContain('cannot be linearized');
   });
 
@@ -86,6 +92,13 @@ export function defineJourneys(world: 'docker' | 'local'): void {
     for (const chart of charts) expect(await inkInTitle(chart), chart).toBeGreaterThan(1000);
     expect(await openPage(project, 'store/latest/bench-report.html')).toMatch(/raft[^]*paxos/);
   });
+}
+
+/** Returns the commands of the guide on reproducing a failure, with fewer repetitions. */
+function readGuideCommands(): string[] {
+  const guide = readFileSync(new URL('../../docs/guides/reproduce.md', import.meta.url), 'utf8');
+  const shortened = guide.replaceAll('--times 5', '--times 1').replace('--budget 5m', '--budget 2');
+  return shortened.match(/(?<=^\$ ).*/gm) ?? [];
 }
 
 /** Installs dtest from a git URL, and expects the same package as from the tarball. */

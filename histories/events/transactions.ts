@@ -12,7 +12,7 @@ export function isMicroOperation(value: unknown): value is MicroOperation {
   return Array.isArray(value) && value.length === 3 && typeof value[0] === 'string';
 }
 
-const kinds: ReadonlySet<string> = new Set(['r', 'w', 'read', 'write', 'append']);
+export const kinds: ReadonlySet<string> = new Set(['r', 'w', 'read', 'write', 'append']);
 
 /**
  * Returns a transform that renames every operation to `txn` if all values are arrays of

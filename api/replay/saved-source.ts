@@ -1,0 +1,94 @@
+import type { Plan } from '../../core/run.ts';
+import { mask, maskSecrets } from '../../core/secrets/mask.ts';
+import { defaultOf } from '../../core/settings.ts';
+import type { System } from '../../core/system.ts';
+import { systems } from '../../systems/index.ts';
+import { unmaskPlan, upgradePrefix } from '../plan/masked-settings.ts';
+import { parseSetting, resolveSettings } from '../plan/settings.ts';
+import { type Parts, loadParts } from '../registry/parts.ts';
+import { type SavedRun, isFinished, openRun } from '../run/open-run.ts';
+import { admitPlan } from '../saved-data/saved-paths.ts';
+import { assertWorldSupported, whyWorldUnsupported } from '../worlds/compatibility.ts';
+import { chooseWorld } from '../worlds/worlds.ts';
+import { type Drop, moveToSystem, moveToWorld } from './convert-plan.ts';
+import { type ReplayChoices, rejectHistoryOptions } from './options.ts';
+import { planRepetition } from './repetition.ts';
+
+/** What is replayed: a saved run or a history file. */
+export interface ReplaySource {
+  readonly parts: Parts;
+  readonly plan: Plan;
+  /** The plan of the first repetition, if the saved seed determines it. */
+  readonly seeded?: Plan | undefined;
+  readonly notes: string[];
+  readonly saved?: SavedRun;
+  /** Whether flags changed the system or a setting. */
+  readonly isChanged?: boolean;
+  readonly hasFileChanged?: boolean;
+}
+
+/** Opens a saved run, and applies `--system`, `--set` and `--world` to its plan. */
+export async function openSaved(
+  run: string,
+  options: ReplayChoices,
+  drop: Drop,
+): Promise<ReplaySource> {
+  const saved = await openRun(options.store, run);
+  rejectHistoryOptions(options);
+  const old = saved.test.plan;
+  const withoutSettings = { ...saved.test, plan: { ...old, settings: {} } };
+  const admitted = await admitPlan(withoutSettings, saved.origin, options.system);
+  const parts = await loadParts(admitted);
+  const { system } = parts;
+  const isOtherSystem = maskSecrets(system.name) !== old.system;
+  const settings = listChosenSettings(old, system);
+  const plan = changeSettings({ ...admitted, settings }, system, options.set ?? [], drop);
+  const changes = (options.set ?? []).filter((each) => {
+    const [name, value] = parseSetting(each);
+    const before = old.settings[name];
+    return name in plan.settings && before !== value && !before?.includes(mask);
+  });
+  if (isOtherSystem) changes.unshift(system.name);
+  const notes = changes.length > 0 ? [maskSecrets(`changed to ${changes.join(', ')}`)] : [];
+  const hasFileChanged = !isOtherSystem && plan.systemFile?.sha256 !== system.file?.sha256;
+  if (hasFileChanged) notes.push(`${system.file?.path} has changed since that run`);
+  if (!isFinished(saved))
+    notes.push('the saved run was aborted; this verdict is only that of the replay');
+
+  const usual = isOtherSystem && whyWorldUnsupported(system, old.world) ? 'auto' : old.world;
+  const { world } = await chooseWorld(options.world ?? usual, system, options);
+  assertWorldSupported(system, world.name);
+  const convert = (each: Plan): Plan => {
+    const moved = moveToWorld(each, world.name, system, drop);
+    return isOtherSystem ? moveToSystem(moved, system, drop) : moved;
+  };
+  const seeded = world.name === 'sim' && old.world === 'sim' ? convert(plan) : undefined;
+  const listed = seeded && options.times === 1 ? seeded : convert(planRepetition(saved, plan));
+  const isChanged = changes.length > 0;
+  return { parts, plan: listed, seeded, notes, saved, isChanged, hasFileChanged };
+}
+
+function changeSettings(plan: Plan, system: System, set: readonly string[], drop: Drop): Plan {
+  const ofUpgrade = set.filter((each) => each.startsWith(upgradePrefix));
+  const given = set.filter((each) => !ofUpgrade.includes(each)).map(parseSetting);
+  const kept = Object.entries(plan.settings).filter(([name, value]) => {
+    const spec = system.settings.find((each) => each.name === name);
+    if (spec && (value.includes(mask) || spec.parse(value) !== undefined)) return true;
+    drop(`the setting ${name}=${value}, which ${system.name} does not have`);
+    return false;
+  });
+  const merged = { ...plan, settings: Object.fromEntries([...kept, ...given]) };
+  const unmasked = unmaskPlan(merged, system, ofUpgrade);
+  return { ...unmasked, settings: resolveSettings(system, Object.entries(unmasked.settings)) };
+}
+
+/** Leaves out the defaults of a replaced system, and those that follow another setting. */
+function listChosenSettings({ settings, ...plan }: Plan, system: System): Plan['settings'] {
+  const isReplaced = plan.system !== system.name && plan.systemFile === undefined;
+  const specs = isReplaced
+    ? (systems[plan.system]?.settings ?? [])
+    : system.settings.filter(({ default: it }) => typeof it !== 'string' && it.setting in settings);
+  const isDefault = ([name, value]: [string, string]): boolean =>
+    specs.some((spec) => spec.name === name && value === defaultOf(spec, settings));
+  return Object.fromEntries(Object.entries(settings).filter((each) => !isDefault(each)));
+}
