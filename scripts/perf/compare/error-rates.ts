@@ -6,6 +6,7 @@ import {
 import { measureDetectionRate, scenarios } from '../../../benchmark/compare/testing/scenarios.ts';
 
 const trials = 10_000;
+const overallTrials = 3000;
 
 for (const scenario of scenarios) {
   const percent = (100 * measureDetectionRate(scenario, trials)).toFixed(1);
@@ -13,7 +14,7 @@ for (const scenario of scenarios) {
 }
 
 for (const scenario of overallScenarios) {
-  const { errorRate, power } = measureOverallRates(scenario, trials);
+  const { errorRate, power } = measureOverallRates(scenario, overallTrials);
   const percents = [errorRate, power].map((share) => `${(100 * share).toFixed(1)} %`);
   process.stdout.write(`${scenario.name}\t${scenario.rounds}\t${percents.join('\t')}\n`);
 }
