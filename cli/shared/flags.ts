@@ -15,7 +15,11 @@ export const verboseFlag = Flags.boolean({
   description: 'For an invalid run, also print the counts, latencies and fault effects.',
 });
 
-export const allCellsFlag = { ...verboseFlag, description: 'Print every cell of a benchmark.' };
+export const allCellsFlag = Flags.boolean({
+  default: false,
+  helpGroup: 'Output',
+  description: 'Print every cell of a benchmark.',
+});
 
 export const junitFlag = Flags.string({
   helpGroup: 'Output',
