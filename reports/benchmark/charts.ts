@@ -53,9 +53,9 @@ export function buildBenchCharts(bench: Bench): BenchCharts {
       ...buildRegionCharts(group, at + 1),
       ...buildLoadCharts(group, at + 1),
       buildCurveChart(group, at + 1, 'p99Ms'),
-      ...distribution(group, at + 1),
+      distribution(group, at + 1),
       ...buildTimeCharts(group, at + 1),
-    ],
+    ].flat(),
   }));
   const scaling = (['geography', 'nodes'] as const).flatMap((by) =>
     buildScalingCharts(measured, by),
@@ -75,10 +75,8 @@ export function buildBenchCharts(bench: Bench): BenchCharts {
     return { name, charts: included };
   });
   const all = sections.reduce((sum, { charts }) => sum + charts.length, 0);
-  return {
-    sections: kept.filter(({ charts }) => charts.length > 0),
-    omitted: all - (maxCharts - room),
-  };
+  const omitted = Math.max(0, all - maxCharts);
+  return { sections: kept.filter(({ charts }) => charts.length > 0), omitted };
 }
 
 /** Builds a hockey-stick chart: as the load grows, throughput saturates and latency rises. */
@@ -132,7 +130,7 @@ function buildCurve(cells: readonly MeasuredCell[], metric: LatencyMetric): Seri
 }
 
 /** Builds the chart of latency by percentile, at the median load. */
-function distribution(group: Group, number: number): ChartDefinition[] {
+function distribution(group: Group, number: number): ChartDefinition | [] {
   const cells = selectKeyCells(group).filter(({ latencies }) => latencies !== null);
   const [first] = cells;
   if (first === undefined) return [];
@@ -143,11 +141,9 @@ function distribution(group: Group, number: number): ChartDefinition[] {
     );
     return { ...identifySeries([measured]), drawn: 'line', x, y };
   });
-  return [
-    buildPercentileChart(series, {
-      name: `latency-distribution-${String(number)}`,
-      title: `Latency by percentile at ${formatLoad(first.cell.load)}`,
-      subtitle: `${group.name}; all rounds combined, measured from each due time`,
-    }),
-  ];
+  return buildPercentileChart(series, {
+    name: `latency-distribution-${String(number)}`,
+    title: `Latency by percentile at ${formatLoad(first.cell.load)}`,
+    subtitle: `${group.name}; all rounds combined, measured from each due time`,
+  });
 }
