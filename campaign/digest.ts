@@ -9,6 +9,7 @@ import { createNodeNamer } from '../reports/node-names.ts';
 import { exceptionsChecker } from '../runner/verdict/exceptions.ts';
 import { classifyFailure, classifyReason } from '../runner/verdict/failure-kind.ts';
 import { messageOf } from '../core/failure.ts';
+import { NotReady } from '../runner/phases/readiness.ts';
 
 /** Why a run that may have failed has no verdict. */
 export type Gap = 'unrepeated-failure' | 'hang' | 'harness-error' | 'incomplete-run';
@@ -138,7 +139,8 @@ export function createTimeoutDigest(deadlineMs: number): Digest {
  */
 export function createHarnessErrorDigest(error: unknown): Digest {
   const reason = messageOf(error);
-  const stack = error instanceof Error ? error.stack : undefined;
+  // If the nodes never became ready, the stack only shows where dtest waited.
+  const stack = error instanceof Error && !(error instanceof NotReady) ? error.stack : undefined;
   return {
     outcome: 'unknown',
     gap: 'harness-error',

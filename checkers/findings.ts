@@ -98,6 +98,8 @@ function toPlainName(kind: string): string {
 function nameFinding(checker: string, kind: string): AnomalyName | null {
   switch (kind) {
     case 'lost':
+      // An element may be stuck, for example with a consumer that died.
+      if (checker === 'total-queue' || checker === 'unordered-queue') return 'lost or stuck';
       // A change that no watcher received may still have been stored.
       return checker === 'watch' ? null : 'lost write';
     case 'stale':

@@ -78,7 +78,7 @@ it.each([
 
 it('names the lost element, the process that enqueued it and the one that found the queue empty', () => {
   expect(total(brief(put(1) + put(2) + take(2) + take(null))).summary).toBe(
-    'lost write: element 1, which process 0 had enqueued by event 1, never came out, but process 1 found the queue empty at event 7 (lost: 1)',
+    'lost or stuck: element 1, enqueued by event 1, never came out, although the queue was empty at event 7 (lost: 1)',
   );
 });
 

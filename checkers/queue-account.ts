@@ -322,14 +322,11 @@ function checkMissing(
       account.isUnbounded ||= free === Infinity;
       continue;
     }
-    const { process } = empty.complete;
     account.lost.add({
       severity: empty.complete.timeNs - enqueued.timeNs,
       message:
-        `element ${formatValue(value)}${formatKeySuffix(enqueued)}, ` +
-        `which process ${enqueued.process} had enqueued by ${account.at(enqueued)}, ` +
-        `never came out, but process ${process} found the queue empty at ` +
-        account.at(empty.complete),
+        `element ${formatValue(value)}${formatKeySuffix(enqueued)}, enqueued by ${account.at(enqueued)}, ` +
+        `never came out, although the queue was empty at ${account.at(empty.complete)}`,
       events: [enqueued, empty.complete],
       evidence: {
         value: truncateValue(value),

@@ -19,7 +19,7 @@ it('names a lost element, the process that added it and the last read that misse
   const verdict = check(`${added}${reading('[1]')}${reading('[]')}${reading('[]')}`);
   expect(verdict.valid).toBe('invalid');
   expect(verdict.summary).toBe(
-    'lost write: element 1, which process 0 had added by event 1, was missing from 2 later reads, the last one begun at event 6 by process 1 (lost: 1)',
+    'lost write: element 1, added by event 1, was missing from a read that began at event 6 (lost: 1)',
   );
 });
 
@@ -57,7 +57,7 @@ it('an element that any final read lacks is lost, even if stale reads are allowe
   expect(verdictOn(events, { staleReads: 'allow' }).valid).toBe('valid');
   const verdict = verdictOn(markFinalReads(events, 2), { staleReads: 'allow' });
   expect(verdict).toMatchObject({ valid: 'invalid', details: { lostOnSomeReplicas: 1 } });
-  expect(verdict.summary).toContain('missing from the final read begun at event 2 by process 2');
+  expect(verdict.summary).toContain('missing from the final read that began at event 2');
 });
 
 it('accepts a read that lacks an element whose add overlapped it', () => {
@@ -73,7 +73,7 @@ it('requires the element of an indeterminate add once a read has shown it, and c
     details: { recovered: 1 },
   });
   const { summary } = check(`${crashed}${reading('[1]')}${reading('[]')}`);
-  expect(summary).toContain('which process 1 had read by event 3');
+  expect(summary).toContain('element 1, read by event 3');
 });
 
 it.each([

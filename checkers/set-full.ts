@@ -315,9 +315,8 @@ function describeMissing(
   { known, missedBy }: { readonly known: OpEvent; readonly missedBy: OpEvent },
 ) {
   const source = known.op === 'add' ? 'added' : 'read';
-  const what = `element ${formatValue(value)}${formatKeySuffix(known)}, which process ${known.process} had ${source} by ${at(known)},`;
-  const laterReads = missed === 1 ? 'a later read' : `${missed} later reads, the last one`;
-  const how = `was missing from ${missedBy.final === true ? 'the final read' : laterReads} begun at ${at(missedBy)} by process ${missedBy.process}`;
+  const what = `element ${formatValue(value)}${formatKeySuffix(known)}, ${source} by ${at(known)},`;
+  const how = `was missing from ${missedBy.final === true ? 'the final' : 'a'} read that began at ${at(missedBy)}`;
   return {
     severity: missedBy.timeNs - known.timeNs,
     message: `${what} ${how}`,

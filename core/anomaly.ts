@@ -6,6 +6,7 @@ export const anomalyNames = [
   'split brain',
   'read from the future',
   'lost write',
+  'lost or stuck',
   'dirty read',
   'duplicate',
   'stale read',

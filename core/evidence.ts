@@ -29,6 +29,8 @@ export interface LinearizabilityFailure {
   readonly stuck: readonly number[];
   /** The operation that contradicts the last of `stuck`, if a single one does. */
   readonly contradictedBy?: number;
+  /** A clause that justifies the anomaly's name, or the order of the writes. */
+  readonly proof?: string;
   /** Further operations that justify the anomaly's name, such as a later read or a failed write. */
   readonly related?: readonly EvidenceOperation[];
   /** Operations left out for length alone. */

@@ -1,5 +1,6 @@
 import type { FaultSpan } from '../core/fault-spans.ts';
 import type { Run } from '../core/run.ts';
+import { shellQuote } from '../core/shell-quote.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { findCounterexample } from './evidence/witness.ts';
 
@@ -9,7 +10,9 @@ export function listCaveats(run: Run): string[] {
   if (counterexample === null || findPart(run, 'crashes') !== undefined) return [];
   const untilNs = counterexample.witness.atNs ?? Infinity;
   const recovery = findPart(run, 'recovery');
-  const storesNoData = recovery?.valid === 'valid' && recovery.details?.restarted === false;
+  const storesNoData =
+    run.facts.storesNoData === true ||
+    (recovery?.valid === 'valid' && recovery.details?.restarted === false);
   const faults = counterexample.faults.filter(({ begin }) => begin.timeNs <= untilNs);
   // Replicas keep their state in other roles, so a kill must not lose any.
   const stateless = (run.plan.roles ?? []).flatMap(({ kind, nodes }) =>
@@ -40,4 +43,10 @@ export function listCaveats(run: Run): string[] {
 
 function findPart({ results }: Run, name: string): Verdict | undefined {
   return results.verdict.parts?.find(({ checker }) => checker === name);
+}
+
+/** Returns the command that finds out which faults a violation needs, or null if there is nothing to find out. */
+export function formatShrinkCommand(run: Run): string | null {
+  if (!findCounterexample(run)?.witness.faults.length || 'shrunkFrom' in run.facts) return null;
+  return `dtest shrink ${shellQuote(run.path)}${run.plan.world === 'sim' ? '' : ' --rerun'}`;
 }

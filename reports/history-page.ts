@@ -31,16 +31,9 @@ export interface CheckedHistoryReport extends ReportInput {
  * data beyond the history and its verdict.
  */
 export function historyPage(checked: CheckedHistoryReport): Promise<string> {
-  const { name, results, isTimed, notes, command } = checked;
+  const { name, results, isTimed, notes } = checked;
   const operations = isTimed ? operationBlock(checked) : null;
-  const headline = {
-    name,
-    about: `: ${checked.about}`,
-    results,
-    command,
-    isTimed,
-    note: noteList(notes),
-  };
+  const headline = { ...checked, about: `: ${checked.about}`, note: noteList(notes) };
   const sections: PageSection[] = [
     ['verdict', 'Verdict', verdictCard(headline)],
     ['explanation', 'What happened', renderExplanationSection(checked)],

@@ -28,6 +28,6 @@ describe('report.html', () => {
     const verdict = { ...part!, details: { failures } };
     const page = await renderHtml({ ...run, results: { ...run.results, verdict } });
     expect(page.length).toBeLessThan(5_000_000);
-    expect(page).toContain('39 other violations');
+    expect(page).toContain('39 more examples');
   });
 });

@@ -17,6 +17,7 @@ import {
   verdictSection,
 } from './page/sections.ts';
 import { messageSection, operationSection } from './page/stage-sections.ts';
+import { formatShrinkCommand } from './caveats.ts';
 
 /** Renders `report.html`: a self-contained page with evidence and interactive charts. */
 export const html: Reporter = {
@@ -33,7 +34,7 @@ function reportPage(run: Run): Promise<string> {
   const messages = messageBlocks(run);
   const sections: PageSection[] = [
     ['verdict', 'Verdict', verdictSection(run)],
-    ['explanation', 'What happened', renderExplanationSection(run)],
+    ['explanation', 'What happened', renderExplanationSection(run, formatShrinkCommand(run))],
     ['messages', 'Messages', messageSection(messages)],
     ['thresholds', 'Thresholds', thresholdSection(run)],
     ['faults', 'Faults', faultSection(run)],

@@ -1,6 +1,7 @@
 import { formatWorld } from '../core/cluster.ts';
 import type { Reporter } from '../core/reporter.ts';
 import type { Run } from '../core/run.ts';
+import { formatShrinkCommand } from './caveats.ts';
 import { describeExercised } from './exercised.ts';
 import { getExplanation } from './explanation/explain.ts';
 import { formatExplanationMarkdown } from './explanation/text.ts';
@@ -24,6 +25,7 @@ export function markdownText(run: Run): string {
   const { plan, results } = run;
   const { stats } = results;
   const { ok, fail, info } = stats.counts;
+  const shrink = formatShrinkCommand(run);
   return [
     `## ${formatVerdictMarkdown(results.valid)}: ${cell(plan.workload)} on ${cell(plan.system)}`,
     cell(results.reason, 2000),
@@ -32,7 +34,8 @@ export function markdownText(run: Run): string {
       .map(([label, text]) => `- **${label}:** ${cell(text, 2000)}`)
       .join('\n'),
     ...formatExplanationMarkdown(getExplanation(run)),
-    `${formatWorld(plan.world)}, ${plural(plan.nodes, 'node')}, ${plural(ok + fail + info, 'operation')} in ${duration(stats.durationMs)}: ${formatOutcomes(stats)}; ${rate(stats.throughput)}.`,
+    shrink === null ? '' : `To find out which faults are necessary:\n\n${fenced(shrink)}`,
+    `${formatWorld(plan.world)}, ${plural(plan.nodes, 'node')}; main phase: ${plural(ok + fail + info, 'operation')} in ${duration(stats.durationMs)}: ${formatOutcomes(stats)}; ${rate(stats.throughput)}.`,
     ...listWarnings(run).flatMap(({ summary, log }) => [
       `**Warning:** ${cell(summary, 400)}`,
       log.length === 0 ? '' : fenced(log.join('\n')),

@@ -1,7 +1,7 @@
 import { formatWorld } from '../core/cluster.ts';
 import type { History } from '../core/history.ts';
 import type { Run, RunStats } from '../core/run.ts';
-import { listCaveats } from './caveats.ts';
+import { formatShrinkCommand, listCaveats } from './caveats.ts';
 import { describeExercised } from './exercised.ts';
 import { getExplanation } from './explanation/explain.ts';
 import { formatExplanation } from './explanation/text.ts';
@@ -45,6 +45,7 @@ export function formatSummary(
   const { valid } = results;
   const isBrief = brief && valid === 'invalid';
   const showsTables = !isBrief && results.stats.durationMs > 0;
+  const shrink = formatShrinkCommand(run);
   const about = `${shorten(plan.workload, 60)} on ${shorten(plan.system, 60)} (${formatWorld(plan.world)}, ${plural(plan.nodes, 'node')}, ${plural(plan.concurrency, 'client')})`;
   return [
     ...(omitsVerdict ? [] : [formatVerdictLine(run, color)]),
@@ -63,6 +64,8 @@ export function formatSummary(
     ...(showsTables ? formatMetrics(run) : []),
     '',
     formatTextTable(buildThresholdTable(results)),
+    '',
+    ...(shrink === null ? [] : [`To find out which faults are necessary: ${oneLine(shrink, 600)}`]),
     '',
     `report     ${oneLine(run.path, 500)}/report.html`,
     ...formatNodeData(run),

@@ -32,7 +32,7 @@ import { createProgressMeter } from './progress.ts';
 import { listViolatedAssumptions } from './faults/violated-assumptions.ts';
 import { explainInterruption } from './phases/readiness.ts';
 import { createRecorder } from './recorder.ts';
-import { checkRecovery, readBack } from './phases/recovery.ts';
+import { checkRecovery, readBack, shouldRestart } from './phases/recovery.ts';
 import type { Settling } from './phases/settle.ts';
 import { detectSplitBrain } from './phases/split-brain.ts';
 import { mustServeEverything } from './phases/final-checks/applicability.ts';
@@ -284,6 +284,8 @@ async function runPhases(
   const areLinksIdle = !(await areLinksUsed(cluster.network));
   const monitoring = await monitor.finish();
   const { finalChecks, stuck } = await checkHealedCluster(context, { ...phases, catchUp });
+  const storesNoData =
+    isDecided && isHealed && test.plan.fullRestart && !(await shouldRestart(context));
   const lostControl = stopConditions.explainLostControl();
   meter.enter('stopping');
   return {
@@ -294,7 +296,7 @@ async function runPhases(
     messages,
     shares,
     inDoubt,
-    facts: { ...collectFacts(test, cluster), ...healing },
+    facts: { ...collectFacts(test, cluster), ...healing, ...(storesNoData && { storesNoData }) },
     phases: {
       ...phases,
       ...(lostControl === null ? {} : { healing: finishPhase(lostControl) }),

@@ -123,3 +123,17 @@ it.each([
     expect(verdict.valid === 'invalid' && checker.isIrrevocable?.(verdict)).toBe(false);
   }
 });
+
+it.each([
+  [3000, 'stale read'],
+  [Infinity, 'lost write'],
+])('a write that all nodes show after %d ms is read again, and named a %s', async (lagMs, name) => {
+  const writes: { key: unknown; value: OpEvent['value']; atMs: number }[] = [];
+  const respond: Script['respond'] = (_, { op, key, value }, { nowMs }) => {
+    if (op === 'write') writes.push({ key, value, atMs: nowMs + (nowMs < 2000 ? 0 : lagMs) });
+    const visible = writes.findLast((each) => each.key === key && each.atMs <= nowMs);
+    return { phase: 'ok', value: op === 'write' ? value : (visible?.value ?? null) };
+  };
+  const { reason } = await runScript({ respond }, { nemesis: 'none', rate: 10 });
+  expect(reason).toMatch(new RegExp(`^not linearizable: key \\d+: ${name}`, 'u'));
+});

@@ -8,7 +8,8 @@ import type { Test } from './test.ts';
 // These checks run between operations, so a hard history must not delay the load for long. The
 // final check has a separate budget.
 const maxStreamSteps = 2_000_000;
-const maxStepsPerCheck = 200_000;
+/** A longer search yields to the event loop, which virtual time does not allow. */
+export const maxStepsPerCheck = 40_000;
 const minIntervalMs = 500;
 /** The share of the run's time that periodic checks should take. */
 const checkingShare = 0.03;

@@ -125,10 +125,3 @@ export function getConsistencyOption({ settings }: WorkloadOptions): {
   const level = settings?.consistency;
   return level === undefined ? {} : { consistency: level };
 }
-
-/** Returns the time that replicas would have to catch up if stale reads were allowed; 0 if they cannot be. */
-export function getCatchUpMs({ checkerSpec }: Checking): number {
-  const mayBeStale =
-    checkerSpec?.name === 'set-full' || checkerSpec?.extraOptions.includes('staleReads') === true;
-  return mayBeStale ? defaultSettleMs : 0;
-}

@@ -35,7 +35,9 @@ describe('a lock with only acquire and release', () => {
   ])('whose release checks the owner (%s) is %s', async (checksOwner, expected) => {
     const run = await runScript(createLock({ checksOwner }), { ...quiet, workload: 'lock' });
     expect(run.valid, run.reason).toBe(expected);
-    expect(run.reason).toContain('guarantee checked: mutual exclusion without fencing tokens');
+    expect(run.verdict.parts?.map(({ details }) => details?.guarantee)).toContain(
+      'mutual exclusion without fencing tokens',
+    );
   });
 
   const restarts = { workload: 'lock', nemesis: 'kill', time: '30s', concurrency: 6 };

@@ -8,6 +8,7 @@ import {
   rejected,
   runScript,
 } from '../runner/testing/scripted-cluster.ts';
+import { findDecidingPart } from '../core/verdict.ts';
 
 const timedOut: Outcome = { phase: 'info', reason: 'timeout', error: 'too late' };
 const load = { time: '12s', rate: 40, opsPerKey: 10_000 };
@@ -147,7 +148,7 @@ describe('a weaker guarantee', () => {
         ? { phase: 'ok', value: null }
         : apply(data, op);
     const run = await runWithFault({ respond }, 'partition', {});
-    expect(run.reason).toContain('a weaker guarantee allows this: --stale-reads allow');
+    expect(findDecidingPart(run.verdict)?.details?.weakerGuarantee).toBe('--stale-reads allow');
   });
 
   let increments = 0;
@@ -158,6 +159,6 @@ describe('a weaker guarantee', () => {
   ])('is not proposed if %s loses an update', async (workload, script) => {
     const run = await runWithFault(script, 'partition', { workload, keys: 1, settle: '1s' });
     expect(run.valid, run.reason).toBe('invalid');
-    expect(run.reason).not.toContain('weaker guarantee');
+    expect(findDecidingPart(run.verdict)?.details?.weakerGuarantee).toBeUndefined();
   });
 });

@@ -52,15 +52,15 @@ function findExplanation(
 }
 
 describe('the explanation of a simulated run', () => {
-  it('shows the read that a leader served alone, and whether the faults are needed', async () => {
+  it('shows the read that a leader served alone', async () => {
     const text = await findExplanation(
       (seed) => runWithBug('raft-stale-leader-read', seed),
-      /(n\d) \(leader\) cut off; healed at [\d.]+ s; without this fault, the run.*read → \d+ on \1 \(leader in term \d+\)[^✗]* \1 received no message/u,
+      /(n\d) \(leader\) cut off; healed at [\d.]+ s.*read → \d+ on \1 \(leader in term \d+\)[^✗]* \1 received no message/u,
     );
     expect(text).toMatch(
       /by the acknowledgment, messages with (\d+) had reached n\d.*read → \1 on n\d \(leader in term \d+\)[^✗]* received no message/u,
     );
-    expect(text).toContain('Without injected faults, this seed does not fail in this way');
+    expect(text).not.toContain('necessary');
   });
 
   it('shows a message that was sent before its writes were durable', async () => {
@@ -72,7 +72,7 @@ describe('the explanation of a simulated run', () => {
   it('shows what a node lost for an invariant violation, and ends at the violating step', async () => {
     const explanation = (await explainRun(await findFailure('raft-own-vote-not-durable')))!;
     expect(formatExplanation(explanation).replaceAll(/\s+/gu, ' ')).toMatch(
-      /without this fault, the run passes.*lost power.*not synced.*last index: \d+ → \d+.*"vote durability" states/u,
+      / fault: .*lost power.*not synced.*last index: \d+ → \d+.*"vote durability" states/u,
     );
     const last = explanation.steps.findLast(({ kind }) => kind === 'trace');
     expect(last).toMatchObject({ isBlamed: true, rank: 0 });
@@ -94,10 +94,7 @@ describe('the explanation of a simulated run', () => {
     const flags =
       '--time 6s --nemesis kill:one,power:after-sending,partition:isolate-one --nemesis-interval 400ms --set recoverMs=200';
     const text = await findExplanation(
-      async (seed) => ({
-        ...(await runShards('bank', '2pc-timeout-abort', flags, seed)),
-        facts: { campaign: '' },
-      }),
+      (seed) => runShards('bank', '2pc-timeout-abort', flags, seed),
       /shard (\d) transaction (\S+): .*shard \1 key \d+: \d+ → \d+.*shard (?!\1)\d transaction \2: .*\[\2 abort\]/u,
       2,
     );

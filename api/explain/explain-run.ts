@@ -15,26 +15,23 @@ import { readNodeLogs } from '../../histories/check/run-logs.ts';
 import { type Parts, loadParts } from '../registry/parts.ts';
 import { simulate } from '../plan/simulate.ts';
 import { isSameHistory } from './trace-messages.ts';
-import { findNecessaryFaults } from './necessary-faults.ts';
 import { createTraceRecorder } from './trace-recorder.ts';
 
 export interface ExplainOptions {
   /** If false, the run's system is not loaded. */
   readonly canSimulate?: boolean;
-  /** Ends the search for the necessary faults. */
-  readonly signal?: AbortSignal | undefined;
 }
 
 /**
  * Explains the witness of an invalid run; null for other runs. A simulated run is repeated with
- * every step traced, and then without some of its faults. For other runs, or if the seed no longer
+ * every step traced. For other runs, or if the seed no longer
  * produces this history, only the saved records are used.
  */
 export async function explainRun(
   run: Run,
-  { canSimulate = true, signal }: ExplainOptions = {},
+  { canSimulate = true }: ExplainOptions = {},
 ): Promise<Explanation | null> {
-  const { plan, path, facts } = run;
+  const { plan, path } = run;
   const scene = createScene(run);
   if (scene === null) return null;
   const isSimulated = plan.world === 'sim';
@@ -48,30 +45,20 @@ export async function explainRun(
   if (!isSimulated)
     return explain({ ...records, logs: [...readNodeLogs(join(path, historyFile))] });
   if (parts === null) return explain(records);
-  const traced = await traceSimulation(run, parts, scene);
-  // A campaign saves many failures, and must not spend its time on them.
-  const necessity =
-    traced === null || facts.campaign !== undefined
-      ? null
-      : await findNecessaryFaults(run, parts, { scene, events: traced.events, signal });
+  const trace = await traceSimulation(run, parts, scene);
   const { invariants = [], behaviorInvariants = [] } = parts.system.simulation ?? {};
   const { violation } = scene;
   const rule = [...invariants, ...behaviorInvariants].find(
     ({ name }) => violation.kind === 'invariant' && name === violation.brokenInvariant.invariant,
   );
-  return explain({
-    ...records,
-    ...(traced && { trace: traced.trace }),
-    ...(necessity && { necessity }),
-    ...(rule && { rule: rule.summary }),
-  });
+  return explain({ ...records, ...(trace && { trace }), ...(rule && { rule: rule.summary }) });
 }
 
 async function traceSimulation(
   { plan, history }: Run,
   parts: Parts,
   scene: Scene,
-): Promise<{ readonly trace: RunTrace; readonly events: number } | null> {
+): Promise<RunTrace | null> {
   const { simulation } = parts.system;
   const protocol = simulation?.createProtocol?.(plan.settings);
   if (protocol === undefined) return null;
@@ -107,8 +94,8 @@ async function traceSimulation(
     };
   };
   const recorder = createTraceRecorder(scene, summarize);
-  const { execution, events } = await simulate(plan, { parts, trace: recorder.trace });
-  return isSameHistory(execution.history, history) ? { trace: recorder.finish(), events } : null;
+  const { execution } = await simulate(plan, { parts, trace: recorder.trace });
+  return isSameHistory(execution.history, history) ? recorder.finish() : null;
 }
 
 /** The settings that differ from their defaults. A planted bug is reported separately. */

@@ -71,8 +71,7 @@ async function findInvalidRuns(planner: Planner, count: number): Promise<Run[]> 
 
 async function expectOneStory(run: Run): Promise<void> {
   const { witness } = findCounterexample(run)!;
-  // The repeated runs without faults are tested separately.
-  const explanation = (await explainRun({ ...run, facts: { campaign: '' } }))!;
+  const explanation = (await explainRun(run))!;
   expectFaithful(explanation, [...run.history.events()]);
   expect(witness.operations.length === 0).toBe(witness.checker === 'invariants');
   expect(explanation.steps.length).toBeGreaterThan(1);

@@ -32,6 +32,7 @@ interface Activity {
   log: string[];
   output: string[];
   hasSynced: boolean;
+  request?: string | undefined;
 }
 
 function createActivity(): Activity {
@@ -124,6 +125,10 @@ function observeMachines(
       const summary = recording.isOver ? null : summarize(state);
       if (summary !== null) recordTurn(recording, node, summary);
     },
+    asked(node, command) {
+      const machine = machines.get(node);
+      if (machine !== undefined) machine.pending.request = command;
+    },
     disk(node, what) {
       const machine = machines.get(node);
       if (machine !== undefined && what.includes('synced')) machine.pending.hasSynced = true;
@@ -158,6 +163,7 @@ function recordTurn(recording: Recording, node: string, state: StateSummary, exi
   const isIdle = received.length + sent.length + changes.length + output.length === 0;
   if (isIdle && exit === undefined && !isRestart) {
     pending.hasSynced = false;
+    pending.request = undefined;
     return;
   }
   const id = recording.nextId++;

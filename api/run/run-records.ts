@@ -19,7 +19,7 @@ import { traceViolationMessages } from '../explain/trace-messages.ts';
 export async function withRecords(
   run: Run,
   directory: RunDirectory,
-  { canSimulate = true, signal }: ExplainOptions = {},
+  { canSimulate = true }: ExplainOptions = {},
 ): Promise<Run> {
   const messages = await loadOrCreate(directory, { file: messagesFile, lists: ['windows'] }, () =>
     canSimulate ? traceViolationMessages(run) : Promise.resolve(null),
@@ -30,7 +30,7 @@ export async function withRecords(
   const explanation = await loadOrCreate(
     directory,
     { file: explanationFile, lists, isOutdated, isProvisional: !canSimulate },
-    () => explainRun(run, { canSimulate, signal }),
+    () => explainRun(run, { canSimulate }),
   );
   return { ...run, ...(messages && { messages }), ...(explanation && { explanation }) };
 }

@@ -100,13 +100,13 @@ export async function executeRun(request: RunRequest, listener: RunListener): Pr
   const recorded = await recordRun(request, listener);
   request.onVerdict?.(recorded.run);
   if (request.dropsValid === true && recorded.run.results.valid === 'valid') return recorded;
-  return addReports(recorded, listener);
+  return addReports(recorded);
 }
 
 /** Explains a recorded run, and writes its reports. */
-export async function addReports(saved: ExecutedRun, listener: RunListener): Promise<ExecutedRun> {
+export async function addReports(saved: ExecutedRun): Promise<ExecutedRun> {
   const { run, directory, problems } = saved;
-  const explained = await withRecords(run, directory, { signal: listener.signal });
+  const explained = await withRecords(run, directory);
   return {
     run: explained,
     directory,

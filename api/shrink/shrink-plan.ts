@@ -74,7 +74,7 @@ export async function shrinkPlan(failed: FailedRun, work: ShrinkWork): Promise<S
   const { run: found, ...findings } = reduction;
   const facts = { ...findings, shrunkFrom: directory.path, signature };
   const masked = { ...found, plan: maskPlan(found.plan, parts.system) };
-  const run = await finishRun(masked, { ...facts, shrinkRuns: budget.runs() }, work);
+  const run = await finishRun(masked, { ...facts, shrinkRuns: budget.runs() });
   const before = maskPlan(isReal ? first : withFaultsEndingBy(first, saved), parts.system);
   const after = isReal ? run.plan : withFaultsEndingBy(run.plan, run.run);
   const shrunk: ShrunkRun = { kind: 'run', ...facts, runs: budget.runs(), before, after, run };
@@ -108,13 +108,13 @@ async function searchSimulation(search: RunSearch): Promise<Reduction | null> {
 }
 
 /** Adds facts to a saved run, and writes its reports. */
-async function finishRun(found: Run, added: Run['facts'], work: ShrinkWork): Promise<RunResult> {
+async function finishRun(found: Run, added: Run['facts']): Promise<RunResult> {
   const directory = toRunDirectory(found.path);
   const path = join(directory.path, planFile);
   const run = { ...found, facts: { ...found.facts, ...added } };
   await writeJson(path, { ...((await readJson(path)) as object), facts: run.facts });
   await markAsLocal(directory.path, planFile);
-  return toRunResult(await addReports({ run, directory, problems: [] }, {}), work.signal);
+  return toRunResult(await addReports({ run, directory, problems: [] }));
 }
 
 /** Formats the size of a plan: `12 operations, 2 faults, 3 nodes`. */

@@ -60,6 +60,7 @@ export function buildCounterexample(
     anomaly: explanation.anomaly,
     violation: explanation.violation,
     summary: prefixWithKey(part.key, explanation.sentence),
+    ...(explanation.proof !== '' && { proof: explanation.proof }),
     window: findFailureWindow(part, order.stuck.length === 0 ? [culprit] : order.stuck, isTimed),
     operations,
     linearization: placed
@@ -142,7 +143,7 @@ interface ExplanationResult {
 function explainCulprit(
   model: Model,
   failed: Partition,
-  { part, culprit, states }: Order,
+  { part, culprit }: Order,
   history: KeyHistory,
 ): ExplanationResult {
   const record = part.records()[culprit];
@@ -152,8 +153,7 @@ function explainCulprit(
   const shown = new Set(part.records());
   const isShown = (at: number): boolean => shown.has(records[at] as Operation);
   const at = records.findIndex((each) => each === record);
-  const stateText = states.at(-1) ?? model.describeState(model.init);
-  const explanation = explain(model, whole, { at, isShown }, { stateText, history });
+  const explanation = explain(model, whole, { at, isShown }, history);
   const { witness } = explanation;
   return {
     explanation,

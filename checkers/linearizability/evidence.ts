@@ -11,6 +11,8 @@ export interface LinearizabilityEvidence {
   readonly problems?: readonly string[];
   /** Present only in a valid verdict, if `CheckContext.linearization` requests it. */
   readonly linearization?: readonly Linearization[];
+  /** A lower bound: after the first violation, partitions that need a search are skipped. */
+  readonly invalidKeys?: number;
   readonly partitions: number;
   readonly operations: number;
   readonly steps: number;

@@ -95,7 +95,8 @@ async function checkLinearizability(
   }));
   const summary = {
     valid: () => validSummary(model, details()),
-    invalid: () => invalidSummary(outcome, details()),
+    invalid: () =>
+      `not linearizable: ${details().failures[0]?.summary ?? details().problems?.[0] ?? ''}`,
     unknown: () => unknownSummary(outcome),
   };
   return {
@@ -143,6 +144,7 @@ function buildEvidence({
   return {
     failures,
     ...(problems.length > 0 ? { problems } : {}),
+    ...(failed.length > 0 && { invalidKeys: failed.length }),
     partitions: parts.length,
     operations: parts.reduce((sum, { operations }) => sum + operations.length, 0),
     steps: decisions.reduce((sum, decision) => sum + (decision?.steps ?? 0), 0),
@@ -164,16 +166,6 @@ function countByAlgorithm(
 /** Returns the indexes of the partitions without a verdict. */
 function findUndecided(decisions: readonly (Decision | null)[]): number[] {
   return [...decisions.keys()].filter((at) => (decisions[at]?.valid ?? 'unknown') === 'unknown');
-}
-
-function invalidSummary({ decisions }: CheckOutcome, details: LinearizabilityEvidence): string {
-  const failed = decisions.filter((decision) => decision?.valid === 'invalid').length;
-  const first = details.failures[0]?.summary ?? details.problems?.[0] ?? '';
-  // After the first violation, keys that need a search are skipped.
-  const bound = findUndecided(decisions).length > 0 ? 'at least ' : '';
-  return failed === 1
-    ? `not linearizable: ${first}`
-    : `not linearizable in ${bound}${failed} of ${details.partitions} keys; ${first}`;
 }
 
 /**

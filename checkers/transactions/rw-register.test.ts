@@ -140,7 +140,8 @@ it('detects a violation by exhaustive search if no cycle shows it', () => {
 
 it('names both transactions, and the reason for every step', () => {
   const { summary, details } = checkHistory('wx1 \n - | wx2 \n - | - | rx1');
-  expect(summary).toContain(
+  expect(summary).toContain('G-single-realtime: a cycle');
+  expect(JSON.stringify(details?.cycles)).toContain(
     'T1 read x as 1, before T2 wrote 2, because the transaction of process 1',
   );
   expect(details?.cycles).toMatchObject([

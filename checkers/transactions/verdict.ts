@@ -107,8 +107,12 @@ export function createTransactionVerdict(findings: TransactionFindings): Verdict
   const worst = [...found].find(([anomaly]) => isForbidden(anomaly));
   if (worst !== undefined) {
     const [anomaly, { examples }] = worst;
-    const words = `not ${consistency}, ${anomaly}: ${examples[0]?.words ?? describeAnomaly(anomaly)}`;
-    return { checker, valid: 'invalid', summary: `${words} (${counts})`, details };
+    // The reasons for a cycle do not fit in a headline, and reports show each at its transaction.
+    const example = examples[0]?.words;
+    const isDrawn = drawn.some(({ summary }) => summary === example);
+    const words = example === undefined || isDrawn ? describeAnomaly(anomaly) : example;
+    const summary = `not ${consistency}, ${anomaly}: ${words} (${counts})`;
+    return { checker, valid: 'invalid', summary, details: { ...details, worstKind: anomaly } };
   }
   const others =
     found.size === 0 ? 'no anomaly' : `no anomaly that ${consistency} forbids (${counts})`;

@@ -49,6 +49,7 @@ function createStrongCells(guarantee: RegExp, violation: RegExp) {
 const notLinearizable = /^not linearizable/;
 const atLeastOnce = /^no element was lost.*guarantee checked: at-least-once delivery/;
 const lostElement = /^lost write: element \d+ .*\blost: \d+/;
+const undelivered = /^lost or stuck: element \d+ .*\blost: \d+/;
 const lostForGood = /\blost: \d+.*still so at the deadline/;
 const convergent = /guarantee checked: convergent, stale reads allowed\); converged/;
 const oneLeaderPerTerm = /^one leader remained.* had one leader/;
@@ -60,7 +61,7 @@ export const matrix: Readonly<Record<Row, Readonly<Record<Shape, Entry>>>> = {
     peers: {
       defect: 'no-catch-up',
       guarantee: /guarantee checked: stale reads allowed, no lost writes\); converged/,
-      violation: /(stale read|lost write).*still so at the deadline/,
+      violation: /(stale read|lost write|a later one lost).*still so at the deadline/,
     },
   },
   set: {
@@ -72,11 +73,11 @@ export const matrix: Readonly<Record<Row, Readonly<Record<Shape, Entry>>>> = {
     peers: { defect: 'no-catch-up', guarantee: convergent, violation: lostForGood },
   },
   queue: {
-    ...createStrongCells(atLeastOnce, lostElement),
+    ...createStrongCells(atLeastOnce, undelivered),
     // A split brain loses so few elements that indeterminate dequeues may account for all of them.
-    quorum: { defect: 'buffered-journal', guarantee: atLeastOnce, violation: lostElement },
+    quorum: { defect: 'buffered-journal', guarantee: atLeastOnce, violation: undelivered },
     // An element that a peer has missed is still delivered by its origin.
-    peers: { defect: 'buffered-journal', guarantee: atLeastOnce, violation: lostElement },
+    peers: { defect: 'buffered-journal', guarantee: atLeastOnce, violation: undelivered },
   },
   lock: {
     ...createStrongCells(

@@ -127,7 +127,6 @@ function findDependencies(suspects: Suspects, followed: readonly FollowedValue[]
     ...followed.slice(0, 2).flatMap((value) => findObservations(value, earlier, culprit)),
     // The other elements of a collection do not affect the one that is followed.
     ...(followed.some(({ isElement }) => isElement) ? [] : findUpdates(suspects, earlier, culprit)),
-    ...(followed.length > 0 ? [] : findPredecessors(suspects)),
   ];
   const seen = new Set(suspects.named.map(({ invoke }) => invoke.index));
   return all.filter(({ record: { invoke } }) => !seen.has(invoke.index) && seen.add(invoke.index));
@@ -169,23 +168,6 @@ function findObservations(
     dependencies.push({ record: miss, relevance: 'cause', note, isSymptom: true });
   }
   return dependencies;
-}
-
-/** What the processes of the named operations last did on the key, such as acquiring a lock. */
-function findPredecessors({ named, neighbors }: Suspects): Member[] {
-  if (named.length !== 2) return [];
-  return named.flatMap(({ invoke: { process, index } }) => {
-    const own = neighbors.filter(
-      ({ invoke, complete }) =>
-        invoke.process === process && invoke.index < index && complete?.phase === 'ok',
-    );
-    const last = own.at(-1);
-    // An operation of another kind usually began the session.
-    const start = own.findLast(({ invoke }) => invoke.op !== last?.invoke.op) ?? own.at(-2);
-    return [start, last].flatMap((record) =>
-      record === undefined ? [] : { record, relevance: 'context' as const },
-    );
-  });
 }
 
 const maxUncertain = 2;

@@ -56,6 +56,7 @@ export const isFailure = objectOf<LinearizabilityFailure>(
     model: isString,
     anomaly: optional(oneOf(...anomalyNames)),
     violation: optional(isString),
+    proof: optional(isString),
     summary: isString,
     window: objectOf({ fromNs: isFiniteNumber, toNs: isFiniteNumber }),
     operations: listOf(isOperation),

@@ -55,14 +55,18 @@ export function listViolations({ checker, valid, details = {}, parts = [] }: Ver
 }
 
 /**
- * Selects the violation that all reports describe, from the deciding part of a verdict. It is the one
- * that the summary quotes, so the two agree for every checker and for runs saved by earlier versions.
+ * Selects the violation that all reports describe, from the deciding part of a verdict: the first of
+ * its `worstKind`. Without that field, as in runs of earlier versions, it is the one that the summary quotes.
  */
 export function selectViolation(part: Verdict, all: readonly Violation[]): Violation {
-  const quoted = all.filter(({ summary }) => part.summary.includes(summary));
+  const worst = all.find(({ field }) => field === part.details?.worstKind);
+  const quoted = all.filter(({ summary }) =>
+    worst ? summary === worst.summary : part.summary.includes(summary),
+  );
   const findings = quoted.filter(({ kind }) => kind === 'finding');
   // One cycle can be an example of several anomalies. The summary names one of them.
   const finding =
+    worst ??
     findings.find(({ field, summary }) => part.summary.includes(`${field}: ${summary}`)) ??
     findings[0];
   const typed = quoted.find(({ kind }) => kind !== 'finding');
@@ -81,9 +85,9 @@ function fromInvariant(brokenInvariant: InvariantViolation): Violation {
 const maxContextOperations = 6;
 
 function fromFailure(failure: LinearizabilityFailure, checker: string): Violation {
-  const { key, summary, window, stuck, contradictedBy, linearization, related = [] } = failure;
+  const { key, summary, window, stuck, contradictedBy, related = [] } = failure;
   const isSequential = checker === 'sequential';
-  // Without a direct contradiction, only the order and its states show what is wrong.
+  // Without a direct contradiction, only all operations together show what is wrong.
   const isDirect = contradictedBy !== undefined;
   const all = [...failure.operations, ...related].map((operation, at): Reference => {
     const { label, note } = operation;
@@ -97,9 +101,7 @@ function fromFailure(failure: LinearizabilityFailure, checker: string): Violatio
     const isContradiction = at === contradictedBy;
     if (isContradiction || note !== undefined)
       return { ...common, relevance: 'named', isContradiction, note };
-    if (isDirect) return { ...common, relevance: 'background' };
-    const step = linearization.find((each) => each.operation === at);
-    return { ...common, relevance: 'cause', note: step && `then the state is ${step.state}` };
+    return { ...common, relevance: isDirect ? 'background' : 'cause' };
   });
   const context = all.filter(({ relevance }) => relevance !== 'culprit' && relevance !== 'named');
   const dropped = new Set(context.slice(0, -maxContextOperations));
@@ -118,15 +120,7 @@ function fromFailure(failure: LinearizabilityFailure, checker: string): Violatio
 
 function fromCycle(cycle: TransactionCycle): Violation {
   const { anomaly, summary, transactions, dependencies } = cycle;
-  // A dependency may rest on a transaction outside the cycle, which only the summary names.
-  const mentions = [...summary.matchAll(/process (\d+) at ([\d.]+) s/gu)].map(
-    ([, process, seconds]): Reference => ({
-      matches: ({ invoke }) =>
-        invoke.process === Number(process) && (invoke.timeNs / 1e9).toFixed(3) === seconds,
-      relevance: 'named',
-    }),
-  );
-  const members = transactions.map((each, at): Reference => {
+  const references = transactions.map((each, at): Reference => {
     const { kind = '', why = '' } = dependencies[at] ?? {};
     const next = transactions[at + 1] ?? transactions[0] ?? each;
     return {
@@ -134,10 +128,9 @@ function fromCycle(cycle: TransactionCycle): Violation {
       fallback: toRecord({ ...each, op: 'txn', key: null, input: null, output: null }, at),
       relevance: 'culprit',
       label: `${each.name} (${each.label})`,
-      note: `must precede ${next.name} (${kind})${summary.includes(why) ? '' : `: ${why}`}`,
+      note: `must precede ${next.name} (${kind}): ${why}`,
     };
   });
-  const references = [...mentions, ...members];
   return { kind: 'cycle', field: 'cycles', anomaly, summary, references, cycle };
 }
 

@@ -23,50 +23,52 @@ function getRestartNs({ heal, end }: FaultSpan): number | undefined {
 /** An injection that takes longer than this has two times, because operations can succeed meanwhile. */
 const slowInjectionNs = 5e6;
 
-/** The faults that began before the damage showed, by how closely they surround it. */
+/** Replicas keep their state in other roles. */
+function mayHoldData({ plan }: Scene, node: string): boolean {
+  return plan?.roles?.find(({ nodes }) => nodes.includes(node))?.kind !== 'replicas';
+}
+
+/**
+ * The faults that shrinking found necessary, those of the witness, and the earlier restarts of nodes
+ * with data, which may leave damage behind.
+ */
 export function listFaultSteps(scene: Scene): Candidate[] {
-  const { faults, fromNs, toNs, nodes, witness, necessity } = scene;
-  const steps = faults
-    .filter(({ begin }) => begin.timeNs <= toNs)
-    .flatMap((span): Candidate[] => {
-      const { begin, active, heal, end } = span;
-      const targets = listFaultTargets(span);
-      const isOnScene = targets.some((node) => nodes.has(node));
-      const isDuring = (end?.timeNs ?? Infinity) >= fromNs;
-      const isNeeded = necessity?.isNeeded.get(begin.faultId);
-      const isCleared = necessity?.failsWithoutFaults === true || isNeeded === false;
-      const restartNs = getRestartNs(span);
-      // A restart may leave damage behind, and so may any fault if the time of the damage is unknown.
-      const mayLinger =
-        (isOnScene && restartNs !== undefined) ||
-        witness.faults.some(({ faultId }) => faultId === begin.faultId);
-      if (!isDuring && (isCleared || !mayLinger)) return [];
-      const usual = (isDuring ? weights.suspect : weights.context) + (isOnScene ? 15 : 0);
-      const isSlow = active !== undefined && active.timeNs - begin.timeNs > slowInjectionNs;
-      const ending = restartNs === undefined ? 'healed' : 'restarted';
-      const clauses = [
-        `${begin.fault} fault: ${describeFault(begin)}`,
-        isSlow ? ` (in effect by ${formatSeconds(active.timeNs)})` : '',
-        heal === undefined ? '' : `; ${ending} at ${formatSeconds(heal.timeNs)}`,
-        isNeeded === true ? '; without this fault, the run passes' : '',
-        isNeeded === false ? '; the run also fails without this fault' : '',
-      ];
-      return [
-        {
-          kind: 'fault',
-          timeNs: begin.timeNs,
-          endNs: heal?.timeNs ?? null,
-          who: 'fault',
-          nodes: targets,
-          label: begin.fault,
-          caption: restartNs === undefined ? describeFault(begin) : 'until the restart',
-          text: clauses.join(''),
-          events: [begin, active, heal].flatMap((each) => each?.index ?? []),
-          weight: usual + (isNeeded === true ? 10 : 0) - (isCleared ? 30 : 0),
-        },
-      ];
-    });
-  return decay(steps, 12);
+  const { faults, toNs, witness, facts, plan } = scene;
+  const steps = faults.flatMap((span): Candidate | [] => {
+    const { begin, active, heal } = span;
+    const targets = listFaultTargets(span);
+    const isOnData = targets.length === 0 || targets.some((node) => mayHoldData(scene, node));
+    // The restart of the recovery check is not a planned fault.
+    const isNecessary = facts?.areFaultsNecessary === true && begin.faultId in (plan?.faults ?? []);
+    const isRestart = getRestartNs(span) !== undefined;
+    const isNear = isNecessary || witness.faults.some(({ faultId }) => faultId === begin.faultId);
+    if (begin.timeNs > toNs || !(isNear || (isOnData && isRestart))) return [];
+    const isSlow = active !== undefined && active.timeNs - begin.timeNs > slowInjectionNs;
+    const clauses = [
+      `${begin.fault} fault: ${describeFault(begin)}`,
+      isSlow ? ` (in effect by ${formatSeconds(active.timeNs)})` : '',
+      heal ? `; ${isRestart ? 'restarted' : 'healed'} at ${formatSeconds(heal.timeNs)}` : '',
+      isNecessary ? '; shrinking found this fault necessary' : '',
+    ];
+    return {
+      kind: 'fault',
+      timeNs: begin.timeNs,
+      endNs: heal?.timeNs ?? null,
+      who: 'fault',
+      nodes: targets,
+      label: begin.fault,
+      caption: isRestart ? 'until the restart' : describeFault(begin),
+      text: clauses.join(''),
+      events: [begin, active, heal].flatMap((each) => each?.index ?? []),
+      weight: isNecessary || (isNear && isOnData) ? weights.cause : weights.context,
+    };
+  });
+  // Repetitions of one fault must not displace another.
+  const alike = Map.groupBy(steps, ({ label, nodes }) => [label, ...nodes].join());
+  return decay(
+    [...alike.values()].flatMap((own) => decay(own, 30)),
+    4,
+  );
 }
 
 /** The nodes that became leader while the damage occurred, and those that led before it. */

@@ -58,6 +58,43 @@ describe('an explanation on real processes', () => {
     );
   });
 
+  it('calls a fault necessary only after shrinking', () => {
+    const plan = {
+      timeoutMs: 1000,
+      faults: [{ kind: 'kill', variant: 'one', atMs: 0, durationMs: 1, draw: 0 }],
+    };
+    expect(explainLoss(restart, { plan })).not.toContain('necessary');
+    expect(explainLoss(restart, { plan, facts: { areFaultsNecessary: true } })).toContain(
+      'necessary',
+    );
+  });
+
+  it("keeps the kill of another node among many faults of the client's node, and lists the rest", () => {
+    const faults = Array.from({ length: 15 }, (_, faultId) => {
+      const [fault, node] = faultId === 2 ? ['kill', 'n2'] : ['pause', 'n1'];
+      const value = { summary: `${fault} of ${node}`, targets: [node] };
+      return inject(fault, ['begin', 'end']).map((event) => ({ ...event, faultId, value }));
+    });
+    const text = explainLoss([...restart.slice(0, 2), ...faults.flat(), ...restart.slice(-2)]);
+    expect(text).toContain('kill fault: kill of n2');
+    expect(text.match(/pause of n1/gu)).toHaveLength(14);
+  });
+
+  it('states what the headline leaves out', () => {
+    const details = { isCustom: true, guarantee: 'exactly once', weakerGuarantee: '--delivery x' };
+    const verdict = { checker: 'jobs', valid: 'invalid', summary: 'twice', details } as const;
+    expect(explainLoss(restart, { results: { verdict } })).toContain(
+      'Guarantee checked: exactly once. A weaker guarantee allows this: --delivery x',
+    );
+  });
+
+  it('has no steps if the checker named no operation', () => {
+    const verdict = { checker: 'stock', valid: 'invalid', summary: 'n1 sold too much' } as const;
+    expect(explainLoss(restart, { results: { verdict } })).toBe(
+      'The checker named no operation, so no steps are shown.',
+    );
+  });
+
   it('dates the log lines that are new around the damage, in any time zone', () => {
     const lines = [
       '2030-01-01 17:29:58.000 INFO loaded 3 records',

@@ -10,14 +10,9 @@ import {
 } from './explanation.ts';
 import { listCrashSteps, listLogSteps } from './log-steps.ts';
 import { listNotes } from './notes.ts';
-import {
-  listAftermathSteps,
-  listStallSteps,
-  listRejectionSteps,
-  listOperationSteps,
-} from './operation-steps.ts';
+import { listAftermathSteps, listStallSteps, listOperationSteps } from './operation-steps.ts';
 import { findRolesAt, listLeaders } from './roles.ts';
-import { type Records, createScene } from './scene.ts';
+import { type Records, createScene, isLocated } from './scene.ts';
 import { findLastStates, listTraceSteps } from './trace-steps.ts';
 
 /** Returns the explanation that a run carries, or else builds one from its records. */
@@ -41,7 +36,6 @@ export function explain(records: Records): Explanation | null {
     listFaultSteps,
     hasLeaders ? listLeaderSteps : listWriterSteps,
     listTraceSteps,
-    listRejectionSteps,
     listAftermathSteps,
     listStallSteps,
   ];
@@ -52,11 +46,11 @@ export function explain(records: Records): Explanation | null {
     ...(isTimed ? timedSources.flatMap((list) => list(scene)) : []),
     ...listLogSteps(scene),
   ];
-  const steps = chooseSteps(candidates, isTimed);
+  const steps = isLocated(scene) ? chooseSteps(candidates, isTimed) : [];
   const hidden = operations.filter(({ weight }) => weight >= weights.named).length - maxSteps;
   const notes = [
     ...(hidden > 0 ? [`The witness has ${hidden} more operations; --json lists them.`] : []),
-    ...listNotes(scene),
+    ...listNotes(scene, steps),
   ];
   const states =
     records.trace === undefined

@@ -12,7 +12,7 @@ export interface Explanation {
   readonly atNs: number;
   /** At most `maxSteps`, in chronological order. */
   readonly steps: readonly ExplainedStep[];
-  /** Sentences about the run as a whole, such as the faults that the failure needs. */
+  /** Sentences about the run as a whole, such as the guarantee that was checked. */
   readonly notes: readonly string[];
   /** Who led during the steps. `toNs` is null if the node led until the end. */
   readonly leaders: readonly Leadership[];

@@ -80,8 +80,7 @@ export function listLogSteps(scene: Scene): Candidate[] {
   }));
   const steps = all.flatMap(({ node, lines }): Candidate[] => {
     const isDated = lines.filter(({ timeNs }) => timeNs !== null).length > lines.length / 2;
-    const others = all.filter((each) => each.node !== node).map((each) => each.lines);
-    const unusual = isDated ? findNewLines(lines, scene) : findRareLines(lines, others);
+    const unusual = isDated ? findNewLines(lines, scene) : findProblemLines(lines);
     const about = lines.filter(({ text }) => namesValue(text, scene)).slice(-2);
     const rate = (line: Line): number =>
       about.includes(line) ? 2 : Number(problem.test(line.kind));
@@ -124,16 +123,10 @@ function findNewLines(lines: readonly Line[], { faults, fromNs, toNs }: Scene): 
   return [...new Map(near.map((line) => [line.kind, line])).values()];
 }
 
-const maxRepeats = 5;
-
-/** Without times: one line of each kind that reports a problem or is rare, unless every node logged it. */
-function findRareLines(lines: readonly Line[], others: readonly (readonly Line[])[]): Line[] {
-  const elsewhere = others.map((each) => new Set(each.map(({ kind }) => kind)));
-  // The first line is from the node's start.
-  return [...Map.groupBy(lines, ({ kind }) => kind)].slice(1).flatMap(([kind, own]) => {
-    const isEverywhere = elsewhere.length > 0 && elsewhere.every((kinds) => kinds.has(kind));
-    return problem.test(kind) || (own.length <= maxRepeats && !isEverywhere) ? own.slice(0, 1) : [];
-  });
+/** Without times, nothing relates a line to the violation, so only one of each kind of problem counts. */
+function findProblemLines(lines: readonly Line[]): Line[] {
+  const problems = lines.filter(({ kind }) => problem.test(kind));
+  return [...new Map(problems.map((line) => [line.kind, line])).values()];
 }
 
 function namesValue(text: string, { followed }: Scene): boolean {

@@ -2,7 +2,7 @@ import { type Operation, findRespondingNode } from '../../core/history.ts';
 import { isObject } from '../../core/json.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { countOccurrences, isRead, listResults } from '../evidence/accesses.ts';
-import { isEssential, listRecords } from '../evidence/dependencies.ts';
+import { isEssential } from '../evidence/dependencies.ts';
 import { readRaw } from '../evidence/guards.ts';
 import { isFiniteNumber, isList } from '../evidence/json.ts';
 import { createLabel, visitOperations } from '../evidence/witness.ts';
@@ -202,45 +202,6 @@ export function listAftermathSteps(scene: Scene): Candidate[] {
       weight: weights.suspect - 5,
     },
   ];
-}
-
-/** How far from the culprit a rejection may be. */
-const rejectionRadiusNs = 1e9;
-
-/** An operation that the culprit's node rejected at about the same time, unless it always does so. */
-export function listRejectionSteps(scene: Scene): Candidate[] {
-  const { members, faults } = scene;
-  const culprit = listRecords(members, 'culprit').at(-1);
-  const node = culprit === undefined ? undefined : findRespondingNode(culprit);
-  if (culprit === undefined || node === undefined || faults.length === 0) return [];
-  const getDistanceNs = (operation: Operation): number =>
-    Math.abs(getEndNs(operation) - getEndNs(culprit));
-  const near: Operation[] = [];
-  let usual = 0;
-  visitOperations(scene.history, (operation) => {
-    const { invoke, complete } = operation;
-    if (
-      complete?.reason !== 'refused' ||
-      findRespondingNode(operation) !== node ||
-      invoke.op === culprit.invoke.op
-    )
-      return;
-    if (complete.timeNs < (faults[0]?.begin.timeNs ?? 0)) usual++;
-    if (getDistanceNs(operation) < rejectionRadiusNs) near.push(operation);
-  });
-  const [nearest] = near.sort((one, other) => getDistanceNs(one) - getDistanceNs(other));
-  if (
-    nearest === undefined ||
-    usual > 0 ||
-    members.some(({ record }) => record.invoke.index === nearest.invoke.index)
-  )
-    return [];
-  const step = describeOperation(nearest, scene);
-  const others =
-    near.length > 1
-      ? `; ${node} rejected ${near.length} operations within 1 s of the violation`
-      : '';
-  return [{ ...step, text: `${step.text}${others}`, weight: weights.context }];
 }
 
 /** For a lack of progress: each kind of operation that no longer succeeds on some node, and its last attempt. */

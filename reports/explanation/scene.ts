@@ -14,24 +14,16 @@ import type { Focus, RunTrace } from './trace.ts';
 export interface Records {
   readonly history: History;
   readonly results: Pick<Results, 'verdict'> & Partial<Pick<Results, 'reason' | 'stats'>>;
-  readonly plan?: Pick<Plan, 'timeoutMs' | 'conditions'> | undefined;
+  readonly plan?: Pick<Plan, 'timeoutMs' | 'conditions' | 'roles' | 'faults'> | undefined;
   /** `originAt` is the wall-clock time at which the run's clock read 0. */
   readonly facts?: Readonly<Record<string, Json>>;
   readonly statusSamples?: readonly StatusSample[];
   readonly logs?: readonly { readonly node: string; readonly lines: Iterable<string> }[];
   readonly trace?: RunTrace;
-  readonly necessity?: Necessity;
   /** The statement of the invariant that was violated. */
   readonly rule?: string;
   /** The settings that differ from their defaults, as `name=value`. */
   readonly settings?: readonly string[];
-}
-
-/** The results of repeating a simulation without some of its faults. */
-export interface Necessity {
-  readonly failsWithoutFaults: boolean;
-  /** By fault id, whether the run passes without that fault. Absent if that is not known. */
-  readonly isNeeded: ReadonlyMap<number, boolean>;
 }
 
 /** The records, and where and when the damage occurred. Every source of steps selects by it. */
@@ -52,7 +44,7 @@ export interface Scene extends Records, Counterexample {
 export function createScene(records: Records): Scene | null {
   const counterexample = findCounterexample(records);
   if (counterexample === null) return null;
-  const { witness, members, faults } = counterexample;
+  const { witness, violation, members, faults } = counterexample;
   const core = members.filter(isEssential).map(({ record }) => record);
   const symptoms = members.filter(({ isSymptom }) => isSymptom === true);
   const toNs = Math.min(
@@ -60,7 +52,8 @@ export function createScene(records: Records): Scene | null {
     ...symptoms.map(({ record }) => getEndNs(record)),
   );
   const fromNs = Math.min(toNs, findMin(core.map(({ invoke }) => invoke.timeNs)));
-  const named = core.length > 0 ? [] : (witness.summary.match(/\bn\d+\b/gu) ?? []);
+  // An invariant names the other nodes only in its message.
+  const named = violation.kind === 'invariant' ? (witness.summary.match(/\bn\d+\b/gu) ?? []) : [];
   return {
     ...records,
     ...counterexample,
@@ -139,6 +132,11 @@ export function getEndNs({ invoke, complete = invoke }: Operation): number {
 }
 
 /** Whether the violation is a lack of progress, which no operation and no node's state exposed. */
-export function isStall({ violation, witness }: Scene): boolean {
-  return violation.kind === 'other' && witness.atNs === null && witness.node === undefined;
+export function isStall({ witness: { checker } }: Scene): boolean {
+  return checker === 'liveness' || checker === 'recovery';
+}
+
+/** Whether the evidence says where or when the violation occurred. Otherwise any step would be a guess. */
+export function isLocated(scene: Scene): boolean {
+  return scene.witness.atNs !== null || scene.witness.node !== undefined || isStall(scene);
 }

@@ -7,14 +7,17 @@ import { findCounterexample } from '../evidence/witness.ts';
 import { plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip } from '../markup/visible.ts';
-import { renderList, renderCodeBlock, renderDetails } from '../page/elements.ts';
+import { renderList, renderCodeBlock, renderCommand, renderDetails } from '../page/elements.ts';
 import { getExplanation } from './explain.ts';
 import type { ExplainedStep, Explanation } from './explanation.ts';
 import type { Records } from './scene.ts';
 import { listQuotedLines } from './text.ts';
 
 /** Renders the steps that led to the violation, as a picture and as a list. Null if there is nothing to show. */
-export function renderExplanationSection(run: Records): Markup | null {
+export function renderExplanationSection(
+  run: Records,
+  shrink: string | null = null,
+): Markup | null {
   const explanation = getExplanation(run);
   const violation = findCounterexample(run)?.violation;
   if (explanation === null || violation === undefined) return null;
@@ -27,6 +30,7 @@ export function renderExplanationSection(run: Records): Markup | null {
 ${items.length > 1 && renderTimeline(items, isTimed)}
 <div class="cycle"><ol class="story">${steps.map(renderStep)}</ol>${violation.kind === 'cycle' && drawCycle(violation.cycle, 'cycle')}</div>
 ${notes.map((note) => markup`<p class="value">${clip(note, 1000)}</p>`)}
+${shrink !== null && markup`<p>To find out which faults are necessary:</p>${renderCommand(shrink, 'shrink')}`}
 ${others}</section>`;
 }
 
@@ -107,7 +111,7 @@ function renderOtherViolations({ results }: Records, shown: string): Markup | nu
     .filter((text) => !text.includes(shown) && !shown.includes(text))
     .slice(0, maxOtherViolations);
   if (others.length === 0) return null;
-  const summary = `${plural(others.length, 'other violation')} in this history`;
+  const summary = `${plural(others.length, 'more example')} of violations`;
   return renderDetails(summary, renderList(others, 'small'), 'more');
 }
 

@@ -16,7 +16,7 @@ import {
 
 /** The steps of the nodes that are in the causal past of the violation and touched what it is about. */
 export function listTraceSteps(scene: Scene): Candidate[] {
-  const { trace, necessity } = scene;
+  const { trace } = scene;
   if (trace === undefined) return [];
   const past = findCausalPast(trace.turns, scene);
   const chain = findChain(past, scene);
@@ -25,13 +25,12 @@ export function listTraceSteps(scene: Scene): Candidate[] {
     ...(depth === 0 && scene.witness.node !== undefined && { isBlamed: true as const }),
     weight: depth === 0 ? weights.culprit : weights.cause - 7 * depth,
   }));
-  const isStalledAnyway = isStall(scene) && necessity?.failsWithoutFaults === true;
   const others = past.filter((turn) => !chain.includes(turn));
   return [
     ...links,
     ...listFocusSteps(others, scene),
     ...listOutputSteps(past, scene),
-    ...(scene.members.length > 0 || isStalledAnyway ? [] : listRecentSteps(others, scene)),
+    ...(scene.members.length > 0 ? [] : listRecentSteps(others, scene)),
     // An exit follows the node's other steps of the same instant.
     ...listRestartSteps(past, scene),
     ...(isStall(scene) ? listTrafficSteps(trace.turns) : []),
@@ -356,14 +355,15 @@ export function describeHandling(operation: Operation, scene: Scene): string[] {
 }
 
 function describeTurn(turn: Turn, focus: Focus): Omit<Candidate, 'weight'> {
-  const { node, timeNs, received, sent, changes, state, isRestart, hasSynced } = turn;
+  const { node, timeNs, received, sent, changes, state, isRestart, hasSynced, request } = turn;
   const news = formatChanges(changes, focus);
-  const clauses = [
+  const causes = [
     ...(isRestart ? ['restarts'] : []),
     ...(received.length === 0 ? [] : [`receives ${formatMessages(received, focus, 2, timeNs)}`]),
-    ...(received.length === 0 && !isRestart
-      ? [hasSynced ? 'finishes a disk sync' : 'acts on a client request or a timer']
-      : []),
+    ...(request === undefined ? [] : [`gets the client request ${shorten(request, 80)}`]),
+  ];
+  const clauses = [
+    causes.join(' and ') || (hasSynced ? 'finishes a disk sync' : 'acts on a timer'),
     ...(news === '' ? [] : [`⇒ ${news}`]),
   ];
   const [first] = rankMessages(sent, focus);

@@ -23,6 +23,8 @@ export interface Turn {
   readonly output: readonly string[];
   /** Whether the node's disk finished a sync since its previous step. */
   readonly hasSynced: boolean;
+  /** The last command that a client sent it since its previous step. */
+  readonly request?: string | undefined;
   /** Why the process ended with this step. */
   readonly exit: string | undefined;
   /** Whether the step is the first after a restart. Its changes are relative to the exit. */

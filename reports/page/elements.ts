@@ -1,5 +1,6 @@
 // Small pieces of HTML that several pages use.
-import type { JsonObject } from '../../core/json.ts';
+import { type Json, type JsonObject, isObject } from '../../core/json.ts';
+import { isList } from '../evidence/json.ts';
 import { plainText } from '../format.ts';
 import { type Child, type Markup, markup } from '../markup/markup.ts';
 import { clip } from '../markup/visible.ts';
@@ -60,12 +61,31 @@ export function renderTiles(
 }
 
 /** Renders an object as a definition list, truncating long values. */
-export function factList(facts: JsonObject): Markup {
+export function factList(facts: JsonObject, depth = 0): Markup {
   const entries = Object.entries(facts).filter(([, value]) => value !== undefined);
   return markup`<dl class="facts">${entries
     .slice(0, 200)
     .map(
       ([name, value]) =>
-        markup`<dt class="value">${clip(name, 80)}</dt><dd class="value">${plainText(value, 2000)}</dd>`,
+        markup`<dt class="value">${clip(name, 80)}</dt><dd class="value">${renderFact(value, depth)}</dd>`,
     )}</dl>`;
+}
+
+const maxDepth = 3;
+const maxItems = 16;
+
+function renderFact(value: Json | undefined, depth: number): Child {
+  if (depth >= maxDepth || typeof value !== 'object' || value === null)
+    return plainText(value, 2000);
+  if (!isList(value)) {
+    // The example of a finding has a sentence that states its other fields.
+    if (typeof value.words === 'string') return clip(value.words, 2000);
+    return value.count === 0 && 'examples' in value ? 'none' : factList(value, depth + 1);
+  }
+  if (!value.some(isObject))
+    return clip(value.map((each) => plainText(each, 400)).join(', '), 2000) || 'none';
+  const items = value
+    .slice(0, maxItems)
+    .map((each) => markup`<li>${renderFact(each, depth + 1)}</li>`);
+  return markup`<ul>${items}</ul>${value.length > maxItems && `and ${value.length - maxItems} more`}`;
 }

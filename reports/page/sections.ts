@@ -1,14 +1,18 @@
 import { formatWorld } from '../../core/cluster.ts';
+import { isFaultEvent } from '../../core/event.ts';
+import type { History } from '../../core/history.ts';
+import { reasonOf } from '../../core/reason.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { formatRoles } from '../../core/roles.ts';
 import type { Results, Run } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { listCaveats } from '../caveats.ts';
+import { isFiniteNumber } from '../evidence/json.ts';
 import { describeExercised } from '../exercised.ts';
 import { count, duration, rate, plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip } from '../markup/visible.ts';
-import { formatErrors, explainMetricRows, formatInDoubt, outcomeCounts } from '../outcomes.ts';
+import { formatErrors, explainMetricRows, formatInDoubt } from '../outcomes.ts';
 import type { ReportInput } from '../records.ts';
 import { buildLatencyTable, buildFaultTable, buildThresholdTable } from '../run-tables.ts';
 import { renderHtmlTable } from '../table.ts';
@@ -32,7 +36,7 @@ const blockLimit = 20_000;
 
 /** Renders the verdict, its reason and the command that reproduces the run. */
 export function verdictSection(run: Run): Markup {
-  const { plan, results, command } = run;
+  const { plan } = run;
   const about = `: ${plan.workload} on ${plan.system}, ${formatWorld(plan.world)}, ${plural(plan.nodes, 'node')}, started ${run.startedAt}`;
   const caveats = listCaveats(run).map((caveat) => markup`<p>${caveat}</p>`);
   const warnings = listWarnings(run).map(
@@ -41,7 +45,7 @@ export function verdictSection(run: Run): Markup {
 ${log.length > 0 && renderCodeBlock(log.join('\n'), blockLimit)}`,
   );
   const note = markup`${bugNote(run)}${caveats}${listExercised(run)}${warnings}`;
-  return verdictCard({ name: run.name, about, results, command, note });
+  return verdictCard({ ...run, about, note });
 }
 
 function listExercised(run: Run): Markup | null {
@@ -56,7 +60,8 @@ export interface Headline {
   readonly name: string;
   /** Text that follows the name. */
   readonly about: string;
-  readonly results: Pick<Results, 'valid' | 'reason' | 'stats'>;
+  readonly results: Pick<Results, 'valid' | 'reason' | 'stats' | 'verdict'>;
+  readonly history: History;
   /** The command that reproduces the result. */
   readonly command: string;
   readonly note: Markup | null;
@@ -67,24 +72,26 @@ export interface Headline {
 }
 
 /** Renders the card with a run's verdict and main figures. */
-export function verdictCard({
-  name,
-  about,
-  results,
-  command,
-  note,
-  isTimed = true,
-}: Headline): Markup {
-  const { stats, valid, reason } = results;
-  const { counts, scheduleDelayMs: delay } = stats;
+export function verdictCard(headline: Headline): Markup {
+  const { name, about, results, history, command, note, isTimed = true } = headline;
+  const { stats, valid, reason, verdict } = results;
+  const delay = stats.scheduleDelayMs;
   const times = stats.serviceTimeMs ?? stats.latencyMs;
-  const [ok = 0, mismatch = 0, fail = 0, info = 0] = outcomeCounts(stats);
+  // Like the verdict, the counts cover all phases.
+  const events = { invoke: 0, ok: 0, mismatch: 0, fail: 0, info: 0 };
+  for (const event of history.events()) {
+    if (!isFaultEvent(event)) events[reasonOf(event) === 'mismatch' ? 'mismatch' : event.phase]++;
+  }
+  const { invoke, ok, mismatch, fail } = events;
+  const checked = (verdict.parts ?? [verdict])
+    .map(({ details }) => details?.operations)
+    .find(isFiniteNumber);
   const tiles = renderTiles([
-    ['operations', count(counts.ok + counts.fail + counts.info)],
+    checked === undefined ? ['operations', count(invoke)] : ['operations checked', count(checked)],
     ['ok', count(ok)],
     mismatch > 0 && ['mismatch', count(mismatch)],
     ['fail: no effect', count(fail)],
-    ['info: unknown', count(info)],
+    ['info: unknown', count(invoke - ok - mismatch - fail)],
     stats.unissued > 0 && ['due, never sent', count(stats.unissued)],
     isTimed && ['throughput', rate(stats.throughput)],
     isTimed && ['median', duration(times.p50)],
@@ -141,7 +148,7 @@ export function metricsSection({ results: { stats } }: Pick<ReportInput, 'result
     renderNote(
       explainMetricRows(stats) ||
         'Latency is measured from the time an operation was due, which avoids coordinated omission.',
-      `Duration: ${duration(stats.durationMs)}.`,
+      `These figures cover the main phase of ${duration(stats.durationMs)}.`,
     ),
     errors !== '' && markup`<p>${errors}.</p>`,
     renderHtmlTable(buildLatencyTable(stats, 100), { layout: ['stacked'] }),
@@ -161,6 +168,7 @@ const drawnDetails: ReadonlySet<string> = new Set([
   'cycles',
   'breaches',
   'worstKind',
+  'isCustom',
 ]);
 
 function checker(verdict: Verdict, depth: number): Markup {

@@ -94,6 +94,7 @@ td.value, th.value { overflow-wrap: break-word; }
 .mark { font-weight: 650; white-space: nowrap; }
 .mark.good { color: var(--good); } .mark.bad { color: var(--bad); } .mark.unsure { color: var(--unsure); }
 .facts { display: grid; grid-template-columns: minmax(7rem, 14rem) 1fr; gap: 0.2rem 1.2rem; margin: 0.6rem 0; }
+.facts .facts { grid-template-columns: fit-content(40%) 1fr; margin: 0; } .facts ul { margin: 0; padding-left: 1rem; }
 .facts dt { color: var(--faint); } .facts dd { margin: 0; overflow-wrap: anywhere; }
 @media (max-width: 520px) { .facts { grid-template-columns: 1fr; } .facts dd { margin-bottom: 0.5rem; } .command { flex-direction: column; } .command pre { width: 100%; } }
 @media (max-width: 640px) {

@@ -114,7 +114,7 @@ export async function readBack(
 }
 
 /** Nodes that keep their data in memory are expected to lose it if all of them stop. */
-async function shouldRestart({ test, cluster }: RunContext): Promise<boolean> {
+export async function shouldRestart({ test, cluster }: RunContext): Promise<boolean> {
   if (test.plan.fullRestart !== true) return false;
   for (const node of cluster.nodes.filter(hasDataDirectory)) {
     if (await node.storesData()) return true;

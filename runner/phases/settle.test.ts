@@ -5,6 +5,7 @@ import { operationsOf } from '../../core/history.ts';
 import type { Json } from '../../core/json.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { type Script, runScript } from '../testing/scripted-cluster.ts';
+import { findDecidingPart } from '../../core/verdict.ts';
 
 const quiet = { nemesis: 'none', time: '2s' };
 const weak = { ...quiet, staleReads: 'allow' } as const;
@@ -54,11 +55,12 @@ describe.each(Object.entries(folds))('the workload %s', (workload, fold) => {
 
   it.each(['n1', 'n2', 'n3'])('is invalid if %s still lags at the deadline', async (lagging) => {
     const lagMs = (node: string): number => (node === lagging ? Infinity : 0);
-    const { valid, reason } = await run(lagMs, { ...weak, settle: '3s' });
+    const { valid, reason, execution } = await run(lagMs, { ...weak, settle: '3s' });
     expect([valid, reason]).toEqual([
       'invalid',
-      expect.stringContaining('still so at the deadline, 3.0 s after'),
+      expect.stringContaining('still so at the deadline (--settle)'),
     ]);
+    expect(execution.settling!.afterMs).toBeCloseTo(3000, -2);
   });
 
   it('suggests no longer deadline if the guarantee is not eventual', async () => {
@@ -88,13 +90,16 @@ describe.each(Object.entries(folds))('the workload %s', (workload, fold) => {
   });
 
   it('does not propose stale reads if a replica never catches up', async () => {
-    const { valid, reason } = await run((node) => (node === 'n2' ? Infinity : 0), quiet);
-    expect([valid, reason]).toEqual(['invalid', expect.not.stringContaining('--stale-reads')]);
+    const { valid, verdict } = await run((node) => (node === 'n2' ? Infinity : 0), quiet);
+    expect([valid, findDecidingPart(verdict)?.details?.weakerGuarantee]).toEqual([
+      'invalid',
+      undefined,
+    ]);
   });
 
   it('names the option that allows stale reads', async () => {
-    const { valid, reason } = await run(() => 300, quiet);
-    expect([valid, reason]).toEqual(['invalid', expect.stringMatching(/: --stale-reads allow$/)]);
+    const { verdict } = await run(() => 300, quiet);
+    expect(findDecidingPart(verdict)?.details?.weakerGuarantee).toBe('--stale-reads allow');
   });
 });
 
@@ -176,21 +181,16 @@ describe('a queue', () => {
     ['on time', [0], undefined, 'valid', 'converged', 'at-least-once delivery'],
     ['late', [65_000], 'exactly-once', 'valid', 'converged', 'converged 6'],
     ['twice', [0, 0], undefined, 'valid', 'converged', '1 duplicated'],
-    ['twice', [0, 0], 'exactly-once', 'invalid', 'abandoned', ': --delivery at-least-once'],
-    [
-      'never',
-      [],
-      undefined,
-      'invalid',
-      'timed-out',
-      '(guarantee checked: at-least-once delivery); still so',
-    ],
+    ['twice', [0, 0], 'exactly-once', 'invalid', 'abandoned', '--delivery at-least-once'],
+    ['never', [], undefined, 'invalid', 'timed-out', '); still so at the deadline'],
   ])('that delivers an element %s (%j, %s) is %s', async (_, delays, delivery, ...expected) => {
     const script = createQueue((element) => (element === 7 ? delays : [0]));
     const run = await runScript(script, { ...quiet, workload: 'queue', delivery });
     const [valid, outcome, words] = expected;
     expect([run.valid, run.execution.settling?.outcome]).toEqual([valid, outcome]);
-    expect(run.reason).toContain(words);
+    expect([run.reason, findDecidingPart(run.verdict)?.details?.weakerGuarantee]).toContainEqual(
+      expect.stringContaining(words),
+    );
   });
 
   it.each<[string, number, readonly number[], string, string]>([

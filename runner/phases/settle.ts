@@ -1,7 +1,9 @@
 import { type OpEvent, isFaultEvent } from '../../core/event.ts';
 import { type History, historyOf } from '../../core/history.ts';
-import type { Json } from '../../core/json.ts';
-import { getCatchUpMs } from '../../workloads/checked-by.ts';
+import type { Json, JsonObject } from '../../core/json.ts';
+import { findDecidingPart } from '../../core/verdict.ts';
+import { defaultSettleMs } from '../../checkers/final-reads.ts';
+import { maxStepsPerCheck } from '../live-check.ts';
 import { type Recorder, createRecorder, noSink } from '../recorder.ts';
 import { type RunContext, createPhaseSource, exhaustSource } from '../run-context.ts';
 import { drainBacklog } from './drain-backlog.ts';
@@ -53,18 +55,30 @@ export async function readWithoutDeadline(
   context: RunContext,
   retry: boolean,
 ): Promise<FinalState> {
-  const { test, meter, recorder, stopConditions } = context;
+  const { test, meter, stopConditions } = context;
   meter.say('reading every key on every node');
   await runFinalOperations(context, retry);
   const reads = await readKeysOnEveryNode(context, { stage: 'recovery', retry });
   const { signal } = stopConditions;
-  const catchUpMs = retry && !signal.aborted ? getCatchUpMs(test.workload) : 0;
-  if (catchUpMs === 0 || !doFinalReadsDisagree(recorder.history())) return { reads };
-  // Only later reads show whether a replica lags, which a weaker guarantee allows, or has lost an update.
-  meter.say(`the nodes disagree; reading again in ${catchUpMs / 1000} s`);
-  await test.clock.sleep(catchUpMs + 1, signal);
-  if (!signal.aborted) await readKeysOnEveryNode(context, { stage: 'recovery', retry: false });
+  if (!retry || signal.aborted || !(await mayOnlyLag(context))) return { reads };
+  meter.say(`a node lacks an update; reading again in ${defaultSettleMs / 1000} s`);
+  await test.clock.sleep(defaultSettleMs + 1, signal);
+  if (!stopConditions.signal.aborted)
+    await readKeysOnEveryNode(context, { stage: 'recovery', retry: false });
   return { reads };
+}
+
+/** Only later reads show whether the nodes lag, which a weaker guarantee allows, or have lost an update. */
+async function mayOnlyLag({ test: { plan, workload }, recorder }: RunContext): Promise<boolean> {
+  const { name = '', extraOptions = [] } = workload.checkerSpec ?? {};
+  if (name !== 'linearizable' && name !== 'set-full') return false;
+  const history = recorder.history();
+  const context = { maxSteps: maxStepsPerCheck, isPrefix: true };
+  const { details } = findDecidingPart(await workload.checker(plan).check(history, context)) ?? {};
+  const [worst = details] = (details?.failures ?? []) as readonly JsonObject[];
+  if (worst?.anomaly === 'split brain') return false;
+  const mayBeStale = name === 'set-full' || extraOptions.includes('staleReads');
+  return worst?.anomaly === 'lost write' || (mayBeStale && doFinalReadsDisagree(history));
 }
 
 function doFinalReadsDisagree(history: History): boolean {

@@ -92,6 +92,11 @@ function createVerdict({ shard, nodes, sinceNs }: Rivals, afterNs: number): Verd
       `split brain: ${nodes.join(', ')} claimed to lead${what} ${when} (raise --settle if a ` +
       'former leader needs longer to step down; if they lead different shards, ' +
       'report `shard` in `leader`)',
-    details: { leaders: [...nodes], ...(shard === '' ? {} : { shard }), sinceNs },
+    details: {
+      leaders: [...nodes],
+      ...(shard === '' ? {} : { shard }),
+      sinceNs,
+      witness: { atNs: sinceNs },
+    },
   };
 }

@@ -114,7 +114,7 @@ function addSettling(reason: string, history: Verdict, settling?: Settling): str
     case 'converged':
       return `${reason}; converged ${polls === 1 ? 'at once' : after}`;
     case 'timed-out':
-      return `${reason}; still so at the deadline, ${after} (raise --settle if the system needs longer)`;
+      return `${reason}; still so at the deadline (--settle)`;
     case 'interrupted':
       return `${reason}; the wait for convergence was interrupted ${after}`;
   }

@@ -128,6 +128,7 @@ function serveOne(connection: Connection, argv: RespCommand, onText: (text: stri
     onText(plan.text);
     return;
   }
+  simulation.trace?.insight?.asked?.(id, argv.join(' '));
   const inFlight: { number: number | null } = { number: null };
   const number = loop.request(plan.request, (reply) => {
     if (inFlight.number === null) inFlight.number = -1;

@@ -25,6 +25,7 @@ export interface MachineObserver {
    */
   made(node: string, unsynced: () => string | null): void;
   turned(node: string, state: unknown): void;
+  asked?(node: string, command: string): void;
   disk(node: string, what: string): void;
   /** Called when the process exits, before its disk loses any data. */
   ended(node: string, reason: string): void;

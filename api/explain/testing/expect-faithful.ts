@@ -16,7 +16,16 @@ export function expectFaithful(explanation: Explanation, events: readonly Histor
   const { headline, summary, steps } = explanation;
   const text = steps.map((step) => step.text).join('\n');
   const context = `${headline}\n${text}`;
-  expect(headline).toContain(summary);
+  // The headline names a cycle, and its steps give the reasons.
+  const reasons = [...text.matchAll(/must precede T\d+ \(\w+\): (.*)/gu)].map(
+    ([, why = '']) => why,
+  );
+  if (reasons.length === 0) expect(headline).toContain(summary);
+  else
+    expect(
+      reasons.some((why) => summary.includes(why)),
+      context,
+    ).toBe(true);
   expect(steps.length).toBeLessThanOrEqual(12);
   const times = steps.filter(({ when }) => when !== '').map(({ timeNs }) => timeNs);
   expect(times, context).toEqual(times.toSorted((one, other) => one - other));
@@ -34,7 +43,9 @@ export function expectFaithful(explanation: Explanation, events: readonly Histor
     return;
 
   const operations = events.filter((event) => !isFaultEvent(event));
-  const claims = summary.replaceAll(derived, '');
+  const claims = reasons
+    .reduce((rest, why) => rest.replace(why, ''), summary)
+    .replaceAll(derived, '');
   for (const [process] of claims.matchAll(/process \d+/gu))
     expect(text, context).toContain(`${process}:`);
   for (const op of new Set(operations.map((event) => event.op))) {

@@ -25,7 +25,8 @@ export interface Contradiction {
   readonly reason: string;
   /** The index of the other operation that the reason names, if any. */
   readonly witness?: number;
-  /** The indexes of further operations that the reason names. */
+  /** A clause that justifies the reason, and the indexes of the operations that it names. */
+  readonly proof?: string;
   readonly others?: readonly number[];
 }
 

@@ -181,11 +181,12 @@ describe('a failure', () => {
     const { summary, failures } = await check('register', `${twoWrites}; n3>n2 read 1; n1 read 2`);
     expect(summary).toBe(
       'not linearizable: key k: stale read on n2: read → 1 began at event 4, but write 2 on n1 had ' +
-        'been acknowledged at event 3; read → 2 on n1 saw that write at event 7',
+        'been acknowledged at event 3',
     );
     const raw: OpEvent['raw'] = { request: 'n3>n2 read 1', answeredBy: 'n2' };
     expect(failures[0]).toMatchObject({
       operations: [{ label: 'write 1' }, { label: 'write 2' }, { node: 'n3', raw }],
+      proof: 'read → 2 on n1 saw that write at event 7',
       contradictedBy: 1,
       related: [{ label: 'read → 2', raw: { request: 'n1 read 2' } }],
     });
@@ -197,7 +198,9 @@ describe('a failure', () => {
       (_, at) => `k${at}: n1 write 1; k${at}: n2 read null; k${at}: n2 final 1`,
     );
     const script = `${stale.join('; ')}; z: n1 write 1; z: n1 final null; z: n2 final null`;
-    expect((await check('register', script)).summary).toContain('13 of 13 keys; key z: lost write');
+    expect((await check('register', script)).summary).toContain(
+      'not linearizable: key z: lost write',
+    );
   });
 
   it('shows a lost write at the first read that misses it for good', async () => {
@@ -213,7 +216,7 @@ describe('a failure', () => {
     const script = `${stale}; b: n1 write 1; c: n1 write 1; ${lose('c')}; ${lose('b')}`;
     const { summary, failures } = await check('register', script);
     expect(failures.map(({ key }) => key)).toEqual(['c', 'b', 'a']);
-    expect(summary).toMatch(/^not linearizable in 3 of 3 keys; key c: lost write: /u);
+    expect(summary).toMatch(/^not linearizable: key c: lost write: /u);
   });
 });
 
@@ -229,19 +232,32 @@ it.each([
 describe('a history that admits several culprits', () => {
   const repeated = 'n1 write 1 info; n1 read 1; n1 write 2; n1 read 1';
 
-  it('names a repeated write if an indeterminate value comes back without a fault', async () => {
-    expect((await check('register', repeated)).summary).toContain('write applied twice');
-    const withFault = repeated.replace('write 2;', 'write 2; kill; heal;');
-    expect((await check('register', withFault)).summary).not.toContain('twice');
+  it.each([
+    ['duplicate', 'n1 read 2; n1 read 1'],
+    ['not linearizable', 'n1 read 2; n2 read 1'],
+    ['stale read', 'n2 read 1; n2 read 2'],
+  ])('is "%s" if an overwritten indeterminate write is followed by %s', async (anomaly, reads) => {
+    const { failures } = await check(
+      'register',
+      `n1 write 1 info; n1 read 1; n1 write 2; ${reads}`,
+    );
+    expect(failures.map((each) => each.anomaly)).toEqual([anomaly]);
   });
 
-  it('prefers the read that a fault explains', async () => {
-    const reads = 'n2 write 5; n2 write null info; n1 read null; n2 read 5';
-    expect((await check('register', `cut n1 n2; ${reads}; heal`)).summary).toMatch(
-      /wrong read on n1 during a fault .*, or else on n2: read → 5/u,
-    );
-    expect((await check('register', `cut n2 n1; ${reads}; heal`)).summary).not.toContain(
-      'wrong read',
-    );
+  it('names a repeated write if an indeterminate value comes back, also after a fault', async () => {
+    expect((await check('register', repeated)).summary).toContain('write applied twice');
+    const withFault = repeated.replace('write 2;', 'write 2; kill; heal;');
+    expect((await check('register', withFault)).summary).toContain('write applied twice');
   });
+});
+
+it.each([
+  [1e6, 'stale read or lost write'],
+  [6e9, 'key k: lost write'],
+])('without final reads, misses %d ns after a write are named "%s"', async (gapNs, name) => {
+  const events = parseHistory(`${twoWrites}; n2 read 1; n1 read 1`);
+  const history = historyOf(events.map((event) => ({ ...event, timeNs: event.index * gapNs })));
+  expect((await linearizable(createBundledModel('register')).check(history)).summary).toContain(
+    name,
+  );
 });

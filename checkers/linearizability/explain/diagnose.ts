@@ -1,6 +1,9 @@
 import type { AnomalyName } from '../../../core/anomaly.ts';
 import { describeFault, overlapsSpan } from '../../../core/fault-spans.ts';
 import type { Json } from '../../../core/json.ts';
+import type { Operation } from '../../../core/history.ts';
+import { hasUsableTimes } from '../../event-times.ts';
+import { defaultSettleMs, isPastDeadline } from '../../final-reads.ts';
 import type { Model } from '../../models/model.ts';
 import { type TimeFormatter, describePlace } from '../format.ts';
 import { type Contradiction, missedWrite } from './contradiction.ts';
@@ -76,9 +79,9 @@ export function diagnose(
     .filter((each) => hasSucceeded(each) && each.returnedAt > trace.write.calledAt)
     .map((operation) => ({ ...trace.observe(operation), operation }));
   const miss = { ...known, ...trace, observed };
-  const stale = findStaleRead(miss);
-  const repeated = stale === null ? findRepeatedWrite(miss) : null;
-  return findSplitBrain(miss) ?? repeated ?? findLostWrite(miss) ?? stale;
+  return (
+    findSplitBrain(miss) ?? findRepeatedWrite(miss) ?? findLostWrite(miss) ?? findStaleRead(miss)
+  );
 }
 
 /**
@@ -106,22 +109,20 @@ function diagnoseUnwritten({ history, culprit, name, end }: Case, value: Json): 
 }
 
 /**
- * The value of an indeterminate write came back after it was overwritten. Without a fault in between
- * that could have lost the newer write, the likely cause is a retry that was not deduplicated.
+ * The value of an indeterminate write came back after it was overwritten. The history cannot tell a
+ * retry that was not deduplicated from the loss of the newer write, nor from lag unless one node
+ * returned the newer value and then the older.
  */
-function findRepeatedWrite({
-  history,
-  culprit,
-  write,
-  previous,
-  name,
-}: MissCase): Diagnosis | null {
+function findRepeatedWrite({ culprit, previous, observed, name }: MissCase): Diagnosis | null {
   if (previous?.operation.phase !== 'info') return null;
-  if (history.faults.some((fault) => overlapsSpan(fault, write.calledAt, culprit.returnedAt)))
-    return null;
+  const seen = observed.flatMap(({ kind, operation }) => (kind === 'present' ? operation : []));
+  if (seen.some(({ calledAt }) => calledAt > culprit.returnedAt)) return null;
+  const precedesOnNode = ({ record, returnedAt, isRead }: KeyOperation): boolean =>
+    isRead && record.invoke.node === culprit.record.invoke.node && returnedAt < culprit.calledAt;
+  const mayLag = culprit.isRead && !seen.some(precedesOnNode);
   return {
-    anomaly: 'duplicate',
-    title: 'write applied twice, or a later one lost,',
+    anomaly: mayLag ? 'not linearizable' : 'duplicate',
+    title: `${mayLag ? 'stale read, ' : ''}write applied twice, or a later one lost,`,
     proof: `the indeterminate ${name(previous)} had already taken effect once`,
     related: [{ operation: previous, note: 'its value came back after it was overwritten' }],
   };
@@ -198,13 +199,16 @@ function findLostWrite(miss: MissCase): Diagnosis | null {
 
 /** The last read of the key, if the last read on each node missed the write or was not served. */
 function findLastMissOnEveryNode(
-  { history, observed }: MissCase,
+  { history, write, observed }: MissCase,
   isConclusive: (operation: KeyOperation) => boolean,
 ): KeyOperation | undefined {
   // Clients abandon a key while the run continues, so its last ordinary reads may only show a lag.
+  const isTimed = hasUsableTimes(history.operations.map(({ record }) => record));
+  const isLate = (read: Operation): boolean =>
+    !isTimed || isPastDeadline(read.invoke, write.record.complete?.timeNs ?? 0, defaultSettleMs);
   const reads = history.operations
     .filter((each) => each.isRead && isConclusive(each))
-    .filter(({ record }) => !history.hasFinalReads || isFinalRead(record));
+    .filter(({ record }) => (history.hasFinalReads ? isFinalRead(record) : isLate(record)));
   const byNode = Map.groupBy(reads, ({ record }) => record.invoke.node);
   if (![...history.nodes].every((node) => byNode.has(node))) return undefined;
   // A single read cannot tell a lost write from a stale read, unless it is declared final.

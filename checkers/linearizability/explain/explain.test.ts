@@ -12,10 +12,7 @@ import { cutAt } from '../minimize.ts';
 import { createMonitor } from '../monitors/index.ts';
 import { explain, unordered } from './explain.ts';
 
-const context = {
-  stateText: '',
-  history: { operations: [], faults: [], nodes: new Set<string>(), hasFinalReads: false },
-};
+const context = { operations: [], faults: [], nodes: new Set<string>(), hasFinalReads: false };
 
 const models = [
   'cas-register',
@@ -167,8 +164,8 @@ it('infers the order of two overlapping writes from the reads', async () => {
   const reads = ['1', '2', '1'].map((value) => done(2, 'read', 'null', value));
   const text = ['0 invoke write 1', '1 invoke write 2', ...reads, '0 ok write 1', '1 ok write 2'];
   const checker = linearizable(createBundledModel('cas-register'));
-  const { summary } = await checker.check(historyOf(brief(text.join('\n'))));
-  expect(summary).toContain(
+  const { details } = await checker.check(historyOf(brief(text.join('\n'))));
+  expect((details as unknown as LinearizabilityEvidence).failures[0]?.proof).toContain(
     '2 is the newer value, because read → 2 began after read → 1 had ended',
   );
 });

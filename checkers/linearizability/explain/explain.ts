@@ -1,10 +1,8 @@
 import type { AnomalyName } from '../../../core/anomaly.ts';
-import { describeFault, listFaultTargets, overlapsSpan } from '../../../core/fault-spans.ts';
-import { type Operation, findRespondingNode } from '../../../core/history.ts';
+import { findRespondingNode } from '../../../core/history.ts';
 import type { Model } from '../../models/model.ts';
 import type { ObjectName } from '../../models/view.ts';
-import { createDecider } from '../algorithm.ts';
-import { type Partition, filterPartition } from '../partition.ts';
+import type { Partition } from '../partition.ts';
 import { describeResponder, formatOperationAt, createTimeFormatter } from '../format.ts';
 import { contradictAppendable } from './appendable.ts';
 import { contradictCollection } from './collection.ts';
@@ -25,8 +23,10 @@ export interface Explanation {
   readonly anomaly: AnomalyName;
   /** The kind of violation, without details: `missed an earlier write`. */
   readonly violation: string;
-  /** One sentence with all details, without a full stop. */
+  /** One short sentence, without a full stop. */
   readonly sentence: string;
+  /** The justification that the sentence leaves out; empty if it needs none. */
+  readonly proof: string;
   /** The index of the operation that contradicts the culprit, if any. */
   readonly witness: number | null;
   /** The operations that justify the name of the anomaly. */
@@ -47,12 +47,6 @@ const contradictions: Readonly<Partial<Record<ObjectName, Contradict>>> = {
   mutex: contradictMutex,
 };
 
-export interface ExplainContext {
-  /** The state after the longest linearizable prefix. */
-  readonly stateText: string;
-  readonly history: KeyHistory;
-}
-
 /**
  * Explains in one sentence why an operation cannot be linearized. `part` is the sub-history being
  * checked (usually one key's operations), and must end with that operation's return.
@@ -61,7 +55,7 @@ export function explain(
   model: Model,
   part: Partition,
   culprit: Culprit,
-  { stateText, history }: ExplainContext,
+  history: KeyHistory,
 ): Explanation {
   const record = part.records()[culprit.at];
   if (record === undefined) throw new Error(`expected an operation at index ${culprit.at}`);
@@ -69,12 +63,12 @@ export function explain(
   const found = view && contradictions[view.object]?.(createPrefix(model, part, culprit));
   const register = found ? null : reinterpretAsRegister(model, history);
   if (register !== null) {
-    return explain(register.model, part, culprit, { stateText, history: register.history });
+    return explain(register.model, part, culprit, register.history);
   }
   const contradiction: Contradiction = found ?? {
     violation: unordered,
     moment: 'ended',
-    reason: `the longest linearizable prefix ends in the state ${stateText}`,
+    reason: 'no order of the operations allows that',
   };
   const { violation, moment, reason, witness = null, others = [] } = contradiction;
   const findOperation = (at: number | null): KeyOperation | undefined =>
@@ -89,28 +83,16 @@ export function explain(
   const onNode = node === undefined ? '' : ` on ${node}`;
 
   const earlier = findOperation(witness);
-  const rival = earlier && findLikelierCulprit({ model, part, history }, earlier, node);
-  if (rival !== undefined) {
-    return {
-      anomaly: 'not linearizable',
-      violation,
-      witness,
-      related: [{ operation: rival.read, note: 'the likelier culprit' }, ...ordering],
-      sentence:
-        `wrong read on ${rival.node} during a fault (${rival.fault}), or else${onNode}: ` +
-        `${label}${onNode} ${when}, but ${reason}; without the reads on ${rival.node} during that ` +
-        'fault, the results up to there are linearizable',
-    };
-  }
   const suspect = findOperation(culprit.at);
   const diagnosis =
     suspect && diagnose(contradiction, { model, history, times, culprit: suspect }, earlier);
   const anomaly = diagnosis?.anomaly ?? contradiction.anomaly ?? 'not linearizable';
   // The proof about a value that was never written includes the reason.
   const isImplied = contradiction.unwritten !== undefined;
-  const why = diagnosis ? `${isImplied ? '' : `${reason}; `}${diagnosis.proof}` : reason;
+  const why = diagnosis && isImplied ? diagnosis.proof : reason;
+  const proof = [contradiction.proof, !isImplied && diagnosis?.proof].filter(Boolean).join('; ');
   const title =
-    anomaly !== 'not linearizable'
+    diagnosis || anomaly !== 'not linearizable'
       ? `${diagnosis?.title ?? anomaly}${onNode}`
       : violation === missedWrite
         ? `stale read or lost write${onNode}`
@@ -122,6 +104,7 @@ export function explain(
     anomaly,
     violation: anomaly === 'dirty read' ? 'saw a failed write' : violation,
     sentence: `${subject} ${when}, but ${why}`,
+    proof,
     witness,
     related: [...(diagnosis?.related ?? []), ...ordering],
   };
@@ -142,35 +125,4 @@ function reinterpretAsRegister(
     operations.push({ ...each, view: lacksResult ? null : intended });
   }
   return { model: { ...others, ...asRegister }, history: { ...history, operations } };
-}
-
-const maxRecheckSteps = 20_000;
-
-/**
- * If two reads contradict each other, the search blames the later one. The earlier one is the likelier
- * culprit if a fault affected only its node, and that node's reads during the fault are all that is wrong.
- */
-function findLikelierCulprit(
-  { model, part, history }: { model: Model; part: Partition; history: KeyHistory },
-  read: KeyOperation,
-  culpritNode = '',
-): { readonly read: KeyOperation; readonly node: string; readonly fault: string } | undefined {
-  const node = findRespondingNode(read.record);
-  if (!read.isRead || node === undefined) return undefined;
-  const fault = history.faults.find(
-    (span) =>
-      listFaultTargets(span).includes(node) &&
-      !listFaultTargets(span).includes(culpritNode) &&
-      overlapsSpan(span, read.calledAt, read.returnedAt),
-  );
-  if (fault === undefined) return undefined;
-  const rest = filterPartition(part, (at) => {
-    const each = part.records()[at] as Operation;
-    const isAffected =
-      findRespondingNode(each) === node &&
-      overlapsSpan(fault, each.invoke.index, each.complete?.index ?? Infinity);
-    return !isAffected || model.readOnly?.(part.operations.operation(at)) !== true;
-  });
-  const isExcused = createDecider(model, rest.operations, 'auto').run(maxRecheckSteps) === 'valid';
-  return isExcused ? { read, node, fault: describeFault(fault.begin) } : undefined;
 }

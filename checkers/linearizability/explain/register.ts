@@ -131,6 +131,6 @@ function findSuperseding(
   if (newer === undefined) return null;
   const others = [older.first.at, newer.last.at];
   const [earlier, later] = others.map((at) => formatOperationAt(model, part, at));
-  const order = `, and ${formatValue(newer.first.value)} is the newer value, because ${later} began after ${earlier} had ended`;
-  return { violation: missedWrite, ...cite(newer.first.at, order), others };
+  const proof = `${formatValue(newer.first.value)} is the newer value, because ${later} began after ${earlier} had ended`;
+  return { violation: missedWrite, ...cite(newer.first.at), proof, others };
 }

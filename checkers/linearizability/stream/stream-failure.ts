@@ -62,5 +62,5 @@ export function buildStreamCounterexample(
 function describeStates(model: Model, states: readonly unknown[]): string {
   const words = states.slice(0, maxListedStates).map((state) => model.describeState(state));
   const more = states.length - words.length;
-  return `the state was ${words.join(' or ')}${more > 0 ? `, or one of ${more} more` : ''}`;
+  return `the state had to be ${words.join(' or ')}${more > 0 ? `, or one of ${more} more` : ''}`;
 }

@@ -112,7 +112,7 @@ describe('a stream', () => {
     expect(detectedAt).toBe(7);
     expect(verdict.summary).toBe(
       'not linearizable: the system returned a result that cannot be linearized: ' +
-        'read → 1 ended at event 6, but before that the state was 2',
+        'read → 1 ended at event 6, but before that the state had to be 2',
     );
     const [failure] = evidence.failures;
     expect(failure?.operations.map(({ label }) => label)).toEqual(['write 3', 'read → 1']);
@@ -166,7 +166,9 @@ describe('a stream', () => {
       'all 6,000 operations on 1,000 keys are linearizable as register',
     );
     const stale = events.with(-1, { ...events.at(-1)!, value: 1 });
-    expect(streamed('register', stale).verdict.summary).toMatch(/key 999: .* the state was 2999$/);
+    expect(streamed('register', stale).verdict.summary).toMatch(
+      /key 999: .* the state had to be 2999$/,
+    );
   });
 
   it.runIf(isThorough)(
