@@ -13,13 +13,16 @@ export class Footprints {
   readonly #statements = new Map<number, Map<string, Statement>>();
 
   learn({ sites, id, concurrency }: Pick<CaseRun, 'sites' | 'id' | 'concurrency'>): void {
-    for (const { request, statement, label, moment } of sites) {
-      if (request?.isConcurrent !== true || moment !== 'before') continue;
-      const { caller, text, parameters } = statement;
-      const hasValues = caller === clientCaller && concurrency <= maxDistinctRequests;
-      const values = hasValues ? [text, ...parameters].join().replaceAll(String(id), '') : '';
-      const known = this.#statements.get(request.number) ?? new Map<string, Statement>();
-      this.#statements.set(request.number, known.set(label + values, generalize(statement)));
+    const sent = sites.filter((site) => site.request?.isConcurrent && site.moment === 'before');
+    for (const [number = 0, own] of Map.groupBy(sent, ({ request }) => request?.number)) {
+      const known = this.#statements.get(number) ?? new Map<string, Statement>();
+      this.#statements.set(number, known);
+      for (const [at, { statement, label }] of own.entries()) {
+        const { caller, text, parameters } = statement;
+        const hasValues = caller === clientCaller && concurrency <= maxDistinctRequests;
+        const values = hasValues ? [text, ...parameters].join().replaceAll(String(id), '') : '';
+        known.set(`${at} ${label} ${values}`, generalize(statement));
+      }
     }
   }
 

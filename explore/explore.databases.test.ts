@@ -144,6 +144,7 @@ describe('an application', () => {
   ])('with "%s" has its open transactions compared with the usual one', async ([bug, valid]) => {
     const pay: Scenario<'web'> = ({ web, id }) => web.request(`POST /orders/${id}`);
     const pin =
+      // cspell:ignore bccb
       'conflict before web>db INSERT INTO orders VALUES (?) ON CONFLICT DO NOT~bccb for id';
     expect(await run(defineShop(db, bug), pay, { pin, timeout: '2s' })).toMatchObject({
       valid,

@@ -28,12 +28,16 @@ function createStatement(text: string, fields: Partial<Statement> = {}): Stateme
 }
 
 /** Runs requests that have a letter for each statement, and returns who sent each statement. */
-async function interleave(programs: readonly string[], switches: readonly Switch[] = []) {
+async function interleave(
+  programs: readonly string[],
+  switches: readonly Switch[] = [],
+  usualCounts = new Map<string, number>(),
+) {
   const scheduler = new Scheduler({
     switches,
     stallMs: 60_000,
     firstStallMs: 60_000,
-    usualCounts: new Map(),
+    usualCounts,
     checkLockWait: () => Promise.resolve(false),
     onStall: () => undefined,
   });
@@ -42,15 +46,14 @@ async function interleave(programs: readonly string[], switches: readonly Switch
   const sites: Partial<Site>[] = [];
   const requests = programs.map((program, at) =>
     scheduler.runRequest(async () => {
-      for (const [step, letter] of program.split('').entries()) {
+      for (const letter of program) {
         const reads = [letter.toLowerCase()];
         const writes = reads.includes(letter) ? [] : reads;
         const access = { verb: '', target: '', condition: '', reads, writes, locks: [] };
         const statement = createStatement(letter, { access });
-        const label = `${letter} ${step}`;
-        const request = await scheduler.admit(statement, label, false);
+        const request = await scheduler.admit(statement, letter, false);
         expect(request?.number).toBe(at + 1);
-        sites.push({ request, statement, label, moment: 'before' });
+        sites.push({ request, statement, label: letter, moment: 'before' });
         order += String(at + 1);
         await scheduler.complete(statement);
       }
@@ -101,6 +104,12 @@ describe('interleavings', () => {
       if (lengths.length === 2) expect(costs).toEqual(costs.toSorted((one, other) => one - other));
     },
   );
+});
+
+it('a request gives way only if it repeats a statement more often than usual', async () => {
+  const programs = ['aaaaaa', 'b'];
+  expect((await interleave(programs, [], new Map([['a', 6]]))).order).toBe('1111112');
+  expect((await interleave(programs, [], new Map([['a', 1]]))).order).toBe('1111121');
 });
 
 describe('the essential interleavings', () => {

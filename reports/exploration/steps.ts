@@ -33,7 +33,7 @@ export function formatCoverage(coverage: Coverage): string {
   const isComplete = kinds.every(([, { covered, total }]) => covered === total);
   const parts = kinds.map(([kind, { covered, total }], at) => {
     if (!isComplete) return `${count(covered)} of ${plural(total, kind)}`;
-    return at === 0 && total > 1 ? `all ${plural(total, kind)}` : plural(total, kind);
+    return at === 0 && total > 2 ? `all ${plural(total, kind)}` : plural(total, kind);
   });
   return parts.join(', ');
 }

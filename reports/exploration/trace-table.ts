@@ -38,8 +38,9 @@ export function tabulateFailure(steps: readonly Step[]): Table<Row> {
     title: request === undefined ? 'statement' : `request ${request}`,
     kind: 'code',
     cell(row) {
-      if (Array.isArray(row)) return request === lanes[0] ? formatFolded(row) : '';
-      return request === undefined || request === row.request ? describe(row) : '';
+      const owner = [row].flat()[0]?.request ?? lanes[0];
+      if (request !== undefined && request !== owner) return '';
+      return Array.isArray(row) ? formatFolded(row) : describe(row);
     },
   });
   const ofStep = (cell: Column<Step>['cell']) => (row: Row) =>
@@ -81,6 +82,7 @@ function conflicts({ callee, access }: Step, other: Step): boolean {
 function abridge(steps: readonly Step[], pair: readonly Step[], hasLanes: boolean): readonly Row[] {
   const marked = steps.filter((step) => pair.includes(step) || (step.fault ?? step.note));
   const anchors = marked.length > 0 ? marked.map((each) => steps.indexOf(each)) : [steps.length];
+  const hasPlace = ({ phase, request }: Step) => !phase && (!hasLanes || request !== undefined);
   const ranked = steps.flatMap((step, at) => {
     const distance = Math.min(...anchors.map((anchor) => Math.abs(anchor - at)));
     const tier = [
@@ -90,14 +92,16 @@ function abridge(steps: readonly Step[], pair: readonly Step[], hasLanes: boolea
       step.hasChanged,
       steps.length <= maxRows || step.access === undefined,
     ].indexOf(true);
-    const isFolded =
-      tier < 0 || step.phase !== undefined || (hasLanes && step.request === undefined);
-    return isFolded ? [] : [{ step, rank: tier * steps.length + distance }];
+    return tier >= 0 && hasPlace(step) ? [{ step, rank: tier * steps.length + distance }] : [];
   });
   const best = ranked.sort((one, other) => one.rank - other.rank).map(({ step }) => step);
   for (let size = maxRows; ; size--) {
     const rows = fold(steps, new Set(best.slice(0, size)));
-    if (rows.length <= maxRows || size === 0) return rows;
+    if (rows.length > maxRows && size > 0) continue;
+    // Folding a single statement saves nothing.
+    return rows.map((row) =>
+      Array.isArray(row) && row.length === 1 ? (row.find(hasPlace) ?? row) : row,
+    );
   }
 }
 
