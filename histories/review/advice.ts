@@ -1,4 +1,5 @@
 // Finds flags that resolve unrecognized input. A flag is advised only if the history supports it.
+import { findPartitionPoint } from '../../core/binary-search.ts';
 import { type Reading, mergeReadings } from '../mapping/ambiguity.ts';
 import type { Unrecognized } from '../mapping/findings.ts';
 import { formatValue } from '../mapping/mapping.ts';
@@ -133,13 +134,8 @@ function formatResult(value: Json): string {
 
 /** Whether a read returns a write that no other had replaced. The writes are those of its key, sorted by their start. */
 function isRecentWrite(read: Access, writes: readonly Access[]): boolean {
-  let low = 0;
-  for (let high = writes.length; low < high;) {
-    const middle = (low + high) >> 1;
-    if ((writes[middle] as Access).start <= read.end) low = middle + 1;
-    else high = middle;
-  }
-  const recent = writes.slice(Math.max(0, low - maxRecentWrites), low);
+  const begun = findPartitionPoint(writes.length, (at) => (writes[at] as Access).start <= read.end);
+  const recent = writes.slice(Math.max(0, begun - maxRecentWrites), begun);
   const countLater = ({ end }: Access): number =>
     recent.filter((write) => write.start > end && write.end < read.start).length;
   return recent.some((write) => write.value === read.value && countLater(write) === 0);

@@ -1,3 +1,5 @@
+import { findPartitionPoint } from '../../core/binary-search.ts';
+
 /** The points of a scatter chart before downsampling. */
 export interface PointCloud {
   readonly length: number;
@@ -39,18 +41,10 @@ export function downsample(cloud: PointCloud, limit: number): Uint32Array {
 function chooseQuotas(counts: Uint32Array, cloud: PointCloud, limit: number): Uint32Array {
   const total = (calm: number, busy: number): number =>
     counts.reduce((sum, count, cell) => sum + Math.min(count, cloud.isBusy(cell) ? busy : calm), 0);
-  const largest = (fits: (quota: number) => boolean): number => {
-    let low = 1;
-    let high = cloud.length;
-    while (low < high) {
-      const middle = Math.ceil((low + high) / 2);
-      if (fits(middle)) low = middle;
-      else high = middle - 1;
-    }
-    return low;
-  };
   const factor = total(1, 2) <= limit ? 2 : 1;
-  const calm = largest((quota) => total(quota, quota * factor) <= limit);
+  const fits = (quota: number): boolean => total(quota, quota * factor) <= limit;
+  const largest = findPartitionPoint(cloud.length + 1, fits) - 1;
+  const calm = Math.max(1, largest);
   return counts.map((_, cell) => (cloud.isBusy(cell) ? calm * factor : calm));
 }
 

@@ -1,3 +1,4 @@
+import { findPartitionPoint } from '../../core/binary-search.ts';
 import type { FaultBand } from '../charts/fault-bands.ts';
 import {
   type Observations,
@@ -133,14 +134,8 @@ function createOverlapTest(spans: readonly Span[], marginNs: number) {
     else merged.push([from - marginNs, to + marginNs]);
   }
   return (callNs: number, endNs: number): boolean => {
-    let low = 0;
-    let high = merged.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((merged[middle]?.[1] ?? Infinity) < callNs) low = middle + 1;
-      else high = middle;
-    }
-    const span = merged[low];
+    const first = findPartitionPoint(merged.length, (at) => (merged[at]?.[1] ?? Infinity) < callNs);
+    const span = merged[first];
     // An incomplete operation counts only at its start, or it would overlap everything later.
     return span !== undefined && span[0] <= (Number.isNaN(endNs) ? callNs : endNs);
   };

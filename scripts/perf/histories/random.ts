@@ -1,3 +1,5 @@
+import { findPartitionPoint } from '../../../core/binary-search.ts';
+
 /**
  * Creates a uniform generator on [0, 1) using sfc32 (Chris Doty-Humphrey, PractRand) with the raw
  * seed. The baselines of other checkers were measured on histories from this generator, so its
@@ -42,13 +44,6 @@ export function createKeySampler(draw: () => number, keys: number, skew: number)
   for (let key = 0; key < keys; key++) cumulative[key] = (cumulative[key] ?? 0) / sum;
   return () => {
     const wanted = draw();
-    let low = 0;
-    let high = keys - 1;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((cumulative[middle] ?? 0) < wanted) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return findPartitionPoint(keys - 1, (key) => (cumulative[key] ?? 0) < wanted);
   };
 }
