@@ -85,7 +85,8 @@ function fnv1a(text: string): readonly [number, number, number] {
   return [hash(0x811c9dc5), hash(0x9e3779b9), hash(0x243f6a88)];
 }
 
-function sfc32([first, second, third]: readonly [number, number, number]): () => number {
+/** Creates a uniform generator on [0, 1) from three words of state. */
+export function sfc32([first, second, third]: readonly [number, number, number]): () => number {
   let a = first;
   let b = second;
   let c = third;

@@ -1,3 +1,5 @@
+import { findPartitionPoint } from '../../../core/binary-search.ts';
+
 /** A priority queue ordered by time, and by insertion for equal times. */
 export interface EventQueue<Item> {
   readonly size: number;
@@ -6,54 +8,17 @@ export interface EventQueue<Item> {
   next(): { readonly atNs: number; readonly item: Item } | null;
 }
 
-interface Entry<Item> {
-  readonly atNs: number;
-  readonly planned: number;
-  readonly item: Item;
-}
-
-/** Creates an event queue backed by a binary heap. */
+/** Creates an event queue. A sorted array is enough for a few events per client. */
 export function createEventQueue<Item>(): EventQueue<Item> {
-  const heap: Entry<Item>[] = [];
-  let planned = 0;
-  const sink = (entry: Entry<Item>): void => {
-    let at = 0;
-    for (;;) {
-      let child = 2 * at + 1;
-      if (child >= heap.length) break;
-      if (isBefore(heap[child + 1], heap[child])) child++;
-      const smaller = heap[child];
-      if (smaller === undefined || isBefore(entry, smaller)) break;
-      heap[at] = smaller;
-      at = child;
-    }
-    heap[at] = entry;
-  };
+  const entries: { readonly atNs: number; readonly item: Item }[] = [];
   return {
     get size() {
-      return heap.length;
+      return entries.length;
     },
     add(atNs, item) {
-      const entry = { atNs, planned: planned++, item };
-      let at = heap.push(entry) - 1;
-      for (; at > 0; at = (at - 1) >> 1) {
-        const parent = heap[(at - 1) >> 1];
-        if (parent === undefined || isBefore(parent, entry)) break;
-        heap[at] = parent;
-      }
-      heap[at] = entry;
+      const index = findPartitionPoint(entries.length, (at) => (entries[at]?.atNs ?? 0) <= atNs);
+      entries.splice(index, 0, { atNs, item });
     },
-    next() {
-      const first = heap[0];
-      const last = heap.pop();
-      if (first === undefined || last === undefined) return null;
-      if (heap.length > 0) sink(last);
-      return first;
-    },
+    next: () => entries.shift() ?? null,
   };
-}
-
-function isBefore<Item>(one: Entry<Item> | undefined, other: Entry<Item> | undefined): boolean {
-  if (one === undefined || other === undefined) return false;
-  return one.atNs < other.atNs || (one.atNs === other.atNs && one.planned < other.planned);
 }

@@ -182,13 +182,8 @@ function takeTwice(operations: readonly SimulatedOperation[], at: number): boole
 
 /** Inverts a set membership result that only one completed update can explain. */
 function flipContains(operations: readonly SimulatedOperation[], at: number): boolean {
-  const changes = new Map<Json, SimulatedOperation[]>();
-  for (const operation of operations) {
-    if (operation.op !== 'add' && operation.op !== 'remove') continue;
-    const list = changes.get(operation.input);
-    if (list === undefined) changes.set(operation.input, [operation]);
-    else list.push(operation);
-  }
+  const updates = operations.filter(({ op }) => op === 'add' || op === 'remove');
+  const changes = Map.groupBy(updates, ({ input }) => input);
   const end = (each: SimulatedOperation): number =>
     each.phase === 'ok' ? each.returnedAtNs : Infinity;
   for (const index of indexesFrom(at, operations.length)) {

@@ -27,9 +27,9 @@ export function createObject(options: HistoryOptions, draw: () => number): Simul
   const makers: Record<HistoryKind, () => SimulatedObject> = {
     register: () => createRegisters(options, draw, value),
     kv: () => createRegisters(options, draw, value),
-    queue: () => createContainer(draw, 'enqueue', 'dequeue', createFifo(value)),
+    queue: () => createContainer(draw, 'enqueue', 'dequeue', createList(value, 'shift')),
     pqueue: () => createContainer(draw, 'enqueue', 'dequeue', createSmallestFirst(value)),
-    stack: () => createContainer(draw, 'push', 'pop', createLifo(value)),
+    stack: () => createContainer(draw, 'push', 'pop', createList(value, 'pop')),
     set: () => createSet(options, draw),
     mutex: () => createMutex(draw),
     'multi-register': () => createTransactions(options, draw, value),
@@ -107,31 +107,13 @@ function createContainer(
   };
 }
 
-function createFifo(propose: ValueGenerator): Container {
-  let items: number[] = [];
-  let head = 0;
-  return {
-    propose,
-    length: () => items.length - head,
-    put: (value) => void items.push(value),
-    take() {
-      const item = head < items.length ? (items[head++] ?? null) : null;
-      if (head > 4096) {
-        items = items.slice(head);
-        head = 0;
-      }
-      return item;
-    },
-  };
-}
-
-function createLifo(propose: ValueGenerator): Container {
+function createList(propose: ValueGenerator, removal: 'shift' | 'pop'): Container {
   const items: number[] = [];
   return {
     propose,
     length: () => items.length,
     put: (value) => void items.push(value),
-    take: () => items.pop() ?? null,
+    take: () => items[removal]() ?? null,
   };
 }
 

@@ -1,27 +1,14 @@
 import { findPartitionPoint } from '../../../core/binary-search.ts';
+import { sfc32 } from '../../../core/rng.ts';
 
 /**
  * Creates a uniform generator on [0, 1) using sfc32 (Chris Doty-Humphrey, PractRand) with the raw
  * seed. The baselines of other checkers were measured on histories from this generator, so its
- * seeding and call order must not change. `core/rng.ts` hashes a label into the seed and would give
+ * seeding and call order must not change. `rngOf` hashes a label into the seed and would give
  * different histories.
  */
 export function createRandom(seed: number): () => number {
-  let a = seed >>> 0;
-  let b = 0x9e3779b9;
-  let c = 0x243f6a88;
-  let counter = 1;
-  const draw = (): number => {
-    const sum = (((a + b) | 0) + counter) | 0;
-    counter = (counter + 1) | 0;
-    a = b ^ (b >>> 9);
-    b = (c + (c << 3)) | 0;
-    c = ((c << 21) | (c >>> 11)) + sum;
-    c |= 0;
-    return (sum >>> 0) / 4294967296;
-  };
-  for (let round = 0; round < 15; round++) draw();
-  return draw;
+  return sfc32([seed >>> 0, 0x9e3779b9, 0x243f6a88]);
 }
 
 /** Samples an exponential distribution with mean 1. */
