@@ -32,3 +32,16 @@ export async function forEachConcurrent<Job>(
   };
   await Promise.all(Array.from({ length: workers }, () => runWorker().catch(stop)));
 }
+
+/** Like `forEachConcurrent`, but returns the results in the order of the jobs. */
+export async function mapConcurrent<Job, Result>(
+  jobs: readonly Job[],
+  workers: number,
+  work: (job: Job) => Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = [];
+  await forEachConcurrent(jobs.entries(), { workers }, async ([at, job]) => {
+    results[at] = await work(job);
+  });
+  return results;
+}

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { mapConcurrent } from '../../core/concurrent/for-each-concurrent.ts';
 import { assertKnown } from '../../core/nearest.ts';
 import { openResultJournal } from '../perf/journal.ts';
 import { readScriptFlags } from '../perf/script-flags.ts';
@@ -47,7 +48,7 @@ const mutants = drawMutants(flags.draw, flags.half as Half, flags.count).filter(
   new RegExp(flags.only).test(id),
 );
 
-const tested = await mapInParallel(mutants, async (mutant): Promise<TestedMutant> => {
+const tested = await mapConcurrent<Mutant, TestedMutant>(mutants, flags.workers, async (mutant) => {
   const result = await runOrRecall(mutant.systems, mutant);
   printResult(`${mutant.id}, line ${mutant.line}`, result);
   return { mutant, result, label: labels.get(mutant.id) };
@@ -55,7 +56,7 @@ const tested = await mapInParallel(mutants, async (mutant): Promise<TestedMutant
 process.stdout.write(`\n${renderMutationTable(tested)}\n`);
 
 const bySystems = Map.groupBy(tested, ({ mutant }) => mutant.systems.join());
-await mapInParallel([...bySystems], async ([names, own]) => {
+await mapConcurrent([...bySystems], flags.workers, async ([names, own]) => {
   const control = await runOrRecall(names.split(','), null);
   printResult(`unchanged ${names}`, control);
   if (control.outcome !== 'survived') process.exitCode = 1;
@@ -83,19 +84,6 @@ async function runOrRecall(
   const result = await runTrial({ systems, mutant, firstSeed, seeds }, hang);
   journal.note(task, result);
   return result;
-}
-
-async function mapInParallel<Item, Result>(
-  items: readonly Item[],
-  work: (item: Item) => Promise<Result>,
-): Promise<Result[]> {
-  const results: Result[] = [];
-  const left = items.entries();
-  const drain = async (): Promise<void> => {
-    for (const [at, item] of left) results[at] = await work(item);
-  };
-  await Promise.all(Array.from({ length: flags.workers }, drain));
-  return results;
 }
 
 function printResult(name: string, result: TrialResult): void {

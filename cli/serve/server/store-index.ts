@@ -1,6 +1,6 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { forEachConcurrent } from '../../../core/concurrent/for-each-concurrent.ts';
+import { mapConcurrent } from '../../../core/concurrent/for-each-concurrent.ts';
 import { type Entry, readEntry } from './entry.ts';
 import { type EntryId, entryId, resolveEntryDirectory, formatEntryId } from './paths.ts';
 import { resultKinds } from '../../../results/kinds.ts';
@@ -49,7 +49,7 @@ export function createStoreIndex(store: string): StoreIndex {
     const ids = await listEntryIds(store);
     const known = new Set(ids.map(formatEntryId));
     for (const key of cache.keys()) if (!known.has(key)) cache.delete(key);
-    const entries = await mapConcurrent(ids, refresh);
+    const entries = await mapConcurrent(ids, concurrency, refresh);
     return entries
       .filter((entry) => entry !== null)
       .sort((one, other) => (one.startedAt < other.startedAt ? 1 : -1));
@@ -66,7 +66,7 @@ export function createStoreIndex(store: string): StoreIndex {
 
 async function listEntryIds(store: string): Promise<readonly EntryId[]> {
   const names = await listDirectories(store);
-  const perName = await mapConcurrent(names, async (name) => {
+  const perName = await mapConcurrent(names, concurrency, async (name) => {
     const stamps = await listDirectories(join(store, name));
     return stamps.map((timestamp) => entryId(name, timestamp)).filter((id) => id !== null);
   });
@@ -90,15 +90,4 @@ async function stampOf(path: string): Promise<string> {
     }),
   );
   return stamps.join(' ');
-}
-
-async function mapConcurrent<Item, Result>(
-  items: readonly Item[],
-  act: (item: Item) => Promise<Result>,
-): Promise<Result[]> {
-  const results: Result[] = [];
-  await forEachConcurrent(items.entries(), { workers: concurrency }, async ([at, item]) => {
-    results[at] = await act(item);
-  });
-  return results;
 }
