@@ -1,5 +1,5 @@
 import type { FaultEvent } from './event.ts';
-import type { Json, JsonObject } from './json.ts';
+import { type Json, isObject } from './json.ts';
 
 /** One injected fault, assembled from its events in a history. */
 export interface FaultSpan {
@@ -41,8 +41,7 @@ export function overlapsSpan({ begin, end }: FaultSpan, from: number, to: number
 
 /** A field of the fault's description; undefined if the history does not have it. */
 export function readFaultField({ value }: FaultEvent, name: string): Json | undefined {
-  const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
-  return isObject ? (value as JsonObject)[name] : undefined;
+  return isObject(value) ? value[name] : undefined;
 }
 
 /** The fault in words, such as `n3 (leader) killed`. */

@@ -1,4 +1,5 @@
 import type { Address } from '../core/cluster.ts';
+import { tryParseJson } from '../core/json.ts';
 import type { NodeStatus } from '../core/system.ts';
 
 /** A node that does not report its status within this time counts as unresponsive. */
@@ -37,7 +38,7 @@ async function get(
 const roles = new Set(['leader', 'follower', 'candidate', 'other', 'equal']);
 
 function parse(text: string): NodeStatus | undefined {
-  const value = parseJson(text);
+  const value = tryParseJson(text);
   if (typeof value !== 'object' || value === null) return undefined;
   const { id, role, term, leader, members, commitIndex, appliedIndex, counters } =
     value as Readonly<Record<string, unknown>>;
@@ -60,14 +61,6 @@ function parse(text: string): NodeStatus | undefined {
 
 function isStringArray(value: unknown): value is readonly string[] {
   return Array.isArray(value) && value.every((each) => typeof each === 'string');
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return undefined;
-  }
 }
 
 function isCount(value: unknown): value is number {

@@ -1,6 +1,6 @@
 /* Reads raw responses, and derives candidates for what may follow `->`. */
 import type { Outcome } from '../../core/event.ts';
-import type { Json } from '../../core/json.ts';
+import { type Json, tryParseJson } from '../../core/json.ts';
 import { sameData } from '../../core/same-data.ts';
 import { isNotLeaderText } from '../../systems/custom/clients/failure-signals.ts';
 import { getLongResponse } from '../../systems/custom/raw-exchange.ts';
@@ -99,11 +99,7 @@ export function toPattern(text: string): string {
 
 /** Returns null if the text is not JSON. */
 export function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
+  return tryParseJson(text) ?? null;
 }
 
 /** The path of a value in a response, such as `data.value`. Null if it is absent or is the whole response. */

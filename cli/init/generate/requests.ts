@@ -1,6 +1,6 @@
 /* Turns examples of HTTP requests into the request templates of a client. */
-import { type Json, isObject } from '../../../core/json.ts';
-import { type HttpExample, parseJson } from '../sources/curl.ts';
+import { type Json, isObject, tryParseJson } from '../../../core/json.ts';
+import type { HttpExample } from '../sources/curl.ts';
 import { insertPlaceholders, isRequestIdName, makeIdsUnique } from './placeholders.ts';
 
 /** The request template of an operation, and the location of its example. */
@@ -117,7 +117,7 @@ export function inferRequestsFromText(examples: readonly HttpExample[]): Inferre
   if (write === undefined || read === undefined) return null;
   const templates = insertPlaceholders(format(write), format(read));
   if (templates === null) return null;
-  const isJson = parseJson(write.body ?? '{}') !== undefined;
+  const isJson = tryParseJson(write.body ?? '{}') !== undefined;
   const type = write.headers['content-type'] ?? contentTypes.form ?? '';
   return {
     requests: [
@@ -178,7 +178,7 @@ function listSlots({ target, body }: HttpExample): readonly Slot[] {
     [...new URLSearchParams(text)].map(([name, value]) => ({ place, path: [name], value }));
   const inUrl = [...segments.filter(({ value }) => value !== ''), ...parameters('query', query)];
   if (body === undefined) return inUrl;
-  const json = parseJson(body);
+  const json = tryParseJson(body);
   if (isObject(json)) return [...inUrl, ...listFields(json)];
   if (formBody.test(body)) return [...inUrl, ...parameters('form', body)];
   return [...inUrl, { place: json === undefined ? 'text' : 'json', path: [], value: json ?? body }];
@@ -337,7 +337,7 @@ function formatRequest(example: HttpExample, changes: ReadonlyMap<Slot, string>)
     .map((segment, at) => findPlaceholder('path', [String(at)]) ?? escapeConstant(segment));
   const line = `${method} ${segments.join('/')}${query === undefined ? '' : `?${formatParameters('query', query)}`}`;
   if (body === undefined) return line;
-  const json = parseJson(body);
+  const json = tryParseJson(body);
   if (json !== undefined) return `${line} ${formatJson(json, [])}`;
   return `${line} ${findPlaceholder('text', []) ?? formatParameters('form', body)}`;
 }

@@ -1,5 +1,5 @@
 // cspell:ignore uowm XPUT Lvik
-import type { Json } from '../../../core/json.ts';
+import { type Json, tryParseJson } from '../../../core/json.ts';
 import type { ShellCommand } from './shell.ts';
 
 /** An HTTP request that a curl command or an OpenAPI description shows. */
@@ -87,17 +87,8 @@ function findJsonObject(output: string): Json | undefined {
   const start = text.indexOf('{');
   if (start < 0) return undefined;
   for (let index = text.indexOf('}'); index >= 0; index = text.indexOf('}', index + 1)) {
-    const value = parseJson(text.slice(start, index + 1));
+    const value = tryParseJson(text.slice(start, index + 1));
     if (value !== undefined) return value;
   }
   return undefined;
-}
-
-/** Returns undefined if the text is not JSON. */
-export function parseJson(text: string): Json | undefined {
-  try {
-    return JSON.parse(text) as Json;
-  } catch {
-    return undefined;
-  }
 }

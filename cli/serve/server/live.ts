@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CheckStream } from '../../../core/checker.ts';
 import { type HistoryEvent, isFaultEvent } from '../../../core/event.ts';
+import { tryParseJson } from '../../../core/json.ts';
 import { openFile } from '../../../core/open-file.ts';
 import { reasonOf } from '../../../core/reason.ts';
 import type { Plan } from '../../../core/run.ts';
@@ -162,16 +163,12 @@ function createTally(stream: CheckStream | null): Tally {
 }
 
 function parseEvent(line: string): HistoryEvent | null {
-  try {
-    const event = JSON.parse(line) as HistoryEvent | null;
-    if (typeof event?.timeNs !== 'number') return null;
-    const isWellFormed = isFaultEvent(event)
-      ? typeof event.fault === 'string'
-      : ['invoke', 'ok', 'fail', 'info'].includes(event.phase);
-    return isWellFormed ? event : null;
-  } catch {
-    return null;
-  }
+  const event = tryParseJson(line) as HistoryEvent | null | undefined;
+  if (typeof event?.timeNs !== 'number') return null;
+  const isWellFormed = isFaultEvent(event)
+    ? typeof event.fault === 'string'
+    : ['invoke', 'ok', 'fail', 'info'].includes(event.phase);
+  return isWellFormed ? event : null;
 }
 
 function verdictOf(
