@@ -368,3 +368,7 @@ export function clientAddress({ id, addresses }: Pick<Node, 'id' | 'addresses'>)
   if (address !== undefined) return address;
   throw new Error(`expected node ${id} to have a port named client, it has none`);
 }
+
+export function formatLink({ from, to }: Link): string {
+  return `${from} → ${to}`;
+}

@@ -1,4 +1,4 @@
-import type { Link, Network } from '../../core/cluster.ts';
+import { type Link, type Network, formatLink } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
 
 /** The links between nodes. The router checks every message against them. */
@@ -60,8 +60,4 @@ export function createLinks(nodes: readonly NodeId[]): Links {
       messages: () => Promise.resolve(counts.passed + counts.held),
     },
   };
-}
-
-function formatLink({ from, to }: Link): string {
-  return `${from} → ${to}`;
 }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Link, LinkImpairments } from '../../../core/cluster.ts';
+import { type Link, type LinkImpairments, formatLink } from '../../../core/cluster.ts';
 import { formatGiven } from '../../../core/definitions.ts';
 import type { FaultNode } from '../../../core/fault-cluster.ts';
 import { type JsonObject, isObject } from '../../../core/json.ts';
@@ -242,10 +242,6 @@ export class HookCall {
       await sleep(pollIntervalMs, undefined, { signal: this.#signal });
     }
   }
-}
-
-function formatLink({ from, to }: Link): string {
-  return `${from} → ${to}`;
 }
 
 /** The type makes the compiler check that the list is complete. */

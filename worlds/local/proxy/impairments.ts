@@ -1,4 +1,4 @@
-import type { ImpairedLink, Link } from '../../../core/cluster.ts';
+import { type ImpairedLink, formatLink } from '../../../core/cluster.ts';
 import { type Lane, createLane } from './lane.ts';
 
 /** The current impairments, by link name. */
@@ -39,8 +39,4 @@ export function createImpairmentTable(onChange: () => void): ImpairmentTable {
     stalls: (name) => lanes.get(name)?.impairments.loss === 1,
     mayStall: (name) => stalling.has(name),
   };
-}
-
-export function formatLink({ from, to }: Link): string {
-  return `${from} → ${to}`;
 }

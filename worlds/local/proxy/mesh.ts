@@ -1,16 +1,17 @@
-import type {
-  Address,
-  Distances,
-  ImpairedLink,
-  Link,
-  LinkEvidence,
-  LinkTraffic,
+import {
+  type Address,
+  type Distances,
+  type ImpairedLink,
+  type Link,
+  type LinkEvidence,
+  type LinkTraffic,
+  formatLink,
 } from '../../../core/cluster.ts';
 import { withDeadline } from '../../shared/wait.ts';
 import type { LinkPair } from './connection.ts';
 import { type Forwarder, openForwarder } from './forwarder.ts';
 import type { ProxyLink } from './gate.ts';
-import { type ImpairmentTable, formatLink, createImpairmentTable } from './impairments.ts';
+import { type ImpairmentTable, createImpairmentTable } from './impairments.ts';
 import { type Lane, createLane } from './lane.ts';
 import type { Counts, Route } from './messages.ts';
 import { type ProbeResult, type Probe, openProbe } from './probe.ts';
