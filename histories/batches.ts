@@ -22,7 +22,7 @@ export class Batches<Item> implements IterableIterator<Item> {
   static from<Item>(items: Iterable<Item>): Batches<Item> {
     const iterator = items[Symbol.iterator]();
     if (iterator instanceof Batches) return iterator as Batches<Item>;
-    return new Batches(groupItems({ [Symbol.iterator]: () => iterator }));
+    return new Batches(groupItems({ [Symbol.iterator]: () => iterator }, batchSize));
   }
 
   /** Returns up to `limit` items without consuming them. */
@@ -77,10 +77,11 @@ export class Batches<Item> implements IterableIterator<Item> {
   }
 }
 
-function* groupItems<Item>(items: Iterable<Item>): Generator<readonly Item[]> {
+/** Yields the items in arrays of this size. The last one is shorter, and may be empty. */
+export function* groupItems<Item>(items: Iterable<Item>, size: number): Generator<readonly Item[]> {
   let batch: Item[] = [];
   for (const item of items) {
-    if (batch.push(item) < batchSize) continue;
+    if (batch.push(item) < size) continue;
     yield batch;
     batch = [];
   }

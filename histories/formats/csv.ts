@@ -2,7 +2,7 @@ import type { parse as Parse } from 'csv-parse/sync';
 import type { Json } from '../../core/json.ts';
 import { AmbiguousPoints } from './ambiguous-points.ts';
 import { BadInput } from '../bad-input.ts';
-import { Batches } from '../batches.ts';
+import { Batches, groupItems } from '../batches.ts';
 import { type Cell, CellTypes } from './csv-cells.ts';
 import type { HistoryFormat } from './format.ts';
 import type { ReadOptions } from '../events/read-options.ts';
@@ -61,7 +61,8 @@ function* readTable(chunks: Iterable<string>, options: ReadOptions): Generator<H
   const points = delimiter === ';' ? new AmbiguousPoints() : undefined;
   let types: CellTypes | undefined;
   const remarks: number[] = [];
-  for (const rows of batch(all)) {
+  // Setting up the parser costs more than parsing a row.
+  for (const rows of groupItems(all, 1000)) {
     const data = rows.filter(({ number, text }) => number > header.number && text !== header.text);
     const table = splitRows(data, delimiter, file);
     types ??= new CellTypes(
@@ -130,17 +131,6 @@ function* joinRows(lines: Iterable<Line>, file: string): Generator<Line> {
   }
   if (open !== undefined)
     throw new BadInput({ file, line: open.number }, 'a closing quote', open.text);
-}
-
-/** Setting up the parser costs more than parsing a row. */
-function* batch(rows: Iterable<Line>): Generator<readonly Line[]> {
-  let pending: Line[] = [];
-  for (const row of rows) {
-    if (pending.push(row) < 1000) continue;
-    yield pending;
-    pending = [];
-  }
-  yield pending;
 }
 
 function splitRows(
