@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isLoopback } from './server/guard.ts';
@@ -37,10 +38,7 @@ export async function serveStore(
   if (flags.open) {
     await openInBrowser(server.url).catch((error: unknown) => say(messageOf(error)));
   }
-  await new Promise<void>((done) => {
-    if (interrupt.signal.aborted) done();
-    interrupt.signal.addEventListener('abort', () => done());
-  });
+  if (!interrupt.signal.aborted) await once(interrupt.signal, 'abort');
   return { schema: 1, url: server.url, port };
 }
 

@@ -47,7 +47,7 @@ export async function reservePorts(count: number): Promise<PortBlock> {
     }
   }
   const release = async (): Promise<void> => {
-    await Promise.all(claims.map(close));
+    await Promise.all(claims.map((claim) => claim[Symbol.asyncDispose]()));
   };
   if (ports.length < count) {
     await release();
@@ -142,7 +142,7 @@ export async function waitUntilListening(
 export async function isPortFree(port: number): Promise<boolean> {
   const server = await listenOn(port);
   if (server === null) return false;
-  await close(server);
+  await server[Symbol.asyncDispose]();
   return isLinux() || !(await accepts({ host: loopback, port }));
 }
 
@@ -156,10 +156,4 @@ async function listenOn(port: number): Promise<Server | null> {
   } catch {
     return null;
   }
-}
-
-async function close(server: Server): Promise<void> {
-  const closed = once(server, 'close');
-  server.close();
-  await closed;
 }

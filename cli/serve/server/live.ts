@@ -94,16 +94,12 @@ function createTail(path: string): Tail {
     async read(bytes, take) {
       const found = await stat(path).catch(() => null);
       if (found === null || found.size <= offset) return false;
-      const file = await openFile(path, 'r');
-      try {
-        const size = Math.min(bytes, found.size - offset);
-        const { buffer, bytesRead } = await file.read(Buffer.alloc(size), 0, size, offset);
-        offset += bytesRead;
-        feed(decoder.write(buffer.subarray(0, bytesRead)), take);
-        return bytesRead > 0 && offset < found.size;
-      } finally {
-        await file.close();
-      }
+      await using file = await openFile(path, 'r');
+      const size = Math.min(bytes, found.size - offset);
+      const { buffer, bytesRead } = await file.read(Buffer.alloc(size), 0, size, offset);
+      offset += bytesRead;
+      feed(decoder.write(buffer.subarray(0, bytesRead)), take);
+      return bytesRead > 0 && offset < found.size;
     },
   };
 }

@@ -1,5 +1,5 @@
 // Measures how many seeds of an async node a whole `dtest campaign` runs per CPU minute. Exits with 1 below the target.
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { packageRoot } from '../../../api/package-root.ts';
@@ -25,25 +25,21 @@ const { dtest, seeds, workers } = readScriptFlags(
   ['seeds'],
 );
 process.stdout.write(`${describeMachine()}\n`);
-const store = await mkdtemp(join(tmpdir(), 'dtest-bench-'));
-try {
-  const campaign = [
-    'campaign',
-    '--systems',
-    'yjs.node.ts',
-    '--seeds',
-    `1..${seeds}`,
-    ...load.split(' '),
-    ...(workers === '' ? [] : ['--workers', workers]),
-  ];
-  const { cpuSeconds } = await measure({
-    argv: [process.execPath, resolve(dtest), ...campaign, '--store', store, '--json'],
-    cwd: join(packageRoot, 'examples/async-node'),
-    expected: { test: (json) => (JSON.parse(json) as { valid: string }).valid === 'valid' },
-  });
-  const seedsPerMinute = Math.round((60 * seeds) / cpuSeconds);
-  process.stdout.write(`${seedsPerMinute} seeds per CPU minute (target: ${minSeedsPerMinute})\n`);
-  process.exitCode = seedsPerMinute >= minSeedsPerMinute ? 0 : 1;
-} finally {
-  await rm(store, { recursive: true });
-}
+await using store = await mkdtempDisposable(join(tmpdir(), 'dtest-bench-'));
+const campaign = [
+  'campaign',
+  '--systems',
+  'yjs.node.ts',
+  '--seeds',
+  `1..${seeds}`,
+  ...load.split(' '),
+  ...(workers === '' ? [] : ['--workers', workers]),
+];
+const { cpuSeconds } = await measure({
+  argv: [process.execPath, resolve(dtest), ...campaign, '--store', store.path, '--json'],
+  cwd: join(packageRoot, 'examples/async-node'),
+  expected: { test: (json) => (JSON.parse(json) as { valid: string }).valid === 'valid' },
+});
+const seedsPerMinute = Math.round((60 * seeds) / cpuSeconds);
+process.stdout.write(`${seedsPerMinute} seeds per CPU minute (target: ${minSeedsPerMinute})\n`);
+process.exitCode = seedsPerMinute >= minSeedsPerMinute ? 0 : 1;

@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readScriptFlags } from '../script-flags.ts';
@@ -30,14 +30,10 @@ interface Row {
   readonly cpuUs: readonly number[];
 }
 
-const directory = await mkdtemp(join(tmpdir(), 'dtest-bench-load-'));
+await using directory = await mkdtempDisposable(join(tmpdir(), 'dtest-bench-load-'));
 const rows: Row[] = [];
-try {
-  await using pair = await startPair(directory);
-  for (const clients of clientCounts) rows.push(await measureRow(pair, clients));
-} finally {
-  await rm(directory, { recursive: true, force: true });
-}
+await using pair = await startPair(directory.path);
+for (const clients of clientCounts) rows.push(await measureRow(pair, clients));
 process.stdout.write(`${formatTable(rows)}\n`);
 const missed = rows.filter((row) => medianRatio(row) < goal);
 process.stdout.write(

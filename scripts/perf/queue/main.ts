@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { readFile, mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -23,7 +23,7 @@ takes to merge a million results.
 const { seeds, kills, rounds } = readScriptFlags(usage, { seeds: 20_000, kills: 50, rounds: 3 }, [
   'rounds',
 ]);
-const directory = await mkdtemp(join(tmpdir(), 'dtest-bench-queue-'));
+await using directory = await mkdtempDisposable(join(tmpdir(), 'dtest-bench-queue-'));
 const bin = join(import.meta.dirname, '../../../bin/dtest.js');
 
 /** Runs that take tens of milliseconds each, including faults. */
@@ -39,13 +39,9 @@ const short: CampaignOptions = {
   save: 0,
 };
 
-try {
-  await compareWorkerCounts();
-  await mergeInLittleMemory(await measureDispatchRate());
-  await measureWithKills();
-} finally {
-  await rm(directory, { recursive: true });
-}
+await compareWorkerCounts();
+await mergeInLittleMemory(await measureDispatchRate());
+await measureWithKills();
 
 function startWorker({ url }: TestRedis) {
   return execa(process.execPath, [bin, 'worker', '--queue', url, '--workers', '1', '--quiet'], {
@@ -61,7 +57,7 @@ async function measureWithKills(): Promise<void> {
     ...short,
     seeds: `1..${seeds}`,
     queue: redis.url,
-    store: join(directory, 'shared'),
+    store: join(directory.path, 'shared'),
     onProgress(step) {
       while (step.phase === 'simulating' && step.done > (killPoints[0] ?? Infinity)) {
         killPoints.shift();
@@ -72,7 +68,11 @@ async function measureWithKills(): Promise<void> {
     },
   });
   for (const worker of workers) worker.kill('SIGKILL');
-  const alone = await campaign({ ...short, seeds: `1..${seeds}`, store: join(directory, 'alone') });
+  const alone = await campaign({
+    ...short,
+    seeds: `1..${seeds}`,
+    store: join(directory.path, 'alone'),
+  });
   const isSame = (await readResults(shared.path)) === (await readResults(alone.path));
   print(
     `${shared.done} runs, workers killed ${kills} times: ${isSame ? 'the results of one machine, byte for byte' : 'OTHER RESULTS than one machine'}`,
@@ -82,7 +82,7 @@ async function measureWithKills(): Promise<void> {
 
 /** Returns the results in seed order, without their durations. */
 async function readResults(path: string): Promise<string> {
-  const merged = await merge({ folders: [path], store: join(directory, 'merged') });
+  const merged = await merge({ folders: [path], store: join(directory.path, 'merged') });
   const text = await readFile(join(merged.path, 'results.jsonl'), 'utf8');
   return text.replaceAll(/"wallMs":\d+/gu, '');
 }
@@ -114,7 +114,7 @@ async function startWarmWorkers(count: number) {
       save: 0,
       seeds: `1..${150 * count}`,
       queue: redis.url,
-      store: join(directory, 'crews'),
+      store: join(directory.path, 'crews'),
     });
     return (1000 * done) / elapsedMs;
   };
@@ -140,7 +140,7 @@ async function measureDispatchRate(): Promise<string> {
     ...short,
     seeds: '1..1000000',
     queue: redis.url,
-    store: join(directory, 'handouts'),
+    store: join(directory.path, 'handouts'),
   });
   const perSecond = (1000 * done) / elapsedMs;
   print(`one Redis and one campaign hand out ${Math.round(perSecond)} runs a second`);
@@ -150,7 +150,7 @@ async function measureDispatchRate(): Promise<string> {
 /** Merges with a heap smaller than the results file, and fails if that is not enough. */
 async function mergeInLittleMemory(path: string): Promise<void> {
   const heapMb = 96;
-  const args = ['merge', path, '--json', '--store', join(directory, 'merged')];
+  const args = ['merge', path, '--json', '--store', join(directory.path, 'merged')];
   const limit = `--max-old-space-size=${heapMb}`;
   const { stdout, durationMs } = await execa(process.execPath, [limit, bin, ...args]);
   const { done } = JSON.parse(stdout) as { readonly done: number };
