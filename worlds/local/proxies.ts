@@ -1,17 +1,13 @@
 import { join } from 'node:path';
 import { entryUrl } from '../../core/entry-point.ts';
-import { startHelperProcess } from './helper-process.ts';
+import { startHelperProcess, type HelperProcess } from './helper-process.ts';
 import type { ProxyResponses, ProxyRequest } from './proxy/messages.ts';
-import type { RecordedProcess } from './run-record.ts';
 
 /** The run's proxies, which run in a separate process. */
-export interface Proxies extends AsyncDisposable {
-  readonly process: RecordedProcess;
+export interface Proxies extends Omit<HelperProcess<ProxyRequest>, 'send'> {
   send<Kind extends ProxyRequest['kind']>(
     request: ProxyRequest & { readonly kind: Kind },
   ): Promise<ProxyResponses[Kind]>;
-  /** Detaches from the process, which keeps running. */
-  abandon(): void;
 }
 
 export interface ProxiesOptions {
@@ -34,10 +30,5 @@ export async function startProxies({ mark, keep, directory }: ProxiesOptions): P
   const send = async <Kind extends ProxyRequest['kind']>(
     request: ProxyRequest & { readonly kind: Kind },
   ): Promise<ProxyResponses[Kind]> => (await helper.send(request)).answer as ProxyResponses[Kind];
-  return {
-    process: helper.process,
-    send,
-    abandon: helper.abandon,
-    [Symbol.asyncDispose]: () => helper[Symbol.asyncDispose](),
-  };
+  return { ...helper, send };
 }
