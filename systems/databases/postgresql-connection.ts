@@ -1,7 +1,6 @@
-import type { DatabaseError } from 'pg';
+import type { Client, ClientConfig, DatabaseError } from 'pg';
 import { DefiniteFailure } from '../../core/definite-failure.ts';
-import type { Target } from '../custom/peer.ts';
-import type { QueryResult } from './types.ts';
+import type { QueryResult, Address } from './types.ts';
 
 /** A connection to a PostgreSQL server that trusts its clients. */
 export interface Postgresql {
@@ -19,12 +18,8 @@ export const user = 'dtest';
  * Connects to a PostgreSQL server. The client has no error listener, so its errors reach dtest,
  * which reconnects.
  */
-export async function openPostgresql({
-  host,
-  port,
-}: Pick<Target, 'host' | 'port'>): Promise<Postgresql> {
-  const { default: library } = await import('pg');
-  const client = new library.Client({ host, port, user, database: 'postgres', ssl: false });
+export async function openPostgresql(address: Address): Promise<Postgresql> {
+  const client = await createClient(address);
   await client.connect();
   return {
     async query(text, ...values) {
@@ -44,20 +39,9 @@ export async function openPostgresql({
 }
 
 /** Executes a statement on a new connection, and returns the first value of its result. */
-export async function queryOnce(
-  { host, port }: Pick<Target, 'host' | 'port'>,
-  text: string,
-): Promise<unknown> {
-  const { default: library } = await import('pg');
+export async function queryOnce(address: Address, text: string): Promise<unknown> {
   const limits = { connectionTimeoutMillis: 10_000, query_timeout: 60_000 };
-  const client = new library.Client({
-    host,
-    port,
-    user,
-    database: 'postgres',
-    ssl: false,
-    ...limits,
-  });
+  const client = await createClient(address, limits);
   // The statement fails with the same error.
   client.on('error', () => undefined);
   await client.connect();
@@ -66,6 +50,11 @@ export async function queryOnce(
   } finally {
     void client.end();
   }
+}
+
+async function createClient({ host, port }: Address, limits?: ClientConfig): Promise<Client> {
+  const { default: library } = await import('pg');
+  return new library.Client({ host, port, user, database: 'postgres', ssl: false, ...limits });
 }
 
 /** An ERROR guarantees a rollback. A FATAL may have occurred during the commit. */
