@@ -15,12 +15,12 @@ async function importFirst<Module>(...paths: readonly string[]): Promise<Module>
   throw new Error(`expected a checkout of dtest in ${directory}, got no ${paths[0]}`);
 }
 
-const { simulate } = await importFirst<typeof Simulate>('api/plan/simulate.ts');
-const { createSearchPlanner } = await importFirst<typeof Search>(
-  'scripts/bugs/search.ts',
+const { simulate } = await importFirst<typeof Simulate>(
+  'api/plan/simulate.ts',
   // Its path in the last release.
-  'scripts/bugs/hunt.ts',
+  'api/run/simulate.ts',
 );
+const { createSearchPlanner } = await importFirst<typeof Search>('scripts/bugs/search.ts');
 const { delayJitOptimization } = await importFirst<typeof CompileLate>('api/compile-late.ts');
 // Use the same V8 settings as the checkout's campaigns.
 delayJitOptimization();
