@@ -245,7 +245,7 @@ export class HookCall {
 }
 
 /** The type makes the compiler check that the list is complete. */
-const noImpairments: Required<LinkImpairments> = {
+const noImpairments: Required<Omit<LinkImpairments, 'distanceMs'>> = {
   loss: 0,
   duplication: 0,
   slowMs: 0,
