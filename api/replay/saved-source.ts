@@ -42,7 +42,7 @@ export async function openSaved(
   const { system } = parts;
   const isOtherSystem = maskSecrets(system.name) !== old.system;
   const settings = listChosenSettings(old, system);
-  const plan = changeSettings({ ...admitted, settings }, system, options.set ?? [], drop);
+  const plan = changeSettings({ ...admitted, settings }, system, options, drop);
   const changes = (options.set ?? []).filter((each) => {
     const [name, value] = parseSetting(each);
     const before = old.settings[name];
@@ -68,12 +68,14 @@ export async function openSaved(
   return { parts, plan: listed, seeded, notes, saved, isChanged, hasFileChanged };
 }
 
-function changeSettings(plan: Plan, system: System, set: readonly string[], drop: Drop): Plan {
+function changeSettings(plan: Plan, system: System, options: ReplayChoices, drop: Drop): Plan {
+  const { set = [], system: named } = options;
   const ofUpgrade = set.filter((each) => each.startsWith(upgradePrefix));
   const given = set.filter((each) => !ofUpgrade.includes(each)).map(parseSetting);
   const kept = Object.entries(plan.settings).filter(([name, value]) => {
     const spec = system.settings.find((each) => each.name === name);
-    if (spec && (value.includes(mask) || spec.parse(value) !== undefined)) return true;
+    // A value that the saved system itself rejects is an error.
+    if (spec && (!named || value.includes(mask) || spec.parse(value) !== undefined)) return true;
     drop(`the setting ${name}=${value}, which ${system.name} does not have`);
     return false;
   });

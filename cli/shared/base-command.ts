@@ -2,7 +2,7 @@ import { Command, ux } from '@oclif/core';
 import { shellQuote } from '../../core/shell-quote.ts';
 import { escapeJson, escapeOutput } from '../../reports/markup/terminal.ts';
 import { exitCodeAfterFailedWrite } from '../../core/exit-codes.ts';
-import { maskData } from '../../core/secrets/mask.ts';
+import { maskData, maskSecrets } from '../../core/secrets/mask.ts';
 import { wantsColor } from './color.ts';
 import type { CommandOutcome } from './outcome.ts';
 
@@ -42,7 +42,8 @@ export abstract class BaseCommand extends Command {
 
   /** Returns the command line, which reports record for reproduction. */
   protected typed(): string {
-    return ['dtest', this.id ?? '', ...this.argv.map(shellQuote)].join(' ');
+    const args = this.argv.map((arg) => shellQuote(maskSecrets(arg)));
+    return ['dtest', this.id ?? '', ...args].join(' ');
   }
 
   protected override catch(error: Error): Promise<never> {
