@@ -6,7 +6,7 @@ import { UsageError } from '../../core/failure.ts';
  * does not.
  */
 export interface Budget {
-  /** Whether this share of it is used up. Default: all of it. */
+  /** Whether this share of it has no room for another run. Default: all of it. */
   isSpent(share?: number): boolean;
   /** Counts a run. */
   spend(): void;
@@ -21,8 +21,10 @@ export function createBudget(text = '1000', signal?: AbortSignal): Budget {
   let runs = 0;
   const limit = parseLimit(text);
   const startMs = performance.now();
+  // A run on a real cluster is a large part of a time limit, so the next one must fit too.
+  const projectMs = (): number => (performance.now() - startMs) * (runs === 0 ? 1 : 1 + 1 / runs);
   const measureUse = (): number =>
-    'runs' in limit ? runs / limit.runs : (performance.now() - startMs) / limit.timeMs;
+    'runs' in limit ? runs / limit.runs : projectMs() / limit.timeMs;
   return {
     isSpent: (share = 1) => signal?.aborted === true || measureUse() >= share,
     spend() {

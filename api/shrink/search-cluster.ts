@@ -10,8 +10,8 @@ import { BrokenOff, recordRun } from '../run/saved-run.ts';
 import type { Reduction, RunSearch } from './failed-run.ts';
 import { planFromSchedule } from './scheduled-plan.ts';
 
-/** The shares of the budget after which no further run begins. The rest is for the reports. */
-const shares = { search: 0.65, replays: 0.85 };
+/** The shares of the budget by which each stage ends. The rest is for the reports. */
+const shares = { search: 0.7, replays: 0.85 };
 const maxReplays = 10;
 
 /** Runs smaller plans on real clusters, and keeps one failing run of the best. Null if none fails. */
