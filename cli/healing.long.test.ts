@@ -69,7 +69,7 @@ async function runCommand(
   return { didCut, output };
 }
 
-// No other command opens an existing cluster: `shrink` works on the saved history, and `campaign` has no such world.
+// `shrink --rerun` opens an existing cluster only through ordinary runs, and `campaign` has no such world.
 it.concurrent.for([
   ['run of a custom fault', 'SIGINT'],
   ['try', 'nothing unusual'],

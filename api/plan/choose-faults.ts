@@ -82,12 +82,14 @@ export function draftFaults(options: FaultOptions, context: FaultPlanContext): F
     const faults = planSchedule(schedule, { scope, timeMs, hasNoLeader, rng });
     if (faults.some((fault) => fault.nodes === undefined)) assertMajorityRemains(scope);
     const kinds = new Set(faults.map(({ kind }) => kind));
+    const fullRestart = schedule.faults.some(({ at }) => at === 'end');
+    if (fullRestart) kinds.add('kill');
     const { path } = schedule;
     const source =
       path === undefined
         ? { nemesisSchedule: JSON.stringify(schedule.faults) }
         : { nemesisFile: path };
-    return { nemesis: [...kinds].sort(), ...source, faults };
+    return { nemesis: [...kinds].sort(), ...source, faults, ...(fullRestart && { fullRestart }) };
   }
   const nemesis = options.nemesis?.trim() === 'default' ? undefined : options.nemesis;
   // Maelstrom's exercises assume that nodes never crash.

@@ -13,7 +13,7 @@ export interface ScheduledFault {
    * variant, the seed picks one.
    */
   readonly fault: string;
-  /** When it starts, measured from the start of the workload. Default: immediately. */
+  /** When it starts, measured from the start of the workload, or `end` for a final `kill:all`. Default: immediately. */
   readonly at?: string;
   /** How long it lasts. Default: 5s, or a random duration with `every`. */
   readonly for?: string;

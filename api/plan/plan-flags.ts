@@ -15,8 +15,9 @@ export function formatSystemFlag({ system, systemFile }: Plan): FlagValue {
 
 export function formatNemesisFlag(plan: Plan): FlagValue {
   if (plan.nemesisSchedule !== undefined) return plan.nemesisSchedule;
+  if (plan.nemesisFile !== undefined) return undefined;
   if (hasDefaultFaults(plan) || hasRoleFaults(plan)) return 'default';
-  return plan.nemesisFile === undefined ? plan.nemesis.join(',') || 'none' : undefined;
+  return plan.nemesis.join(',') || 'none';
 }
 
 export function formatNemesisIntervalFlag(plan: Plan): FlagValue {

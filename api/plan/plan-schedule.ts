@@ -52,6 +52,11 @@ function planOne(scheduled: ScheduledFault, context: ScheduleContext): PlannedFa
   ) {
     throw new Error('expected "file" only with the fault "corrupt", in --world local or docker');
   }
+  if (scheduled.at === 'end') {
+    const isPlain = scheduled.fault === 'kill:all' && Object.keys(scheduled).length === 2;
+    if (isPlain && scope.world !== 'sim' && scope.world !== 'there') return [];
+    throw new Error('expected "end" only with "kill:all" alone, on real nodes that dtest starts');
+  }
   const startMs = parseTime(scheduled.at ?? '0s', 'at');
   if (startMs >= timeMs) {
     throw new Error(

@@ -53,3 +53,18 @@ it.each(['majority', 'bridge', 'one-way'])(
     for (const { places } of seen) expect(places).toEqual(seen[0]?.places);
   },
 );
+
+it('the final restart stays after the main phase, where a world has one', async () => {
+  const schedule = { faults: [{ fault: 'kill:all', at: '200ms', for: '100ms' }] };
+  const run = await record(planBundled({ time: '1s', rate: 5, seed: 1, schedule }));
+  const plan: Plan = { ...run.plan, world: 'local', faults: [], fullRestart: true };
+  const parts = await loadParts(plan);
+  const first = createScheduledPlan({ ...run, plan }, [], parts);
+  expect(planFromSchedule(first, parts)).toMatchObject({
+    faults: [],
+    fullRestart: true,
+    nemesisSchedule: '[{"fault":"kill:all","at":"end"}]',
+  });
+  expect(planFromSchedule({ ...first, faults: [] }, parts).fullRestart).toBeUndefined();
+  expect(() => planFromSchedule({ ...first, world: 'sim' }, parts)).toThrow('expected "end" only');
+});

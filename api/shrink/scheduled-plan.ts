@@ -10,6 +10,9 @@ import type { ScheduledFault } from '../plan/fault-schedule.ts';
 import { targetsExactly } from '../plan/named-targets.ts';
 import { type Parts, getNemeses } from '../registry/parts.ts';
 
+/** The final restart is a fault like any other while the search removes faults. */
+type CandidateFault = PlannedFault & { readonly isFinal?: boolean };
+
 /**
  * Returns a plan that flags and a fault schedule can express. It has the faults as they happened,
  * including a forced failover and the final restart, and its workload generates the operations.
@@ -19,11 +22,11 @@ export function createScheduledPlan(
   samples: readonly StatusSample[],
   { system }: Parts,
 ): Plan {
-  const { operations, stopsEarly, fullRestart: _, ...plan } = recorded.plan;
+  const { operations, stopsEarly, fullRestart, ...plan } = recorded.plan;
   // An early stop cut the last faults short, and the next failover may be slower.
   const slackMs = stopsEarly === true ? 1500 : 0;
   const events = [...recorded.history.events()].filter(isFaultEvent);
-  const faults = collectFaultSpans(events).map((span): PlannedFault => {
+  const faults = collectFaultSpans(events).map((span): CandidateFault => {
     const { begin, active = begin, heal = active } = span;
     const { variant } = begin.value as Pick<PlannedFault, 'variant'>;
     const nemesis = getNemeses(system)[begin.fault];
@@ -42,6 +45,7 @@ export function createScheduledPlan(
       ...planned,
       kind: begin.fault,
       variant,
+      ...(fullRestart && planned === undefined && variant === 'all' && { isFinal: true }),
       ...(canName && { nodes }),
       ...(leader && !isLiteral && { leader }),
       atMs: Math.floor(begin.timeNs / 1e6),
@@ -66,7 +70,8 @@ export function planFromSchedule(plan: Plan, parts: Parts): Plan {
   return { ...rest, ...draft, ...(upgrade && draft.nemesis.includes('upgrade') && { upgrade }) };
 }
 
-export function toScheduledFault(fault: PlannedFault): ScheduledFault {
+function toScheduledFault(fault: CandidateFault): ScheduledFault {
+  if (fault.isFinal === true) return { fault: 'kill:all', at: 'end' };
   const { kind, variant, role, peerRole, nodes, leader, intensity, file } = fault;
   const roles = [role, peerRole].filter(Boolean).join('/');
   return {

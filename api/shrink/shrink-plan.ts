@@ -16,7 +16,7 @@ import { assertValuesTrusted } from '../saved-data/trust.ts';
 import { removeLeftovers } from '../worlds/clean-worlds.ts';
 import { chooseWorld } from '../worlds/worlds.ts';
 import { createBudget } from './budget.ts';
-import { createScheduledPlan, toScheduledFault } from './scheduled-plan.ts';
+import { createScheduledPlan } from './scheduled-plan.ts';
 import { searchCluster } from './search-cluster.ts';
 import { searchPlan } from './search-plan.ts';
 import type { FailedRun, Reduction, RunSearch, ShrinkWork } from './failed-run.ts';
@@ -78,9 +78,9 @@ export async function shrinkPlan(failed: FailedRun, work: ShrinkWork): Promise<S
   const before = maskPlan(isReal ? first : withFaultsEndingBy(first, saved), parts.system);
   const after = isReal ? run.plan : withFaultsEndingBy(run.plan, run.run);
   const shrunk: ShrunkRun = { kind: 'run', ...facts, runs: budget.runs(), before, after, run };
-  if (!isReal || after.faults.length === 0) return shrunk;
+  if (!isReal || found.plan.nemesisSchedule === undefined) return shrunk;
   const schedulePath = join(run.path, 'faults.json');
-  await writeJson(schedulePath, after.faults.map(toScheduledFault));
+  await writeJson(schedulePath, JSON.parse(found.plan.nemesisSchedule));
   return { ...shrunk, schedulePath };
 }
 

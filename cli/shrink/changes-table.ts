@@ -16,7 +16,7 @@ function measurePlan(plan: Plan): [string, string][] {
   if (operations === undefined) {
     return [
       ['main phase', duration(plan.timeMs)],
-      ['faults', String(faults.length)],
+      ['faults', String(faults.length + (plan.fullRestart ? 1 : 0))],
       ['keys', String(plan.keys)],
       ['clients', String(plan.concurrency)],
     ];

@@ -48,7 +48,8 @@ function listExcerpts(plan: Plan, witness: Witness | undefined): readonly Plan[]
     .map((fault) => ({ ...fault, durationMs: Math.min(fault.durationMs, timeMs - fault.atMs) }));
   // Damage may be seen only by the final reads, long after the fault that followed the update.
   const since = begun.filter((fault) => getEndMs(fault) >= fromMs);
-  const groups = [since.slice(0, 1), begun.slice(-1), since.slice(0, 2), begun.slice(-2)];
+  const ofEachKind = [...Map.groupBy(since, ({ kind }) => kind).values()];
+  const groups = [...ofEachKind.map((all) => all.slice(0, 1)), begun.slice(-1), begun.slice(-2)];
   const excerpts = groups
     .filter((faults) => faults.length > 0)
     .map((faults) => trim({ ...plan, faults }));

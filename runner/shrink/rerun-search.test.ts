@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { planBundled } from '../../api/testing/plans.ts';
 import type { Plan } from '../../core/run.ts';
+import type { Witness } from '../../core/witness.ts';
 import { listRerunPasses } from './rerun-passes.ts';
 import { searchByRerunning } from './rerun-search.ts';
 
@@ -65,4 +66,22 @@ it('keeps an unconfirmed failure when the budget ends', async () => {
 
 it('finds nothing if no run fails', async () => {
   expect((await search(() => false)).failure).toBeUndefined();
+});
+
+it('tries each kind of fault early if many lie between an update and its loss', async () => {
+  const mixed = { ...first, faults: first.faults.with(2, { ...first.faults[2]!, kind: 'power' }) };
+  const witness = { atNs: 61e9, operations: [{ callNs: 1e9 }] } as unknown as Witness;
+  let runs = 0;
+  const rerun = (plan: Plan) => {
+    runs++;
+    return Promise.resolve(has(plan, 2) ? plan : ('passed' as const));
+  };
+  const options = { passes: listRerunPasses(mixed, witness), isSpent: () => runs >= 5 };
+  const { failure } = await searchByRerunning<Plan>(mixed, rerun, options);
+  expect(failure?.faults).toMatchObject([{ kind: 'power', atMs: 2000 }]);
+});
+
+it('keeps the keys if fewer make the failure less reliable', async () => {
+  const { failure } = await search((plan, turn) => plan.keys === first.keys || turn % 4 < 3);
+  expect(failure?.keys).toBe(first.keys);
 });

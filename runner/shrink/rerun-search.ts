@@ -16,14 +16,15 @@ export async function searchByRerunning<Failure extends object>(
   const runs: { key: string; plan: Plan; outcome: Awaited<ReturnType<typeof rerun>> }[] = [];
   let failure: Failure | undefined;
   const createTest =
-    (maxMisses: number, minFailures: (misses: number) => number): Test<Plan> =>
-    async (plan) => {
+    (maxMisses: number, minFailures: (misses: number, isMinor: boolean) => number): Test<Plan> =>
+    async (plan, best) => {
+      const isMinor = plan.keys < best.keys || plan.concurrency < best.concurrency;
       const key = JSON.stringify(plan);
       for (;;) {
         const outcomes = runs.filter((run) => run.key === key).map(({ outcome }) => outcome);
         const failures = outcomes.filter((outcome) => typeof outcome !== 'string');
         const misses = outcomes.length - failures.length;
-        if (failures.length >= minFailures(misses)) {
+        if (failures.length >= minFailures(misses, isMinor)) {
           failure = failures.at(-1);
           return plan;
         }
@@ -31,7 +32,11 @@ export async function searchByRerunning<Failure extends object>(
         runs.push({ key, plan, outcome: await rerun(plan) });
       }
     };
-  const failsReliably = createTest(missesToReject, (misses) => 3 + 2 * misses);
+  // Fewer keys or clients save no time, and are not worth a lower rate of recurrence.
+  const failsReliably = createTest(
+    missesToReject,
+    (misses, isMinor) => (isMinor ? 2 : 1) * (3 + 2 * misses),
+  );
   const { best } = await shrink(first, { ...options, tests: [failsReliably] });
   if (failure === undefined) {
     // A rare failure is better than none. The runs so far count even if the budget is spent.

@@ -60,9 +60,10 @@ export async function shrink<Candidate>(
   }: SearchOptions<Candidate>,
 ): Promise<Shrunk<Candidate>> {
   let best = first;
-  const trials = tests.map((test) => ({ test, refused: createCache() }));
+  // Rejected candidates are cached, because the last round repeats much of the previous one.
+  const trials = tests.map((test) => ({ test, rejected: new Set<string>() }));
   const rounds = grains.flatMap((maxChunks) => trials.map((each) => ({ ...each, maxChunks })));
-  for (const { test, refused: rejected, maxChunks } of rounds) {
+  for (const { test, rejected, maxChunks } of rounds) {
     for (let before: Candidate | null = null; before !== best && !isSpent();) {
       before = best;
       for (const pass of passes) {
@@ -70,11 +71,13 @@ export async function shrink<Candidate>(
           best: () => best,
           maxChunks,
           async attempt(candidate) {
-            if (isSpent() || rejected.has(candidate)) return false;
+            if (isSpent()) return false;
+            const text = JSON.stringify(candidate);
+            if (rejected.has(text)) return false;
             onAttempt(pass.name, best);
             const failed = await test(candidate, best);
-            if (failed === null) rejected.add(candidate);
-            else best = failed;
+            if (failed !== null) best = failed;
+            else if (text.length <= maxCachedLength) rejected.add(text);
             return failed !== null;
           },
         });
@@ -86,15 +89,3 @@ export async function shrink<Candidate>(
 
 /** Larger candidates are not cached: few of them are tried twice. */
 const maxCachedLength = 20_000;
-
-/** Caches rejected candidates, because the last round repeats much of the previous one. */
-function createCache(): { has(candidate: unknown): boolean; add(candidate: unknown): void } {
-  const known = new Set<string>();
-  return {
-    has: (candidate) => known.has(JSON.stringify(candidate)),
-    add(candidate) {
-      const text = JSON.stringify(candidate);
-      if (text.length <= maxCachedLength) known.add(text);
-    },
-  };
-}
