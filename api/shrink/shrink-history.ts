@@ -77,7 +77,7 @@ export async function shrinkFailingHistory(
   const verdictOn = (left: readonly Operation[]): Promise<Verdict> =>
     Promise.resolve(checker.check(parts.historyOf(left), { maxSteps }));
   const pinned = [...original.uncertain, ...original.suspects].map(({ invoke }) => invoke.index);
-  const failsTheSame = async (left: readonly Operation[]): Promise<boolean> => {
+  const fails = async (left: readonly Operation[]): Promise<boolean> => {
     const found = await verdictOn(left);
     if (findCustomMessage(found) !== findCustomMessage(verdict)) return false;
     const cause = findCause(parts.historyOf(left), found);
@@ -85,10 +85,7 @@ export async function shrinkFailingHistory(
       hasSameCause(original, cause) && cause?.key === original.key && cause.node === original.node
     );
   };
-  const { left, checks } = await search(parts, work, {
-    pinned: new Set(pinned),
-    fails: failsTheSame,
-  });
+  const { left, checks } = await search(parts, work, { pinned: new Set(pinned), fails });
   const lines = [...parts.historyOf(left).events()].map((event) => `${JSON.stringify(event)}\n`);
   await writeArtifacts({ path: dirname(path) }, [
     { path: basename(path), content: lines.join('') },

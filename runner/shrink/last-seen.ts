@@ -1,3 +1,4 @@
+import { findPartitionPoint } from '../../core/binary-search.ts';
 import type { Operation } from '../../core/history.ts';
 import type { Json } from '../../core/json.ts';
 
@@ -54,13 +55,7 @@ function withSoonest(operations: readonly Operation[]): readonly Writer[] {
 }
 
 function firstAfter(writers: readonly Writer[], event: number): Writer | undefined {
-  let [low, high] = [0, writers.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((writers[middle]?.begin ?? Infinity) > event) high = middle;
-    else low = middle + 1;
-  }
-  return writers[low];
+  return writers[findPartitionPoint(writers.length, (at) => (writers[at]?.begin ?? 0) <= event)];
 }
 
 /** Returns the register's value after the operation. */

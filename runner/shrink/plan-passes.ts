@@ -54,17 +54,11 @@ function listPass<Item>(
   itemsIn: (plan: Plan) => readonly Item[],
   withItems: (plan: Plan, items: readonly Item[]) => Plan,
 ): Pass<Plan> {
-  return {
-    name,
-    async run(search) {
-      const items = itemsIn(search.best());
-      await ddmin(
-        items,
-        (left) => search.attempt(withItems(search.best(), left)),
-        search.maxChunks,
-      );
-    },
+  const run = async (search: Search<Plan>): Promise<void> => {
+    const isEnough = (left: readonly Item[]) => search.attempt(withItems(search.best(), left));
+    await ddmin(itemsIn(search.best()), isEnough, search.maxChunks);
   };
+  return { name, run };
 }
 
 /** Bisects the operations to find approximately the shortest failing prefix. */

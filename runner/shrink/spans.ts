@@ -1,3 +1,5 @@
+import { findPartitionPoint } from '../../core/binary-search.ts';
+
 /** A range of event indexes. */
 export interface Span {
   readonly from: number;
@@ -29,13 +31,8 @@ export function createSpans(): Spans {
     },
     meet({ from, to }) {
       latest ??= latestEnds();
-      let [low, high] = [0, spans.length];
-      while (low < high) {
-        const middle = (low + high) >> 1;
-        if ((spans[middle]?.from ?? Infinity) > to) high = middle;
-        else low = middle + 1;
-      }
-      return low > 0 && (latest[low - 1] ?? -Infinity) >= from;
+      const begun = findPartitionPoint(spans.length, (at) => (spans[at]?.from ?? Infinity) <= to);
+      return begun > 0 && (latest[begun - 1] ?? -Infinity) >= from;
     },
   };
 }
