@@ -29,7 +29,7 @@ export interface Plan {
   /** The roles of the nodes. Absent if the system declares none. */
   readonly roles?: readonly Role[];
   /** From `--rtt` or `--regions`. Absent if no delay is added. */
-  readonly geography?: Geography;
+  readonly geography?: Geography | undefined;
   /** The number of clients. */
   readonly concurrency: number;
   /** Operations per second in an open loop; 0 means a closed loop. */

@@ -112,8 +112,8 @@ export interface SystemTraits {
   readonly statesNodes?: boolean;
   /** Default: unlimited. */
   readonly maxNodes?: number;
-  /** @internal The settings whose defaults grow with the round trip between the nodes. */
-  readonly timeouts?: readonly SettingSpec[];
+  /** @internal Returns the defaults that depend on the longest round trip between the nodes. */
+  readonly scaleDefaults?: (rttMs: number) => Settings;
   /** It has no leader to follow, to target or to replace. Its membership may still change. */
   readonly hasNoLeader?: boolean;
   /** A former leader may go on claiming to lead until an operator demotes it. */

@@ -5,7 +5,7 @@ import type { System } from '../../core/system.ts';
 import { worldTraits } from '../../runner/world-traits.ts';
 import { formatDuration } from '../durations.ts';
 import type { FlagValue } from './run-option.ts';
-import { computeTimeoutFactor, scaleTimeouts } from './settings.ts';
+import { getDistanceDefaults } from './settings.ts';
 
 // The values of the flags that do not correspond to one field of a plan.
 
@@ -41,11 +41,11 @@ export function formatUpgradeFlag({ upgrade }: Plan): FlagValue {
 
 /** Lists the settings that differ from the system's defaults. The planted bug has its own flag. */
 export function formatSetFlag(plan: Plan, system: System): FlagValue {
-  const { settings, systemFile, geography, nodes } = plan;
-  const timeouts = scaleTimeouts(system, computeTimeoutFactor(geography, nodes));
+  const { settings, systemFile } = plan;
+  const scaled = getDistanceDefaults(system, plan);
   return Object.entries(settings).flatMap(([name, value]) => {
     const spec = system.settings.find((each) => each.name === name);
-    const isDefault = spec !== undefined && value === (timeouts[name] ?? defaultOf(spec, settings));
+    const isDefault = spec !== undefined && value === (scaled[name] ?? defaultOf(spec, settings));
     return (name === 'bug' && systemFile === undefined) || isDefault ? [] : `${name}=${value}`;
   });
 }

@@ -20,7 +20,7 @@ import { hasSameDialect, listMissingOperations } from '../registry/workload-supp
 import { type Parts, listSupportedWorkloads } from '../registry/parts.ts';
 import { type RunChoices, mayStopEarly, runOptions } from './options.ts';
 import { parseGeography } from './geography.ts';
-import { computeTimeoutFactor, parseSetting, resolveSettings, scaleTimeouts } from './settings.ts';
+import { getDistanceDefaults, parseSetting, resolveSettings } from './settings.ts';
 import { type Load, defaultLoad } from './swarm-ranges.ts';
 import { type Swarm, createSwarm } from './swarm.ts';
 import {
@@ -52,8 +52,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
   const pace = mode === 'safety' ? swarm : null;
   const nodes = options.nodes ?? chooseSize(system, swarm);
   const geography = parseGeography(options, world);
-  const factor = computeTimeoutFactor(geography, nodes);
-  const { settings, consistency } = planSettings(system, { ...options, nodes }, pace, factor);
+  const { settings, consistency } = planSettings(system, { ...options, nodes, geography }, pace);
   assertSettingsEffective(system, settings, world);
   const timeoutMs = chooseTimeout(options, isTunable(system) ? pace : null);
   assertNodeCount(system, nodes, world);
@@ -264,9 +263,8 @@ function chooseTimeout({ timeout }: Choices, swarm: Swarm | null): number {
 /** Returns the system's settings, and the isolation level to check with them. */
 function planSettings(
   system: System,
-  options: Choices & Pick<Plan, 'nodes'>,
+  options: Choices & Pick<Plan, 'nodes' | 'geography'>,
   swarm: Swarm | null,
-  timeoutFactor: number,
 ): { readonly settings: Settings } & Pick<Choices, 'consistency'> {
   const given = (options.set ?? []).map(parseSetting);
   if (options.bug !== undefined) given.push(['bug', findBug(system, options.bug).name]);
@@ -274,7 +272,7 @@ function planSettings(
   if (options.forward !== undefined) given.push(['forward', options.forward]);
   if (options.transport !== undefined) given.push(['transport', options.transport]);
   const unscaled = swarm?.settings(system.settings, Object.fromEntries(given), options.nodes);
-  const drawn = scaleTimeouts(system, timeoutFactor, unscaled);
+  const drawn = { ...unscaled, ...getDistanceDefaults(system, options) };
   const { consistency } = options;
   const mode = consistency === undefined ? swarm?.weakerMode : undefined;
   if (mode === undefined || given.some(([name]) => name in mode.settings)) {

@@ -34,21 +34,14 @@ export function resolveSettings(
   return withDefaults(system.settings, { ...drawn, ...Object.fromEntries(given) });
 }
 
-/** The longest round trip that the default timeouts of bundled systems suit. */
-const maxUnscaledRttMs = 50;
-
-/** Returns the factor by which the timeouts of a bundled system grow in this cluster. */
-export function computeTimeoutFactor(geography: Geography | undefined, nodes: number): number {
-  const roundTrips = geography === undefined ? [] : listRoundTrips(geography, nodeIds(nodes));
-  return roundTrips.reduce((factor, { rttMs }) => Math.max(factor, rttMs / maxUnscaledRttMs), 1);
-}
-
-/** Returns `settings` with the system's timeouts, or their fixed defaults, multiplied. */
-export function scaleTimeouts(system: System, factor: number, settings: Settings = {}): Settings {
-  const scaled = { ...settings };
-  for (const spec of system.traits?.timeouts ?? []) {
-    const value = settings[spec.name] ?? spec.default;
-    if (typeof value === 'string') scaled[spec.name] = String(Math.round(factor * Number(value)));
-  }
-  return scaled;
+/** Returns the defaults that a system changes for the longest round trip in its cluster. */
+export function getDistanceDefaults(
+  { traits }: System,
+  { geography, nodes }: { readonly geography?: Geography | undefined; readonly nodes: number },
+): Settings {
+  if (geography === undefined) return {};
+  const roundTrips = listRoundTrips(geography, nodeIds(nodes));
+  return (
+    traits?.scaleDefaults?.(roundTrips.reduce((max, { rttMs }) => Math.max(max, rttMs), 0)) ?? {}
+  );
 }

@@ -1,7 +1,6 @@
 import type { BenchCell, KeyChoice, Load, Mix } from '../../core/bench.ts';
 import type { WorldName } from '../../core/cluster.ts';
 import { type Geography, formatGeography } from '../../core/geography.ts';
-import { computeTimeoutFactor } from '../../api/plan/settings.ts';
 import type { Settings } from '../../core/settings.ts';
 
 /** A named system configuration to benchmark. */
@@ -9,8 +8,8 @@ export interface Subject {
   readonly name: string;
   readonly system: string;
   readonly settings: Settings;
-  /** Returns the settings with the timeouts that the user did not choose multiplied. */
-  readonly scaleSettings?: (factor: number) => Settings;
+  /** Returns the settings with the defaults that suit a cell's distances. */
+  readonly scaleSettings?: (cell: CellConditions) => Settings;
 }
 
 /** The parameters of a benchmark. Every combination of their values is one cell. */
@@ -66,7 +65,7 @@ export function createCell(
   rest: Omit<BenchCell, 'id' | 'subject' | 'system' | 'settings'>,
 ): BenchCell {
   const { nodes, load, mix, valueBytes, fault, geography } = rest;
-  const scaled = scaleSettings?.(computeTimeoutFactor(geography, nodes)) ?? settings;
+  const scaled = scaleSettings?.(rest) ?? settings;
   const idParts = [
     name,
     `n${nodes}`,

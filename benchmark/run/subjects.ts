@@ -10,7 +10,7 @@ import {
   type GivenSetting,
   parseSetting,
   resolveSettings,
-  scaleTimeouts,
+  getDistanceDefaults,
 } from '../../api/plan/settings.ts';
 import { assertUnmasked } from '../../api/plan/masked-settings.ts';
 
@@ -43,9 +43,10 @@ export function parseSubjects(
         ? [setting]
         : [],
     );
-    const scaleSettings = (factor: number): Subject['settings'] =>
-      resolveSettings(system, [...fromSets, ...inlineSettings], scaleTimeouts(system, factor));
-    const settings = scaleSettings(1);
+    const chosen = [...fromSets, ...inlineSettings];
+    const scaleSettings: Subject['scaleSettings'] = (cell) =>
+      resolveSettings(system, chosen, getDistanceDefaults(system, cell));
+    const settings = resolveSettings(system, chosen);
     assertUnmasked(settings);
     return { name, system: system.name, settings, scaleSettings };
   });

@@ -14,6 +14,8 @@ import type {
  * except that `early` ones may overtake a pending persist.
  */
 export interface Consensus<State, Message> {
+  /** @internal Whether a node that forwards a write may apply it before the leader can reply. */
+  readonly commitsElsewhere?: boolean;
   readonly name: string;
   init(options: ConsensusOptions): State;
   step(state: State, input: ConsensusInput<Message>, nowMs: number): ConsensusEffect<Message>[];

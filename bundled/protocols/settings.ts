@@ -66,6 +66,10 @@ export const consensusSettings = [
     default: 256,
     swarm: [1, 4],
   }),
+  integerSetting('maxReadRounds', {
+    summary: 'Number of in-flight heartbeat rounds at which new reads wait to share the next.',
+    default: 1,
+  }),
   integerSetting('snapshotChunk', {
     summary: 'Maximum size of a snapshot chunk, in bytes.',
     default: 64 * 1024,

@@ -34,6 +34,7 @@ import { createRespClient } from '../resp/client.ts';
 import { createSharedRespClient } from '../resp/load-client.ts';
 import { operationNames } from '../resp/operations.ts';
 import { transactionNames } from '../resp/transactions.ts';
+import { scaleDefaults } from './distance-defaults.ts';
 
 export interface BundledOptions
   extends Pick<Constraints, 'violatedAssumption'>, Pick<SystemTraits, 'defaultNodes'> {
@@ -101,7 +102,7 @@ export function createBundledSystem(options: BundledOptions): System {
       command: (place, chosen) => buildCommand(name, place, chosen),
     },
     traits: {
-      timeouts: store.settings.filter((spec) => spec.name.endsWith('Ms')),
+      scaleDefaults: (rttMs) => scaleDefaults(store.settings, rttMs),
       hasNoLeader: store.hasNoLeader === true,
       targetsLeaderFirst: store.hasNoLeader !== true,
       ...(defaultNodes === undefined ? {} : { defaultNodes }),

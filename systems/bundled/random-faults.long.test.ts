@@ -64,6 +64,7 @@ const suites: readonly Suite[] = [
     system: 'raft',
     variants: [
       { args: `append ${allFaults}`, seeds: 24 },
+      { args: `kv ${allFaults} --set maxReadRounds=40 --set maxInflight=40`, seeds: 3 },
       // On a single key of a slow cluster, every cas may mismatch, which makes the verdict unknown.
       { args: `kv-cas ${memberChanges} --keys 3`, seeds: 36 },
       withoutSessions,
@@ -96,6 +97,7 @@ const suites: readonly Suite[] = [
     system: 'paxos',
     variants: [
       { args: `append ${allFaults}`, seeds: 16 },
+      { args: `kv ${allFaults} --set maxReadRounds=40`, seeds: 3 },
       {
         args: `kv-cas ${allFaults} ${shortTimeouts} --set pipeline=32 --set maxBatch=3`,
         seeds: 12,
@@ -147,6 +149,7 @@ const suites: readonly Suite[] = [
       { args: `append ${allFaults} --set queries=tail`, seeds: 10 },
       { args: `counter ${allFaults} ${manySnapshots} ${manyWrites} --set queries=tail`, seeds: 2 },
       { args: `kv-cas ${allFaults} --set queries=any`, seeds: 12 },
+      { args: `kv ${allFaults} --set maxInflight=40`, seeds: 3 },
       { args: hastyViews, seeds: 8 },
       withoutSessions,
     ],

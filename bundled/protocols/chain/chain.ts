@@ -14,7 +14,10 @@ export const chainTopology: Topology = {
     return at < 0 ? members.at(-1) : members[at - 1];
   },
   decider: tailOf,
-  reader: tailOf,
+  // A member asks the tail for its commit index while it confirms the view. If it forwarded the
+  // read, the tail's confirmation would be a second round trip.
+  reader: (view, node) => (view.members.includes(node) ? node : tailOf(view)),
+  commitsElsewhere: true,
   // The tail can infer that its predecessors have an entry on disk only because they forward it
   // after syncing.
   isEager: false,
@@ -26,6 +29,6 @@ function tailOf({ members }: View): NodeId | undefined {
 
 /**
  * Chain replication (van Renesse and Schneider 2004). Writes enter at the head and commit when they
- * reach the tail. The tail serves reads, or every node does (CRAQ, Terrace and Freedman 2009).
+ * reach the tail. Every read asks the tail, or only some do (CRAQ, Terrace and Freedman 2009).
  */
 export const chain = createViewLog(chainTopology);

@@ -69,7 +69,14 @@ export function releaseReads(context: StepContext, role: Leading): void {
     released += 1;
   }
   role.reads.splice(0, released);
-  if (role.reads.length > 0 && role.confirmed === role.round) startHeartbeatRound(context, role);
+  beginRoundForReads(context, role);
+}
+
+/** Starts a round for the pending reads, unless too many are in flight. They then share the next. */
+export function beginRoundForReads(context: StepContext, role: Leading): void {
+  const isCovered = (role.reads.at(-1)?.round ?? 0) <= role.round;
+  const hasRoom = role.round - role.confirmed < context.state.settings.maxReadRounds;
+  if (!isCovered && hasRoom) startHeartbeatRound(context, role);
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { Leading } from './leading.ts';
-import { startHeartbeatRound, isUpToDate } from './heartbeats.ts';
+import { isUpToDate } from './heartbeats.ts';
 import type { PaxosState } from './state.ts';
 import { type StepContext, rejectAsFollower } from './step-context.ts';
 
@@ -24,14 +24,6 @@ export function onRead(context: StepContext, id: number): void {
     role.reads.push({ id, round: role.round + 1 });
     role.hasDeferredWork = true;
   }
-}
-
-/**
- * Starts a round for the pending reads, unless one is in flight. Later reads share the next round.
- */
-export function beginRoundForReads(context: StepContext, role: Leading): void {
-  const isCovered = (role.reads.at(-1)?.round ?? 0) <= role.round;
-  if (!isCovered && role.confirmed === role.round) startHeartbeatRound(context, role);
 }
 
 /** Rejects all pending reads with `not-leader`. */

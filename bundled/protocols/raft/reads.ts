@@ -32,13 +32,14 @@ export function onRead(context: StepContext, id: number): void {
   }
 }
 
-/** Serves the confirmed reads, and starts a round for the rest unless one is in flight. */
+/** Serves the confirmed reads, and starts a round for the rest unless too many are in flight. */
 export function serveReads(context: StepContext, leading: Leadership): void {
   if (leading.reads.length === 0) return;
   // A round that was in flight when the last follower was removed gets no response.
   const { members } = activeConfiguration(context.state.log).configuration;
   if (members.length === 1) confirmRounds(context.state, leading);
-  if (leading.confirmedRound === leading.lastRound && needsNewRound(leading)) {
+  const inFlight = leading.lastRound - leading.confirmedRound;
+  if (inFlight < context.state.settings.maxReadRounds && needsNewRound(leading)) {
     context.state.counters.readRounds += 1;
     startHeartbeatRound(context, leading);
   }

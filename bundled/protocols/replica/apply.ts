@@ -25,6 +25,8 @@ export function apply<Inner, Message>(
   state.appliedIndex = index;
   state.sinceSnapshot.entries += 1;
   if (named !== undefined) state.sinceSnapshot.bytes += sizeOfRequest(named.request);
+  const forwarded = named?.via?.boot === state.boot && state.forwarded.get(named.via.number);
+  if (forwarded && reply !== undefined) completeRequest(context, forwarded, reply);
   for (const pending of takeWaiters(state.proposed, index)) {
     if (reply !== undefined && isProposalOf(pending, named))
       completeRequest(context, pending, reply);

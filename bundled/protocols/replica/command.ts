@@ -10,6 +10,8 @@ export type ReplicaRequest = Exclude<Request, Lookup>;
  */
 export interface NamedCommand extends CommandName {
   readonly request: KvCommand;
+  /** The forward that carried it, if the sender replies to its client when it applies the entry. */
+  readonly via?: { readonly boot: string; readonly number: number };
 }
 
 /**

@@ -39,7 +39,9 @@ function propose<Inner, Message>(
   const name: CommandName = { by: proposer, number: numbers + 1 };
   context.state.numbers += 1;
   pending.stage = { kind: 'asked', name };
-  stepConsensus(context, { kind: 'propose', id: pending.number, command: { ...name, request } });
+  const isTagged = pending.from.kind === 'node' && context.consensus.commitsElsewhere === true;
+  const command = isTagged ? { ...name, request, via: pending.from } : { ...name, request };
+  stepConsensus(context, { kind: 'propose', id: pending.number, command });
 }
 
 /** Dispatches each queued request once. Requests that are queued again wait for the next call. */

@@ -14,10 +14,9 @@ import { type StepContext, reject, sendEarly } from './step-context.ts';
 export function onRead(context: StepContext, id: number, key: string | undefined): void {
   const { state, topology } = context;
   const { view, self, reading, settings, commitIndex } = state;
-  const reader = topology.reader(view);
-  const isReader = isApportioned(state) ? view.members.includes(self) : reader === self;
-  if (!isReader) reject(context, id, 'not-leader', reader);
-  else if (key !== undefined && isClean(state, key) && context.nowMs < reading.leaseUntilMs) {
+  const reader = topology.reader(view, self);
+  if (reader !== self) reject(context, id, 'not-leader', reader);
+  else if (key !== undefined && context.nowMs < reading.leaseUntilMs && isClean(state, key)) {
     context.early.push({ kind: 'readable', id, index: commitIndex });
     state.counters.cleanReads += 1;
   } else if (reading.waiting.length >= settings.maxReads) reject(context, id, 'overloaded');
@@ -27,7 +26,7 @@ export function onRead(context: StepContext, id: number, key: string | undefined
   }
 }
 
-/** Whether every member serves reads (apportioned queries, as in CRAQ). */
+/** Whether members serve reads of clean keys alone (apportioned queries, as in CRAQ). */
 function isApportioned({ settings }: ViewState): boolean {
   return settings.queries === 'any';
 }

@@ -34,12 +34,6 @@ export function initDownstream(
 }
 
 /**
- * With a second message in flight, the receiver detects a lost first one immediately. More would
- * only make the batches smaller.
- */
-const maxInFlight = 2;
-
-/**
  * Sends new entries to each downstream node, or a heartbeat when due. Heartbeats also detect lost
  * entries.
  */
@@ -57,7 +51,7 @@ export function replicateLog(context: StepContext): void {
     progress.nextIndex = Math.min(progress.nextIndex, agreedIndex + 1);
     const { nextIndex, awaited, transfer, sentMs } = progress;
     const hasNewEntries =
-      nextIndex <= agreedIndex && awaited.length < maxInFlight && transfer === undefined;
+      nextIndex <= agreedIndex && awaited.length < settings.maxInflight && transfer === undefined;
     if (!hasNewEntries && nowMs - sentMs < settings.heartbeatMs) continue;
     progress.sentMs = nowMs;
     if (transfer !== undefined) sendChunk(context, to, transfer);

@@ -20,6 +20,11 @@ export const viewSettings = [
     default: 256,
     swarm: [1, 4],
   }),
+  // With a second message in flight, the receiver detects a lost first one immediately.
+  integerSetting('maxInflight', {
+    summary: 'Maximum number of in-flight messages with log entries per receiver.',
+    default: 2,
+  }),
   integerSetting('keepEntries', {
     summary: 'Log entries retained in memory after a snapshot, for slightly lagging nodes.',
     default: 1000,
@@ -45,7 +50,7 @@ export const replicationSetting = oneOf('replication', {
 /** Offered only by chain replication. */
 export const queriesSetting = oneOf('queries', {
   summary:
-    'Which nodes serve reads. tail: only the tail. any: every node (CRAQ), which queries the tail for dirty keys and assumes bounded clock drift.',
+    'Which nodes decide what a read returns. tail: only the tail. any: every node (CRAQ), which queries the tail for dirty keys and assumes bounded clock drift.',
   values: ['tail', 'any'],
   default: 'tail',
   swarm: ['tail', 'any'],

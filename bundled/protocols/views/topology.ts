@@ -17,8 +17,10 @@ export interface Topology {
    * on its downstream members.
    */
   decider(view: View): NodeId | undefined;
-  /** Returns the node that serves reads, unless every member does. */
-  reader(view: View): NodeId | undefined;
+  /** Returns the node that serves the reads that `node` receives. */
+  reader(view: View, node: NodeId): NodeId | undefined;
+  /** Whether other nodes learn of a commit no later than the primary. */
+  readonly commitsElsewhere?: boolean;
   /** Whether entries may be sent before they are durable on the sender. */
   readonly isEager: boolean;
 }

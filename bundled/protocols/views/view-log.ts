@@ -60,6 +60,7 @@ import { onReport, reportOrManage } from './view-manager.ts';
 export function createViewLog(topology: Topology): Consensus<ViewState, ViewMessage> {
   return {
     name: topology.name,
+    commitsElsewhere: topology.commitsElsewhere === true,
     init: (options) => init(topology, options),
     step: (state, input, nowMs) => step(createStepContext(topology, state, nowMs), input),
     wakeAt({ hasDeferredWork, heartbeatAtMs, register }) {

@@ -61,7 +61,8 @@ export const chainBugs: readonly ViewBug[] = [
     reproArgs: splitArguments(isolatedNodes),
     plant: mutateViews({
       before(state, input) {
-        const { reading, view } = state;
+        const { reading, view, self } = state;
+        if (view.members.at(-1) !== self) return input;
         for (const node of view.members) reading.confirmed[node] = Infinity;
         return input;
       },
