@@ -5,6 +5,7 @@ import {
   canCutClients,
   isImpairable,
 } from '../core/cluster.ts';
+import { listRoundTrips } from '../core/geography.ts';
 import { eventually } from '../core/testing/eventually.ts';
 import { docker } from './index.ts';
 import { chatterOptions } from './testing/chatter.ts';
@@ -81,6 +82,17 @@ describe('an impaired link', () => {
     expect(isSorted(numbers(all))).toBe(true);
     expect(Math.min(...waysMs(others))).toBeLessThan(80);
     expect([all.length, others.length]).toEqual([count, count]);
+  });
+
+  it('returns to its distance when a fault is healed', async () => {
+    const distances = cluster.network.distances!;
+    const roundTrips = listRoundTrips({ rttMs: 80 }, there);
+    await distances.set(roundTrips);
+    await impair({ delayMs: 50 });
+    expect(Math.min(...(await distances.measureMs(roundTrips)))).toBeGreaterThanOrEqual(130);
+    await impair(null);
+    expect(Math.min(...waysMs(await arrivals(there)))).toBeGreaterThanOrEqual(40);
+    await distances.set([]);
   });
 
   it('reorders packets if their delays differ', async () => {

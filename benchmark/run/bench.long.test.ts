@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { type BenchOptions, type BenchResult, type BenchStep, bench } from '../../index.ts';
+import { decodeFromCompressedBase64 } from 'hdr-histogram-js';
 
 const store = mkdtempSync(join(tmpdir(), 'dtest-bench-api-'));
 afterAll(() => {
@@ -158,4 +159,29 @@ describe('bench', () => {
   ])('rejects %j', async (wrong, message) => {
     await expect(bench(wrong as BenchOptions)).rejects.toThrow(message);
   });
+});
+
+it('regions delay nodes and clients, and divide the results', async () => {
+  const regions = join(store, 'regions.json');
+  const rttMs = [
+    [20, 150],
+    [150, 0],
+  ];
+  const names = ['center', 'edge'];
+  writeFileSync(
+    regions,
+    JSON.stringify({ regions: names, rttMs, nodes: ['center'], clients: names }),
+  );
+  const options = { systems: 'quorum', world: 'local', time: '3s', threads: 2, concurrency: 6 };
+  const { rounds } = await bench({ ...short, ...options, regions, readRatio: 0 });
+  const { roundTrips, clientRegions } = rounds[0]!.network!;
+  expect(roundTrips.map(({ measuredMs }) => measuredMs >= 20)).toEqual([true, true, true]);
+  expect(clientRegions.map(({ region }) => region)).toEqual(names);
+  const [center, edge] = clientRegions.map(({ latencies }) =>
+    decodeFromCompressedBase64(latencies.write!),
+  );
+  expect(center!.totalCount + edge!.totalCount).toBe(rounds[0]!.counts.ok);
+  // A delay is a lower bound on any machine.
+  expect(center!.minNonZeroValue).toBeGreaterThan(39_000);
+  expect(edge!.minNonZeroValue).toBeGreaterThan(150_000);
 });

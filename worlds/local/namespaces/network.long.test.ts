@@ -11,6 +11,7 @@ import {
   healthyLinks,
   isImpairable,
 } from '../../../core/cluster.ts';
+import { listRoundTrips } from '../../../core/geography.ts';
 import type { Launch, System } from '../../../core/system.ts';
 import { eventually } from '../../../core/testing/eventually.ts';
 import { reservePorts } from '../ports.ts';
@@ -65,6 +66,24 @@ async function listenOnHost(host: string, port = 0) {
 }
 
 describe.skipIf(detectNamespaces().tools === undefined)('nodes in network namespaces', () => {
+  it('keep their distance under and after a fault, and its probes are not traffic', async () => {
+    await using cluster = await startOnStage({ nodes, system: createDialers() });
+    const { network } = cluster;
+    if (!isImpairable(network)) throw new Error('expected links that can be impaired');
+    const link = { from: 'n1', to: 'n2' };
+    const fault = { ...link, loss: 0, duplication: 0, slowMs: 0, delayMs: 50 };
+    const measureMs = async () => (await network.distances!.measureMs([link]))[0];
+    await network.distances!.set(listRoundTrips({ rttMs: 80 }, nodes));
+    await network.impair([{ ...fault, afterMs: 3_600_000 }]);
+    expect(await measureMs()).toBeGreaterThanOrEqual(80);
+    expect(await network.countImpairments?.()).toMatchObject({ delayed: 0 });
+    await network.impair([fault]);
+    expect(await measureMs()).toBeGreaterThanOrEqual(130);
+    await network.impair([]);
+    expect(await measureMs()).toBeGreaterThanOrEqual(80);
+    expect(await network.carried?.()).toBe(0);
+  });
+
   it('are partitioned at the addresses that clients use, over TCP and UDP', async () => {
     await using cluster = await startOnStage({
       nodes,

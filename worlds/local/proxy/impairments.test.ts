@@ -122,3 +122,25 @@ describe('an impaired link', () => {
     expect(await arrivalMs(near, '?', heard)).toBeGreaterThanOrEqual(5);
   });
 });
+
+describe('a link with a distance', () => {
+  const setRtt = ({ mesh }: Pair, rttMs: number) =>
+    mesh.distances.set([forward, back].map((link) => ({ ...link, rttMs })));
+
+  it('adds a fault to it, returns to it, and counts only the fault', async () => {
+    const { pair, near, heard } = await connected();
+    await setRtt(pair, 100);
+    await impairForward(pair, { delayMs: 50 });
+    expect(await arrivalMs(near, 'slow', heard)).toBeGreaterThanOrEqual(100);
+    await pair.mesh.impair([]);
+    expect(await arrivalMs(near, 'healed', heard)).toBeGreaterThanOrEqual(50);
+    expect((await pair.mesh.distances.measureMs([forward]))[0]).toBeGreaterThanOrEqual(100);
+    expect(pair.mesh.counts.delayed).toBe(1);
+  });
+
+  it('verifies a cut without waiting for the distance', async () => {
+    const pair = await openPair();
+    await setRtt(pair, hourMs);
+    expect(await pair.mesh.apply([forward])).toMatchObject({ probes: 4 });
+  });
+});
