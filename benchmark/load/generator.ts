@@ -28,6 +28,8 @@ export interface LoadGenerator extends AsyncDisposable {
    * Stops the round early. `prepare` or `go` resolves once the in-flight operations have completed.
    */
   stop(): void;
+  /** Replaces the threads, so that a failed round cannot affect the next one. */
+  renew(): Promise<void>;
   /** Operation counts of the current round. */
   readonly tally: { readonly ok: number; readonly errors: number };
 }
@@ -85,6 +87,10 @@ export function createLoadGenerator(count: number): LoadGenerator {
     },
     moveTo: (nodes) => broadcast({ kind: 'addresses', nodes }),
     stop: () => broadcast({ kind: 'stop' }),
+    async renew() {
+      const replaced = threads.splice(0, count, ...threads.map(() => startLoadThread()));
+      await Promise.all(replaced.map(({ end }) => end()));
+    },
     get tally() {
       const sum = { ok: 0, errors: 0 };
       for (const { tally } of threads) {

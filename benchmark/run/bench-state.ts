@@ -14,14 +14,14 @@ import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { benchFile, writeJson } from '../../results/run-directory.ts';
 import type { Pinner } from './pinner.ts';
 import type { BenchProgress } from './progress.ts';
-import type { RenewableGenerator } from './renewable-generator.ts';
+import type { LoadGenerator } from '../load/generator.ts';
 import type { BenchRequest } from './request.ts';
 
 /** The fixed inputs of a benchmark. */
 export interface BenchContext {
   readonly request: BenchRequest;
   readonly world: World;
-  readonly generator: RenewableGenerator;
+  readonly generator: LoadGenerator;
   readonly pinner: Pinner;
   readonly directory: string;
   readonly name: string;

@@ -25,7 +25,6 @@ import { createPinner } from './pinner.ts';
 import { planPinning } from './pinning.ts';
 import { type BenchStep, createBenchProgress } from './progress.ts';
 import { renderReport } from './render.ts';
-import { createRenewableGenerator } from './renewable-generator.ts';
 import type { BenchRequest } from './request.ts';
 import { type BenchEnvironment, resolveEnvironment } from './environment.ts';
 
@@ -113,7 +112,7 @@ async function measureAll(
   const warnings = listWarnings(request);
   for (const warning of warnings) onNote?.(`warning: ${warning}`);
   for (const line of await removeLeftovers(world)) onNote?.(line);
-  await using generator = createRenewableGenerator(() => createLoadGenerator(threads));
+  await using generator = createLoadGenerator(threads);
   await using progress = createBenchProgress({
     onProgress,
     onNote,

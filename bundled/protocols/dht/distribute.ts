@@ -20,7 +20,7 @@ import {
   newOperation,
 } from './operations.ts';
 import type { Overlay } from './overlay.ts';
-import { recoverCells } from './records.ts';
+import { recoverCells } from '../cell-records.ts';
 import { dhtSettings } from './settings.ts';
 import { handleStore, writeStartMarker, handleRead, compactIfDue } from './storage.ts';
 import { type DhtState, type StoredEntry, type StepContext, maxBytes } from './state.ts';

@@ -112,11 +112,6 @@ export interface DhtCounters {
   snapshotsTaken: number;
 }
 
-/** A log record: a key with its version, or only the key if it was removed. */
-export type DhtRecord =
-  | readonly [key: string, count: number, writer: string, value: string | null]
-  | readonly [key: string];
-
 /** The context of one call of `step`. */
 export interface StepContext<Inner, Message> {
   readonly state: DhtState<Inner>;

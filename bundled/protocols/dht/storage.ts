@@ -2,9 +2,9 @@ import type { NodeId } from '../../../core/node-id.ts';
 import { type Cell, isLater, emptyCell, sizeOf } from '../cell.ts';
 import { hashOf } from '../placement/hash.ts';
 import type { ReadRequest, StoreRequest } from './messages.ts';
-import { toRecord, createSnapshot } from './records.ts';
+import { type CellRecord, toRecord, createSnapshot } from '../cell-records.ts';
 import { send } from './send.ts';
-import type { DhtRecord, DhtState, StoredEntry, StepContext } from './state.ts';
+import type { DhtState, StoredEntry, StepContext } from './state.ts';
 
 /**
  * Delay before a new version is replicated. By then the writer has reached all replicas, or never
@@ -125,7 +125,7 @@ export function handleStore<Inner, Message>(
 
 function persistRecords<Inner, Message>(
   { state, effects }: StepContext<Inner, Message>,
-  records: readonly DhtRecord[],
+  records: readonly CellRecord[],
 ): void {
   state.persists += 1;
   state.sinceSnapshot += records.length;

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../core/node-id.ts';
 import { splitIntoBundles } from '../bundles.ts';
 import type { BatchItem } from './messages.ts';
-import { createSnapshot } from './records.ts';
+import { createSnapshot } from '../cell-records.ts';
 import type { QuorumState, StepContext } from './state.ts';
 
 /** Queues a message that does not depend on this node's disk. It is sent at the next flush. */

@@ -2,7 +2,7 @@ import type { NodeId } from '../../../core/node-id.ts';
 import { type Cell, isLater, isSameWrite, emptyCell, sizeOf } from '../cell.ts';
 import type { QueryRequest, StoreRequest } from './messages.ts';
 import { enqueue, enqueueAfterSync } from './outbox.ts';
-import { toRecord } from './records.ts';
+import { toRecord } from '../cell-records.ts';
 import type { StoredEntry, QuorumState } from './state.ts';
 
 /** The entry of a key that was never written. It counts as settled. */

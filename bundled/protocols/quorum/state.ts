@@ -3,6 +3,7 @@ import type { Effect } from '../../../core/protocol.ts';
 import type { Cell } from '../cell.ts';
 import type { QuorumMessage, BatchItem } from './messages.ts';
 import type { QuorumSettings } from './settings.ts';
+import type { CellRecord } from '../cell-records.ts';
 
 /**
  * Total size of keys and values at which writes are rejected. The other stores have the same
@@ -33,7 +34,7 @@ export interface QuorumState {
   /** Messages to send at the next flush. */
   readonly outbox: Outbox;
   /** Records to write at the next flush. */
-  unwritten: QuorumRecord[];
+  unwritten: CellRecord[];
   /**
    * Number of persist effects issued by this incarnation; `durable` is the latest that has
    * completed.
@@ -99,14 +100,6 @@ export interface QuorumCounters {
   requestsTimedOut: number;
   snapshotsTaken: number;
 }
-
-/** A log record: a key with its version. A snapshot is an array with one record per key. */
-export type QuorumRecord = readonly [
-  key: string,
-  count: number,
-  writer: string,
-  value: string | null,
-];
 
 export type QuorumEffect = Effect<QuorumMessage>;
 

@@ -1,9 +1,14 @@
 import type { RaftSettings } from './settings.ts';
-import { type Entry, type RaftLog, entriesBetween, entryAt, lastIndexOf } from './log.ts';
+import { type LogSuffix, entriesBetween, entryAt, lastIndexOf } from './log.ts';
 
 /** Returns the entries from `index` on that fit in one message: at least one, if any exists. */
-export function batchAt(log: RaftLog, index: number, settings: RaftSettings): Entry[] {
-  const end = Math.min(lastIndexOf(log), index + settings.maxBatch - 1);
+export function batchAt<Entry extends { readonly command: unknown }>(
+  log: LogSuffix<Entry>,
+  index: number,
+  settings: Pick<RaftSettings, 'maxBatch' | 'maxBatchBytes'>,
+  untilIndex = lastIndexOf(log),
+): Entry[] {
+  const end = Math.min(untilIndex, index + settings.maxBatch - 1);
   // A single entry is sent whatever its size.
   if (end === index) return entriesBetween(log, index, end);
   let bytes = 0;

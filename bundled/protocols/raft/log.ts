@@ -23,6 +23,9 @@ export interface RaftLog {
   readonly configurations: IndexedConfiguration[];
 }
 
+/** What Raft's log has in common with that of view-based replication. */
+export type LogSuffix<Item> = Readonly<{ baseIndex: number; entries: readonly Item[] }>;
+
 /** Creates a log without entries that continues after `baseIndex`. */
 export function emptyLog(baseIndex: number, baseTerm: number, first: Configuration): RaftLog {
   return {
@@ -50,7 +53,7 @@ function latest(configurations: readonly IndexedConfiguration[]): IndexedConfigu
 }
 
 /** Returns the index of the log's last entry, or its base index if it is empty. */
-export function lastIndexOf(log: RaftLog): number {
+export function lastIndexOf(log: LogSuffix<unknown>): number {
   return log.baseIndex + log.entries.length;
 }
 
@@ -66,7 +69,7 @@ export function termAt(log: RaftLog, index: number): number | undefined {
 }
 
 /** Returns the entry at a log index, or undefined if it is absent or compacted. */
-export function entryAt(log: RaftLog, index: number): Entry | undefined {
+export function entryAt<Item>(log: LogSuffix<Item>, index: number): Item | undefined {
   return log.entries[index - log.baseIndex - 1];
 }
 
@@ -88,7 +91,7 @@ export function appendAt(log: RaftLog, index: number, entries: readonly Entry[])
 }
 
 /** Returns the entries from `index` to `until`, inclusive. */
-export function entriesBetween(log: RaftLog, index: number, until: number): Entry[] {
+export function entriesBetween<Item>(log: LogSuffix<Item>, index: number, until: number): Item[] {
   return log.entries.slice(index - log.baseIndex - 1, Math.max(0, until - log.baseIndex));
 }
 

@@ -110,7 +110,7 @@ function handleInput(context: StepContext, input: ConsensusInput<RaftMessage>): 
       onAdminister(context, input.id, input.request);
       return;
     case 'persisted':
-      onPersisted(context.state, input.number);
+      onPersisted(context.state.disk, input.number);
       onPersistedVote(context);
       return;
     case 'compact':
@@ -141,7 +141,7 @@ function onAdminister(context: StepContext, id: number, request: Administration)
 }
 
 /** Advances the durable index to cover the completed writes, except for entries truncated since. */
-function onPersisted({ disk }: RaftState, number: number): void {
+export function onPersisted(disk: Omit<RaftState['disk'], 'hardNumber'>, number: number): void {
   disk.synced = Math.max(disk.synced, number);
   for (let [first] = disk.pending; first !== undefined; [first] = disk.pending) {
     if (first.number > number) return;

@@ -1,5 +1,6 @@
 import type { Administration, Lookup, Request, Step } from '../../../core/protocol.ts';
 import type { KvCommand } from '../kv/index.ts';
+import { isNatural, isStringArray } from '../fields.ts';
 
 /** The requests that a replica can serve or forward. */
 export type ReplicaRequest = Exclude<Request, Lookup>;
@@ -35,7 +36,7 @@ export function isSameCommandName(one: CommandName, other: CommandName): boolean
 export function isNamedCommand(value: unknown): value is NamedCommand {
   if (typeof value !== 'object' || value === null) return false;
   const { by, number, request } = value as Readonly<Record<string, unknown>>;
-  if (typeof by !== 'string' || !isCount(number) || !isRequest(request)) return false;
+  if (typeof by !== 'string' || !isNatural(number) || !isRequest(request)) return false;
   return request.op !== 'get' && !isAdministration(request);
 }
 
@@ -94,17 +95,8 @@ function isWrite(request: Readonly<Record<string, unknown>>): boolean {
 
 function isInSession({ session, sequence }: Readonly<Record<string, unknown>>): boolean {
   return (
-    (session === undefined || isCount(session)) && (sequence === undefined || isCount(sequence))
+    (session === undefined || isNatural(session)) && (sequence === undefined || isNatural(sequence))
   );
-}
-
-/** Returns whether the value is a non-negative safe integer. */
-export function isCount(value: unknown): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= 0;
-}
-
-function isStringArray(value: unknown): boolean {
-  return Array.isArray(value) && value.every((each) => typeof each === 'string');
 }
 
 function isByteString(value: unknown): value is string {

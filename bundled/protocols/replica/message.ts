@@ -1,7 +1,7 @@
 import type { Reply } from '../../../core/protocol.ts';
-import { isObject } from '../fields.ts';
+import { isNatural, isObject } from '../fields.ts';
 import { isReplyValue } from '../kv/index.ts';
-import { type ReplicaRequest, isCount, isRequest } from './command.ts';
+import { type ReplicaRequest, isRequest } from './command.ts';
 
 /** The messages between replicas: consensus messages, and forwarded requests with their replies. */
 export type ReplicaMessage<Message> =
@@ -56,10 +56,10 @@ export function isReplicaMessage<Message>(
 }
 
 function isForwardingMessage(message: Readonly<Record<string, unknown>>): boolean {
-  if (typeof message.boot !== 'string' || !isCount(message.number)) return false;
+  if (typeof message.boot !== 'string' || !isNatural(message.number)) return false;
   if (message.kind === 'forward') {
     const { oldest, term, request } = message;
-    return isCount(oldest) && isCount(term) && isRequest(request);
+    return isNatural(oldest) && isNatural(term) && isRequest(request);
   }
   return message.kind === 'forwarded' && isReply(message.reply);
 }

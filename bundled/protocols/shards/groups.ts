@@ -14,7 +14,7 @@ import { raft } from '../raft/raft.ts';
 import type { RaftMessage } from '../raft/messages.ts';
 import type { RaftState } from '../raft/state.ts';
 import type { StateMachine } from '../kv/index.ts';
-import { isCount } from '../replica/command.ts';
+import { isNatural } from '../fields.ts';
 import { type ReplicaMessage, type ReplicaState, replicate } from '../replica/index.ts';
 import type { ShardMachine } from './shard.ts';
 
@@ -108,7 +108,7 @@ export function createGroups(machine: StateMachine<ShardMachine>): Groups {
     isMessage(value): value is GroupsMessage {
       if (typeof value !== 'object' || value === null) return false;
       const { shard, message } = value as Readonly<Record<string, unknown>>;
-      return isCount(shard) && replicated.isMessage(message);
+      return isNatural(shard) && replicated.isMessage(message);
     },
   };
 }

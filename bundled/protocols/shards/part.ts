@@ -1,5 +1,5 @@
 import type { Step, Transaction } from '../../../core/protocol.ts';
-import { isCount } from '../replica/command.ts';
+import { isNatural } from '../fields.ts';
 
 /** A command in a shard's log: that shard's steps of a transaction, and what to do with them. */
 export interface Part extends Transaction {
@@ -58,7 +58,7 @@ export function isPart(command: { readonly op: string }): command is Part {
   if (part.kind === 'end') return Array.isArray(part.told) && part.told.every(isOutcome);
   if (typeof part.id !== 'string') return false;
   if (part.kind !== 'prepare') return (part.kind as string) === 'commit';
-  return isCount(part.home) && areCounts(part.others) && areVersions(part.versions, steps);
+  return isNatural(part.home) && areCounts(part.others) && areVersions(part.versions, steps);
 }
 
 function isOutcome(value: unknown): value is TransactionOutcome {
@@ -71,5 +71,5 @@ function areVersions(versions: unknown, { length }: readonly Step[]): boolean {
 }
 
 function areCounts(value: unknown): value is readonly number[] {
-  return Array.isArray(value) && value.every(isCount);
+  return Array.isArray(value) && value.every(isNatural);
 }

@@ -1,4 +1,7 @@
 import type { Command } from '../consensus.ts';
+import { entryAt, lastIndexOf } from '../raft/log.ts';
+
+export { entriesBetween, entryAt, lastIndexOf } from '../raft/log.ts';
 
 /**
  * A log entry. Each view has one primary in one incarnation, so view and index identify an entry.
@@ -15,24 +18,9 @@ export interface ViewLog {
   readonly entries: Entry[];
 }
 
-/** Returns the index of the log's last entry, or its base index if it is empty. */
-export function lastIndexOf({ baseIndex, entries }: ViewLog): number {
-  return baseIndex + entries.length;
-}
-
-/** Returns the entry at a log index, or undefined if it is absent or compacted. */
-export function entryAt({ baseIndex, entries }: ViewLog, index: number): Entry | undefined {
-  return entries[index - baseIndex - 1];
-}
-
 /** Returns the view of the entry at an index, or undefined if the entry is absent or compacted. */
 export function viewAt(log: ViewLog, index: number): number | undefined {
   return index === log.baseIndex ? log.baseView : entryAt(log, index)?.view;
-}
-
-/** Returns the entries from `index` to `until`, inclusive. */
-export function entriesBetween(log: ViewLog, index: number, until: number): Entry[] {
-  return log.entries.slice(index - log.baseIndex - 1, Math.max(0, until - log.baseIndex));
 }
 
 /** Truncates the log at `index` and appends the entries there. */

@@ -1,20 +1,11 @@
 import type { NodeId } from '../../../core/node-id.ts';
-import { sizeOf } from '../raft/batch.ts';
+import { batchAt } from '../raft/batch.ts';
 import type { Topology } from './topology.ts';
-import {
-  type Entry,
-  type ViewLog,
-  entriesBetween,
-  entryAt,
-  lastIndexOf,
-  lastIndexUpToView,
-  viewAt,
-} from './log.ts';
+import { lastIndexOf, lastIndexUpToView, viewAt } from './log.ts';
 import type { AppendRejection, AppendRequest, AppendAck, SnapshotReply } from './messages.ts';
 import { isViewDurable } from './commit.ts';
 import { type Progress, type Transfer, initialProgress } from './progress.ts';
 import { snapshotView } from './records.ts';
-import type { ViewSettings } from './settings.ts';
 import type { ViewState } from './state.ts';
 import { type StepContext, send, sendEarly } from './step-context.ts';
 
@@ -77,7 +68,7 @@ function sendEntries(context: StepContext, to: NodeId, untilIndex: number): void
     sendChunk(context, to, progress.transfer);
     return;
   }
-  const entries = batchAt(log, { index: progress.nextIndex, untilIndex, settings });
+  const entries = batchAt(log, progress.nextIndex, settings, untilIndex);
   if (entries.length > 0) {
     counters.entriesSent += entries.length;
     progress.nextIndex += entries.length;
@@ -94,27 +85,6 @@ function sendEntries(context: StepContext, to: NodeId, untilIndex: number): void
   };
   if (topology.isEager && isViewDurable(state)) sendEarly(context, to, feed);
   else send(context, to, feed);
-}
-
-/** Returns the entries from `index` that fit in one message, and at least one if any exists. */
-function batchAt(
-  log: ViewLog,
-  {
-    index,
-    untilIndex,
-    settings: { maxBatch, maxBatchBytes },
-  }: { readonly index: number; readonly untilIndex: number; readonly settings: ViewSettings },
-): readonly Entry[] {
-  const maxIndex = Math.min(untilIndex, index + maxBatch - 1);
-  if (maxIndex === index) return entriesBetween(log, index, index);
-  let bytes = 0;
-  let last = index - 1;
-  while (last < maxIndex) {
-    bytes += sizeOf(entryAt(log, last + 1)?.command);
-    if (bytes > maxBatchBytes && last >= index) break;
-    last += 1;
-  }
-  return entriesBetween(log, index, last);
 }
 
 function sendChunk(context: StepContext, to: NodeId, { snapshot, offset }: Transfer): void {

@@ -74,18 +74,9 @@ export interface RegisterStorage {
 }
 
 /** Tracks which writes are durable, as reported by `persisted` inputs. */
-export interface DiskProgress {
-  written: number;
-  /** The number of the last durable write. */
-  synced: number;
+export interface DiskProgress extends Omit<RaftState['disk'], 'hardNumber'> {
   /** The number of the write that contains the current view. */
   enteredIn: number;
-  /** The log is durable up to this index. */
-  durableIndex: number;
-  /** The first index with unwritten entries, or Infinity if there is none. */
-  unwrittenFrom: number;
-  /** Writes in flight, each with the last log index that it makes durable. */
-  pending: { readonly number: number; lastIndex: number }[];
 }
 
 /** A partially received snapshot. */

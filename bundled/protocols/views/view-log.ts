@@ -3,7 +3,7 @@ import type { ProtocolStatus, RoleInfo } from '../../../core/protocol.ts';
 import { rngOf } from '../../../core/rng.ts';
 import { readSettings } from '../../../core/settings.ts';
 import type { Command, Consensus, ConsensusInput, ConsensusOptions } from '../consensus.ts';
-import { raft } from '../raft/raft.ts';
+import { onPersisted, raft } from '../raft/raft.ts';
 import type { Topology } from './topology.ts';
 import {
   commitMatchedEntries,
@@ -157,7 +157,7 @@ function handleInput(context: StepContext, input: ConsensusInput<ViewMessage>): 
       return;
     }
     case 'persisted':
-      onPersisted(context.state, input.number);
+      onPersisted(context.state.disk, input.number);
       onRegisterPersisted(context, input.number);
       return;
     case 'compact':
@@ -247,19 +247,6 @@ function receiveInView(context: StepContext, from: NodeId, message: InViewMessag
       return;
     case 'snapshot-reply':
       onSnapshotReply(context, from, message);
-  }
-}
-
-/**
- * Advances the durable index to that of the last completed write, excluding entries overwritten
- * since.
- */
-function onPersisted({ disk }: ViewState, number: number): void {
-  disk.synced = number;
-  for (let [first] = disk.pending; first !== undefined; [first] = disk.pending) {
-    if (first.number > number) return;
-    disk.durableIndex = Math.max(disk.durableIndex, first.lastIndex);
-    disk.pending.shift();
   }
 }
 

@@ -1,13 +1,17 @@
-import type { Durable } from '../../../core/protocol.ts';
-import { type Cell, isLater } from '../cell.ts';
-import type { DhtRecord, DhtState } from './state.ts';
+import type { Durable } from '../../core/protocol.ts';
+import { type Cell, isLater } from './cell.ts';
+
+/** A log record: a key with its version, or only the key if it was removed. */
+export type CellRecord =
+  | readonly [key: string, count: number, writer: string, value: string | null]
+  | readonly [key: string];
 
 /** Converts a key and its versioned value to a log record. */
-export function toRecord(key: string, { count, writer, value }: Cell): DhtRecord {
+export function toRecord(key: string, { count, writer, value }: Cell): CellRecord {
   return [key, count, writer, value];
 }
 
-/** Restores the stored versions from disk. Throws on data that a hash table cannot have written. */
+/** Restores the stored versions from disk. Throws on data of another kind. */
 export function recoverCells({ snapshot = [], records }: Durable): ReadonlyMap<string, Cell> {
   const cells = new Map<string, Cell>();
   for (const record of [...toArray(snapshot), ...records]) {
@@ -32,11 +36,15 @@ function parseRecord(record: unknown): [string, Cell | null] {
     return [key, { count, writer, value }];
   }
   throw new Error(
-    `expected a record of a hash table's, [key, count, writer, value] or [key], got ${JSON.stringify(record)}`,
+    `expected a record of a key, [key, count, writer, value] or [key], got ${JSON.stringify(record)}`,
   );
 }
 
 /** Creates a snapshot of all stored keys, which replaces the log. */
-export function createSnapshot({ held }: DhtState<unknown>): DhtRecord[] {
+export function createSnapshot({
+  held,
+}: {
+  held: ReadonlyMap<string, { cell: Cell }>;
+}): CellRecord[] {
   return Array.from(held, ([key, { cell }]) => toRecord(key, cell));
 }
