@@ -82,7 +82,7 @@ const recorded: Readonly<Record<string, string>> = {
   quorum: 'dcd417cca02c6d0a',
   'primary-backup': 'db2aa93a9029827b',
   shards: '06328e2d74a57752',
-  chain: '6d6c278561d1be8c',
+  chain: 'ea946e36e70111c8',
 };
 
 // These follow the runs of every system above, so they also detect state that leaks between runs.
