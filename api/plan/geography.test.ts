@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { listRoundTrips } from '../../core/geography.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { raft } from '../../systems/bundled/raft.ts';
-import { parseGeography } from './geography.ts';
+import { parseGeography, validateGeography } from './geography.ts';
 import { getDistanceDefaults } from './settings.ts';
 
 const path = join(createSuiteDirectory(), 'regions.json');
@@ -52,4 +52,16 @@ it('timeouts grow with the longest round trip between the nodes', () => {
   const geography = parseGeography({ regions: 'world' }, 'local');
   const timeouts = [1, 2, 3].map((nodes) => getDistanceDefaults(raft, { geography, nodes }));
   expect(timeouts.map(({ electionMs }) => electionMs)).toEqual(['300', '420', '1200']);
+});
+
+it.each(['utf8', 'utf16le'] as const)('a file may be %s with a byte order mark', (encoding) => {
+  writeFileSync(path, '\uFEFF{"regions": ["東京"],\r\n"rttMs": [[1]]}\r\n', encoding);
+  expect(parseGeography({ regions: path }, 'local')).toMatchObject({ regions: ['東京'] });
+});
+
+it('a saved geography is validated like a new one', () => {
+  const saved = parseFile({});
+  for (const valid of [saved, { rttMs: 0.5 }]) validateGeography(valid);
+  expect(() => validateGeography({ rttMs: '5' as never })).toThrow('expected a duration');
+  expect(() => validateGeography({ ...saved, rttMs: [] as never })).toThrow('2 rows');
 });

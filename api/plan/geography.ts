@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { type WorldName, formatWorld } from '../../core/cluster.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import type { Geography, Regions } from '../../core/geography.ts';
+import { detectEncoding } from '../../results/encoding.ts';
 import { parseDuration } from '../durations.ts';
 
 /** Round numbers of the size that is usual between data centers. They describe no provider. */
@@ -74,8 +75,23 @@ function loadRegions(name: string): Regions {
 }
 
 function readRegions(path: string): Regions {
-  const content = JSON.parse(readFileSync(path, 'utf8')) as Record<string, unknown> | null;
-  const { regions, rttMs, ...places } = content ?? {};
+  const bytes = readFileSync(path);
+  const content = JSON.parse(new TextDecoder(detectEncoding(bytes)).decode(bytes)) as object;
+  return validateRegions({ ...content, name: path });
+}
+
+/** Throws if a saved geography is not one that the options can give. */
+export function validateGeography(geography: Geography): void {
+  if ('regions' in geography) validateRegions({ ...geography });
+  else parseRtt(`${JSON.stringify(geography.rttMs)}ms`);
+}
+
+function validateRegions({
+  name: path,
+  regions,
+  rttMs,
+  ...places
+}: Record<string, unknown>): Regions {
   if (!isNameList(regions) || new Set(regions).size < regions.length)
     reject('"regions" to be a list of different names', regions);
   for (const [field, names] of Object.entries(places)) {
@@ -85,7 +101,7 @@ function readRegions(path: string): Regions {
       reject(`"${field}" to be a list of regions (${regions.join(', ')})`, names);
   }
   assertMatrix(rttMs, regions);
-  return { name: path, regions, rttMs, ...places };
+  return { name: String(path), regions, rttMs, ...places };
 }
 
 function assertMatrix(matrix: unknown, regions: readonly string[]): asserts matrix is number[][] {

@@ -11,6 +11,7 @@ import { UsageError } from '../../core/failure.ts';
 import { isPath } from '../registry/find-system.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
 import { findProjectRoot, getCurrentProject, isTracked, listMatchingFiles } from './project.ts';
+import { validateGeography } from '../plan/geography.ts';
 
 // Saved results of every kind, and the batches of a queue, are data. This file is the only
 // place that decides when such data may select code or reach a command line. The manual states the
@@ -114,6 +115,7 @@ interface ValueTrust {
  * Every plan must pass this before it starts a run, which is then local.
  */
 export function assertValuesTrusted(plan: Plan, system: System, trust: ValueTrust): void {
+  if (plan.geography !== undefined) validateGeography(plan.geography);
   if (!acceptsAnyValue(trust)) rejectValues(listUntrustedValues(plan, system, trust.set ?? []));
 }
 
@@ -137,7 +139,7 @@ function rejectValues(values: readonly string[]): void {
 
 const maxShown = 20;
 
-/** These fields are looked up, or are only read by checkers. All others are checked, also future ones. */
+/** These fields are looked up or validated, or are only read by checkers. All others are checked, also future ones. */
 const exemptFields: ReadonlySet<string> = new Set([
   'geography',
   'system',
