@@ -11,6 +11,7 @@ import {
   whyTooFewNodes,
 } from '../worlds/compatibility.ts';
 import { withFaults } from '../../runner/shrink/plan-parts.ts';
+import { supportsGeography } from '../plan/geography.ts';
 
 /** Reports something that a replay cannot reproduce. */
 export type Drop = (what: string) => void;
@@ -18,6 +19,10 @@ export type Drop = (what: string) => void;
 /** Converts a plan for another world, keeping the times of its operations and faults. */
 export function moveToWorld(plan: Plan, world: WorldName, system: System, drop: Drop): Plan {
   if (plan.world === world) return plan;
+  if (plan.geography !== undefined && !supportsGeography(world)) {
+    drop('the distances between the nodes');
+    return moveToWorld({ ...plan, geography: undefined }, world, system, drop);
+  }
   const { conditions, ...rest } = dropUnsupportedFaults({ ...plan, world }, system, drop);
   const settings = { ...plan.settings };
   for (const spec of listIneffectiveSettings(system, plan.settings, world)) {

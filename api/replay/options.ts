@@ -61,6 +61,8 @@ export const replayOptions = {
     description:
       'Change a setting, or give a secret one, which the saved run does not have. Repeatable.',
   },
+  rtt: runOptions.rtt,
+  regions: runOptions.regions,
   ...historyOptions,
   trustValues: trustValuesOption,
   store: storeOption,

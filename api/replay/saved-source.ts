@@ -1,10 +1,12 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../../core/run.ts';
 import { mask, maskSecrets } from '../../core/secrets/mask.ts';
 import { defaultOf } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
 import { systems } from '../../systems/index.ts';
 import { unmaskPlan, upgradePrefix } from '../plan/masked-settings.ts';
-import { parseSetting, resolveSettings } from '../plan/settings.ts';
+import { parseGeography } from '../plan/geography.ts';
+import { getDistanceDefaults, parseSetting, resolveSettings } from '../plan/settings.ts';
 import { type Parts, loadParts } from '../registry/parts.ts';
 import { type SavedRun, isFinished, openRun } from '../run/open-run.ts';
 import { admitPlan } from '../saved-data/saved-paths.ts';
@@ -41,13 +43,19 @@ export async function openSaved(
   const parts = await loadParts(admitted);
   const { system } = parts;
   const isOtherSystem = maskSecrets(system.name) !== old.system;
+  const usual = isOtherSystem && whyWorldUnsupported(system, old.world) ? 'auto' : old.world;
+  const { world } = await chooseWorld(options.world ?? usual, system, options);
+  assertWorldSupported(system, world.name);
+  const distance = options.rtt ?? options.regions;
+  const geography = distance === undefined ? old.geography : parseGeography(options, world.name);
   const settings = listChosenSettings(old, system);
-  const plan = changeSettings({ ...admitted, settings }, system, options, drop);
+  const plan = changeSettings({ ...admitted, settings, geography }, system, options, drop);
   const changes = (options.set ?? []).filter((each) => {
     const [name, value] = parseSetting(each);
     const before = old.settings[name];
     return name in plan.settings && before !== value && !before?.includes(mask);
   });
+  if (!isDeepStrictEqual(geography, old.geography)) changes.push(`the distance ${distance}`);
   if (isOtherSystem) changes.unshift(system.name);
   const notes = changes.length > 0 ? [maskSecrets(`changed to ${changes.join(', ')}`)] : [];
   const hasFileChanged = !isOtherSystem && plan.systemFile?.sha256 !== system.file?.sha256;
@@ -55,9 +63,6 @@ export async function openSaved(
   if (!isFinished(saved))
     notes.push('the saved run was aborted; this verdict is only that of the replay');
 
-  const usual = isOtherSystem && whyWorldUnsupported(system, old.world) ? 'auto' : old.world;
-  const { world } = await chooseWorld(options.world ?? usual, system, options);
-  assertWorldSupported(system, world.name);
   const convert = (each: Plan): Plan => {
     const moved = moveToWorld(each, world.name, system, drop);
     return isOtherSystem ? moveToSystem(moved, system, drop) : moved;
@@ -81,16 +86,23 @@ function changeSettings(plan: Plan, system: System, options: ReplayChoices, drop
   });
   const merged = { ...plan, settings: Object.fromEntries([...kept, ...given]) };
   const unmasked = unmaskPlan(merged, system, ofUpgrade);
-  return { ...unmasked, settings: resolveSettings(system, Object.entries(unmasked.settings)) };
+  const scaled = getDistanceDefaults(system, plan);
+  const settings = resolveSettings(system, Object.entries(unmasked.settings), scaled);
+  return { ...unmasked, settings };
 }
 
-/** Leaves out the defaults of a replaced system, and those that follow another setting. */
+/** Leaves out the defaults of a replaced system, and those that follow another setting or the distance. */
 function listChosenSettings({ settings, ...plan }: Plan, system: System): Plan['settings'] {
   const isReplaced = plan.system !== system.name && plan.systemFile === undefined;
   const specs = isReplaced
     ? (systems[plan.system]?.settings ?? [])
     : system.settings.filter(({ default: it }) => typeof it !== 'string' && it.setting in settings);
+  const scaled = getDistanceDefaults(systems[plan.system] ?? system, {
+    geography: { rttMs: 0 },
+    ...plan,
+  });
   const isDefault = ([name, value]: [string, string]): boolean =>
+    value === scaled[name] ||
     specs.some((spec) => spec.name === name && value === defaultOf(spec, settings));
   return Object.fromEntries(Object.entries(settings).filter((each) => !isDefault(each)));
 }
