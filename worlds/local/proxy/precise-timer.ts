@@ -13,7 +13,7 @@ export function runAt(dueMs: number, act: () => void): () => void {
     imminent.add(entry);
     polling ??= setImmediate(poll);
   };
-  const coarseMs = Math.round(dueMs - performance.now() - timerErrorMs);
+  const coarseMs = Math.floor(dueMs - performance.now() - timerErrorMs);
   const timer = coarseMs > 0 ? setTimeout(startPolling, coarseMs) : undefined;
   if (timer === undefined) startPolling();
   return () => {
