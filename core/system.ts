@@ -416,6 +416,8 @@ export interface LoadClientOptions {
   readonly timeoutMs: number;
   readonly clock: Clock;
   readonly onEnd: OnEnd;
+  /** @internal Latencies differ by whole round trips, so no response may wait for another client's. */
+  readonly hasDistances?: boolean;
 }
 
 /** Sends one operation at a time. `invoke` never rejects: errors are outcomes. */

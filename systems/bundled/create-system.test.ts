@@ -2,6 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { type Settings, withDefaults } from '../../core/settings.ts';
 import type { NodeConfig } from '../../core/system.ts';
 import { bundledSystems as systems } from '../index.ts';
+import { type Socket, createServer } from 'node:net';
+import { realClock } from '../../api/real-clock.ts';
+import { eventually } from '../../core/testing/eventually.ts';
+import { listen } from '../../worlds/local/proxy/forwarder.ts';
+import { quorum } from './quorum.ts';
 
 describe('a bundled system', () => {
   it('starts the server of the same package with its full configuration', () => {
@@ -57,4 +62,19 @@ describe('a bundled system', () => {
   it('is registered under its name', () => {
     for (const [name, system] of Object.entries(systems)) expect(system.name).toBe(name);
   });
+});
+
+it('load clients have their own connections over a distance', async () => {
+  const sockets: Socket[] = [];
+  await using server = createServer((socket) => sockets.push(socket.resume()));
+  const target = { id: 'n1', addresses: { client: await listen(server) } };
+  const options = { settings: {}, timeoutMs: 60_000, clock: realClock, onEnd: () => undefined };
+  const clients = [1, 2].map(() =>
+    quorum.driver.createLoadClient!(target, { ...options, hasDistances: true })!,
+  );
+  for (const client of clients) client.read('k');
+  await eventually('two connections', () => sockets.length === 2);
+  for (const each of sockets) each.destroy();
+  for (const client of clients) client.close();
+  expect(sockets).toHaveLength(2);
 });

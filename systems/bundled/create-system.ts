@@ -31,7 +31,7 @@ import {
 } from './server-program.ts';
 import { administer } from '../resp/administer.ts';
 import { createRespClient } from '../resp/client.ts';
-import { createSharedRespClient } from '../resp/load-client.ts';
+import { createRespLoadClient, createSharedRespClient } from '../resp/load-client.ts';
 import { operationNames } from '../resp/operations.ts';
 import { transactionNames } from '../resp/transactions.ts';
 import { scaleDefaults } from './distance-defaults.ts';
@@ -67,10 +67,12 @@ export function createBundledSystem(options: BundledOptions): System {
           nextStallMs: createStallTimer(connection),
         });
       },
-      createLoadClient: (target, { settings: chosen, ...rest }) =>
-        chosen[sessionsSetting.name] === 'on' || isClientBug(chosen)
-          ? null
-          : createSharedRespClient(() => getAddress(target, 'client'), rest),
+      createLoadClient(target, { settings: chosen, hasDistances, ...rest }) {
+        if (chosen[sessionsSetting.name] === 'on' || isClientBug(chosen)) return null;
+        // A shared connection returns its responses in order.
+        const create = hasDistances === true ? createRespLoadClient : createSharedRespClient;
+        return create(() => getAddress(target, 'client'), rest);
+      },
       inspect: inspectNode,
       ...(store.isAdministrable ? { administer: administerNode } : {}),
     },

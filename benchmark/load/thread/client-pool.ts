@@ -129,6 +129,7 @@ function connect(state: PoolState, index: number, nodeIndex: number): LoadClient
     settings: job.settings,
     timeoutMs: job.timeoutMs,
     clock,
+    hasDistances: job.places !== undefined,
     onEnd: rttMs === 0 ? onEnd : onDistantEnd,
   });
 }
