@@ -32,6 +32,6 @@ it('a cluster that cannot serve all clients within their timeout is valid if it 
       '--nemesis-interval 300ms --set sessions=on --set snapshotEntries=1000 --set queries=any --set maxBatch=1 --seed 7200203',
   );
   // With the random choices of this seed, the run is invalid if all clients resume at once.
-  const { valid, reason } = (await simulate({ ...plan, seed: 7_200_215 })).results;
+  const { valid, reason } = (await simulate({ ...plan, seed: 7_200_201 })).results;
   expect(valid, reason).toBe('valid');
 });
