@@ -1,4 +1,4 @@
-import { globSync, readFileSync, readdirSync } from 'node:fs';
+import { globSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
@@ -62,7 +62,8 @@ export function defineJourneys(world: 'docker' | 'local'): void {
     const project = await createProject('reproduce');
     await project.run('npx --yes pnpm@10.20.0 add --save-dev "$TARBALL"');
     await project.run(`cp -RL '${failedJob.path}/store/latest' failed-run
-      rm -rf '${failedJob.path}' failed-run/report.html failed-run/charts`);
+      rm -rf failed-run/report.html failed-run/charts`);
+    rmSync(failedJob.path, { recursive: true });
     const [check, report, measure, shrink, confirm, ...others] = readGuideCommands();
     expect(others).toEqual([]);
     expect(await project.run(`${check}`, 1)).toContain('INVALID');
