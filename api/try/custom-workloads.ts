@@ -42,7 +42,11 @@ interface Attempt {
 async function tryWorkload(trial: Trial, node: Node, attempt: Attempt): Promise<Finding> {
   const { workload, isKilled } = attempt;
   const did = `${workload.name}: ${operations} operations, one after the other${isKilled ? ', and all nodes killed and started again half-way' : ''}`;
-  const common = { did, expected: 'responses that its model allows, from each kind of operation' };
+  const common = {
+    workload: workload.name,
+    did,
+    expected: 'responses that its model allows, from each kind of operation',
+  };
   const { events, failures } = await perform(trial, node, attempt);
   const succeeded = new Set(
     events.flatMap((event) => ('op' in event && event.phase === 'ok' ? [event.op] : [])),

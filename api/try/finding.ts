@@ -8,6 +8,8 @@ import { getLongResponse } from '../../systems/custom/raw-exchange.ts';
 export interface Finding {
   /** The action, such as `write 1, then read`. */
   readonly did: string;
+  /** The workload whose operations it tried on one node, if any. */
+  readonly workload?: string;
   /** The actual result. */
   readonly came: string;
   /** The expected result. */

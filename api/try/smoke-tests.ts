@@ -72,7 +72,7 @@ export function listTrialWorkloads(
     if (!isCustom && (!isNative || lookups.has(lookup))) continue;
     if (!isCustom) lookups.add(lookup);
     const hasFailed = findings.some(
-      ({ did, result }) => result === 'wrong' && did.startsWith(`${workload.name}: `),
+      (finding) => finding.result === 'wrong' && finding.workload === workload.name,
     );
     const isEventual = workload.guarantee?.(options).mayHoldLater !== undefined;
     const mayBeLate = isEventual && visibility.isRepeatable !== true;
@@ -105,7 +105,11 @@ async function tryWorkload(trial: Trial, workload: Workload): Promise<Finding> {
   const test = getSmokeTest(workload, planOptions(trial, workload));
   await using session = openSession(trial, workload);
   const problem = await runSmokeTest(test, session);
-  const common = { did: `${workload.name}: ${test.did}`, expected: 'the results of a single copy' };
+  const common = {
+    workload: workload.name,
+    did: `${workload.name}: ${test.did}`,
+    expected: 'the results of a single copy',
+  };
   if (problem === null) return { ...common, came: 'as expected', result: 'good' };
   const last = problem.exchanges.at(-1)?.outcome;
   // A client of functions records no exchange, so its error is the only evidence.
