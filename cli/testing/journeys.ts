@@ -90,6 +90,8 @@ export function defineJourneys(world: 'docker' | 'local'): void {
     expect(rounds.map(({ verdict }) => verdict.valid)).toEqual(Array(8).fill('valid'));
     const charts = globSync(join(project.path, 'store/latest/charts/*.png'));
     expect(charts).toContainEqual(expect.stringContaining('rate-over-time'));
+    const vectors = globSync(join(project.path, 'store/latest/charts/*.svg'));
+    expect(vectors).toHaveLength(charts.length);
     for (const chart of charts) expect(await inkInTitle(chart), chart).toBeGreaterThan(1000);
     expect(await openPage(project, 'store/latest/bench-report.html')).toMatch(/raft[^]*paxos/);
   });
