@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FaultCluster, FaultNode } from '../../core/fault-cluster.ts';
 import type { Fault, Nemesis } from '../../core/nemesis.ts';
-import { toPeer } from '../custom/nodes.ts';
 import type { Peer } from '../custom/peer.ts';
 
 /** A node that a fault can both connect to and control. */
@@ -49,12 +48,19 @@ export function defineProcedure({ name, summary, needsLeader, inject, heal }: Pr
 }
 
 function createContext({ targets }: Fault, { nodes }: FaultCluster): ProcedureContext {
-  const ids = nodes.map(({ id }) => id);
-  const members = nodes.map((node): Member => ({ ...toPeer(node.id, node.addresses, ids), node }));
+  const members = nodes.map(toMember);
   const target = members.find(({ id }) => targets.includes(id));
   if (target === undefined)
     throw new Error(`expected a node of the cluster, got ${targets.join()}`);
   return { target, others: members.filter((each) => each !== target) };
+}
+
+function toMember(node: FaultNode, index: number): Member {
+  const addresses = Object.entries(node.addresses);
+  const { host = '', port = 0 } = addresses[0]?.[1] ?? {};
+  const ports = Object.fromEntries(addresses.map(([name, each]) => [name, each.port]));
+  const address = `${host}:${port}`;
+  return { id: node.id, index, host, port, ports, address, url: `http://${address}`, node };
 }
 
 /** Pauses or resumes nodes, one after the other. */
