@@ -44,6 +44,9 @@ const carriageReturn = 13;
 const lineFeed = 10;
 const asterisk = 0x2a;
 const dollar = 0x24;
+const minus = 0x2d;
+const zero = 0x30;
+const maxDigits = 18;
 /** Enough for any allowed count, including its sign. */
 const maxHeaderBytes = 32;
 
@@ -112,10 +115,9 @@ function advance(state: ParserState): boolean {
 }
 
 function readHeader(state: ParserState): boolean {
-  const header = readLine(state, maxHeaderBytes, 'too big mbulk count string');
-  if (header === null) return false;
-  const count = parseInteger(header.slice(1));
-  if (count === null || count > state.limits.maxArguments) {
+  const count = readLine(state, maxHeaderBytes, 'too big mbulk count string', parseCount);
+  if (count === null) return false;
+  if (Number.isNaN(count) || count > state.limits.maxArguments) {
     throw new RequestSyntaxError('invalid multibulk length');
   }
   state.argumentsLeft = Math.max(0, count);
@@ -123,7 +125,7 @@ function readHeader(state: ParserState): boolean {
 }
 
 function readInline(state: ParserState): boolean {
-  const text = readLine(state, state.limits.maxInlineBytes, 'too big inline request');
+  const text = readLine(state, state.limits.maxInlineBytes, 'too big inline request', state.decode);
   if (text === null) return false;
   state.collected = splitInline(text, state.limits.maxArguments);
   return true;
@@ -132,11 +134,10 @@ function readInline(state: ParserState): boolean {
 function readBulkHeader(state: ParserState): boolean {
   const first = firstByte(state);
   if (first !== dollar) throw new RequestSyntaxError(`expected '$', got '${printable(first)}'`);
-  const header = readLine(state, maxHeaderBytes, 'too big bulk count string');
-  if (header === null) return false;
+  const size = readLine(state, maxHeaderBytes, 'too big bulk count string', parseCount);
+  if (size === null) return false;
   const { maxBulkBytes, maxRequestBytes } = state.limits;
-  const size = parseInteger(header.slice(1));
-  if (size === null || size < 0 || size > maxBulkBytes) {
+  if (Number.isNaN(size) || size < 0 || size > maxBulkBytes) {
     throw new RequestSyntaxError('invalid bulk length');
   }
   if (state.collectedBytes + size > maxRequestBytes) {
@@ -163,7 +164,12 @@ function readBulk(state: ParserState): boolean {
 }
 
 /** Reads a line. Never scans a byte twice or beyond the limit, however slowly the line arrives. */
-function readLine(state: ParserState, maxBytes: number, tooLong: string): string | null {
+function readLine<Line>(
+  state: ParserState,
+  maxBytes: number,
+  tooLong: string,
+  parse: (bytes: Uint8Array, start: number, end: number) => Line,
+): Line | null {
   const { bytes, start, end } = state.buffer;
   const limit = Math.min(end, start + maxBytes + 2);
   let at = start + state.searched;
@@ -174,18 +180,28 @@ function readLine(state: ParserState, maxBytes: number, tooLong: string): string
     return null;
   }
   const stop = at > start && bytes[at - 1] === carriageReturn ? at - 1 : at;
-  const text = state.decode(bytes, start, stop);
+  const line = parse(bytes, start, stop);
   state.buffer.consume(at + 1 - start);
   state.searched = 0;
-  return text;
+  return line;
 }
 
 function firstByte(state: ParserState): number {
   return state.buffer.bytes[state.buffer.start] ?? 0;
 }
 
-function parseInteger(text: string): number | null {
-  return /^-?\d{1,18}$/.test(text) ? Number(text) : null;
+/** Parses the integer after a header's type byte, without creating a string. Returns NaN if it is invalid. */
+function parseCount(bytes: Uint8Array, start: number, end: number): number {
+  const isNegative = bytes[start + 1] === minus;
+  const first = start + (isNegative ? 2 : 1);
+  if (first >= end || end - first > maxDigits) return NaN;
+  let count = 0;
+  for (let at = first; at < end; at++) {
+    const digit = (bytes[at] ?? 0) - zero;
+    if (digit < 0 || digit > 9) return NaN;
+    count = 10 * count + digit;
+  }
+  return isNegative ? -count : count;
 }
 
 function printable(byte: number): string {

@@ -96,10 +96,9 @@ function executeStep(machine: KvMachine, step: Step): Reply {
 function write(machine: KvMachine, command: Write | Transaction): Reply {
   if (command.op === 'txn') return executeTransaction(machine, command.steps);
   const { key } = command;
+  if (command.op === 'set') return put(machine, key, command.value) ? done : full;
   const current = machine.values.get(key);
   switch (command.op) {
-    case 'set':
-      return put(machine, key, command.value) ? done : full;
     case 'cas':
       if ((current ?? null) !== command.from) return mismatch;
       return put(machine, key, command.to) ? done : full;

@@ -66,7 +66,11 @@ export function reject(
 ): void {
   const { leader, counters } = context.state;
   counters.rejected += 1;
-  context.early.push({ kind: 'rejected', id, reason, ...(leader === undefined ? {} : { leader }) });
+  context.early.push(
+    leader === undefined
+      ? { kind: 'rejected', id, reason }
+      : { kind: 'rejected', id, reason, leader },
+  );
 }
 
 /** Completes an administrative request. */

@@ -40,7 +40,8 @@ function propose<Inner, Message>(
   context.state.numbers += 1;
   pending.stage = { kind: 'asked', name };
   const isTagged = pending.from.kind === 'node' && context.consensus.commitsElsewhere === true;
-  const command = isTagged ? { ...name, request, via: pending.from } : { ...name, request };
+  const { by, number } = name;
+  const command = isTagged ? { by, number, request, via: pending.from } : { by, number, request };
   stepConsensus(context, { kind: 'propose', id: pending.number, command });
 }
 

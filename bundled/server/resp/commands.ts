@@ -40,7 +40,8 @@ function planSingleCommand(
   argv: readonly string[],
   server: ServerInfo,
 ): CommandAction {
-  const [name = '', ...args] = argv;
+  const name = argv[0] ?? '';
+  const args = argv.slice(1);
   const spec = (server.takesInvocations === true ? invocationTable : table).get(name.toLowerCase());
   if (spec === undefined) {
     return { kind: 'reply', text: error('ERR', `unknown command '${sanitize(name)}'`) };
@@ -127,7 +128,7 @@ function withArity(count: number, run: Command): CommandSpec {
 function write(client: Client, request: Write, render: Render): CommandAction {
   const { session } = client;
   client.session = null;
-  return { kind: 'request', request: { ...request, ...session }, render };
+  return { kind: 'request', request: Object.assign(request, session), render };
 }
 
 /** `SESSION OPEN` returns a session id. `SESSION USE id sequence` applies it to the next write. */

@@ -109,6 +109,7 @@ function decodeLatin1(bytes: Uint8Array, start: number, end: number): string {
 /** Processes requests while any are available and the limits allow. */
 function serve(state: ConnectionState): void {
   const { socket } = state.options;
+  const nowMs = performance.now();
   try {
     while (state.open && hasRoom(state)) {
       if (state.held !== null) {
@@ -124,7 +125,7 @@ function serve(state: ConnectionState): void {
         else if (socket.isPaused()) socket.resume();
         return;
       }
-      state.lastProgressMs = performance.now();
+      state.lastProgressMs = nowMs;
       state.options.onCommand();
       handleCommand(state, argv);
     }
