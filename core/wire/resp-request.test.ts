@@ -86,6 +86,21 @@ describe('requests', () => {
     expect(() => parse(stream, [1])).toThrow(reason);
   });
 
+  it('have a length that is read as a regular expression and `Number` read it', () => {
+    const unit = fc.constantFrom('0', '1', '9', '-', '+', '/', ':', ' ', '0'.repeat(17));
+    fc.assert(
+      fc.property(fc.string({ unit, maxLength: 4 }), (text) => {
+        const size = /^-?\d{1,18}$/.test(text) ? Number(text) : NaN;
+        const header = `*1\r\n$${text}\r\n`;
+        if (size >= 0 && size <= limits.maxBulkBytes) {
+          const value = 'v'.repeat(size);
+          expect(parse(`${header}${value}\r\n`)).toEqual([[value]]);
+        } else expect(() => parse(header)).toThrow(RequestSyntaxError);
+      }),
+      { numRuns: 1000 },
+    );
+  });
+
   it('of random bytes are either parsed or rejected', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
