@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -60,6 +60,18 @@ describe('the operating system’s disk', () => {
     await file.append(Buffer.alloc(1 << 20, 'x'));
     await file.close();
     expect(await contentOf(disk, 'a')).toBe(content + 'x'.repeat(1 << 20));
+  });
+
+  it.each([
+    [0, 128 << 10],
+    [1 << 20, 512 << 10],
+    [3 << 20, 1 << 20],
+  ])('extends a file of %i bytes by %i', async (size, extension) => {
+    const file = await (await openOsDisk(root)).create('a');
+    await file.append(Buffer.alloc(size, 'x'));
+    await file.append(Buffer.from('y'));
+    expect(statSync(join(root, 'a')).size).toBe(size + extension);
+    await file.close();
   });
 
   it('recovers the log of a killed process', async () => {

@@ -64,9 +64,11 @@ async function* readFrom(path: string, fromOffset: number): AsyncIterable<Uint8A
 
 /**
  * Files are preallocated with zeros. A write that does not extend the file takes half the work and
- * half the time, because no metadata has to be made durable.
+ * half the time, because no metadata has to be made durable. Each extension is itself a synced write,
+ * so the step grows with the file.
  */
-const zeros = Buffer.alloc(128 << 10);
+const minExtensionBytes = 128 << 10;
+const zeros = Buffer.alloc(1 << 20);
 
 /** A larger write, such as a snapshot, always runs in the thread pool. */
 const maxBlockingBytes = 256 << 10;
@@ -92,9 +94,10 @@ async function wrapHandle(handle: FileHandle, policy: WritePolicy): Promise<Disk
     isDurable &&= O_DSYNC !== 0;
   };
   const preallocate = async (lengthBytes: number): Promise<void> => {
+    const extensionBytes = Math.min(zeros.length, Math.max(minExtensionBytes, Math.floor(end / 2)));
     // Preallocation does not pay off for large writes.
-    if (end + lengthBytes <= allocatedEnd || lengthBytes > zeros.length / 2) return;
-    const more = zeros.subarray(0, end + zeros.length - allocatedEnd);
+    if (end + lengthBytes <= allocatedEnd || lengthBytes > extensionBytes / 2) return;
+    const more = zeros.subarray(0, end + extensionBytes - allocatedEnd);
     await writeAll(more, allocatedEnd);
     allocatedEnd += more.length;
   };
