@@ -14,7 +14,7 @@ export class StoredLog {
   /** Replaces the entries from `index` on. */
   write(index: number, terms: readonly number[]): void {
     const at = index - this.#baseIndex - 1;
-    this.#terms.length = Math.max(0, Math.min(this.#terms.length, at));
+    if (at < this.#terms.length) this.#terms.length = Math.max(0, at);
     for (const term of at < 0 ? terms.slice(-at) : terms) this.#terms.push(term);
   }
 

@@ -90,7 +90,7 @@ export const logMatching: RaftInvariant = {
     return {
       check(node, { log }) {
         const before = seen.get(node) ?? [];
-        seen.set(node, before);
+        if (before.length === 0) seen.set(node, before);
         // A truncated entry may return as the same object, after other entries than before.
         if (before.length > lastIndexOf(log) + 1) before.length = lastIndexOf(log) + 1;
         // Entries are immutable, so everything before an entry that was already seen is unchanged.

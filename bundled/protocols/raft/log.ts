@@ -47,7 +47,7 @@ export function configurationAt({ configurations }: RaftLog, index: number): Con
 }
 
 function latest(configurations: readonly IndexedConfiguration[]): IndexedConfiguration {
-  const last = configurations.at(-1);
+  const last = configurations[configurations.length - 1];
   if (last === undefined) throw new Error('expected the log to know the configuration at its base');
   return last;
 }
@@ -65,12 +65,13 @@ export function lastTermOf(log: RaftLog): number {
 /** Returns the term of the entry at `index`, or undefined if it is absent or compacted. */
 export function termAt(log: RaftLog, index: number): number | undefined {
   if (index === log.baseIndex) return log.baseTerm;
-  return log.entries[index - log.baseIndex - 1]?.term;
+  return entryAt(log, index)?.term;
 }
 
 /** Returns the entry at a log index, or undefined if it is absent or compacted. */
 export function entryAt<Item>(log: LogSuffix<Item>, index: number): Item | undefined {
-  return log.entries[index - log.baseIndex - 1];
+  // V8 looks up a negative index as a property name, which makes every access here slow.
+  return index > log.baseIndex ? log.entries[index - log.baseIndex - 1] : undefined;
 }
 
 /** Truncates the log from `index` on, then appends the entries. */

@@ -143,7 +143,7 @@ function onAdminister(context: StepContext, id: number, request: Administration)
 /** Advances the durable index to cover the completed writes, except for entries truncated since. */
 export function onPersisted(disk: Omit<RaftState['disk'], 'hardNumber'>, number: number): void {
   disk.synced = Math.max(disk.synced, number);
-  for (let [first] = disk.pending; first !== undefined; [first] = disk.pending) {
+  for (let first = disk.pending[0]; first !== undefined; first = disk.pending[0]) {
     if (first.number > number) return;
     disk.durableIndex = Math.max(disk.durableIndex, first.lastIndex);
     disk.pending.shift();

@@ -21,6 +21,8 @@ export function addToOutbox<Inner>(
 
 /** Sends the buffered messages, bundled by recipient. */
 export function flushOutbox<Inner, Message>({ state, effects }: StepContext<Inner, Message>): void {
+  // Clearing a map allocates a new table, even if it is empty.
+  if (state.outbox.size === 0) return;
   for (const [to, messages] of state.outbox) {
     for (const bundle of splitIntoBundles(messages, sizeOf)) {
       const [first, second] = bundle;
