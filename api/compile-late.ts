@@ -42,3 +42,19 @@ export const smallCheckFlags: readonly string[] = [
   '--no-parallel-scavenge',
   '--semi-space-growth-factor=4',
 ];
+
+/**
+ * For a process whose threads simulate runs. Their time is spread over thousands of functions, which every thread
+ * compiles for itself, so less inlining saves more than it costs. Nothing outlives a run, so allocating in the old generation
+ * does not pay, and that generation is so small that V8 would collect it every few runs. The other
+ * cores are busy with other runs, and cannot help to collect.
+ */
+export const simulationFlags: readonly string[] = [
+  '--invocation-count-for-maglev=500',
+  '--invocation-count-for-turbofan=40000',
+  '--no-maglev-inlining',
+  '--max-inlined-bytecode-size-cumulative=400',
+  '--no-allocation-site-pretenuring',
+  '--heap-growing-percent=200',
+  '--no-parallel-scavenge',
+];

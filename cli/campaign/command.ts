@@ -1,3 +1,4 @@
+import { delayJitOptimization, simulationFlags } from '../../api/compile-late.ts';
 import { campaignOptions } from '../../campaign/options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { givenOptions, isSpecified } from '../shared/given-options.ts';
@@ -56,6 +57,7 @@ export default class Campaign extends BaseCommand {
       import('../shared/with-progress.ts'),
       import('./progress.ts'),
     ]);
+    delayJitOptimization(simulationFlags);
     await validateOutputPaths({ junit, markdown });
     const summary = await withProgress(
       {

@@ -1,3 +1,4 @@
+import { delayJitOptimization, simulationFlags } from '../../api/compile-late.ts';
 import type { WorkerStep } from '../../campaign/queue/worker.ts';
 import { workerOptions } from '../../campaign/queue/worker-options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
@@ -27,6 +28,7 @@ export default class Worker extends BaseCommand {
       import('../shared/with-progress.ts'),
       import('../../reports/format.ts'),
     ]);
+    delayJitOptimization(simulationFlags);
     const worked = await withProgress(
       {
         quiet: quiet || this.jsonEnabled(),
