@@ -13,6 +13,8 @@ export interface FaultNeeds {
   readonly linkFaults: boolean;
   /** Links that can be slow or lossy. Default: false. */
   readonly linkImpairments?: boolean;
+  /** @internal TCP must use Reno, because BBR stalls for seconds when the round trip grows. */
+  readonly hasDistances?: boolean;
   /** Links that are streams of bytes, which can be delivered in pieces. Default: false. */
   readonly needsStreams?: boolean;
   /** Clients can be cut off from nodes. Default: false. */

@@ -197,6 +197,7 @@ function createPodSpec(
     ports,
     reach: at.reach,
     helperImage: images.helper.reference,
+    hasDistances: options.hasDistances,
   };
 }
 

@@ -36,6 +36,7 @@ export interface PodSpec {
   readonly ports: readonly PortSpec[];
   readonly reach: Reach;
   readonly helperImage: string;
+  readonly hasDistances?: boolean | undefined;
 }
 
 /**
@@ -65,6 +66,7 @@ export async function startHolder({ docker, streams }: Engine, spec: PodSpec): P
     Labels: spec.labels,
     ExposedPorts: Object.fromEntries(published.map(({ port }) => [`${String(port)}/tcp`, {}])),
     HostConfig: {
+      ...(spec.hasDistances && { Sysctls: { 'net.ipv4.tcp_congestion_control': 'reno' } }),
       NetworkMode: spec.network,
       ...holderPrivileges,
       PortBindings: portBindings(spec),

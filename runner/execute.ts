@@ -381,7 +381,7 @@ function startCluster(
     seed: plan.seed,
     ...(plan.conditions === undefined ? {} : { conditions: plan.conditions }),
     ...collectFaultNeeds(planned),
-    ...(plan.geography && { linkFaults: true, linkImpairments: true }),
+    ...(plan.geography && { linkFaults: true, linkImpairments: true, hasDistances: true }),
     ...(hasOptionalProxies && { statements: true }),
     needsStreams: plan.faults.some(isStreamFault),
     ...(plan.upgrade && { upgrade: plan.upgrade }),

@@ -100,7 +100,7 @@ export async function measureRound(
       seed: context.seed,
       signal,
       ...collectFaultNeeds([fault?.nemesis]),
-      ...(cell.geography && { linkFaults: true, linkImpairments: true }),
+      ...(cell.geography && { linkFaults: true, linkImpairments: true, hasDistances: true }),
       needsStreams: fault !== null && isStreamFault(fault.planned),
     });
     const cluster = withAdministration(started, system, realClock);

@@ -112,6 +112,9 @@ export function restartUdpFlows(iptables: string, ports: readonly number[]): str
   return `{ ${iptables}-restore -w << 'END' || true\n*raw\n${rules.join('')}COMMIT\nEND\n}`;
 }
 
+/** A script that selects the one congestion control that every namespace may use. */
+export const useReno = 'echo reno > /proc/sys/net/ipv4/tcp_congestion_control';
+
 /** A new namespace inherits the host's settings, which may reject translated loopback packets. */
 const prepareKernel = [
   'echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet',

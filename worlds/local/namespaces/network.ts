@@ -17,6 +17,7 @@ import {
   buildHubScript,
   buildNodeScript,
   chooseSubnet,
+  useReno,
 } from './layout.ts';
 import { startPacketHold } from './packet-hold.ts';
 import { findNamespaceProblem } from './problems.ts';
@@ -52,6 +53,7 @@ export async function startNamespaces(
     [...subnet.addresses].map(async ([id, address]) => {
       const prefix = [...enterHub, tools.unshare, '--net'];
       const { pid, shell } = await hold(prefix, `the network namespace of ${id}`);
+      if (options.hasDistances === true) await shell.run(useReno);
       return { id, address, pid, shell, declared: mapDeclaredPorts(id, listens, onHost) };
     }),
   );
