@@ -1,5 +1,6 @@
 import { UsageError } from '../core/failure.ts';
 import { type FaultKind, faultKinds, resolveFault } from './faults.ts';
+import { addIdMark } from './positions.ts';
 
 /** One way to run a scenario. */
 export interface Case {
@@ -60,4 +61,13 @@ export function parsePin(pin: string): readonly Case[] {
     }
     return switches.length === 0 ? { faults } : { faults, switches };
   });
+}
+
+/** Adapts a pin of dtest 0.1.0, which did not recognize the case's ID in a binary parameter. */
+export function upgradePin({ faults, switches }: Case, labels: ReadonlySet<string>): Case {
+  const marked = switches?.map((each) => ({ ...each, before: addIdMark(each.before, labels) }));
+  return {
+    faults: faults.map((each) => ({ ...each, position: addIdMark(each.position, labels) })),
+    ...(marked && { switches: marked }),
+  };
 }

@@ -24,6 +24,15 @@ export function mentionsId(label: string): boolean {
   return label.endsWith(idMark);
 }
 
+/** Adds the mark of the ID to a pinned position, if the scenario's statements have that label only with it. */
+export function addIdMark(position: string, labels: ReadonlySet<string>): string {
+  const [, step = '', label = '', count = ''] =
+    /^(\d+ sends )?(.*?)(?: with rows)?( #\d+)?$/.exec(position) ?? [];
+  return labels.has(label + idMark) && !labels.has(label)
+    ? step + label + idMark + count
+    : position;
+}
+
 export class Positions {
   readonly #id: number;
   readonly #getRole: (node: string) => string;

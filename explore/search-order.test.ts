@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Statement } from '../core/statement.ts';
 import { Agenda } from './agenda.ts';
-import { type Switch, formatPin, parsePin } from './cases.ts';
+import { type Switch, formatPin, parsePin, upgradePin } from './cases.ts';
 import { Positions } from './positions.ts';
 import { Interleavings } from './queues.ts';
 import type { CaseRun } from './run-case.ts';
@@ -217,4 +217,14 @@ it('a pin that dtest did not print is refused', () => {
   expect(() => parsePin('conflict after web>db COMMIT')).toThrow(
     'expected a pin as a failure prints it',
   );
+});
+
+it.each([
+  ['reset after a>b PUT with rows #2', 'reset after a>b PUT for id #2'],
+  ['run 2 before 1 sends a>b PUT', 'run 2 before 1 sends a>b PUT for id'],
+  ['reset before a>b PUT for id', 'reset before a>b PUT for id'],
+  ['reset after a>b GET with rows', 'reset after a>b GET with rows'],
+])('runs the pin "%s" as "%s" if only PUT always has the ID', (old, expected) => {
+  const labels = new Set(['a>b PUT for id', 'a>b GET', 'a>b GET for id']);
+  expect(formatPin(...parsePin(old).map((each) => upgradePin(each, labels)))).toBe(expected);
 });

@@ -6,7 +6,7 @@ import { formatRoughDuration, plural } from '../reports/format.ts';
 import { formatDuration } from '../api/durations.ts';
 import { Agenda, type AgendaOptions } from './agenda.ts';
 import { describeBaseline } from './baseline.ts';
-import { type Case, formatPin, inOrder } from './cases.ts';
+import { type Case, formatPin, inOrder, upgradePin } from './cases.ts';
 import { baselineConditions, scenarioConditions } from './conditions.ts';
 import type { CaseRun } from './run-case.ts';
 import { Runner, type RunnerOptions } from './runner.ts';
@@ -126,7 +126,8 @@ export class Search {
     const outcomes = facts.hasWritten ? [] : facts.outcomes;
     if (decide(baselineConditions, { ...facts, outcomes }).valid !== 'valid') return;
     if (pins.length > 0) {
-      for (const pin of pins) if (!this.#runner.isBroken) await this.#try(pin);
+      const labels = new Set(baseline.sites.map(({ label }) => label));
+      for (const pin of pins) if (!this.#runner.isBroken) await this.#try(upgradePin(pin, labels));
     } else {
       this.#agenda.plan(baseline.sites, this.#runner.warmUpSites, baseline.concurrency);
       await this.#search();
