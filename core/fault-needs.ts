@@ -13,7 +13,7 @@ export interface FaultNeeds {
   readonly linkFaults: boolean;
   /** Links that can be slow or lossy. Default: false. */
   readonly linkImpairments?: boolean;
-  /** @internal TCP must use Reno, because BBR stalls for seconds when the round trip grows. */
+  /** @internal TCP uses Reno, whose window does not depend on the round trip before the delay. */
   readonly hasDistances?: boolean;
   /** Links that are streams of bytes, which can be delivered in pieces. Default: false. */
   readonly needsStreams?: boolean;
