@@ -47,9 +47,9 @@ function createFaultEvents(action: string, node: string, others: string): object
   return phases.map((phase) => ({ ...fault, phase }));
 }
 
-async function check(model: string, script: string) {
+async function check(model: string, script: string, edit = (events: HistoryEvent[]) => events) {
   const verdict = await linearizable(createBundledModel(model)).check(
-    historyOf(parseHistory(script)),
+    historyOf(edit(parseHistory(script))),
   );
   const { failures } = verdict.details as unknown as LinearizabilityEvidence;
   return { summary: verdict.summary, failures };
@@ -58,6 +58,26 @@ async function check(model: string, script: string) {
 const twoWrites = 'n1 write 1; n1 write 2';
 
 describe('the name of an anomaly', () => {
+  const comesBack = `${twoWrites}; n1 read 2; n1 read 1; n1 final 1`;
+
+  it('is not "lost write" if an overlapping write may have come last', async () => {
+    const { failures } = await check('register', comesBack, (events) =>
+      events
+        .toSpliced(1, 2, events[2]!, events[1]!)
+        .map((event, index) => ({ ...event, index, timeNs: index })),
+    );
+    expect(failures).toHaveLength(1);
+    expect(failures[0]?.summary).toContain('k: stale read or lost write');
+    expect((await check('register', comesBack)).summary).toContain('k: lost write');
+  });
+
+  it('is "duplicate" if the value of a write with a late response comes back', async () => {
+    const { failures } = await check('register', comesBack, (events) =>
+      events.with(1, { ...(events[1] as OpEvent), timedOutNs: 1 }),
+    );
+    expect(failures).toMatchObject([{ anomaly: 'duplicate' }]);
+  });
+
   it.each([
     ['stale read', 'the write is returned later', `${twoWrites}; n2 read 1; n1 read 2`],
     ['stale read', 'a cas builds on the write', `${twoWrites}; n2 read 1; n1 cas [2,3]`],

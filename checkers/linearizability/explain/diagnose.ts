@@ -109,12 +109,13 @@ function diagnoseUnwritten({ history, culprit, name, end }: Case, value: Json): 
 }
 
 /**
- * The value of an indeterminate write came back after it was overwritten. The history cannot tell a
- * retry that was not deduplicated from the loss of the newer write, nor from lag unless one node
+ * The value of an indeterminate or timed-out write came back after it was overwritten. The history
+ * cannot tell a retry that was not deduplicated from the loss of the newer write, nor from lag unless one node
  * returned the newer value and then the older.
  */
 function findRepeatedWrite({ culprit, previous, observed, name }: MissCase): Diagnosis | null {
-  if (previous?.operation.phase !== 'info') return null;
+  const hasTimedOut = previous?.record.complete?.timedOutNs !== undefined;
+  if (previous === undefined || (previous.operation.phase !== 'info' && !hasTimedOut)) return null;
   const seen = observed.flatMap(({ kind, operation }) => (kind === 'present' ? operation : []));
   if (seen.some(({ calledAt }) => calledAt > culprit.returnedAt)) return null;
   const precedesOnNode = ({ record, returnedAt, isRead }: KeyOperation): boolean =>
@@ -123,7 +124,7 @@ function findRepeatedWrite({ culprit, previous, observed, name }: MissCase): Dia
   return {
     anomaly: mayLag ? 'not linearizable' : 'duplicate',
     title: `${mayLag ? 'stale read, ' : ''}write applied twice, or a later one lost,`,
-    proof: `the indeterminate ${name(previous)} had already taken effect once`,
+    proof: `the ${hasTimedOut ? 'timed-out' : 'indeterminate'} ${name(previous)} had already taken effect once`,
     related: [{ operation: previous, note: 'its value came back after it was overwritten' }],
   };
 }
@@ -167,7 +168,7 @@ function findSplitBrain(miss: MissCase): Diagnosis | null {
  */
 function findLostWrite(miss: MissCase): Diagnosis | null {
   const { history, write, observed, name, end } = miss;
-  if (!hasSucceeded(write)) return null;
+  if (!hasSucceeded(write) || mayHaveBeenOverwritten(miss)) return null;
   const lastSeenAt = observed
     .filter(({ kind }) => kind === 'present')
     .reduce((last, { operation }) => Math.max(last, operation.returnedAt), write.returnedAt);
@@ -195,6 +196,13 @@ function findLostWrite(miss: MissCase): Diagnosis | null {
       { operation: diverged.operation, note: 'also misses the write' },
     ],
   };
+}
+
+/** If only reads put the write after an overlapping one, they may have been stale, and nothing lost. */
+function mayHaveBeenOverwritten({ write, previous, observed }: MissCase): boolean {
+  if (previous === undefined || previous.returnedAt < write.calledAt) return false;
+  const seen = observed.filter(({ kind, operation }) => kind === 'present' && operation !== write);
+  return write.operation.op !== 'cas' && seen.every(({ operation }) => operation.isRead);
 }
 
 /** The last read of the key, if the last read on each node missed the write or was not served. */
