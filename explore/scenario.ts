@@ -1,4 +1,3 @@
-import type { IncomingHttpHeaders } from 'node:http';
 import type { Json } from '../core/json.ts';
 import type { RoleEndpoint } from '../systems/custom/peer.ts';
 
@@ -82,7 +81,11 @@ export interface ScenarioResponse {
   /** 0 if there was no response. */
   readonly status: number;
   /** By name in lower case. */
-  readonly headers: Readonly<IncomingHttpHeaders>;
+  readonly headers: {
+    readonly [name: string]: string | string[] | undefined;
+    readonly location?: string | undefined;
+    readonly 'set-cookie'?: string[] | undefined;
+  };
   /** The parsed JSON, or else the text. Without a response, the error. */
   readonly body: Json;
 }
