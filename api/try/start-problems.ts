@@ -7,14 +7,22 @@ import { type Finding, toExchanges, unknownCause } from './finding.ts';
 import { describeMisplacedPorts } from './ports.ts';
 import { type Trial, readMissing } from './trial.ts';
 
+/** A world may combine the errors of several nodes, or add a warning to one. */
+export function findExitAtStart(error: unknown): ExitedAtStart | undefined {
+  if (error instanceof ExitedAtStart) return error;
+  if (error instanceof AggregateError) return error.errors.map(findExitAtStart).find(Boolean);
+  return error instanceof Error ? findExitAtStart(error.cause) : undefined;
+}
+
 /** Returns what the error with which the start of a cluster failed shows. */
 export function adviseOnStartError(error: unknown): string {
+  const exit = findExitAtStart(error);
   // A shell, or the wrapper of a network namespace, exits with 126 or 127 if it cannot start a program.
-  if (error instanceof ExitedAtStart && (error.exitCode === 126 || error.exitCode === 127))
+  if (exit?.exitCode === 126 || exit?.exitCode === 127)
     return 'the message says that a program could not be run: check that it is installed or built, and its path relative to `cwd`';
   if (/EADDRINUSE|address already in use/i.test(messageOf(error)))
     return 'the message says that a port is in use; dtest does not know by which process';
-  if (error instanceof ExitedAtStart)
+  if (exit !== undefined)
     return `the node's command ended, and dtest did not stop it; ${unknownCause}`;
   return unknownCause;
 }

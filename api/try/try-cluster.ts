@@ -1,6 +1,5 @@
 import { randomInt } from 'node:crypto';
 import type { Cluster, Node } from '../../core/cluster.ts';
-import { ExitedAtStart } from '../../core/incarnation.ts';
 import { summarizeLog } from '../../core/log-summary.ts';
 import { type NodeId, nodeIds } from '../../core/node-id.ts';
 import { listClientNodes } from '../../core/roles.ts';
@@ -27,7 +26,12 @@ import { listPortChanges, waitForDeclaredPorts } from './ports.ts';
 import { tryPropagation } from './propagation.ts';
 import { tryRestart } from './restart.ts';
 import { type TrialWorkload, listTrialWorkloads } from './smoke-tests.ts';
-import { adviseOnStartError, explainKeySearch, explainUnreadiness } from './start-problems.ts';
+import {
+  adviseOnStartError,
+  findExitAtStart,
+  explainKeySearch,
+  explainUnreadiness,
+} from './start-problems.ts';
 import { withdrawUnsafeProposals } from './stopped-cluster.ts';
 import { createRunId } from '../run/run-id.ts';
 import { type Trial, highKeys, readMissing, sortLeaderFirst } from './trial.ts';
@@ -85,7 +89,7 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
     signal?.throwIfAborted();
     const came = messageOf(error);
     const finding = { ...start, came, result: 'wrong', next: adviseOnStartError(error) } as const;
-    const hasExited = error instanceof ExitedAtStart;
+    const hasExited = findExitAtStart(error) !== undefined;
     const startProblem = { finding, isWritable: false, alternatives: hasExited ? reordered : [] };
     return { findings: [finding], logs: earlyLogs, startProblem };
   }
