@@ -188,7 +188,14 @@ describe.runIf(isPublished).concurrent('a database with published ports', () => 
     'valkey-cluster': 'valkey-server',
   };
 
-  it.for(Object.entries(runs))('%s is valid', async ([system, options], { skip }) => {
+  const { patroni, ...others } = runs;
+
+  // Its bootstrap has timeouts of three seconds, and its lock for that has no lease.
+  it('patroni is valid', { concurrent: false }, async () => {
+    await expectValidRun({ system: 'patroni', ...patroni });
+  });
+
+  it.for(Object.entries(others))('%s is valid', async ([system, options], { skip }) => {
     const program = programs[system];
     skip(program !== undefined && !isInstalled(program) && (await hasImage(debianReference)));
     await expectValidRun({ system, ...options });
