@@ -53,7 +53,7 @@ describe('quorum, as three processes,', () => {
   });
 
   it('rejects requests on an isolated node, and stays available on the others', async () => {
-    await using cluster = await started({ requestTimeoutMs: '300' });
+    await using cluster = await started();
     const [alone, ...others] = cluster.nodes;
     const cut = others.flatMap(({ id }) => [
       { from: id, to: alone!.id },
