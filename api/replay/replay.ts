@@ -78,8 +78,6 @@ export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
     const request = { plan, parts, world, store, keep: false, facts };
     const finished = await cleanAndRun(request, { signal, onProgress, onNote });
     runs.push(finished);
-    if (saved === undefined && finished.stats.durationMs >= plan.timeMs)
-      notes.push(`replay ${turn} ran out of time before it had sent every operation`);
     const isExact = turn === 1 && source.seeded && !isChanged && saved && isFinished(saved);
     if (!isExact) continue;
     const { isSame, note } = compareHistories(path, finished.path);
@@ -87,6 +85,12 @@ export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
     notes.push(note);
   }
   const result = { ...summarizeReplays(runs, notes), ...(before && { before }) };
+  const isCutShort = !saved && runs.some(({ stats }) => stats.durationMs >= source.plan.timeMs);
+  if (isCutShort && result.valid === 'valid') {
+    const reason =
+      'a replay ran out of time before it had sent every operation; replay a shorter part of the history';
+    return { ...result, valid: 'unknown', reason };
+  }
   if (!hadFailed || result.valid === 'invalid') return result;
   return qualifyAbsentFailure(result, source, hasDiverged);
 }
