@@ -4,8 +4,7 @@ import { pickCheckerFlags, parseCheckerFlags } from '../../api/options/option-va
 import { checkOptions, readingOptions } from '../../api/check/options.ts';
 import type { HistoryFileOptions } from '../../api/check/settings.ts';
 import { validateOptions } from '../../api/options/accept.ts';
-import type { Option } from '../../core/option.ts';
-import { describeFlag, flagsFor, junitFlag, markdownFlag, optionsAmong } from '../shared/flags.ts';
+import { flagsFor, junitFlag, markdownFlag, optionsAmong } from '../shared/flags.ts';
 
 /** The flags that select and configure checkers, for every command that checks history files. */
 const checkerFlags = {
@@ -29,18 +28,8 @@ const checkerFlags = {
   ...optionFlags(),
 };
 
-const repeatableFlags = {
-  map: createRepeatableFlag(checkOptions.map),
-  'map-value': createRepeatableFlag(checkOptions.mapValue),
-  'ignore-field': createRepeatableFlag(checkOptions.ignoreField),
-};
-
 /** The flags with which another command reads and checks a history file as `dtest check` does. */
-export const historyFileFlags = {
-  ...checkerFlags,
-  ...flagsFor(readingOptions),
-  ...repeatableFlags,
-};
+export const historyFileFlags = { ...checkerFlags, ...flagsFor(readingOptions) };
 
 /**
  * Extracts and validates the options for reading and checking a history file from parsed
@@ -63,7 +52,6 @@ const reportFlags = ['html', 'junit', 'markdown'];
 export const checkFlags = {
   ...checkerFlags,
   ...flagsFor(checkOptions),
-  ...repeatableFlags,
   'explain-input': Flags.boolean({
     exclusive: ['export', 'output', ...reportFlags],
     helpGroup: 'Input',
@@ -104,11 +92,6 @@ export const checkFlags = {
     description: 'Print one line per file, without evidence, notes or progress.',
   }),
 };
-
-/** Takes one value at a time, so that a file name can follow the flag. */
-function createRepeatableFlag(option: Option) {
-  return Flags.string({ ...describeFlag(option), multiple: true, multipleNonGreedy: true });
-}
 
 function optionFlags() {
   const options = Object.keys(checkerOptions).map(

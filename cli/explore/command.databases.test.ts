@@ -78,6 +78,11 @@ it('replay runs only the failed cases, each in its own scenario', async () => {
   expectSameFailures(await here.json('replay explore-tally'));
 });
 
+it('replay --set changes a setting of the exploration', async () => {
+  const { inputs } = await here.json<Exploration>('replay --set label=yours', explored.path);
+  expect(inputs?.settings).toEqual({ label: 'yours' });
+});
+
 it("replay of a copy loads only the project's own file, and asks about text settings", async () => {
   const copy = 'downloads/explore-tally/1';
   cpSync(explored.path, join(other.directory, copy), { recursive: true });

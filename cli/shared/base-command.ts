@@ -4,6 +4,7 @@ import { escapeJson, escapeOutput } from '../../reports/markup/terminal.ts';
 import { exitCodeAfterFailedWrite } from '../../core/exit-codes.ts';
 import { maskData, maskSecrets } from '../../core/secrets/mask.ts';
 import { wantsColor } from './color.ts';
+import { repeatListFlags } from './list-flags.ts';
 import type { CommandOutcome } from './outcome.ts';
 
 /**
@@ -12,6 +13,11 @@ import type { CommandOutcome } from './outcome.ts';
  */
 export abstract class BaseCommand extends Command {
   static override readonly enableJsonFlag = true;
+
+  protected override init(): Promise<unknown> {
+    this.argv = repeatListFlags(this.argv, { ...this.ctor.flags });
+    return super.init();
+  }
 
   override log(text = ''): void {
     super.log(escapeOutput(text, { keepColors: wantsColor() }));

@@ -49,26 +49,14 @@ export function optionsAmong(
   return Object.fromEntries(Object.entries(flags).filter(([name]) => names.has(name)));
 }
 
-/** Returns the help text, value name and group of an option's flag. */
-export function describeFlag(option: Option): {
-  readonly description: string;
-  readonly helpValue: string;
-  readonly helpGroup?: string;
-} {
-  const { description, group, valueName } = option;
+function flagFor(option: Option): Interfaces.FlagInput[string] {
+  const { description, group, valueName, char, aliases, excludes, hidden = false } = option;
   const values = option.kind === 'text' ? option.values : undefined;
   const needsList = values !== undefined && valueName !== undefined;
-  return {
+  const common = {
     description: needsList ? `${description} Values: ${values.join(', ')}.` : description,
     helpValue: valueName ?? values?.join('|') ?? 'N',
     ...(group === undefined ? {} : { helpGroup: group }),
-  };
-}
-
-function flagFor(option: Option): Interfaces.FlagInput[string] {
-  const { char, aliases, excludes, hidden = false } = option;
-  const common = {
-    ...describeFlag(option),
     hidden,
     ...(char === undefined ? {} : { char: char as 'a' }),
     ...(aliases === undefined ? {} : { aliases: [...aliases] }),
@@ -76,7 +64,7 @@ function flagFor(option: Option): Interfaces.FlagInput[string] {
   };
   switch (option.kind) {
     case 'text': {
-      const { values, valueAliases = {}, default: defaultValue } = option;
+      const { valueAliases = {}, default: defaultValue } = option;
       return Flags.string({
         ...common,
         ...(values === undefined ? {} : { options: [...values, ...Object.keys(valueAliases)] }),
@@ -102,6 +90,6 @@ function flagFor(option: Option): Interfaces.FlagInput[string] {
     case 'switch':
       return Flags.boolean({ ...common, default: false });
     case 'list':
-      return Flags.string({ ...common, multiple: true });
+      return Flags.string({ ...common, multiple: true, multipleNonGreedy: true });
   }
 }
