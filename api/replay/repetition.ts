@@ -1,8 +1,11 @@
 import type { Plan } from '../../core/run.ts';
 import { type RecordedRun, createExplicitPlan } from '../../runner/explicit-plan.ts';
-import { withFaults } from '../../runner/shrink/plan-parts.ts';
+import { getPlannedOperations, withFaults } from '../../runner/shrink/plan-parts.ts';
 import { UsageError } from '../../core/failure.ts';
 import type { SavedRun } from '../run/open-run.ts';
+
+/** An early stop cut the last faults short, and the next failover may be slower. */
+export const minSlackMs = 1500;
 
 /** Lists the operations and faults of a saved run in `plan`, which is its own or a changed one. */
 export function planRepetition(saved: SavedRun, plan: Plan): Plan {
@@ -18,7 +21,35 @@ export function planRepetition(saved: SavedRun, plan: Plan): Plan {
   if (saved.results?.valid !== 'invalid') return { ...explicit, ops };
   const endMs = ops > 0 && plan.stopsEarly ? (mainOperations.at(-1)?.atNs ?? 0) / 1e6 : Infinity;
   const faults = explicit.faults.filter(({ atMs }) => atMs < endMs);
-  return withFaults({ ...explicit, ops }, faults);
+  const repetition = withFaults({ ...explicit, ops }, faults);
+  const mayStop = (plan.stopsEarly ?? plan.failFast) && plan.world !== 'sim' && !plan.operations;
+  // A run that stops at a violation does not resume its workload.
+  const last = explicit.operations?.at(-1);
+  return mayStop && last && !last.stage ? addSlack(repetition, saved, last.atNs / 1e6) : repetition;
+}
+
+/**
+ * Doubles the period since a fault last began or was healed. Its operations slow down gradually,
+ * because a race with the fault needs the full rate.
+ */
+function addSlack(plan: Plan, { history }: SavedRun, endMs: number): Plan {
+  const change = [...history.events()].findLast(
+    ({ phase, timeNs }) => ['begin', 'heal'].includes(phase) && timeNs / 1e6 < endMs,
+  );
+  if (change === undefined) return plan;
+  const periodMs = endMs - change.timeNs / 1e6;
+  const slackMs = Math.max(periodMs, minSlackMs);
+  const getDelayMs = (atMs: number): number =>
+    Math.round(slackMs * Math.min(1, Math.max(0, 1 - (endMs - atMs) / periodMs)) ** 2);
+  const operations = getPlannedOperations(plan).map((operation) => ({
+    ...operation,
+    atNs: operation.atNs + 1e6 * getDelayMs(operation.atNs / 1e6),
+  }));
+  const faults = plan.faults.map((fault) => ({
+    ...fault,
+    durationMs: fault.durationMs + getDelayMs(fault.atMs + fault.durationMs),
+  }));
+  return { ...plan, operations, faults, timeMs: plan.timeMs + getDelayMs(endMs) };
 }
 
 /** Extracts the plan, the history and the actual end of the main phase from a saved run. */

@@ -93,7 +93,7 @@ describe('a replay with changes', () => {
 });
 
 describe('the replay of a history file', () => {
-  const { dtest, json, read, write } = createWorkspace({ hasReports: false });
+  const { directory, dtest, json, read, write } = createWorkspace({ hasReports: false });
   const format = (process: number, f: string, value: string): string =>
     `${process}\t:invoke\t:${f}\t${value}\n${process}\t:ok\t:${f}\t${value}\n`;
   const traffic = (first: number): string =>
@@ -127,6 +127,22 @@ describe('the replay of a history file', () => {
     const own = write('own.jsonl', read(path, 'history.jsonl'));
     expect(await json('replay -s paxos -w sim --seed 1', own)).toMatchObject({
       runs: [{ valid: 'valid', faults: [{ fault: 'partition', effective: 1 }] }],
+    });
+  });
+
+  it('is unknown if it runs out of time before its last operation', async () => {
+    // With the slow network of some seeds, one client needs more than the minute that it gets.
+    const rows = Array.from({ length: 2000 }, (_, at) => `0,put,1,${at},${2 * at},${2 * at + 1}`);
+    const fast = write('fast.csv', ['client,op,key,value,start_ms,end_ms', ...rows].join('\n'));
+    const options = { run: join(directory, fast), system: 'raft', world: 'sim', nodes: 3, store };
+    const replayed = await findSeed(
+      (seed) => replay({ ...options, seed }),
+      ({ runs }) => runs.some(({ stats, plan }) => stats.durationMs >= plan.timeMs),
+    );
+    expect(replayed).toMatchObject({
+      valid: 'unknown',
+      reason: expect.stringContaining('ran out of time') as string,
+      runs: [{ valid: 'valid' }],
     });
   });
 

@@ -9,6 +9,7 @@ import { draftFaults } from '../plan/choose-faults.ts';
 import type { ScheduledFault } from '../plan/fault-schedule.ts';
 import { targetsExactly } from '../plan/named-targets.ts';
 import { type Parts, getNemeses } from '../registry/parts.ts';
+import { minSlackMs } from '../replay/repetition.ts';
 
 /** The final restart is a fault like any other while the search removes faults. */
 type CandidateFault = PlannedFault & { readonly isFinal?: boolean };
@@ -23,8 +24,7 @@ export function createScheduledPlan(
   { system }: Parts,
 ): Plan {
   const { operations, stopsEarly, fullRestart, ...plan } = recorded.plan;
-  // An early stop cut the last faults short, and the next failover may be slower.
-  const slackMs = stopsEarly === true ? 1500 : 0;
+  const slackMs = stopsEarly === true ? minSlackMs : 0;
   const events = [...recorded.history.events()].filter(isFaultEvent);
   const faults = collectFaultSpans(events).map((span): CandidateFault => {
     const { begin, active = begin, heal = active } = span;
