@@ -37,6 +37,8 @@ export interface RunSearch {
   readonly budget: Budget;
   readonly work: ShrinkWork;
   readonly onAttempt: (pass: string, best: Plan) => void;
+  /** The search adds the directories for `ShrunkRun.otherFailures`. */
+  readonly otherFailures: Record<string, string>;
 }
 
 /** The smallest failing run that a search found. It is saved, but has no reports yet. */

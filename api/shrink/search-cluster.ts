@@ -16,7 +16,7 @@ const maxReplays = 10;
 
 /** Runs smaller plans on real clusters, and keeps one failing run of the best. Null if none fails. */
 export async function searchCluster(first: Plan, search: RunSearch): Promise<Reduction | null> {
-  const { saved, request, budget, onAttempt, work } = search;
+  const { saved, request, budget, onAttempt, work, otherFailures } = search;
   const paths: string[] = [];
   const rerun = createRerun(search, paths);
   let kept = saved.directory.path;
@@ -41,29 +41,38 @@ export async function searchCluster(first: Plan, search: RunSearch): Promise<Red
     }
     return { run, isMinimal, areFaultsNecessary, ...(recurrence.times > 0 && { recurrence }) };
   } finally {
-    for (const path of paths) if (path !== kept) await rm(path, { recursive: true, force: true });
+    const unneeded = new Set(paths).difference(new Set([kept, ...Object.values(otherFailures)]));
+    for (const path of unneeded) await rm(path, { recursive: true, force: true });
     if (paths.length > 0) await pointLatestAt(work.store, kept);
   }
 }
 
 /** Each run adds its directory to `paths`. */
-function createRerun({ saved, request, budget, work }: RunSearch, paths: string[]): Rerun<Run> {
+function createRerun(search: RunSearch, paths: string[]): Rerun<Run> {
+  const { saved, request, budget, work, otherFailures } = search;
   const { signal, onNote } = work;
+  const keepFirst = (kind: string, path: string, reason: string): void => {
+    otherFailures[kind] ??= path;
+    onNote?.(`a candidate ${reason}; the first of its kind is kept in ${otherFailures[kind]}`);
+  };
   return async (plan) => {
     budget.spend();
     try {
       const { run } = await recordRun({ ...request, plan }, { signal });
       paths.push(run.path);
-      if (signal?.aborted === true) return 'inconclusive';
-      if (getFailureSignature(run.results.verdict) === saved.signature) return { ...run, plan };
-      if (run.results.valid === 'valid') return 'passed';
-      onNote?.(`a candidate did not fail in the same way: ${run.results.reason}`);
+      const { verdict, valid, reason } = run.results;
+      const kind = getFailureSignature(verdict) ?? valid;
+      const isSame = kind === saved.signature;
+      if (signal?.aborted === true && (isSame || valid !== 'invalid')) return 'inconclusive';
+      if (isSame) return { ...run, plan };
+      if (valid === 'valid') return 'passed';
+      keepFirst(kind, run.path, `did not fail in the same way: ${reason}`);
     } catch (error) {
       // An existing cluster may still have a fault, and must get no further ones.
       const isFatal = signal?.aborted !== true && (paths.length === 0 || plan.world === 'there');
       if (isFatal || !(error instanceof BrokenOff)) throw error;
       paths.push(error.path);
-      onNote?.(`a candidate was aborted: ${messageOf(error.cause)}`);
+      if (!signal?.aborted) keepFirst('aborted', error.path, `aborted: ${messageOf(error.cause)}`);
     }
     return 'inconclusive';
   };

@@ -30,6 +30,8 @@ export interface ShrunkRun extends Omit<Reduction, 'run'> {
   readonly runs: number;
   /** The remaining faults, as a file for `--nemesis-file`. Only on a real cluster. */
   readonly schedulePath?: string;
+  /** The directory of the first candidate with each other signature, or that was `unknown` or `aborted`. */
+  readonly otherFailures?: Readonly<Record<string, string>>;
   readonly before: Plan;
   readonly after: Plan;
   /** The smallest run, saved as a separate run. */
@@ -60,14 +62,16 @@ export async function shrinkPlan(failed: FailedRun, work: ShrinkWork): Promise<S
     work.onProgress?.({ phase: 'shrinking', tried: budget.runs(), pass, smallest });
   };
   const request = { parts, world, store: work.store, keep: false };
-  const search = { saved, request, budget, work, onAttempt };
+  const otherFailures: Record<string, string> = {};
+  const search = { saved, request, budget, work, onAttempt, otherFailures };
   const reduction = await (isReal ? searchCluster(first, search) : searchSimulation(search));
   if (reduction === null) {
     const advice = isReal
       ? 'raise --budget, or leave out --rerun to shrink only the history'
       : `dtest or the system has changed since, so shrink it with the code that saved it, or try other seeds of: ${test.command}`;
+    const kept = Object.values(otherFailures).map((path) => `; another failure is kept in ${path}`);
     throw new UsageError(
-      `expected the run to fail again in the same way (${label}), but it did in 0 of ${plural(budget.runs(), 'run')}, which does not show a fix; ${advice}`,
+      `expected the run to fail again in the same way (${label}), but it did in 0 of ${plural(budget.runs(), 'run')}, which does not show a fix; ${advice}${kept.join('')}`,
     );
   }
 
@@ -78,10 +82,11 @@ export async function shrinkPlan(failed: FailedRun, work: ShrinkWork): Promise<S
   const before = maskPlan(isReal ? first : withFaultsEndingBy(first, saved), parts.system);
   const after = isReal ? run.plan : withFaultsEndingBy(run.plan, run.run);
   const shrunk: ShrunkRun = { kind: 'run', ...facts, runs: budget.runs(), before, after, run };
-  if (!isReal || found.plan.nemesisSchedule === undefined) return shrunk;
+  if (!isReal) return shrunk;
+  if (found.plan.nemesisSchedule === undefined) return { ...shrunk, otherFailures };
   const schedulePath = join(run.path, 'faults.json');
   await writeJson(schedulePath, JSON.parse(found.plan.nemesisSchedule));
-  return { ...shrunk, schedulePath };
+  return { ...shrunk, otherFailures, schedulePath };
 }
 
 /** The end of the main phase, which a violation brings forward, heals the faults that are active. */

@@ -26,6 +26,9 @@ function formatShrunkRun({ kind: _, before, after, run, ...shrunk }: ShrunkRun):
     ...(recurrence
       ? [`recurs  in ${recurrence.failures} of ${plural(recurrence.times, 'replay')}`]
       : []),
+    ...Object.entries(shrunk.otherFailures ?? {}).map(
+      ([kind, path]) => `kept    ${path}, which failed in another way: ${labelFailureKind(kind)}`,
+    ),
     '',
     formatChangesTable(before, after),
     '',

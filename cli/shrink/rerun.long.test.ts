@@ -1,6 +1,6 @@
 import { cpSync, readdirSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { beforeAll, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import type { ShrunkRun } from '../../api/shrink/shrink-plan.ts';
 import { shrink } from '../../index.ts';
 import { createWorkspace } from '../testing/workspace.ts';
@@ -23,6 +23,7 @@ it('saves one run with the necessary fault, its rate, and a schedule that fails 
   const {
     run,
     recurrence,
+    otherFailures = {},
     schedulePath = '',
   } = await json<ShrunkRun>('shrink --rerun --budget 7', failed);
   expect(recurrence).toEqual({ failures: 1, times: 1 });
@@ -32,7 +33,7 @@ it('saves one run with the necessary fault, its rate, and a schedule that fails 
   expect(JSON.parse(read(schedulePath))).toMatchObject([
     { fault: expect.stringMatching(/^kill/) as string },
   ]);
-  expect(readdirSync(dirname(failed))).toHaveLength(2);
+  expect(readdirSync(dirname(failed))).toHaveLength(2 + Object.keys(otherFailures).length);
   expect(realpathSync(join(store, 'latest'))).toBe(resolve(directory, run.path));
   expect((await json(command, '--nemesis-file', schedulePath)).valid).toBe('invalid');
 }, 240_000);
@@ -76,4 +77,53 @@ it('refuses a history file', async () => {
     write('calls.jsonl', read(failed, 'history.jsonl')),
   );
   expect([exitCode, stderr]).toEqual([254, expect.stringContaining('expected a saved run')]);
+});
+
+describe('a failure of a service with a secret setting', () => {
+  // One password makes reads wrong, and any other causes a violation in the log.
+  const server = `const values = new Map();
+let writes = 0;
+const isWrong = process.env.PASSWORD === 'Wq7-misreads';
+require('node:http').createServer(({ url }, response) => {
+  const [, key, value] = url.split('/');
+  if (value) values.set(key, Number(value) + (isWrong && ++writes > 10 ? 1e6 : 0));
+  if (!isWrong) console.log('diverged');
+  response.end(JSON.stringify({ value: values.get(key) ?? null }));
+}).listen(process.env.PORT, process.env.HOST);`;
+  const system = `import { defineSystem, http } from 'dtest';
+export default defineSystem({
+  name: 'vault',
+  command: 'node server.cjs',
+  port: 8080,
+  settings: { password: '' },
+  env: ({ host, port, settings }) => ({ HOST: host, PORT: port, PASSWORD: settings.password }),
+  client: http({ read: 'GET /{key} -> value', write: 'PUT /{key}/{value}' }),
+});`;
+  let path = '';
+  beforeAll(async () => {
+    write('server.cjs', server);
+    ({ path } = await json(
+      'run rw -w local -n 1 -c 1 --keys 2 -t 1s --rate 200 --nemesis none --log-violation diverged --set password=Wq7-misreads -s',
+      `./${write('vault.system.ts', system)}`,
+    ));
+  });
+
+  it('is shrunk only with the value from --set', async () => {
+    expect((await dtest('shrink --rerun', path)).stderr).toContain('the real value of password');
+    const { run } = await json<ShrunkRun>(
+      'shrink --rerun --budget 1 --set password=Wq7-misreads',
+      path,
+    );
+    expect(run.valid).toBe('invalid');
+    expect(read(run.path, 'test.json')).not.toContain('Wq7');
+  });
+
+  it('keeps a candidate that fails in another way, and says where', async () => {
+    const { stderr } = await dtest('shrink -q --rerun --budget 1 --set password=Wq7-logs', path);
+    const [, kept = stderr] = /kept in (\S+)/.exec(stderr) ?? [];
+    expect(JSON.parse(read(kept, 'results.json'))).toMatchObject({
+      valid: 'invalid',
+      reason: expect.stringContaining('diverged') as string,
+    });
+  });
 });
