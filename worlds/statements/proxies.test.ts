@@ -10,6 +10,7 @@ import type { Statement, StatementDecision, StatementProtocol } from '../../core
 import { eventually } from '../../core/testing/eventually.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { encodePacket } from './mysql/packets.ts';
+import { askIsolation } from './postgres/describe.ts';
 import { createProxySet } from './proxies.ts';
 import {
   type Turn,
@@ -19,7 +20,12 @@ import {
   toInt32,
   toMessage,
 } from './testing/conversations.ts';
-import { type ProxiedPair, openProxiedPair, recordInto } from './testing/proxied-pair.ts';
+import {
+  type ProxiedPair,
+  openProxiedPair,
+  recordEffects,
+  recordInto,
+} from './testing/proxied-pair.ts';
 
 const protocols = ['postgres', 'redis', 'http'] as const;
 
@@ -208,6 +214,35 @@ describe('an interceptor', () => {
     deliver({ kind: 'delay', delayMs: 1 });
     await expectPending('INCR a', 'before', 'open');
     expect(String(await caller.receive(5))).toBe('+OK\r\n');
+  });
+
+  it.each([
+    ['EVAL script 1 a', 'ERR user_script:2: boom', 'EVAL a*!'],
+    ['FCALL name 1 a', 'WRONGTYPE not a list', 'FCALL a*!'],
+    ['EVALSHA abc 1 a', 'NOSCRIPT No matching script', 'EVALSHA a'],
+    ['INCR a', 'WRONGTYPE not a number', 'INCR a'],
+  ])('learns whether %s may have written before the error %s', async (command, error, effect) => {
+    await using pair = await openProxiedPair('redis');
+    const lines: string[] = [];
+    pair.proxies.intercept(recordEffects(lines));
+    await play(pair, [toTurn(`${command}\r\n`, `-${error}\r\n`)]);
+    expect(lines).toEqual([effect]);
+  });
+
+  it('does not guess an isolation level that the server does not report', async () => {
+    await using pair = await openProxiedPair('postgres');
+    const ready = toMessage('Z', 'I');
+    const query = toMessage('Q', 'TABLE a\0');
+    await play(pair, [...postgresHandshake, toTurn('', toMessage('S', 'TimeZone\0UTC\0'))]);
+    pair.proxies.intercept({});
+    await pair.caller.send(query);
+    await pair.server.receive(askIsolation(() => undefined).request.length);
+    await pair.server.send(Buffer.concat([toMessage('E', 'C42704\0\0'), ready]));
+    expect(await pair.server.receive(query.length)).toEqual(query);
+    await play(pair, [toTurn('', ready)]);
+    expect(pair.proxies.listOpaqueConnections()).toMatchObject([
+      { reason: 'the server rejected SHOW transaction_isolation' },
+    ]);
   });
 
   it('waits for the replies to statements that were sent before it was set', async () => {

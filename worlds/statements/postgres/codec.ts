@@ -16,7 +16,6 @@ import { maxDecodedBytes } from '../text.ts';
 import {
   type PreparedStatements,
   askIsolation,
-  defaultIsolation,
   describeError,
   failover,
   findConflict,
@@ -107,7 +106,10 @@ export class PostgresCodec extends Codec {
     const canAnswer = this.#reportsSettings && this.transaction !== 'failed';
     if (this.#isolation !== null || !isReady || !canAnswer) return null;
     this.unanswered++;
-    return askIsolation((level) => (this.#isolation = level));
+    return askIsolation((level) => {
+      this.#isolation = level;
+      if (level === null) this.opaqueReason = 'the server rejected SHOW transaction_isolation';
+    });
   }
 
   scanRequest(data: Buffer, start: number): number {
@@ -280,7 +282,7 @@ export class PostgresCodec extends Codec {
     const queries = listQueries(request, this.#prepared);
     const description = this.#session.describeRequest(queries, this.transaction);
     const canFail = this.requestProgress === 'complete' && this.transaction !== 'failed';
-    const conflict = canFail && findConflict(this.#session, this.#isolation ?? defaultIsolation);
+    const conflict = canFail && findConflict(this.#session, this.#isolation);
     const failures = { before: { failover, ...conflict }, after: { failover } };
     return description && { ...description, failures };
   }

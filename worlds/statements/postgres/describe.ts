@@ -84,7 +84,7 @@ const raiseDeadlock =
   "DO $$BEGIN RAISE deadlock_detected USING MESSAGE = 'deadlock detected'; END$$";
 
 /** Follows https://www.postgresql.org/docs/current/mvcc-serialization-failure-handling.html. */
-export function findConflict(session: SqlSession, isolation: string): Failures {
+export function findConflict(session: SqlSession, isolation: string | null): Failures {
   const { commands } = session;
   const start = commands.findIndex(
     ({ shape }) => !/^(?:BEGIN|(?:START|SET) TRANSACTION)\b/.test(shape),
@@ -92,7 +92,7 @@ export function findConflict(session: SqlSession, isolation: string): Failures {
   const command = commands[start];
   if (command === undefined) return {};
   const opening = commands.slice(0, start).map(({ shape }) => shape);
-  const level = /.*ISOLATION LEVEL (\w+)/.exec(opening.join(' '))?.[1] ?? isolation.toUpperCase();
+  const level = /.*ISOLATION LEVEL (\w+)/.exec(opening.join(' '))?.[1] ?? isolation?.toUpperCase();
   const failWith = (...last: string[]): Failures => ({
     conflict: substitute([...opening, ...last]),
   });
@@ -104,7 +104,8 @@ export function findConflict(session: SqlSession, isolation: string): Failures {
   }
   if (!mayWait(command)) return {};
   const locksRows = command.verb !== 'LOCK' && !command.locks.includes(advisoryLock);
-  return failWith(locksRows && !level.startsWith('READ') ? raiseConflict : raiseDeadlock);
+  // A deadlock is possible at every level, including an unknown one.
+  return failWith(locksRows && level && !level.startsWith('READ') ? raiseConflict : raiseDeadlock);
 }
 
 /**
@@ -123,20 +124,18 @@ function substitute(commands: readonly string[]): Substitution {
  * Asks for the isolation level, which may come from the server, the database, the user or the session.
  * SHOW takes no snapshot, and with a name it leaves the caller's unnamed statement and portal intact.
  */
-export function askIsolation(onAnswer: (level: string) => void): Substitution {
+export function askIsolation(onAnswer: (level: string | null) => void): Substitution {
   const show = encodeCommand('SHOW transaction_isolation', 'dtest');
   const close = ['P', 'S'].map((kind) => encodeMessage('C', `${kind}dtest\0`));
   return {
     request: Buffer.concat([...show, ...close, encodeMessage('S')]),
     rewrite(reply) {
       const row = [...splitMessages(reply)].find(({ type }) => type === 'D');
-      onAnswer(row?.body.toString('utf8', 6) ?? defaultIsolation);
+      onAnswer(row?.body.toString('utf8', 6) ?? null);
       return keepMessages(reply, ['A', 'S']);
     },
   };
 }
-
-export const defaultIsolation = 'read committed';
 
 function encodeCommand(command: string, name: string): readonly Buffer[] {
   return [

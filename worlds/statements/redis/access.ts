@@ -29,9 +29,11 @@ export function findAccess(verb: string, words: readonly string[]): StatementAcc
 
 /** Whether the reply to a command that writes proves that it changed nothing. */
 export function provesNoChange(verb: string, text: string, reply: ReplySummary): boolean {
+  // Redis does not roll back a script that fails. With these errors, it has not started.
+  if (runsScript.test(verb)) return reply.error === 'NOSCRIPT' || reply.error === 'LOADING';
   if (reply.error !== undefined) return true;
   const returnsOldValue = verb === 'GETSET' || (verb === 'SET' && / GET\b/i.test(text));
-  if (runsScript.test(verb) || returnsOldValue) return false;
+  if (returnsOldValue) return false;
   const countsChanges = /^(?:[HM]?SETNX|H?DEL|UNLINK|SADD|[SZL]REM\w*|P?EXPIRE)$/.test(verb);
   return reply.rows === 0 || (countsChanges && reply.summary === '0');
 }
