@@ -25,8 +25,11 @@ describe('mutual exclusion', () => {
     const verdict = check(acquire(0, 3) + acquire(1, 4) + release(0) + release(1));
     expect(verdict.valid).toBe('invalid');
     expect(verdict.summary).toBe(
-      'process 0 (token 3) got the lock at event 1 and released it at event 4, but process 1 (token 4) got it at event 3 (two holders: 1)',
+      'process 1 got the lock at event 3, but process 0 had held it since event 1 (two holders: 1)',
     );
+    expect(verdict.details?.twoHolders).toMatchObject({
+      examples: [{ tokens: [3, 4], firstReleased: 4 }],
+    });
   });
 
   it.each<[string, string, LockOptions, string]>([

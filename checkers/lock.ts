@@ -30,6 +30,7 @@ import { type Reading, pairWithPriorMaximum } from './rising.ts';
 
 /** Operations that write to the protected resource. */
 const writeNames = ['write', 'guarded-write'];
+const knownNames = ['acquire', 'release', 'read', ...renewalNames, ...writeNames];
 
 export interface LockOptions {
   /**
@@ -80,13 +81,8 @@ export function lock(options: LockOptions = {}): Checker {
     check(history) {
       const operations = operationsOf(history);
       const problem =
-        describeUnsupportedOps(operations, [
-          'acquire',
-          'release',
-          'read',
-          ...renewalNames,
-          ...writeNames,
-        ]) ?? (hasTokens ? validateWrites(operations) : null);
+        describeUnsupportedOps(operations, knownNames) ??
+        (hasTokens ? validateWrites(operations) : null);
       if (problem !== null) return inconclusive('lock', problem);
       const analysis = createAnalysis(operations, reentrant);
       for (const own of groupByKey(operations).values()) {
@@ -115,17 +111,14 @@ export function lock(options: LockOptions = {}): Checker {
 }
 
 function createAnalysis(operations: readonly Operation[], reentrant: boolean): Analysis {
-  const tallies = {
+  return {
+    at: createEventTimeFormatter(operations),
+    reentrant,
     twoHolders: createTally(),
     tokenOrder: createTally(),
     staleWrites: createTally(),
     lostLocks: createTally(),
     perhaps: createTally(),
-  };
-  return {
-    at: createEventTimeFormatter(operations),
-    reentrant,
-    ...tallies,
     isInconclusive: false,
     acquired: 0,
     tokens: 0,
@@ -187,16 +180,12 @@ function checkHolds(analysis: Analysis, holds: readonly Hold[]): void {
 }
 
 function describeOverlap({ at }: Analysis, first: Hold, second: Hold): Finding {
-  const one = first.acquired;
+  const { acquired: one, ended: end } = first;
   const other = second.acquired;
-  const end = first.ended;
-  const until =
-    end === null
-      ? 'and never released it'
-      : `and released it at ${at(end)}${end.process === one.process ? '' : ` through process ${end.process}`}`;
+  const held = isDefinitelyHeld(first, other) ? 'had held' : 'may have held';
   return {
     severity: (end ?? other).timeNs - other.timeNs,
-    message: `process ${one.process}${formatToken(one)} got the lock${formatKeySuffix(one)} at ${at(one)} ${until}, but process ${other.process}${formatToken(other)} got it at ${at(other)}`,
+    message: `process ${other.process} got the lock${formatKeySuffix(one)} at ${at(other)}, but process ${one.process} ${held} it since ${at(one)}`,
     events: [one, ...(end === null ? [] : [end]), other],
     evidence: {
       firstHolder: one.process,
@@ -204,12 +193,10 @@ function describeOverlap({ at }: Analysis, first: Hold, second: Hold): Finding {
       firstReleased: end?.index ?? null,
       secondHolder: other.process,
       secondAcquired: other.index,
+      tokens: [one, other].map(({ value }) => (decodeNumber(value) === null ? null : value)),
     },
   };
 }
-
-const formatToken = ({ value }: OpEvent): string =>
-  decodeNumber(value) === null ? '' : ` (token ${String(decodeNumber(value))})`;
 
 type Token = number | bigint;
 
@@ -265,9 +252,8 @@ function checkWrites(analysis: Analysis, operations: readonly Operation[]): void
     analysis.staleWrites.add({
       severity: Number(before.value) - Number(value),
       message:
-        `a write by process ${event.process} with token ${value}${formatKeySuffix(event)} was ` +
-        `accepted at ${at(event)}, but token ${before.value} of process ${before.event.process} ` +
-        `had been accepted at ${at(before.event)}`,
+        `process ${event.process} wrote with token ${value}${formatKeySuffix(event)} at ${at(event)}, ` +
+        `after process ${before.event.process} had written with token ${before.value} at ${at(before.event)}`,
       events: [before.event, event],
       evidence: {
         newer: encodeToken(before.value),

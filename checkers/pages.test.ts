@@ -33,6 +33,13 @@ async function outputOf(history: string, command: string): Promise<string> {
 }
 
 describe('docs/appendix/verdicts.md', () => {
+  it.each(examples)('has a headline of at most 30 words for $checker', ({ output }) => {
+    // Counts, and the levels that still hold, follow the sentence.
+    const [, sentence = ''] = /^\w+ \S+: (.*?)(?: \([^()]+: \d+\).*)?$/mu.exec(output) ?? [];
+    expect(sentence).not.toBe('');
+    expect(sentence.split(' ').length).toBeLessThanOrEqual(30);
+  });
+
   it.each(examples)(
     'shows the current output for the $checker example',
     async ({ history, command, output }) => {

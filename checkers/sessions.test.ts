@@ -47,9 +47,9 @@ it.each([
 });
 
 it('names the process, the values and the times', () => {
-  const { summary } = verdictOn(brief(both + read(2, 1) + read(2, 2) + read(2, 1)));
-  expect(summary).toContain('process 2 read 1, then read 2 at event 7');
-  expect(summary).toContain('process 2 read 2, then read 1 at event 9');
+  const { details } = verdictOn(brief(both + read(2, 1) + read(2, 2) + read(2, 1)));
+  expect(JSON.stringify(details)).toContain('process 2 read 1, then read 2 at event 7');
+  expect(JSON.stringify(details)).toContain('process 2 read 2, then read 1 at event 9');
 });
 
 const exchange = fc

@@ -28,7 +28,7 @@ export interface SessionsOptions {
 
 /** Default step budget. When it is exhausted, the verdict is `unknown`. */
 const defaultMaxSteps = 20_000_000;
-/** The summary names this many steps of a violation. */
+/** The evidence has this many steps of a violation. */
 const maxShownSteps = 8;
 
 /**
@@ -133,16 +133,13 @@ function describeViolation(
   const first = all.find(({ event }) => event !== null)?.event;
   const key = first == null ? '' : formatKeySuffix(first);
   const [smallest = []] = conflicts;
-  const blame =
-    smallest.length < 2
-      ? smallest.join('')
-      : `${smallest.slice(0, -1).join(', ')} or ${smallest.at(-1) ?? ''}`;
-  const broken = blame === '' ? '' : `; this breaks ${blame}`;
+  const broken = smallest.length === 0 ? '' : `, which breaks ${smallest.join(' or ')}`;
   return {
     severity: -all.length,
-    message: `no order of the writes${key} explains the reads: ${steps.map(({ words }) => words).join('; ')}${broken}`,
+    message: `no order of the writes${key} explains the reads${broken}`,
     events: all.slice(0, maxShownSteps).flatMap(({ event }) => event ?? []),
     evidence: {
+      proof: steps.map(({ words }) => words).join('; '),
       steps,
       stepsLeftOut: all.length - steps.length,
       conflicts: conflicts.map((conflict) => [...conflict]),

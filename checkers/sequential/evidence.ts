@@ -13,7 +13,7 @@ import { type OrderSearch, searchForOrder } from './search.ts';
 const maxShownOperations = 60;
 /** Steps of the search for the longest order. */
 const stepsForEvidence = 200_000;
-/** The summary names this many processes. */
+/** The proof names this many processes. */
 const maxNamedProcesses = 4;
 
 /**
@@ -27,20 +27,18 @@ export function buildSequentialCounterexample(
   all: readonly Operation[],
 ): LinearizabilityFailure {
   const isTimed = hasUsableTimes(all);
-  const at = createEventTimeFormatter(all);
   const program = buildProgram(model, parts);
   const search = searchForOrder(program, { lookAhead: false });
   search.run(stepsForEvidence);
   const stuck = findBlockedOperations(program, search);
   const shown = selectShown(program, stuck);
   const places = new Map(shown.map((operation, place) => [operation, place]));
-  const records = stuck.map((operation) => program.operations[operation]?.record);
-  const times = records.flatMap((record) => (record === undefined ? [] : [record]));
+  const times = stuck.map((operation) => operationOf(program, operation).record);
   return {
     key: parts.length === 1 ? (parts[0]?.key ?? null) : null,
     model: model.name,
     violation: 'has no place in any order that keeps the order of every process',
-    summary: summarize(program, search, { stuck, at }),
+    ...summarize(program, search, createEventTimeFormatter(all)),
     window: {
       fromNs: findMin(times.map(({ invoke }) => getEventTime(invoke, isTimed))),
       toNs: findMax(times.map(({ invoke, complete }) => getEventTime(complete ?? invoke, isTimed))),
@@ -69,11 +67,9 @@ export function findBlockedOperations(program: Program, search: OrderSearch): nu
 function summarize(
   program: Program,
   search: OrderSearch,
-  {
-    stuck,
-    at,
-  }: { readonly stuck: readonly number[]; readonly at: (event: Operation['invoke']) => string },
-): string {
+  at: (event: Operation['invoke']) => string,
+): { readonly summary: string; readonly proof: string } {
+  const stuck = findBlockedOperations(program, search);
   const states = new Map(
     search.longest().map(({ operation, state }) => [program.operations[operation]?.part, state]),
   );
@@ -86,14 +82,15 @@ function summarize(
       state === undefined
         ? program.model.describeState(program.model.init)
         : search.describe(state);
-    return `process ${record.invoke.process} cannot do ${program.model.describeOperation(asked)} (called at ${at(record.invoke)}) while ${where} is ${held}`;
+    return `process ${record.invoke.process} cannot do ${program.model.describeOperation(asked)} at ${at(record.invoke)} while ${where} is ${held}`;
   });
   const more =
     stuck.length > maxNamedProcesses
       ? `, and ${stuck.length - maxNamedProcesses} other processes are blocked too`
       : '';
   const length = search.longest().length;
-  return `no order of all operations keeps the order of every process: after ${length} of ${program.operations.length} operations, ${named.join('; ')}${more}`;
+  const proof = `no order of all operations keeps the order of every process: after ${length} of ${program.operations.length} operations, ${named.join('; ')}${more}`;
+  return { summary: `after the longest valid order, ${named[0]}`, proof };
 }
 
 /** Selects all operations if they are few, or else the blocked ones and their neighbors. */

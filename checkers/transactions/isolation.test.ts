@@ -41,7 +41,10 @@ it.each([
 ])('finds the strongest level of %s', (_name, text, strongest, words) => {
   const verdict = checkHistory(text);
   expect(verdict.details?.strongest).toBe(strongest);
-  expect(verdict.summary).toContain(words ?? 'causal holds');
+  const [cycle] = (verdict.details?.cycles ?? []) as { anomaly: string; summary: string }[];
+  const reasons = cycle === undefined ? '' : `${cycle.anomaly}: ${cycle.summary}`;
+  expect(`${verdict.summary}\n${reasons}`).toContain(words ?? 'causal holds');
+  expect(verdict.summary.split(' ').length, verdict.summary).toBeLessThanOrEqual(30);
   for (const level of weakLevels) {
     const holds =
       strongest !== null && weakLevels.indexOf(level) <= weakLevels.indexOf(strongest as WeakLevel);

@@ -63,25 +63,17 @@ interface CheckSettings {
   readonly maxSteps: number;
 }
 
-function* checkIsolation(
-  history: History,
-  { level, init, maxSteps }: CheckSettings,
-): Work<Verdict> {
-  const registers = yield* readRegisters(history, init);
+function* checkIsolation(history: History, settings: CheckSettings): Work<Verdict> {
+  const registers = yield* readRegisters(history, settings.init);
   if (registers.problem !== null) return inconclusive('isolation', registers.problem);
   const result = yield* checkWeakLevels(registers);
-  return buildVerdict(registers, result, { expectedLevel: level, maxSteps });
-}
-
-interface VerdictOptions {
-  readonly expectedLevel: WeakLevel;
-  readonly maxSteps: number;
+  return buildVerdict(registers, result, settings);
 }
 
 function buildVerdict(
   registers: Registers,
   { holds, violation }: WeakLevelResult,
-  { expectedLevel, maxSteps }: VerdictOptions,
+  { level: expectedLevel, maxSteps }: CheckSettings,
 ): Verdict {
   const { count, outcome: how } = registers.transactions;
   const committed = how.reduce((sum, each) => sum + (each === outcome.ok ? 1 : 0), 0);
@@ -100,10 +92,10 @@ function buildVerdict(
     transactions: { committed, all: count },
     ...evidence?.details,
   };
-  const strongest = holds === null ? 'none of these levels holds' : `${holds} holds`;
+  const strongest = holds === null ? '' : `; ${holds} holds`;
   const checker = 'isolation';
   if (reached < weakLevels.indexOf(expectedLevel)) {
-    const summary = `not ${violation?.level ?? expectedLevel}: ${evidence?.words ?? ''}; ${strongest}`;
+    const summary = `not ${violation?.level ?? expectedLevel}: ${evidence?.words ?? ''}${strongest}`;
     return { checker, valid: 'invalid', summary, details };
   }
   if (!registers.transactions.microKind.includes(micro.read)) {
@@ -114,7 +106,7 @@ function buildVerdict(
   return {
     checker,
     valid: 'valid',
-    summary: `${committed} transactions, ${strongest}${more}`,
+    summary: `${committed} transactions, ${holds} holds${more}`,
     details,
   };
 }
@@ -164,8 +156,11 @@ function explainCycles(
       return ordered ? { ...evidence, anomaly: anomalyOfLevel[level] } : evidence;
     });
   const [first] = cycles;
+  const details = { violated: level, cycles: cycles as unknown as JsonObject[] };
+  if (first === undefined) return { words: 'its order has a cycle', details };
+  const { anomaly, summary, transactions } = first;
   return {
-    words: first === undefined ? 'its order has a cycle' : `${first.anomaly}: ${first.summary}`,
-    details: { violated: level, cycles: cycles as unknown as JsonObject[] },
+    words: `${anomaly}: ${transactions.length} transactions form a cycle in which each must precede the next`,
+    details: { ...details, worstKind: anomaly, [anomaly]: { examples: [{ words: summary }] } },
   };
 }

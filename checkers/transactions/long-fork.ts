@@ -139,7 +139,7 @@ function buildVerdict(groupReads: readonly GroupRead[], at: (event: OpEvent) => 
         severity: 0,
         message:
           `process ${one.event.process} saw the write of ${second} but not that of ${first} at ${at(one.event)}, and ` +
-          `process ${other.event.process} saw the write of ${first} but not that of ${second} at ${at(other.event)}`,
+          `process ${other.event.process} saw the opposite at ${at(other.event)}`,
         events: [one.event, other.event].sort((a, b) => a.index - b.index),
         evidence: {
           reads: [one, other].map(({ event }) => truncateValue(event.value)),

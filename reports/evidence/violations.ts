@@ -16,6 +16,8 @@ export type Violation = {
   readonly field: string;
   readonly anomaly: string;
   readonly summary: string;
+  /** The reasoning that does not fit in the summary. */
+  readonly proof?: Json | undefined;
   /** Where and when it occurred, if the evidence says so itself. */
   readonly key?: string | null;
   readonly node?: string | null;
@@ -111,6 +113,7 @@ function fromFailure(failure: LinearizabilityFailure, checker: string): Violatio
     field: 'failures',
     anomaly: failure.anomaly ?? unnamed,
     summary,
+    proof: failure.proof,
     key,
     atNs: window.toNs,
     references: all.filter((each) => !dropped.has(each)),
@@ -152,6 +155,7 @@ function listFindings(details: JsonObject): Violation[] {
         field,
         anomaly: isString(details.anomaly) ? details.anomaly : (standardNames.get(field) ?? field),
         summary: words,
+        proof: example.proof,
         node: parseName(node),
         // A sum outside its bounds is not a value that anything wrote.
         value: least === undefined ? value : undefined,

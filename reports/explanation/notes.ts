@@ -70,7 +70,6 @@ function describeOtherFaults(
 function describeVerdict({ violation, examples, results, part }: Scene): string[] {
   const { details } = results.verdict.parts?.find(({ valid }) => valid === 'invalid') ?? part;
   const { guarantee, weakerGuarantee, invalidKeys } = { ...part.details, ...details };
-  const proof = violation.kind === 'failure' ? violation.failure.proof : undefined;
   const keys = examples
     .flatMap((each) =>
       each.kind === 'failure' ? `key ${shorten(String(each.failure.key), 40)}` : [],
@@ -78,7 +77,7 @@ function describeVerdict({ violation, examples, results, part }: Scene): string[
     .slice(0, maxOtherViolations);
   const named = keys.length > 1 ? `, including ${keys.join(', ')}` : '';
   return [
-    proof !== undefined && `Evidence: ${proof}.`,
+    isString(violation.proof) && `Evidence: ${violation.proof}.`,
     Number(invalidKeys) > 1 && `At least ${Number(invalidKeys)} keys have a violation${named}.`,
     isString(guarantee) && `Guarantee checked: ${guarantee}.`,
     isString(weakerGuarantee) && `A weaker guarantee allows this: ${weakerGuarantee}`,
