@@ -140,7 +140,7 @@ export type { NemesisContext, NemesisNode } from './systems/custom/faults/nemesi
 export type { DataFiles } from './core/real-node.ts';
 export type { MembershipHooks } from './systems/custom/faults/administration.ts';
 export type { ExploreOptions } from './explore/explore.ts';
-export type { Scenario } from './explore/scenario.ts';
+export type { RequestList, Scenario } from './explore/scenario.ts';
 export type { Exploration } from './reports/exploration/exploration.ts';
 export type { ReplayOptions, ReplayResult } from './api/replay/replay.ts';
 export type { ScheduledFault } from './api/plan/fault-schedule.ts';

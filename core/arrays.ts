@@ -15,3 +15,16 @@ export function findMin(values: readonly number[]): number {
 export function pushAll<Item>(target: Item[], items: Iterable<Item>): void {
   for (const item of items) target.push(item);
 }
+
+/** The difference of two multisets. Items with the same identity are equal. */
+export function subtract<Item>(
+  all: readonly Item[],
+  some: readonly Item[],
+  identify: (item: Item) => string,
+): Item[] {
+  const unmatched = Map.groupBy(
+    some.map((item) => identify(item)),
+    String,
+  );
+  return all.filter((item) => unmatched.get(identify(item))?.pop() === undefined);
+}

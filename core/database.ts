@@ -8,6 +8,8 @@ export interface Database {
   readonly protocol: 'postgres' | 'mysql' | 'redis';
   /** The node that dtest starts, or the address of a server that the user started. */
   readonly server: NodeId | Address;
+  /** Whether dtest may overwrite the data of a server that the user started. */
+  readonly isDisposable?: boolean | undefined;
   /** Returns the URL for a client that reaches the server at this address. */
   readonly formatUrl: (address: Address) => string;
   /** Returns how to install the server's program if this machine lacks it, or else null. */

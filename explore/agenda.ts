@@ -19,6 +19,8 @@ export interface AgendaOptions {
   readonly faults: readonly FaultKind[];
   readonly pairs: boolean;
   readonly preemptions: number;
+  /** Whether the concurrent requests are the same, so that it does not matter which goes first. */
+  readonly isSymmetric?: boolean;
 }
 
 /** What one or several essential cases cover. */
@@ -41,13 +43,14 @@ const maxAttempts = { required: 5, other: 2 };
 export class Agenda {
   /** Those that are not essential. */
   readonly interleavings: Interleavings;
+  /** Whether a request has ever sent a statement while another was interrupted. */
+  hasOverlap = false;
   readonly #options: AgendaOptions;
   readonly #essentials = new Map<Case, Essential>();
   readonly #footprints = new Footprints();
   /** The continuations of the serial orders, until all of those have shown what the requests do. */
   readonly #undecided: Interleaving[] = [];
   #faultCases: Case[] = [];
-  #hasOverlap = false;
 
   constructor(options: AgendaOptions) {
     this.#options = options;
@@ -101,7 +104,7 @@ export class Agenda {
   record(plan: Case, run: CaseRun): void {
     const { faults, pairs } = this.#options;
     const essential = this.#essentials.get(plan);
-    this.#hasOverlap ||= run.hasOverlap;
+    this.hasOverlap ||= run.hasOverlap;
     if (essential !== undefined) {
       essential.isReached = run.isReached;
       essential.attemptsLeft = run.isReached || run.problem ? 0 : essential.attemptsLeft - 1;
@@ -116,7 +119,7 @@ export class Agenda {
 
   /** Whether requests were interrupted at their conflicts, but no other ever ran meanwhile. */
   get isSerialized(): boolean {
-    return !this.#hasOverlap && this.measureCoverage().conflict.covered > 0;
+    return !this.hasOverlap && this.measureCoverage().conflict.covered > 0;
   }
 
   /** Lists the essential cases whose statement was not sent in any attempt. */
@@ -137,10 +140,11 @@ export class Agenda {
   }
 
   #continueOrder(run: CaseRun, alternatives: readonly Alternative[]): void {
-    this.#footprints.learn(run);
+    this.#footprints.learn(run, this.#options.isSymmetric);
     for (const each of alternatives) {
       const plan = { faults: [], switches: [...run.switches, each] };
       const goesFirst = !each.isPreemption && each.from.number === each.from.group;
+      if (goesFirst && run.switches.length === 0 && this.#options.isSymmetric === true) continue;
       if (goesFirst && run.switches.length === 0) this.#add(plan, { kind: 'order' });
       else if (!each.isPreemption || this.#options.preemptions > 0) this.#undecided.push(plan);
     }

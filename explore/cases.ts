@@ -9,6 +9,8 @@ export interface Case {
   readonly switches?: readonly Switch[];
   /** The labels of statements in an order that has occurred. The run finds the switches that repeat it. */
   readonly observed?: readonly string[];
+  /** In a pin for a list of requests, the two that race or the one that gets faults. */
+  readonly requests?: readonly string[];
 }
 
 export interface PlacedFault {
@@ -41,8 +43,9 @@ export function formatPin(...cases: readonly Case[]): string {
 
 /** The inverse of `formatPin`. Throws `UsageError` for any other text. */
 export function parsePin(pin: string): readonly Case[] {
-  return pin.split('; ').map((text): Case => {
-    if (text === inOrderPin) return inOrder;
+  return pin.split('; ').map((written): Case => {
+    const { rest: text, ...named } = splitRequests(written);
+    if (text === inOrderPin) return { ...inOrder, ...named };
     const faults: PlacedFault[] = [];
     const switches: Switch[] = [];
     for (const part of text.split(' + ')) {
@@ -59,8 +62,18 @@ export function parsePin(pin: string): readonly Case[] {
         );
       }
     }
-    return switches.length === 0 ? { faults } : { faults, switches };
+    return switches.length === 0 ? { ...named, faults } : { ...named, faults, switches };
   });
+}
+
+/** Returns a text such as `[order, cancel] stock`. */
+export function prefixRequests(requests: readonly string[], text: string): string {
+  return `[${requests.join(', ')}] ${text}`;
+}
+
+export function splitRequests(text: string): Pick<Case, 'requests'> & { readonly rest: string } {
+  const [, names, rest = text] = /^\[(.+?)\] (.+)$/.exec(text) ?? [];
+  return names === undefined ? { rest } : { requests: names.split(', '), rest };
 }
 
 /** Adapts a pin of dtest 0.1.0, which did not recognize the case's ID in a binary parameter. */

@@ -54,26 +54,38 @@ export const baselineConditions: readonly Condition<BaselineFacts>[] = [
   ),
 ];
 
-/** In order of precedence for the headline. */
-export const scenarioConditions: readonly Condition<ScenarioFacts>[] = [
-  requireEvidence('search-finished', (facts) => {
+export type SearchFacts = Pick<
+  ScenarioFacts,
+  'cases' | 'failures' | 'isInterrupted' | 'harnessError'
+>;
+
+export const searchFinished: Condition<SearchFacts> = requireEvidence(
+  'search-finished',
+  (facts) => {
     if (facts.isInterrupted) return [`interrupted after ${formatCases(facts)}`];
     return facts.harnessError === undefined ? [] : [`aborted: ${facts.harnessError}`];
-  }),
-  {
-    id: 'no-case-failed',
-    assess(facts) {
-      const proven = facts.failures.find(({ doubt }) => doubt === undefined);
-      const { pin, message } = proven ?? facts.failures[0] ?? {};
-      if (message === undefined) return met;
-      const total = formatCases(facts);
-      if (proven) return violated(`${countCases(facts, 'failed')} of ${total}: ${message}`);
-      if (pin === '') return notEstablished(`the scenario fails without faults: ${message}`);
-      return notEstablished(
-        `${countCases(facts, 'inconclusive')} of ${total} inconclusive: ${message}`,
-      );
-    },
   },
+);
+
+export const noCaseFailed: Condition<SearchFacts> = {
+  id: 'no-case-failed',
+  assess(facts) {
+    const proven = facts.failures.find(({ doubt }) => doubt === undefined);
+    const { pin, message } = proven ?? facts.failures[0] ?? {};
+    if (message === undefined) return met;
+    const total = formatCases(facts);
+    if (proven) return violated(`${countCases(facts, 'failed')} of ${total}: ${message}`);
+    if (pin === '') return notEstablished(`the scenario fails without faults: ${message}`);
+    return notEstablished(
+      `${countCases(facts, 'inconclusive')} of ${total} inconclusive: ${message}`,
+    );
+  },
+};
+
+/** In order of precedence for the headline. */
+export const scenarioConditions: readonly Condition<ScenarioFacts>[] = [
+  searchFinished,
+  noCaseFailed,
   { id: 'no-node-crashed', assess: ({ crash }) => (crash ? violated(crash.message) : met) },
   {
     id: 'logs-show-no-bug',
@@ -116,6 +128,6 @@ export const scenarioConditions: readonly Condition<ScenarioFacts>[] = [
   requireEvidence('logs-were-read', ({ logs }) => logs.gaps),
 ];
 
-function formatCases({ cases }: ScenarioFacts): string {
+function formatCases({ cases }: SearchFacts): string {
   return plural(cases.length, 'case');
 }

@@ -12,10 +12,13 @@ export class Footprints {
   /** By request, and then by a name that is the same in every case. */
   readonly #statements = new Map<number, Map<string, Statement>>();
 
-  learn({ sites, id, concurrency }: Pick<CaseRun, 'sites' | 'id' | 'concurrency'>): void {
+  learn(
+    { sites, id, concurrency }: Pick<CaseRun, 'sites' | 'id' | 'concurrency'>,
+    isSymmetric = false,
+  ): void {
     const sent = sites.filter((site) => site.request?.isConcurrent && site.moment === 'before');
     for (const [number = 0, own] of Map.groupBy(sent, ({ request }) => request?.number)) {
-      const known = this.#statements.get(number) ?? new Map<string, Statement>();
+      const known = this.#statements.get(isSymmetric ? 1 : number) ?? new Map<string, Statement>();
       this.#statements.set(number, known);
       for (const [at, { statement, label }] of own.entries()) {
         const { caller, text, parameters } = statement;
@@ -50,7 +53,7 @@ export function listObservedOrder({ sites }: CaseRun): readonly string[] {
 }
 
 /** Removes what differs between cases: the IDs in keys, and which node of a role is called. */
-function generalize(statement: Statement): Statement {
+export function generalize(statement: Statement): Statement {
   const { access, protocol } = statement;
   if (protocol === 'http') return { ...statement, callee: protocol };
   if (protocol !== 'redis') return statement;

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findDatabaseAddress } from '../core/database.ts';
 import type { Exploration, ScenarioResult } from '../reports/exploration/exploration.ts';
 import {
   type DefinedSystem,
@@ -12,11 +11,10 @@ import {
 } from '../systems/custom/definition.ts';
 import { openRedis } from '../systems/databases/redis-connection.ts';
 import { postgres, redis } from '../systems/databases/roles.ts';
-import { startOnStage } from '../worlds/local/testing/heartbeats.ts';
-import { findSystem } from '../api/registry/find-system.ts';
 import { type ExploreOptions, explore } from './explore.ts';
 import type { Scenario } from './scenario.ts';
 import { defineShop, defineShopRole, schema } from './testing/shop-system.ts';
+import { startServer } from './testing/ticket-system.ts';
 
 const store = mkdtempSync(join(tmpdir(), 'dtest-explore-'));
 const resources = new AsyncDisposableStack();
@@ -26,13 +24,7 @@ let db: RoleDefinition;
 beforeAll(async () => {
   const setup = join(store, 'schema.sql');
   writeFileSync(setup, schema);
-  const system = await findSystem(
-    defineSystem({ name: 'server', roles: { db: postgres({ setup }) } }),
-  );
-  const { nodes } = resources.use(await startOnStage({ system, nodes: ['n1'], linkFaults: false }));
-  for (const each of system.launch.databases ?? []) {
-    db = postgres({ url: each.formatUrl(findDatabaseAddress(each, nodes)) });
-  }
+  db = postgres({ url: await startServer(postgres({ setup }), resources) });
 });
 
 afterAll(async () => {
@@ -292,6 +284,31 @@ describe('a library in the process of the test', () => {
       timeout: '5s',
     });
     expect(failures).toMatchObject([{ kind: 'hang', pin }]);
+  });
+
+  it('loses the reply of a blocking pop that was sent before the explored part', async () => {
+    const pass: Scenario<'db'> = async ({ db, id, prepare, eventually }) => {
+      let waiting: Promise<unknown> | undefined;
+      const block = async () => {
+        const connection = await openRedis(db);
+        waiting = connection
+          .ask('BLPOP', 'jobs', 0)
+          .catch(() => null)
+          .finally(() => connection.close());
+        await eventually(async () =>
+          expect(await db.command('INFO')).toContain('blocked_clients:1'),
+        );
+      };
+      await prepare(block);
+      const producer = await openRedis(db);
+      await producer.ask('RPUSH', 'jobs', id).finally(() => producer.close());
+      expect(await waiting).toEqual(['jobs', `${id}`]);
+    };
+    const pin = 'reset after test>db BLPOP jobs with rows';
+    const { cases } = await run(defineSystem({ name: 'jobs', roles: { db: redis() } }), pass, {
+      pin,
+    });
+    expect(cases).toMatchObject([{ pin, result: 'failed' }]);
   });
 
   it('needs a pair of faults to exhaust one retry on Redis, and its secrets are masked', async () => {

@@ -30,11 +30,16 @@ import { chooseWorld } from '../api/worlds/worlds.ts';
 import { type Case, parsePin } from './cases.ts';
 import { toolNames } from './context.ts';
 import { selectFaults } from './faults.ts';
+import { IdleBehavior } from './idle-behavior.ts';
 import { createPinFormat, recordInputs } from './inputs.ts';
 import { type ExploreFlags, exploreOptions } from './options.ts';
 import { makePathsRelative, saveExploration } from './save.ts';
-import type { Scenario } from './scenario.ts';
+import { type ListOptions, exploreList } from './requests/explore-list.ts';
+import { assertRequestList } from './requests/validate.ts';
+import { Runner } from './runner.ts';
+import type { RequestList, Scenario } from './scenario.ts';
 import { Search, type SearchOptions } from './search.ts';
+import { assertRestorable } from './snapshot/snapshot.ts';
 import { Testbed } from './testbed.ts';
 
 /** The options of `explore`: the flags of `dtest explore` in camel case, and progress callbacks. */
@@ -42,18 +47,17 @@ export interface ExploreOptions extends ExploreFlags, ProgressOptions<string> {}
 
 /**
  * Starts a system, and runs a scenario once without faults, then with each fault at each statement
- * and with interleavings of its concurrent requests. Unless the verdict is valid, it rejects with an
+ * and with interleavings of its concurrent requests. The scenario is a function with assertions, or
+ * a list of requests. Unless the verdict is valid, it rejects with an
  * error that shows the failure and has the `Exploration` as `exploration`.
  */
-export async function explore<Role extends string = string>(
+export async function explore<Role extends string = string, Fixture = undefined>(
   system: string | DefinedSystem<Role>,
-  scenario: Scenario<NoInfer<Role>>,
+  scenario: Scenario<NoInfer<Role>> | RequestList<NoInfer<Role>, Fixture>,
   options: ExploreOptions = {},
 ): Promise<Exploration> {
-  if (typeof scenario !== 'function') {
-    throw new UsageError('expected explore(system, scenario), where the scenario is a function');
-  }
-  const scenarios = { [scenario.name || 'scenario']: scenario as Scenario };
+  const name = typeof scenario === 'function' ? scenario.name || 'scenario' : 'requests';
+  const scenarios = { [name]: scenario as Scenario | RequestList };
   const exploration = await exploreScenarios(system, scenarios, options).catch((error: unknown) => {
     maskError(error);
     throw error;
@@ -80,7 +84,7 @@ interface ScenarioSource {
 /** Explores scenarios one after the other on one cluster, and saves the result. */
 export async function exploreScenarios(
   given: string | DefinedSystem,
-  scenarios: Readonly<Record<string, Scenario>>,
+  scenarios: Readonly<Record<string, Scenario | RequestList>>,
   all: ExploreOptions & ScenarioSource,
 ): Promise<Exploration> {
   const { file, pinsByScenario, warnings = [], signal, onProgress, onNote, ...flags } = all;
@@ -89,6 +93,11 @@ export async function exploreScenarios(
   const limits = { ...parseLimits(options), pinsByScenario };
   const system = await findSystem(given);
   assertExplorable(system);
+  for (const [name, scenario] of Object.entries(scenarios)) {
+    if (typeof scenario === 'function') continue;
+    assertRequestList(name, scenario);
+    assertRestorable(system.launch.databases);
+  }
   const settings = resolveSettings(system, (options.set ?? []).map(parseSetting));
   const topology = { nodes: getDefaultNodes(system), roles: system.traits?.roles ?? [] };
   assertValidSettings(system, settings, topology.nodes);
@@ -158,7 +167,7 @@ export async function exploreScenarios(
 }
 
 async function searchAll(
-  scenarios: Readonly<Record<string, Scenario>>,
+  scenarios: Readonly<Record<string, Scenario | RequestList>>,
   options: Limits & ScenarioSource & Pick<SearchOptions, 'testbed' | 'signal'>,
   onProgress: ExploreOptions['onProgress'],
 ): Promise<readonly ScenarioResult[]> {
@@ -168,8 +177,11 @@ async function searchAll(
   for (const [name, scenario] of Object.entries(scenarios)) {
     const report = (message: string): void => onProgress?.(`${name} · ${message}`);
     const pins = options.pinsByScenario?.get(name) ?? options.pins;
-    const search = new Search({ ...options, pins, name, scenario, nextId, onProgress: report });
-    const ended = await search.run();
+    const idle = new IdleBehavior(options.testbed);
+    const own = { ...options, pins, name, nextId, idle, uncaught: [], onProgress: report };
+    const ended = await (typeof scenario === 'function'
+      ? new Search(own, new Runner({ ...own, scenario })).run()
+      : exploreList(scenario, own));
     results.push(ended.result);
     if ('error' in ended && !results.some(hasFailure)) throw ended.error;
   }
@@ -182,8 +194,8 @@ function hasFailure({ valid, failures }: ScenarioResult): boolean {
 }
 
 type Limits = Omit<
-  SearchOptions,
-  'name' | 'scenario' | 'testbed' | 'nextId' | 'signal' | 'onProgress'
+  ListOptions,
+  'name' | 'idle' | 'uncaught' | 'testbed' | 'nextId' | 'signal' | 'onProgress'
 >;
 
 function parseLimits(options: ReturnType<typeof validateOptions<typeof exploreOptions>>): Limits {
@@ -194,6 +206,9 @@ function parseLimits(options: ReturnType<typeof validateOptions<typeof exploreOp
       preemptions,
       maxFailures,
       faults: selectFaults(options.faults),
+      basicFaults: selectFaults(
+        options.faults.map((name) => (name === 'default' ? 'reset' : name)),
+      ),
       pins: (options.pin ?? []).flatMap(parsePin),
       timeMs: options.time === undefined ? undefined : parseDuration(options.time, '--time'),
       timeoutMs: parseDuration(options.timeout, '--timeout'),

@@ -2,7 +2,7 @@
 import { Agent } from 'node:http';
 import type { Address } from '../core/cluster.ts';
 import { UsageError, messageOf } from '../core/failure.ts';
-import type { Json } from '../core/json.ts';
+import { type Json, tryParseJson } from '../core/json.ts';
 import { discoverInHeaders, discoverSecrets } from '../core/secrets/discover.ts';
 import { findSecretPositions } from '../core/secrets/positions.ts';
 import { type Exchange, sendRequest } from '../systems/custom/clients/http-exchange.ts';
@@ -68,11 +68,8 @@ export function parseRequest(
 }
 
 function parseBody(text: string): Json {
-  try {
-    return JSON.parse(text) as Json;
-  } catch {
-    return text;
-  }
+  const parsed = tryParseJson(text);
+  return parsed === undefined ? text : parsed;
 }
 
 /** Opens a new connection, because a fault of an earlier request may have broken a pooled one. */

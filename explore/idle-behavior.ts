@@ -21,18 +21,22 @@ export class IdleBehavior {
     this.#testbed = testbed;
   }
 
-  /** Listens after a run without faults, and marks its background work. Resolves with warnings. */
-  async listen({ id, sites }: CaseRun): Promise<readonly string[]> {
+  /** Listens once, after a run without faults, and marks its background work. */
+  async listen({ id, sites }: Pick<CaseRun, 'id' | 'sites'>): Promise<void> {
+    if (this.#open !== undefined) return;
     const testbed = this.#testbed;
     const positions = new Positions(id, testbed.getRole);
     const silent = new Set(testbed.listTransactions().map((each) => each.id));
-    const learn = ({ connection }: Statement, { label }: Position): undefined => {
-      silent.delete(connection);
+    const sent = new Set<Statement>();
+    const learn = (statement: Statement, { label }: Position): undefined => {
+      sent.add(statement);
+      silent.delete(statement.connection);
       if (!mentionsId(label)) this.labels.add(label);
     };
-    testbed.proxies.intercept({
+    testbed.intercept({
       before: (statement) => learn(statement, positions.countBefore(statement)),
-      after: (statement, reply) => learn(statement, positions.countAfter(statement, reply)),
+      after: (statement, reply) =>
+        sent.has(statement) ? learn(statement, positions.countAfter(statement, reply)) : undefined,
     });
     await sleep(silent.size > 0 || sites.some(mayBePoll) ? longListenMs : shortListenMs);
     for (const site of sites) {
@@ -44,7 +48,12 @@ export class IdleBehavior {
       .listTransactions()
       .filter((each) => silent.has(each.id))
       .map((each) => ({ role: testbed.getRole(each.caller), shape: shapes.get(each.id) }));
-    return this.#open.map(({ role }) => `${role} keeps a transaction open even without faults`);
+  }
+
+  listWarnings(): readonly string[] {
+    return (this.#open ?? []).map(
+      ({ role }) => `${role} keeps a transaction open even without faults`,
+    );
   }
 
   /** A transaction is usual if it stays open at the usual statement, or its node has no more than usual. */

@@ -58,7 +58,8 @@ export const exploreOptions = {
     default: 1,
     min: 1,
     group: 'Execution',
-    description: 'Stop a scenario after this many failed cases.',
+    description:
+      'Stop a scenario after this many failed cases. A list of requests reports all its findings.',
   },
   store: runOptions.store,
 } as const satisfies Options;

@@ -116,7 +116,7 @@ class Execution implements Disposable {
   async run(): Promise<CaseRun> {
     const { testbed, signal } = this.#options;
     const inherited = testbed.listTransactions().map(({ id }) => id);
-    testbed.proxies.intercept(this.#trace);
+    testbed.intercept(this.#trace);
     const driven = this.#scheduler.drive();
     const watched = this.#watchExits();
     const check = async () => (await this.#runScenario()) ?? this.#settle(inherited);
@@ -153,7 +153,7 @@ class Execution implements Disposable {
   [Symbol.dispose](): void {
     this.#end.abort();
     this.#clock[Symbol.dispose]();
-    this.#options.testbed.proxies.intercept(null);
+    this.#options.testbed.intercept({});
   }
 
   async #runScenario(): Promise<Problem | undefined> {

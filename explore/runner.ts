@@ -2,13 +2,14 @@ import type { Failure, Problem } from '../reports/exploration/exploration.ts';
 import { type Case, formatPin, inOrder, withoutFaults } from './cases.ts';
 import { listObservedOrder } from './conflicts.ts';
 import { getFaultGroup } from './faults.ts';
-import { IdleBehavior } from './idle-behavior.ts';
+import type { IdleBehavior } from './idle-behavior.ts';
 import { type CaseOptions, type CaseRun, runCase } from './run-case.ts';
 
 export interface RunnerOptions extends Pick<
   CaseOptions,
-  'testbed' | 'scenario' | 'timeoutMs' | 'delayMs' | 'signal'
+  'testbed' | 'scenario' | 'timeoutMs' | 'delayMs' | 'signal' | 'uncaught'
 > {
+  readonly idle: IdleBehavior;
   readonly nextId: () => number;
   readonly onProgress: (message: string) => void;
 }
@@ -44,11 +45,9 @@ export class Runner {
   isPatient = true;
   /** The sites of the run before the baseline. */
   warmUpSites: CaseRun['sites'] = [];
-  readonly #idle: IdleBehavior;
   readonly #fixtures = new Map<number, unknown>();
   readonly #usualCounts = new Map<string, number>();
   readonly #options: RunnerOptions;
-  readonly #uncaught: unknown[] = [];
   /** The cases since all processes were last started. */
   #history: Case[] = [];
   #usual: Pick<CaseRun, 'durationMs' | 'longestSilenceMs' | 'concurrency'> | undefined;
@@ -57,7 +56,6 @@ export class Runner {
 
   constructor(options: RunnerOptions) {
     this.#options = options;
-    this.#idle = new IdleBehavior(options.testbed);
   }
 
   /** Runs the scenario twice without faults: to fill pools and caches, and to record it. */
@@ -68,7 +66,8 @@ export class Runner {
     this.#coldMs = Math.max(this.#coldMs, warmUp.durationMs);
     const baseline = await this.#learn();
     if (baseline.problem !== undefined) return baseline;
-    for (const warning of await this.#idle.listen(baseline)) this.warnings.add(warning);
+    await this.#options.idle.listen(baseline);
+    for (const warning of this.#options.idle.listWarnings()) this.warnings.add(warning);
     return { ...baseline, concurrency: Math.max(baseline.concurrency, warmUp.concurrency) };
   }
 
@@ -85,7 +84,7 @@ export class Runner {
     const observed = this.#observedRace;
     this.#observedRace = undefined;
     if (observed === undefined) return undefined;
-    const { switches } = await this.#run({ ...inOrder, observed });
+    const { switches } = await this.run({ ...inOrder, observed });
     return { faults: [], switches };
   }
 
@@ -93,10 +92,10 @@ export class Runner {
   async attempt(plan: Case): Promise<Attempt> {
     const warmUp =
       this.#options.testbed.needsReset || this.#options.testbed.isCold
-        ? await this.#run(this.control)
+        ? await this.run(this.control)
         : undefined;
     const run =
-      warmUp?.problem === undefined ? await this.#run(plan) : { ...warmUp, isReached: false };
+      warmUp?.problem === undefined ? await this.run(plan) : { ...warmUp, isReached: false };
     const { problem } = run;
     if (problem === undefined) return { run };
     const isFaulted = run.isReached && formatPin(plan) !== '';
@@ -148,12 +147,12 @@ export class Runner {
   async #reproduce(cases: readonly Case[]): Promise<Failure | undefined> {
     this.#options.testbed.needsReset = true;
     const control = cases.some(({ switches }) => switches !== undefined) ? inOrder : this.control;
-    this.isBroken = (await this.#run(control)).problem !== undefined;
+    this.isBroken = (await this.run(control)).problem !== undefined;
     if (this.isBroken || cases.length === 0) return undefined;
     let lastSteps: CaseRun['steps'] = [];
     let isReached = false;
     for (const [at, plan] of [...cases, control].entries()) {
-      const run = await this.#run(plan);
+      const run = await this.run(plan);
       const isAftermath = at === cases.length;
       if (!isAftermath) {
         isReached ||= run.isReached;
@@ -172,7 +171,7 @@ export class Runner {
   }
 
   async #learn(): Promise<CaseRun> {
-    const run = await this.#run(this.control);
+    const run = await this.run(this.control);
     if (run.problem === undefined) this.#usual = run;
     else if (run.problem.kind === 'hang') return run;
     for (const { label, occurrence, moment } of run.sites) {
@@ -181,8 +180,13 @@ export class Runner {
     return run;
   }
 
-  async #run(plan: Case): Promise<CaseRun> {
-    const { testbed, nextId } = this.#options;
+  protected execute(plan: Case, options: CaseOptions): Promise<CaseRun> {
+    return runCase(plan, options);
+  }
+
+  /** Runs a case once. */
+  async run(plan: Case): Promise<CaseRun> {
+    const { testbed, idle, nextId } = this.#options;
     if (testbed.needsReset) {
       this.#history = [];
       await testbed.reset();
@@ -194,15 +198,14 @@ export class Runner {
     const turns = plan.switches === undefined ? 1 : Math.max(1, this.#usual?.concurrency ?? 1);
     const usualMs = turns * (this.#usual?.durationMs ?? timeoutMs) + (isKill ? this.#coldMs : 0);
     const stallMs = minStallMs + 1.5 * (this.#usual?.longestSilenceMs ?? minStallMs);
-    const run = await runCase(plan, {
+    const run = await this.execute(plan, {
       ...this.#options,
       timeoutMs,
       id: nextId(),
       fixtures: this.#fixtures,
       usualCounts: this.#usualCounts,
-      background: this.#idle.labels,
-      isUsuallyOpen: (connection, last) => this.#idle.isUsuallyOpen(connection, last),
-      uncaught: this.#uncaught,
+      background: idle.labels,
+      isUsuallyOpen: (connection, last) => idle.isUsuallyOpen(connection, last),
       onWarning: (message) => this.warnings.add(message),
       hangMs: usualMs + timeoutMs,
       stallMs,

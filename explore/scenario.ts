@@ -9,6 +9,28 @@ export type Scenario<Role extends string = string> = (
   context: ScenarioTools & Readonly<Record<Role, ScenarioRole>>,
 ) => unknown;
 
+/**
+ * A scenario without assertions. dtest races the requests in pairs, gives each of them faults, and
+ * compares the rows that they leave with those of serial runs.
+ */
+export interface RequestList<Role extends string = string, Fixture = unknown> {
+  /** Runs once. Every case starts from the data that it leaves, and each request gets its result. */
+  readonly prepare?: (context: Parameters<Scenario<Role>>[0]) => Fixture | Promise<Fixture>;
+  /**
+   * Each returns its response. It counts as refused if it throws, or returns `false`, `{ ok: false }`
+   * or a `status` of 400 or more.
+   */
+  readonly requests: Readonly<
+    Record<string, (context: Parameters<Scenario<Role>>[0], fixture: Fixture) => unknown>
+  >;
+  /** Tables, or columns such as `users.visits`, that are not compared. Default: none. */
+  readonly ignore?: readonly string[];
+  /** The requests for which wrong rows after a fault are a failure instead of a warning. Default: none. */
+  readonly atomic?: readonly string[];
+  /** Known findings that do not fail, as they are printed: `[order, cancel] stock`. Default: none. */
+  readonly accept?: readonly string[];
+}
+
 /** What a scenario receives besides its roles. */
 export interface ScenarioTools {
   /** A number below 2³¹ that no other case has. Use it in every key, so that cases share no data. */

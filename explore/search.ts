@@ -1,4 +1,4 @@
-import { decide } from '../core/decision.ts';
+import { type Decision, decide } from '../core/decision.ts';
 import { messageOf } from '../core/failure.ts';
 import type { CaseResult, Failure, ScenarioResult } from '../reports/exploration/exploration.ts';
 import { formatCoverage, formatKinds } from '../reports/exploration/steps.ts';
@@ -9,15 +9,30 @@ import { describeBaseline } from './baseline.ts';
 import { type Case, formatPin, inOrder, upgradePin } from './cases.ts';
 import { baselineConditions, scenarioConditions } from './conditions.ts';
 import type { CaseRun } from './run-case.ts';
-import { Runner, type RunnerOptions } from './runner.ts';
+import type { Runner, RunnerOptions } from './runner.ts';
 
-export interface SearchOptions extends RunnerOptions, AgendaOptions {
+export interface SearchOptions extends Omit<RunnerOptions, 'scenario'>, AgendaOptions {
   readonly name: string;
   /** If there are any, no other case runs. */
   readonly pins: readonly Case[];
   /** No case starts after it. Without it, every essential case runs. */
   readonly timeMs: number | undefined;
+  /** When `timeMs` ends, if several searches share it. */
+  readonly endMs?: number;
+  /** The part of the time that cases may use if they are not essential. Default: 1. */
+  readonly share?: number;
   readonly maxFailures: number;
+}
+
+export interface SearchResult extends Pick<Decision, 'unmet'> {
+  readonly result: ScenarioResult;
+  readonly hasOverlap: boolean;
+  /** Those of the result, except for cases that were not reached. */
+  readonly warnings: readonly string[];
+  /** Whether `time` left out an essential case. */
+  readonly isOutOfTime: boolean;
+  /** What ended the search, if the harness failed or the scenario misused it. */
+  readonly error?: unknown;
 }
 
 /** For the cases that are not essential. */
@@ -39,14 +54,13 @@ export class Search {
   #hasInjectedFault = false;
   #harnessError: string | undefined;
 
-  constructor(options: SearchOptions) {
+  constructor(options: SearchOptions, runner: Runner) {
     this.#options = options;
-    this.#runner = new Runner(options);
+    this.#runner = runner;
     this.#agenda = new Agenda(options);
   }
 
-  /** `error` is what ended the search, if the harness failed or the scenario misused it. */
-  async run(): Promise<{ readonly result: ScenarioResult; readonly error?: unknown }> {
+  async run(): Promise<SearchResult> {
     const { signal, testbed } = this.#options;
     try {
       signal?.throwIfAborted();
@@ -64,13 +78,13 @@ export class Search {
       }
       if (signal?.aborted !== true) {
         this.#harnessError = messageOf(error);
-        return { result: await this.#conclude(), error };
+        return { ...(await this.#conclude()), error };
       }
     }
-    return { result: await this.#conclude() };
+    return this.#conclude();
   }
 
-  async #conclude(): Promise<ScenarioResult> {
+  async #conclude(): Promise<SearchResult> {
     const { name, testbed, signal, pins, faults } = this.#options;
     const logs = await testbed.scenarioWatch.takeLogs();
     const exits = await testbed.scenarioWatch.takeExits();
@@ -99,21 +113,26 @@ export class Search {
       isSerialized: this.#agenda.isSerialized,
       unreached: unreached.flatMap(({ plan, point }) => (point.isRequired ? formatPin(plan) : [])),
     });
-    return {
+    const warnings = [
+      ...this.#runner.warnings,
+      ...(this.#cases.length === 0 ? [] : baseline.warnings),
+      ...(this.#harnessError === undefined ? [] : [`aborted: ${this.#harnessError}`]),
+      ...logs.warnings,
+    ];
+    const result = {
       name,
       valid,
       reason: unmet[0]?.reason ?? this.#describeSuccess(),
       ...coverage,
       baseline: { durationMs: this.#baseline?.durationMs ?? 0, steps: this.#baseline?.steps ?? [] },
       warnings: [
-        ...this.#runner.warnings,
-        ...(this.#cases.length === 0 ? [] : baseline.warnings),
+        ...warnings,
         ...unreached.slice(0, 3).map(({ plan }) => `essential but not reached: ${formatPin(plan)}`),
-        ...(this.#harnessError === undefined ? [] : [`aborted: ${this.#harnessError}`]),
-        ...logs.warnings,
       ],
       elapsedMs: performance.now() - this.#startMs,
     };
+    const isOutOfTime = this.#agenda.listEssential().length > 0 && this.#findStop() === null;
+    return { result, unmet, warnings, hasOverlap: this.#agenda.hasOverlap, isOutOfTime };
   }
 
   async #explore(): Promise<void> {
@@ -138,21 +157,24 @@ export class Search {
       if (failure !== undefined) this.#addFailure(failure);
     }
     if (pins.length === 0) await this.#tryObservedRace();
-    testbed.needsReset ||= this.#failures.length > 0;
+    testbed.needsReset ||= this.#failures.some(({ finding }) => finding === undefined);
   }
 
   async #search(): Promise<void> {
-    const { timeMs } = this.#options;
+    const { timeMs, share = 1 } = this.#options;
     const agenda = this.#agenda;
     const findEssential = (faultCount: number) => () =>
       agenda.listEssential().find(({ faults }) => faults.length === faultCount);
-    let endMs = this.#startMs + (timeMs ?? Infinity);
+    let endMs = this.#options.endMs ?? this.#startMs + (timeMs ?? Infinity);
     await this.#tryUntil(endMs, findEssential(0), interleavingShare);
     if (performance.now() < endMs) await this.#tryObservedRace();
     if (!this.#hasRace) await this.#tryUntil(endMs, findEssential(1));
     await this.#tryUntil(endMs, findEssential(0));
 
-    if (timeMs === undefined) endMs = performance.now() + defaultTimeMs;
+    endMs =
+      timeMs === undefined
+        ? performance.now() + share * defaultTimeMs
+        : this.#startMs + share * (endMs - this.#startMs);
     this.#runner.isPatient = false;
     await this.#tryUntil(endMs, () => agenda.interleavings.take(), interleavingShare);
     if (!this.#hasRace) await this.#tryUntil(endMs, () => agenda.takeFaults(1));
@@ -165,7 +187,7 @@ export class Search {
     const free = await this.#runner.runBaseline();
     this.#baseline = free;
     if (free.problem === undefined) return free;
-    if (free.concurrency > 1) {
+    if (free.concurrency > 1 && this.#runner.control !== inOrder) {
       this.#runner.control = inOrder;
       this.#baseline = await this.#runner.runBaseline();
     }
@@ -236,7 +258,10 @@ export class Search {
     if (signal?.aborted === true) return 'the exploration was interrupted';
     if (this.#harnessError !== undefined) return 'the exploration was aborted';
     if (this.#runner.isBroken) return 'the scenario no longer passed without faults';
-    if (this.#count('failed') >= maxFailures) return `\`maxFailures\` is ${maxFailures}`;
+    // A finding costs no restart, and all of them are wanted.
+    const findings = this.#failures.filter(({ finding, doubt }) => finding && doubt === undefined);
+    if (this.#count('failed') - findings.length >= maxFailures)
+      return `\`maxFailures\` is ${maxFailures}`;
     const doubts = this.#failures.filter(({ doubt }) => doubt !== undefined);
     if (doubts.length >= Math.max(maxFailures, maxInconclusive)) {
       return 'too many cases were inconclusive';

@@ -5,6 +5,7 @@ import { type Role, listStartStages, mapNodeNames } from '../core/roles.ts';
 import {
   type Statement,
   type StatementConnection,
+  type StatementInterceptor,
   type StatementProxies,
   clientCaller,
 } from '../core/statement.ts';
@@ -23,8 +24,13 @@ export interface TestbedRole {
   readonly name: string;
   readonly endpoint: RoleEndpoint;
   readonly addresses: readonly Address[];
-  /** Its client bypasses the proxies. */
-  readonly database?: { readonly protocol: Database['protocol']; readonly client: DatabaseClient };
+  /** Its client and its URL bypass the proxies. `isOwn` says that dtest started the server. */
+  readonly database?: {
+    readonly protocol: Database['protocol'];
+    readonly client: DatabaseClient;
+    readonly url: string;
+    readonly isOwn: boolean;
+  };
 }
 
 /** A start with data may take longer than the first one, and giving up would leave a failure unconfirmed. */
@@ -51,6 +57,7 @@ export class Testbed implements AsyncDisposable {
   readonly #topology: readonly Role[];
   readonly #names: ReadonlyMap<string, string>;
   readonly #restarts = new Set<Promise<void>>();
+  #interceptor: StatementInterceptor = {};
 
   constructor(declarations: Declarations, cluster: Cluster, startupLogs: Logs) {
     const { system } = declarations;
@@ -85,6 +92,16 @@ export class Testbed implements AsyncDisposable {
     return id === clientCaller ? 'test' : (this.#names.get(id) ?? id);
   }
 
+  /** Replaces the interceptor, also for pending statements: a worker may wait for a job across cases. */
+  intercept(interceptor: StatementInterceptor): void {
+    this.#interceptor = interceptor;
+    this.proxies.intercept({
+      before: (statement) => this.#interceptor.before?.(statement),
+      after: (statement, reply) => this.#interceptor.after?.(statement, reply),
+      onLost: (statement) => this.#interceptor.onLost?.(statement),
+    });
+  }
+
   /** Returns the node of a caller that faults may kill or pause. */
   findFaultableNode(caller: string): Node | undefined {
     const isFaultable = this.#topology.some(
@@ -107,11 +124,17 @@ export class Testbed implements AsyncDisposable {
     await Promise.allSettled(this.#restarts);
   }
 
-  /** Replaces every process of the application, and ends the transactions that were left open. */
-  async reset(): Promise<void> {
+  /** Ends every process of the application, and the transactions that were left open. */
+  async stop(): Promise<void> {
+    this.needsReset = true;
     await this.waitForRestarts();
     await Promise.all(this.programs.map((node) => node.kill()));
     for (const { id } of this.proxies.listBusyConnections()) this.proxies.closeConnection(id);
+  }
+
+  /** Replaces every process of the application. */
+  async reset(): Promise<void> {
+    await this.stop();
     await this.watch.takeExits();
     this.isCold = true;
     for (const ids of listStartStages({ nodes: 0, roles: this.#topology })) {
@@ -158,11 +181,17 @@ export class Testbed implements AsyncDisposable {
     const direct = findDatabaseAddress(database, this.#cluster.nodes);
     const address =
       this.proxies.getClientAddress(typeof server === 'string' ? server : name) ?? direct;
+    const url = database.formatUrl(direct);
     return {
       name,
       endpoint: toRoleEndpoint(address, database.formatUrl(address)),
       addresses: [address],
-      database: { protocol, client: openDatabase(protocol, database.formatUrl(direct)) },
+      database: {
+        protocol,
+        client: openDatabase(protocol, url),
+        url,
+        isOwn: typeof server === 'string',
+      },
     };
   }
 

@@ -128,6 +128,10 @@ export class Trace implements StatementInterceptor {
       this.#idleAtMs.set(statement.connection, performance.now());
       this.uncommitted.delete(statement.connection);
     }
+    // A blocking pop takes the job of this case, even if it was sent before.
+    const isExplored = this.#isArmed && !this.isTruncated && !this.#options.scheduler.phase;
+    const isEarlier = !this.#requests.has(statement) && statement.protocol === 'redis';
+    if (isExplored && isEarlier && reply.isCommitPoint) this.#record(statement, {});
     const step = this.#steps.get(statement);
     if (step === undefined) return undefined;
     step.reply = reply.summary;

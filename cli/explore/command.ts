@@ -10,8 +10,10 @@ export default class Explore extends BaseCommand {
     'Test an application with one fault at each of its statements, and with interleaved requests.';
 
   static override readonly description = [
-    'FILE exports a system with roles as its default, and `scenarios`: ' +
-      'async functions with assertions, by name. Each runs once without faults, ' +
+    'FILE exports a system with roles as its default, and `scenarios` by name. A scenario with ' +
+      '`prepare` and `requests` needs no assertion: its requests race in pairs, and must leave ' +
+      'the rows that some serial order leaves.',
+    'A scenario that is a function has assertions. It runs once without faults, ' +
       'then once for each statement and fault. A failed assertion, a crash, ' +
       'a hang and a transaction that is left open are failures.',
     'Exit codes: 0 valid, 1 invalid, 2 unknown (a scenario fails without faults, or no fault was injected), 254 invalid arguments, 255 harness error.',

@@ -45,7 +45,39 @@ export interface ScenarioResult {
   /** The run without faults. */
   readonly baseline: { readonly durationMs: number; readonly steps: readonly Step[] };
   readonly warnings: readonly string[];
+  /** Only for a list of requests. */
+  readonly comparison?: Comparison;
   readonly elapsedMs: number;
+}
+
+/** How the requests of a list compared with their serial runs. */
+export interface Comparison {
+  readonly requests: readonly string[];
+  /** The races of two requests, or the faults of one. Pairs without a conflict are absent. */
+  readonly parts: readonly {
+    readonly requests: readonly string[];
+    readonly result: Validity | RequestFinding['level'];
+  }[];
+  /** Warnings, notes and accepted findings. The others are in `failures`. */
+  readonly findings: readonly Failure[];
+  /** Ignored tables and columns, columns whose values differ in every run, and Redis roles. */
+  readonly notCompared: Readonly<Record<'ignored' | 'generated' | 'roles', readonly string[]>>;
+}
+
+export interface RequestFinding {
+  /** As `accept` takes it. */
+  readonly id: string;
+  readonly level: 'invalid' | 'warning' | 'note' | 'accepted';
+  /**
+   * A `race` left other rows, or only another `response`. After a fault, a `success` or a `retry`
+   * left other rows, or the retry `repeated` the request.
+   */
+  readonly kind: 'race' | 'response' | 'success' | 'retry' | 'repeated';
+  readonly requests: readonly string[];
+  /** The tables and columns that differ, or else the statuses. */
+  readonly subjects: readonly string[];
+  /** The nearest serial order, and the changed rows relative to it, with secrets masked. */
+  readonly rows?: Readonly<Record<'order' | 'extra' | 'missing' | 'common', readonly string[]>>;
 }
 
 /**
@@ -85,6 +117,8 @@ export interface Failure extends Problem {
   readonly pin: string;
   /** Why it does not prove a bug, and what to do. Absent if it does. */
   readonly doubt?: string;
+  /** Present if a comparison with serial runs found it. */
+  readonly finding?: RequestFinding;
   readonly steps: readonly Step[];
 }
 

@@ -1,5 +1,7 @@
 import { cell, fenced } from '../markup/markdown-text.ts';
+import { formatMarkdownTable } from '../table.ts';
 import { formatVerdictMarkdown } from '../verdict-marks.ts';
+import { gridLegend, tabulatePairs } from './comparison.ts';
 import type { Exploration } from './exploration.ts';
 import { type PinFormat, formatFailure, listFacts } from './text.ts';
 
@@ -11,6 +13,9 @@ export function renderExplorationMarkdown(
   const blocks = scenarios.flatMap((scenario) => [
     `### ${formatVerdictMarkdown(scenario.valid)}: ${cell(scenario.name)}`,
     cell(scenario.reason, 2000),
+    ...(scenario.comparison?.parts[0]
+      ? [formatMarkdownTable(tabulatePairs(scenario.comparison)), gridLegend]
+      : []),
     listFacts(scenario)
       .map(([name, text]) => `- **${name}:** ${cell(text, 2000)}`)
       .join('\n'),

@@ -6,7 +6,15 @@ import { renderTiles, renderCommand, renderNote, renderDetails } from '../page/e
 import { renderPage } from '../page/frame.ts';
 import { type Column, renderHtmlTable } from '../table.ts';
 import { type Tone, type Mark, formatVerdictWord } from '../verdict-marks.ts';
-import type { CaseResult, Exploration, Failure, ScenarioResult, Step } from './exploration.ts';
+import { formatFinding, formatNotCompared, gridLegend, tabulatePairs } from './comparison.ts';
+import type {
+  CaseResult,
+  Comparison,
+  Exploration,
+  Failure,
+  ScenarioResult,
+  Step,
+} from './exploration.ts';
 import { countCases, countLeftOut, formatLeftOut } from './steps.ts';
 import type { PinFormat } from './text.ts';
 import { tabulateFailure, tabulateSteps } from './trace-table.ts';
@@ -22,11 +30,20 @@ export function renderExplorationPage(
   const getId = (at: number): string => (at === 0 ? 'verdict' : `scenario-${at + 1}`);
   const sections = scenarios.map((scenario, at): PageSection => {
     const id = getId(at);
-    const failures = scenario.failures.map((failure, number) =>
-      renderFailure(failure, `${id}-pin-${number}`, formatPin(failure.pin, scenario.name)),
+    const { comparison } = scenario;
+    const render = (failure: Failure, key: number | string): Markup =>
+      renderFailure(failure, `${id}-pin-${key}`, formatPin(failure.pin, scenario.name));
+    const failures = scenario.failures.map(render);
+    const findings = (comparison?.findings ?? []).map((each, number) =>
+      renderDetails(
+        `${each.finding?.level}: ${clip(each.message, 300)}`,
+        render(each, `other-${number}`),
+      ),
     );
     const content = markup`${renderVerdict(scenario, id, exploration)}
+${comparison?.parts[0] !== undefined && renderPairs(comparison)}
 ${failures.length > 0 && markup`<section><h2>Failures</h2>${failures}</section>`}
+${findings.length > 0 && markup`<section><h2>Other findings</h2>${findings}</section>`}
 ${renderCases(scenario)}`;
     return [id, clip(scenario.name, 40), content];
   });
@@ -60,13 +77,19 @@ ${renderTiles([
 </section>`;
 }
 
+function renderPairs(comparison: Comparison): Markup {
+  return markup`<section><h2>Pairs</h2>${renderHtmlTable(tabulatePairs(comparison), { layout: ['narrow'] })}
+${renderNote(gridLegend)}${renderNote(`Not compared: ${clip(formatNotCompared(comparison), 4000)}.`)}</section>`;
+}
+
 function renderFailure(
-  { message, doubt, steps, log, pin }: Failure,
+  { message, doubt, steps, log, pin, finding }: Failure,
   id: string,
   pinLine: string,
 ): Markup {
   return markup`<div class="failure"><h3 class="value">${clip(message, 1000)}</h3>
 ${doubt !== undefined && markup`<p>${doubt}</p>`}${renderHtmlTable(tabulateFailure(steps))}
+${finding?.rows !== undefined && markup`<pre>${formatFinding(finding, 400).join('\n')}</pre>`}
 ${renderDetails('All statements', renderSteps(steps))}
 ${log.length > 0 && markup`<pre>${clip(log.join('\n'), 4000)}</pre>`}
 ${pin !== '' && [renderNote('To run only this case, as a regression test:'), renderCommand(pinLine, id)]}</div>`;

@@ -2,6 +2,7 @@ import { count, duration } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
 import { formatTextTable } from '../table.ts';
 import { formatVerdictWord } from '../verdict-marks.ts';
+import { formatFinding, formatNotCompared, gridLegend, tabulatePairs } from './comparison.ts';
 import type { Exploration, Failure, ScenarioResult } from './exploration.ts';
 import { countCases, formatLeftOut } from './steps.ts';
 import { tabulateFailure } from './trace-table.ts';
@@ -30,7 +31,7 @@ export function formatScenario(
   options: TextOptions,
   isNamed = false,
 ): string {
-  const { name, valid, reason, failures } = scenario;
+  const { name, valid, reason, failures, comparison } = scenario;
   const title = isNamed ? `${oneLine(name, 100)}: ` : '';
   return [
     `${formatVerdictWord(valid, options.color ?? false)}  ${title}${oneLine(reason, 500)}`,
@@ -40,13 +41,16 @@ export function formatScenario(
       ...formatFailure(failure, failure.pin === '' ? null : options.formatPin(failure.pin, name)),
       '',
     ]),
+    ...(comparison?.parts[0]
+      ? [formatTextTable(tabulatePairs(comparison), { ...options, wraps: false }), gridLegend, '']
+      : []),
     ...listFacts(scenario).map((fact) => label(...fact)),
   ].join('\n');
 }
 
 /** Lists what ran, what was left out and the warnings, each with its label. */
 export function listFacts(scenario: ScenarioResult): readonly (readonly [string, string])[] {
-  const { cases, warnings, elapsedMs } = scenario;
+  const { cases, warnings, comparison, elapsedMs } = scenario;
   const counts = (['passed', 'failed', 'inconclusive', 'not-reached'] as const)
     .map((result) => [countCases(scenario, result), result.replace('-', ' ')] as const)
     .filter(([number, result]) => number > 0 || result !== 'inconclusive')
@@ -54,16 +58,21 @@ export function listFacts(scenario: ScenarioResult): readonly (readonly [string,
   return [
     ['cases', `${count(cases.length)} ran in ${duration(elapsedMs)}: ${counts.join(', ')}`],
     ['left out', formatLeftOut(scenario) ?? 'none'],
+    ...(comparison ? [['unchecked', oneLine(formatNotCompared(comparison), 300)] as const] : []),
+    ...(comparison?.findings ?? []).map(
+      ({ finding, message }) => [`${finding?.level}`, oneLine(message, 500)] as const,
+    ),
     ...warnings.map((warning) => ['warning', oneLine(warning, 500)] as const),
   ];
 }
 
 export function formatFailure(
-  { steps, log, doubt }: Failure,
+  { steps, log, doubt, finding }: Failure,
   pin: string | null,
 ): readonly string[] {
   return [
     formatTextTable(tabulateFailure(steps), { wraps: false }),
+    ...(finding === undefined ? [] : ['', ...formatFinding(finding, 110)]),
     ...(log.length === 0 ? [] : ['', ...log.slice(0, 8).map((line) => `  ${oneLine(line, 200)}`)]),
     ...(doubt === undefined ? [] : ['', doubt]),
     ...(pin === null ? [] : ['', label('pin', pin)]),

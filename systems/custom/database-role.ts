@@ -40,8 +40,9 @@ export function listDatabases(
         throw new Error(problem, { cause });
       });
     };
-    const { protocol, address, formatUrl, checkInstalled } = database;
-    return [{ role, protocol, server: address ?? node, formatUrl, checkInstalled, prepare }];
+    const { protocol, address, isDisposable, formatUrl, checkInstalled } = database;
+    const server = address ?? node;
+    return [{ role, protocol, server, isDisposable, formatUrl, checkInstalled, prepare }];
   });
 }
 

@@ -261,7 +261,7 @@ export interface RoleDefinition extends Pick<
 /** @internal What dtest knows about a role that is a database. */
 export interface DatabaseEngine extends Pick<
   Database,
-  'protocol' | 'formatUrl' | 'checkInstalled'
+  'protocol' | 'isDisposable' | 'formatUrl' | 'checkInstalled'
 > {
   /** The address of a server that the user started. Such a role has no nodes. */
   readonly address?: Address;

@@ -14,10 +14,12 @@ import { createRedisCommand } from './redis/command.ts';
 /** The options of `postgres`, `mysql` and `redis`. */
 export interface DatabaseOptions {
   /**
-   * The URL of a server that you started, for example with Testcontainers. dtest never clears, stops
+   * The URL of a server that you started, for example with Testcontainers. dtest never stops
    * or pauses it. Default: dtest starts an empty server.
    */
   readonly url?: string;
+  /** Lets `explore` overwrite the data at `url`, as a list of requests needs. Default: false. */
+  readonly disposable?: boolean;
   /**
    * Runs once, before the other roles start: a function that receives the server's URL, host and
    * port, or the path of an SQL file. Default: none.
@@ -118,7 +120,11 @@ interface Product extends Required<Pick<RoleDefinition, 'command' | 'files'>> {
 
 function createRole(options: DatabaseOptions, product: Product): RoleDefinition {
   const { protocol, command, files } = product;
-  assertKnown(Object.keys(options), ['url', 'setup', 'image'], `options of ${protocol}()`);
+  assertKnown(
+    Object.keys(options),
+    ['url', 'disposable', 'setup', 'image'],
+    `options of ${protocol}()`,
+  );
   const { url, setup, image = product.defaultImage } = options;
   const address = url === undefined ? undefined : parseServerAddress(url, product);
   const run = async (at: string, statement: string): Promise<void> => {
@@ -128,6 +134,7 @@ function createRole(options: DatabaseOptions, product: Product): RoleDefinition 
   };
   const database: DatabaseEngine = {
     protocol,
+    isDisposable: options.disposable,
     ...(address === undefined ? {} : { address }),
     image: { kind: 'registry', reference: image, packages: [product.debianPackage] },
     formatUrl: (at) => replaceAddress(url ?? product.defaultUrl, at),
@@ -156,9 +163,16 @@ async function runPsql(at: string, input: string, name: string): Promise<boolean
   const url = new URL(at);
   const env = { PGPASSWORD: decodeURIComponent(url.password), PGCLIENTENCODING: 'UTF8' };
   url.password = '';
-  const flags = ['-Xqw', '--set=ON_ERROR_STOP=1', '--file=-', url.href];
-  const { exitCode, stderr } = await execa('psql', flags, { input, env, reject: false });
-  if (exitCode === 3) throw new Error(stderr.replaceAll('psql:<stdin>', name));
+  const flags = [
+    '-Xqw',
+    '--set=ON_ERROR_STOP=1',
+    '--command=\\echo connected',
+    '--file=-',
+    url.href,
+  ];
+  const { exitCode, stdout, stderr } = await execa('psql', flags, { input, env, reject: false });
+  // Once connected, it may have run a part of the script, which must not be sent again.
+  if (exitCode !== 0 && stdout) throw new Error(stderr.replaceAll('psql:<stdin>', name));
   return exitCode === 0;
 }
 

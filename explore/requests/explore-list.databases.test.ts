@@ -1,0 +1,168 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { expectFits } from '../../cli/shared/ci/testing/schemas.ts';
+import type { Exploration, ScenarioResult } from '../../reports/exploration/exploration.ts';
+import { openDatabase } from '../../systems/databases/database-client.ts';
+import { mysql, postgres } from '../../systems/databases/roles.ts';
+import { type ExploreOptions, explore } from '../explore.ts';
+import type { RequestList } from '../scenario.ts';
+import { defineOffice, listRequests, startServer } from '../testing/ticket-system.ts';
+
+const store = mkdtempSync(join(tmpdir(), 'dtest-requests-'));
+const resources = new AsyncDisposableStack();
+const roles = { postgres, mysql };
+const urls = { postgres: '', mysql: '' };
+const buy = listRequests({ buy: '/ann/1' });
+
+beforeAll(async () => {
+  urls.postgres = await startServer(postgres(), resources);
+  urls.mysql = await startServer(mysql(), resources);
+});
+
+afterAll(async () => {
+  await resources.disposeAsync();
+  rmSync(store, { recursive: true, force: true });
+});
+
+async function run(
+  mode: string,
+  list: RequestList<'web' | 'db'>,
+  options: ExploreOptions = {},
+  server: keyof typeof roles = 'postgres',
+) {
+  const system = defineOffice(roles[server]({ url: urls[server], disposable: true }), mode);
+  const exploration = await explore(system, list, {
+    store,
+    faults: 'none',
+    preemptions: 1,
+    ...options,
+  }).catch((error: unknown) => {
+    if (!(error instanceof Error && 'exploration' in error)) throw error;
+    return error.exploration as Exploration;
+  });
+  expectFits('exploration.json', exploration);
+  return { ...(exploration.scenarios[0] as ScenarioResult), path: exploration.path };
+}
+
+describe.each(['postgres', 'mysql'] as const)('on %s,', (server) => {
+  it.each(['lock', 'unique', 'version', 'serializable'])(
+    'a service that is correct by %s is valid',
+    async (mode) => {
+      const { valid, reason, coverage } = await run(mode, buy, {}, server);
+      expect(valid, reason).toBe('valid');
+      expect(coverage?.conflict.covered).toBeGreaterThan(3);
+    },
+  );
+
+  it('a lost update is found once, its pin repeats it, and the prepared rows remain', async () => {
+    const { valid, failures, path } = await run('unguarded', buy, {}, server);
+    expect(valid).toBe('invalid');
+    expect(failures).toHaveLength(1);
+    expect(failures[0]?.finding).toMatchObject({
+      id: '[buy, buy] shows.sold, shows.version',
+      rows: {
+        order: ['buy', 'buy'],
+        extra: ['update shows where id=1: sold=2', 'update shows where id=1: version=1'],
+        missing: ['update shows where id=1: sold=3', 'update shows where id=1: version=2'],
+      },
+    });
+    for (const file of ['report.html', 'summary.md', 'junit.xml']) {
+      const text = readFileSync(join(path, file), 'utf8');
+      expect(text).toContain('api_key=***');
+      expect(text).toContain('⇄');
+      expect(text).not.toContain('key-of-ann');
+    }
+    const pin = failures[0]?.pin ?? '';
+    expect((await run('unguarded', buy, { pin }, server)).cases).toMatchObject([
+      { pin, result: 'failed' },
+    ]);
+    await using client = openDatabase(server, urls[server]);
+    expect(await client.query('SELECT sold FROM shows')).toEqual([{ sold: 1 }]);
+    expect(
+      await client.query(
+        "SELECT 1 FROM information_schema.triggers WHERE trigger_name LIKE 'dtest%'",
+      ),
+    ).toEqual([]);
+  });
+});
+
+it('an accepted finding hides neither another pair nor another table', async () => {
+  const { comparison, failures } = await run('unguarded', {
+    ...listRequests({ buy: '/ann/1', refund: '/bob/-1', visit: '/' }),
+    ignore: ['visits', 'shows.version'],
+    accept: ['[buy, buy] shows.sold', '[refund, refund] audit'],
+  });
+  expect(failures.map(({ finding }) => finding?.id)).toEqual([
+    '[refund, refund] audit, sales',
+    '[buy, refund] shows.sold',
+  ]);
+  expect(comparison?.parts.map(({ requests, result }) => `${requests.join()} ${result}`)).toEqual([
+    'buy,buy accepted',
+    'refund,refund invalid',
+    'visit,visit valid',
+    'buy,refund invalid',
+  ]);
+});
+
+it('rows that a retry does not repair are a warning, and a failure if the request is atomic', async () => {
+  const { comparison } = await run('autocommit', buy, { faults: 'default' });
+  const { pin = '', finding } =
+    comparison?.findings.find((each) => each.finding?.kind === 'retry') ?? {};
+  expect(finding).toMatchObject({ id: '[buy] sales', level: 'warning' });
+  expect((await run('autocommit', { ...buy, atomic: ['buy'] }, { pin })).valid).toBe('invalid');
+});
+
+it.each([
+  ['serial runs differ', listRequests({ visit: '/' }), {}, "add ignore: ['visits']"],
+  [
+    'a request is always refused',
+    listRequests({ buy: '/ann/1', all: '/bob/9' }),
+    {},
+    'all was refused in every serial order, with 409',
+  ],
+  [
+    'every changed table is ignored',
+    { ...buy, ignore: ['shows', 'sales', 'audit'] },
+    {},
+    'no request changed a row',
+  ],
+  ['the time is too short', buy, { time: '1ms' }, '`time` left out essential cases'],
+  [
+    'the preparation fails',
+    { ...buy, prepare: () => Promise.reject(new Error('no login')) },
+    {},
+    'prepare: no login',
+  ],
+])('the verdict is unknown if %s', async (_, list, options, expected) => {
+  const { valid, reason } = await run('lock', list, options);
+  expect(reason).toContain(expected);
+  expect(valid).toBe('unknown');
+});
+
+it.each<[object, string]>([
+  [{ ignore: ['audits'] }, 'did you mean "audit"'],
+  [{ atomic: ['by'] }, 'did you mean "buy"'],
+  [{ accept: ['shows'] }, 'as a finding prints it'],
+  [{ ignored: [] }, 'did you mean "ignore"'],
+  [
+    {
+      requests: {
+        buy: async (context: never) => {
+          await buy.requests.buy?.(context, null);
+        },
+      },
+    },
+    'to return its response',
+  ],
+])('a list with %j is refused', (change, expected) =>
+  expect(run('lock', { ...buy, ...change })).rejects.toThrow(expected),
+);
+
+it("a user's database is refused before its setup, unless it is disposable", async () => {
+  const setup = vi.fn();
+  const system = defineOffice(postgres({ url: urls.postgres, setup }), 'lock');
+  await expect(explore(system, buy, { store })).rejects.toThrow('disposable: true');
+  expect(setup).not.toHaveBeenCalled();
+});

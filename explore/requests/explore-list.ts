@@ -1,0 +1,159 @@
+// Explores a list of requests in parts: the races of each conflicting pair, then the faults of each request.
+import { UsageError, messageOf } from '../../core/failure.ts';
+import { type Statement, everything, isConflicting } from '../../core/statement.ts';
+import { type Case, formatPin, prefixRequests } from '../cases.ts';
+import { generalize } from '../conflicts.ts';
+import type { FaultKind } from '../faults.ts';
+import type { RequestList } from '../scenario.ts';
+import { isOwnRequest } from '../scheduler.ts';
+import { Search, type SearchOptions, type SearchResult } from '../search.ts';
+import { Application, SerialRunError } from './application.ts';
+import { ComparingRunner } from './comparing-runner.ts';
+import { type Part, summarizeParts } from './summarize.ts';
+import { assertAmong } from './validate.ts';
+
+export interface ListOptions extends SearchOptions {
+  /** For requests that are not atomic. Their rows can only cause warnings, which do not justify restarts. */
+  readonly basicFaults: readonly FaultKind[];
+}
+
+export async function exploreList(
+  list: RequestList,
+  options: ListOptions,
+): Promise<Pick<SearchResult, 'result' | 'error'>> {
+  const { pins, signal, testbed } = options;
+  const startMs = performance.now();
+  const pinned = groupPins(pins, list);
+  const names =
+    pins.length > 0
+      ? [...new Set(pinned.flatMap(({ requests }) => requests))]
+      : Object.keys(list.requests);
+  const application = new Application(list, options);
+  let parts: readonly Part[] = [];
+  let error: unknown;
+  try {
+    await application.prepare(names);
+    parts = pins.length > 0 ? pinned : planParts(application, options);
+    await searchParts(parts, application, list, options);
+  } catch (cause) {
+    testbed.needsReset = true;
+    if (signal?.aborted !== true) error = cause;
+  }
+  const { scenarioWatch } = testbed;
+  const problems = [...(await scenarioWatch.takeExits()), await scenarioWatch.takeLogs()].flatMap(
+    ({ problem }) => problem ?? [],
+  );
+  await application[Symbol.asyncDispose]().catch((cause: unknown) => (error ??= cause));
+  const failedRun = error instanceof SerialRunError ? error : undefined;
+  const harnessError = error === failedRun ? undefined : messageOf(error);
+  const elapsedMs = performance.now() - startMs;
+  const result = summarizeParts(parts, {
+    ...options,
+    list,
+    application,
+    failedRun,
+    problems,
+    harnessError,
+    elapsedMs,
+  });
+  return harnessError === undefined ? { result } : { result, error };
+}
+
+async function searchParts(
+  parts: readonly Part[],
+  application: Application,
+  list: RequestList,
+  options: ListOptions,
+): Promise<void> {
+  const endMs = performance.now() + (options.timeMs ?? Infinity);
+  for (const [at, part] of parts.entries()) {
+    if (performance.now() >= endMs) return;
+    const { requests, pins } = part;
+    const onProgress = (message: string): void =>
+      options.onProgress(
+        `part ${at + 1} of ${parts.length} · ${prefixRequests(requests, message)}`,
+      );
+    onProgress('running serially');
+    const runner = new ComparingRunner(application, list, requests, { ...options, onProgress });
+    part.runner = runner;
+    await runner.runSerially();
+    if (runner.isBroken) continue;
+    const faults = list.atomic?.includes(requests.join()) ? options.faults : options.basicFaults;
+    const share = 1 / (parts.length - (options.timeMs === undefined ? 0 : at));
+    part.search = await new Search(
+      {
+        ...options,
+        endMs,
+        share,
+        isSymmetric: requests[0] === requests[1],
+        faults: requests.length > 1 ? [] : faults,
+        pins,
+        onProgress,
+      },
+      runner,
+    ).run();
+    if ('error' in part.search) throw part.search.error;
+  }
+}
+
+/** Two requests that write nothing alone cannot affect each other. */
+function planParts(application: Application, { faults }: ListOptions): readonly Part[] {
+  const requests = Array.from(application.runsAlone, ([name, run]) => {
+    const sent = run.sites.filter(
+      ({ statement, moment }) => moment === 'before' && !isOwnRequest(statement),
+    );
+    const alone = application.serialRuns.find(({ responses }) => responses[0]?.request === name);
+    const changed = alone?.changes.map(({ table }) => getBareName(table.name)) ?? [];
+    const tables = application.tables.map((table) => getBareName(table.name));
+    const statements = sent.map(({ statement }) =>
+      addHiddenAccess(generalize(statement), tables, [...new Set(changed)]),
+    );
+    return { name, statements, writes: application.writers.has(name) };
+  });
+  const writers = requests.filter(({ writes }) => writes).map(({ name }) => name);
+  const pairs = requests.flatMap((one, at) =>
+    requests
+      .slice(at + 1)
+      .filter((other) => one.writes || other.writes)
+      .filter((other) =>
+        one.statements.some((own) => other.statements.some((each) => isConflicting(own, each))),
+      )
+      .map((other) => [one.name, other.name]),
+  );
+  const faulted = faults.length === 0 ? [] : writers.map((name) => [name]);
+  return [...writers.map((name) => [name, name]), ...pairs, ...faulted].map((names) => ({
+    requests: names,
+    pins: [],
+  }));
+}
+
+/** SQL text shows neither what triggers and cascades write, nor what a view reads. */
+function addHiddenAccess(
+  statement: Statement,
+  tables: readonly string[],
+  changed: readonly string[],
+): Statement {
+  const { protocol, access } = statement;
+  if (protocol === 'http' || protocol === 'redis') return statement;
+  const resolve = (name: string): string =>
+    tables.includes(getBareName(name)) ? getBareName(name) : everything;
+  const writes = [...access.writes.map(getBareName), ...changed];
+  return { ...statement, access: { ...access, reads: access.reads.map(resolve), writes } };
+}
+
+function getBareName(table: string): string {
+  return table.slice(table.indexOf('.') + 1).toLowerCase();
+}
+
+function groupPins(all: readonly Case[], list: RequestList): readonly Part[] {
+  return Array.from(Map.groupBy(all, ({ requests }) => requests?.join()).values(), (pins) => {
+    const { requests = [] } = pins[0] ?? {};
+    if (requests.length === 0 || requests.length > 2) {
+      throw new UsageError(
+        `expected a pin that starts with its requests, such as "[order] reset after web>db COMMIT", got "${formatPin(...pins)}"`,
+      );
+    }
+    assertAmong(requests, Object.keys(list.requests), 'requests in a pin');
+    return { requests, pins };
+  });
+}

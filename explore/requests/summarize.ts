@@ -1,0 +1,235 @@
+// Joins the parts of a list of requests into the result of one scenario.
+import { inspect } from 'node:util';
+import { type Decision, decide } from '../../core/decision.ts';
+import { sumTallies } from '../../core/real-node.ts';
+import { maskExternalText } from '../../core/secrets/mask.ts';
+import type {
+  Comparison,
+  Coverage,
+  Failure,
+  Problem,
+  ScenarioResult,
+} from '../../reports/exploration/exploration.ts';
+import { countCases, formatCoverage } from '../../reports/exploration/steps.ts';
+import { plural } from '../../reports/format.ts';
+import { oneLine } from '../../reports/markup/one-line.ts';
+import { describeBaseline } from '../baseline.ts';
+import { type Case, prefixRequests } from '../cases.ts';
+import type { RequestList } from '../scenario.ts';
+import type { SearchOptions, SearchResult } from '../search.ts';
+import type { Application, SerialRunError } from './application.ts';
+import type { ComparingRunner } from './comparing-runner.ts';
+import { listConditions } from './conditions.ts';
+
+/** The races of two requests, or the faults of one. */
+export interface Part {
+  readonly requests: readonly string[];
+  readonly pins: readonly Case[];
+  /** Absent until the part starts. */
+  runner?: ComparingRunner;
+  /** Also absent if its first serial runs disagree. */
+  search?: SearchResult;
+}
+
+interface Circumstances extends Pick<SearchOptions, 'name' | 'testbed' | 'signal' | 'pins'> {
+  readonly list: RequestList;
+  readonly application: Application;
+  readonly failedRun: SerialRunError | undefined;
+  /** Crashes and logged violations outside any search. */
+  readonly problems: readonly Problem[];
+  readonly harnessError: string | undefined;
+  readonly elapsedMs: number;
+}
+
+export function summarizeParts(
+  parts: readonly Part[],
+  circumstances: Circumstances,
+): ScenarioResult {
+  const { name, application, signal, pins, failedRun, problems, harnessError, elapsedMs } =
+    circumstances;
+  const results = parts.flatMap(({ search }) => search?.result ?? []);
+  const cases = parts.flatMap((part) => addRequests(part, part.search?.result.cases));
+  const disagreements = parts.flatMap(({ runner }) => runner?.disagreement ?? []);
+  const all = listFailures(
+    parts,
+    disagreements.flatMap(({ subjects }) => subjects),
+  );
+  const failures = all.filter(({ finding }) => (finding?.level ?? 'invalid') === 'invalid');
+  const findings = all.filter((each) => !failures.includes(each));
+  if (failedRun?.run.problem) {
+    const doubt = 'It must pass without faults, whenever it runs on the prepared state.';
+    failures.push({
+      ...failedRun.run.problem,
+      message: failedRun.message,
+      pin: '',
+      steps: failedRun.run.steps,
+      doubt,
+    });
+  }
+  const { valid, unmet } = decide(listConditions, {
+    cases,
+    failures,
+    disagreements,
+    harnessError,
+    isInterrupted: signal?.aborted === true,
+    ineffective: listIneffective(circumstances),
+    hasComparedRows: application.serialRuns.some((run) => application.identify(run) !== ''),
+    unmet: [
+      ...problems.map(({ kind, message }) => ({
+        id: kind,
+        status: 'violated' as const,
+        reason: message,
+      })),
+      ...parts.flatMap((part) => listUnmet(part, parts)),
+    ],
+    unfinished:
+      (failedRun ?? harnessError ?? signal?.aborted)
+        ? []
+        : parts.filter(isUnfinished).map(({ requests }) => prefixRequests(requests, '').trim()),
+  });
+  const coverage = pins.length === 0 ? sumCoverage(results) : undefined;
+  // An invalid verdict must not hide what else remained untested.
+  const gaps = unmet
+    .slice(1)
+    .flatMap(({ status, reason }) => (status === 'violated' || cases.length === 0 ? [] : reason));
+  const leftOutBecause = results.find((each) => each.leftOutBecause)?.leftOutBecause;
+  const runsAlone = [...application.runsAlone.values()];
+  return {
+    name,
+    valid,
+    reason:
+      unmet[0]?.reason ?? describeSuccess(countCases({ cases }, 'passed'), coverage, findings),
+    cases,
+    ...(coverage && { coverage }),
+    leftOut: sumTallies(results.map(({ leftOut }) => leftOut)),
+    ...(leftOutBecause && { leftOutBecause }),
+    failures,
+    baseline: {
+      durationMs: runsAlone.reduce((sum, run) => sum + run.durationMs, 0),
+      steps: runsAlone.flatMap(({ steps }) => steps),
+    },
+    warnings: [...new Set([...gaps, ...parts.flatMap(({ search }) => search?.warnings ?? [])])],
+    comparison: {
+      requests: [...application.runsAlone.keys()],
+      parts: parts.map((part) => ({ requests: part.requests, result: rate(part, parts) })),
+      findings,
+      notCompared: listNotCompared(parts, circumstances),
+    },
+    elapsedMs,
+  };
+}
+
+function sumCoverage(results: readonly ScenarioResult[]): Coverage {
+  const sum = (kind: keyof Coverage) => {
+    const { covered = 0, total = 0 } = sumTallies(
+      results.flatMap((each) => each.coverage?.[kind] ?? []),
+    );
+    return { covered, total };
+  };
+  return { commit: sum('commit'), request: sum('request'), conflict: sum('conflict') };
+}
+
+function describeSuccess(
+  passed: number,
+  coverage: Coverage | undefined,
+  findings: readonly Failure[],
+): string {
+  const covered = coverage === undefined ? '' : formatCoverage(coverage);
+  const levels = Map.groupBy(findings, ({ finding }) =>
+    finding?.level === 'accepted' ? 'accepted finding' : `${finding?.level}`,
+  );
+  const counts = Array.from(levels, ([level, { length }]) => plural(length, level));
+  return [`${plural(passed, 'case')} passed${covered && `, covering ${covered}`}`, ...counts].join(
+    '; ',
+  );
+}
+
+function addRequests<Item extends { readonly pin: string }>(
+  { requests }: Part,
+  items: readonly Item[] = [],
+): readonly Item[] {
+  const prefix = (pin: string): string => pin && prefixRequests(requests, pin);
+  return items.map((item) => ({ ...item, pin: item.pin.split('; ').map(prefix).join('; ') }));
+}
+
+/** Lists each once, and the certain ones first. Rows that vary in any serial runs prove nothing. */
+function listFailures(parts: readonly Part[], unstable: readonly string[]): readonly Failure[] {
+  const doubt = 'Serial runs also differ in these rows.';
+  const all = parts
+    .flatMap((part) => {
+      const others =
+        part.search?.result.failures.filter((each) => !each.finding || each.doubt) ?? [];
+      return addRequests(part, [...(part.runner?.findings ?? []), ...others]);
+    })
+    .map((each) =>
+      each.finding?.subjects.every((subject) => unstable.includes(subject))
+        ? { ...each, doubt }
+        : each,
+    )
+    .sort((one, other) => Number('doubt' in one) - Number('doubt' in other));
+  return all.filter((each) => each === all.find(({ message }) => message === each.message));
+}
+
+/** A lock within the process may keep some pairs from overlapping, but one thread does so for all. */
+function listUnmet({ requests, search }: Part, parts: readonly Part[]): Decision['unmet'] {
+  const hasOverlap = parts.some((each) => each.search?.hasOverlap);
+  const judgedAsWhole = [
+    'no-case-failed',
+    'data-was-written',
+    ...(hasOverlap ? ['requests-overlapped'] : []),
+  ];
+  const unmet = search?.unmet.filter(({ id }) => !judgedAsWhole.includes(id)) ?? [];
+  return unmet.map((each) => ({ ...each, reason: prefixRequests(requests, each.reason) }));
+}
+
+function isUnfinished({ runner, search }: Part): boolean {
+  return runner === undefined || search?.isOutOfTime === true;
+}
+
+function rate(part: Part, parts: readonly Part[]): Comparison['parts'][number]['result'] {
+  const { runner, search } = part;
+  if (search?.result.valid === 'invalid') return 'invalid';
+  if (
+    !search ||
+    runner?.isBroken ||
+    search.result.failures.length > 0 ||
+    search.isOutOfTime ||
+    listUnmet(part, parts).length > 0
+  )
+    return 'unknown';
+  const levels = runner?.findings.map(({ finding }) => finding.level);
+  return (
+    (['warning', 'accepted', 'note'] as const).find((level) => levels?.includes(level)) ?? 'valid'
+  );
+}
+
+/** A request may need another to go first, as `cancel` needs `order`. */
+function listIneffective({ application, testbed }: Circumstances): readonly string[] {
+  const { serialRuns, runsAlone } = application;
+  return [...runsAlone].flatMap(([name, run]) => {
+    const { writeRequest, opaqueStores } = describeBaseline(run, testbed);
+    const own = serialRuns.filter(({ responses }) => responses.at(-1)?.request === name);
+    if (own.every(({ responses }) => responses.at(-1)?.isRefused)) {
+      const { status, body } = own[0]?.responses[0] ?? {};
+      return `${name} was refused in every serial order, with ${status}: ${oneLine(maskExternalText(inspect(body)), 120)}`;
+    }
+    if (opaqueStores.length > 0) return opaqueStores.slice(0, 1);
+    if (writeRequest === undefined || application.writers.has(name)) return [];
+    return `${name} wrote nothing in any serial order (${writeRequest}); prepare what it needs, or remove it`;
+  });
+}
+
+function listNotCompared(
+  parts: readonly Part[],
+  { list, testbed }: Circumstances,
+): Comparison['notCompared'] {
+  return {
+    ignored: list.ignore ?? [],
+    generated: [
+      ...new Set(parts.flatMap(({ runner }) => runner?.specification.listMaskedColumns() ?? [])),
+    ].sort(),
+    roles: testbed.roles.flatMap(({ name, database }) =>
+      database?.protocol === 'redis' ? name : [],
+    ),
+  };
+}

@@ -1,0 +1,46 @@
+/** The values of a row as text, by column. */
+export type Row = Readonly<Record<string, string | null>>;
+
+export interface Table {
+  /** As the user writes it in `ignore`. */
+  readonly name: string;
+  /** Quoted and qualified. */
+  readonly path: string;
+  /** Without generated columns, which cannot be restored and follow from the others. */
+  readonly columns: readonly string[];
+  readonly primaryKey: readonly string[];
+  readonly foreignKeys: readonly ForeignKey[];
+}
+
+export interface ForeignKey {
+  readonly column: string;
+  readonly parent: string;
+  readonly parentColumn: string;
+}
+
+export type Query = <Result>(sql: string) => Promise<Result[]>;
+
+/** What differs between SQL servers. */
+export interface Dialect {
+  /** The quoted name of the schema with the copies, and with the table `written`. */
+  readonly schema: string;
+  readonly tables: readonly Table[];
+  readonly quote: (name: string) => string;
+  /** Returns an expression that the driver does not convert. */
+  readonly toText: (column: string) => string;
+  /** Returns what follows FROM to get only the table's own rows. */
+  readonly formatSource: (table: Table) => string;
+  /** Lets an INSERT set identity columns. */
+  readonly insertOption: string;
+  /** Creates triggers that add a table's index to `written` when it changes. */
+  watch(): Promise<void>;
+  /** Whether a table may have changed without its trigger since the last call. */
+  hasMissedChanges?(): Promise<boolean>;
+  /** Runs a script as one transaction, without triggers and foreign keys. */
+  runUnchecked(script: string): Promise<unknown>;
+  /** Drops the triggers and the schema, if they exist. */
+  remove(): Promise<unknown>;
+}
+
+/** A transaction that the application keeps open must not block dtest forever. */
+export const lockTimeoutSeconds = 20;

@@ -1,0 +1,72 @@
+import type { Database } from '../../core/database.ts';
+import { UsageError, messageOf } from '../../core/failure.ts';
+import { openDatabase } from '../../systems/databases/database-client.ts';
+import type { Testbed } from '../testbed.ts';
+import type { Table } from './dialect.ts';
+import { takeRedisSnapshot } from './redis.ts';
+import { type RowChange, SqlSnapshot } from './sql.ts';
+
+/** The state of all databases of a system, from which each case starts. Disposal restores it too. */
+export interface Snapshot extends AsyncDisposable {
+  readonly tables: readonly Table[];
+  listChanges(): Promise<readonly RowChange[]>;
+  restore(): Promise<void>;
+}
+
+/** Call it before the system starts, since `setup` already writes. */
+export function assertRestorable(databases: readonly Database[] = []): void {
+  if (databases.every(({ protocol }) => protocol === 'redis')) {
+    throw new UsageError(
+      'expected a postgres() or mysql() role, whose rows a list of requests compares, got none; write a scenario with assertions',
+    );
+  }
+  for (const { role, protocol, server, isDisposable } of databases) {
+    if (typeof server === 'string' || isDisposable === true) continue;
+    throw new UsageError(
+      `expected a database that dtest may overwrite before each case, but ${role} is a server that you started; ` +
+        `remove its \`url\` or, if nobody needs its data, write ${protocol}({ url, disposable: true })`,
+    );
+  }
+}
+
+export async function takeSnapshot(
+  testbed: Testbed,
+  ignored: readonly string[],
+): Promise<Snapshot> {
+  await using undo = new AsyncDisposableStack();
+  const copies: SqlSnapshot[] = [];
+  const restorers: (() => Promise<void>)[] = [];
+  for (const { name, database } of testbed.roles) {
+    if (database === undefined) continue;
+    const { protocol, url, isOwn } = database;
+    const client = undo.use(openDatabase(protocol, url));
+    if (protocol === 'redis') {
+      restorers.push(await takeRedisSnapshot(client, isOwn));
+      continue;
+    }
+    const copy = await SqlSnapshot.take(protocol, client, ignored).catch((cause: unknown) => {
+      if (cause instanceof UsageError) throw cause;
+      const needs = 'which needs a superuser and no open transaction';
+      throw new Error(
+        `expected to copy the tables of ${name}, ${needs}, but: ${messageOf(cause)}`,
+        { cause },
+      );
+    });
+    if (!isOwn) undo.defer(() => copy.remove());
+    copies.push(copy);
+    restorers.push(() => copy.restore());
+  }
+  const restore = async (): Promise<void> => {
+    for (const each of restorers) await each();
+  };
+  const resources = undo.move();
+  resources.defer(restore);
+  // The locks of the application would block the cleanup.
+  resources.defer(() => testbed.stop());
+  return {
+    tables: copies.flatMap(({ tables }) => tables),
+    listChanges: async () => (await Promise.all(copies.map((each) => each.listChanges()))).flat(),
+    restore,
+    [Symbol.asyncDispose]: () => resources.disposeAsync(),
+  };
+}

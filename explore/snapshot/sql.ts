@@ -1,0 +1,167 @@
+/*
+ * The prepared rows of an SQL database. Each table is copied once within the server, so that no value
+ * is converted. Triggers then record which tables change, also through other triggers and cascades,
+ * and only those are read and restored. Sequences keep running, as they do after a rollback.
+ */
+import { isUtf8 } from 'node:buffer';
+import { subtract } from '../../core/arrays.ts';
+import { UsageError } from '../../core/failure.ts';
+import { count } from '../../reports/format.ts';
+import type { DatabaseClient } from '../../systems/databases/database-client.ts';
+import type { Dialect, Query, Row, Table } from './dialect.ts';
+import { openMysql } from './mysql.ts';
+import { openPostgres } from './postgres.ts';
+
+/** A row that differs from the snapshot. Without a primary key, an update is a deletion and an insertion. */
+export interface RowChange {
+  readonly table: Table;
+  readonly before?: Row | undefined;
+  readonly after?: Row | undefined;
+}
+
+const maxTables = 1000;
+const maxRows = 10_000;
+/** Background work of the application can deadlock with a restore. */
+const maxAttempts = 3;
+
+export class SqlSnapshot {
+  readonly tables: readonly Table[];
+  /** The tables that are too large to copy. No request may write them, unless they are ignored. */
+  readonly #large = new Set<Table>();
+  readonly #query: Query;
+  readonly #dialect: Dialect;
+  readonly #ignored: readonly string[];
+  readonly #copiedRows = new Map<Table, readonly Row[]>();
+  /** Since the last restore. */
+  readonly #written = new Set<Table>();
+
+  /** The client must have no other user, because a restore changes the settings of its sessions. */
+  static async take(
+    protocol: 'postgres' | 'mysql',
+    client: DatabaseClient,
+    ignored: readonly string[] = [],
+  ): Promise<SqlSnapshot> {
+    const query = client.query.bind(client) as Query;
+    const dialect = await (protocol === 'mysql' ? openMysql(query) : openPostgres(query));
+    const snapshot = new SqlSnapshot(query, dialect, ignored);
+    await snapshot.#copy();
+    return snapshot;
+  }
+
+  private constructor(query: Query, dialect: Dialect, ignored: readonly string[]) {
+    this.tables = dialect.tables;
+    this.#query = query;
+    this.#dialect = dialect;
+    this.#ignored = ignored;
+  }
+
+  async listChanges(): Promise<readonly RowChange[]> {
+    const changes: RowChange[] = [];
+    for (const table of await this.#listWritten()) {
+      if (this.#ignored.includes(table.name)) continue;
+      const rows = await this.#read(table, this.#dialect.formatSource(table));
+      if (this.#large.has(table) || rows.length > 2 * maxRows) {
+        throw new UsageError(
+          `expected at most ${count(maxRows)} rows in a table that the requests write, but ${table.name} has more; prepare fewer rows, or add it to \`ignore\``,
+        );
+      }
+      const copied = this.#copiedRows.get(table) ?? (await this.#read(table, this.#getCopy(table)));
+      this.#copiedRows.set(table, copied);
+      changes.push(...compareRows(table, copied, rows));
+    }
+    return changes;
+  }
+
+  async restore(attempt = 1): Promise<void> {
+    const { schema, formatSource, insertOption, quote } = this.#dialect;
+    const written = await this.#listWritten();
+    if (written.length === 0) return;
+    const indexes = written.map((table) => this.tables.indexOf(table));
+    const statements = [`DELETE FROM ${schema}.written WHERE id IN (${indexes.join()})`];
+    for (const table of written.filter((each) => !this.#large.has(each))) {
+      statements.push(
+        `DELETE FROM ${formatSource(table)}`,
+        `INSERT INTO ${table.path} (${table.columns.map(quote).join()}) ${insertOption} SELECT * FROM ${this.#getCopy(table)}`,
+      );
+    }
+    await this.#dialect.runUnchecked(statements.join(';')).catch((error: unknown) => {
+      if (attempt === maxAttempts) throw error;
+      return this.restore(attempt + 1);
+    });
+    this.#written.clear();
+  }
+
+  async remove(): Promise<void> {
+    await this.#dialect.remove();
+  }
+
+  async #copy(): Promise<void> {
+    const { schema, formatSource, quote } = this.#dialect;
+    if (this.tables.length > maxTables) {
+      throw new UsageError(
+        `expected at most ${count(maxTables)} tables, got ${count(this.tables.length)}; write a scenario with assertions`,
+      );
+    }
+    // A missing privilege must show before any request has changed a row.
+    await this.#dialect.runUnchecked('SELECT 1');
+    await this.remove();
+    await this.#query(`CREATE SCHEMA ${schema}; CREATE TABLE ${schema}.written (id int)`);
+    await this.#dialect.watch();
+    for (const table of this.tables) {
+      const select = `SELECT ${table.columns.map(quote).join()} FROM ${formatSource(table)}`;
+      if ((await this.#query(`${select} LIMIT 1 OFFSET ${maxRows}`)).length > 0)
+        this.#large.add(table);
+      else await this.#query(`CREATE TABLE ${this.#getCopy(table)} AS ${select}`);
+    }
+  }
+
+  #getCopy(table: Table): string {
+    return `${this.#dialect.schema}.copy_${this.tables.indexOf(table)}`;
+  }
+
+  async #listWritten(): Promise<readonly Table[]> {
+    const marks = await this.#query<{ id: number }>(
+      `SELECT DISTINCT id FROM ${this.#dialect.schema}.written`,
+    );
+    const hasMissed = (await this.#dialect.hasMissedChanges?.()) === true;
+    for (const [index, table] of this.tables.entries()) {
+      if (marks.some(({ id }) => id === index) || (hasMissed && !this.#large.has(table)))
+        this.#written.add(table);
+    }
+    return [...this.#written];
+  }
+
+  async #read({ columns }: Table, source: string): Promise<readonly Row[]> {
+    const { quote, toText } = this.#dialect;
+    const values = columns.map((column, at) => `${toText(quote(column))} AS v${at}`);
+    const rows = await this.#query<Record<string, Buffer | string | null>>(
+      `SELECT ${values.join()} FROM ${source} LIMIT ${2 * maxRows + 1}`,
+    );
+    return rows.map((row) =>
+      Object.fromEntries(columns.map((column, at) => [column, decode(row[`v${at}`])])),
+    );
+  }
+}
+
+function decode(value: Buffer | string | null = null): string | null {
+  if (!Buffer.isBuffer(value)) return value;
+  return isUtf8(value) ? value.toString() : `\\x${value.toString('hex')}`;
+}
+
+function compareRows(
+  table: Table,
+  copied: readonly Row[],
+  current: readonly Row[],
+): readonly RowChange[] {
+  const { primaryKey, columns } = table;
+  const hasKey = primaryKey.length > 0 && primaryKey.every((column) => columns.includes(column));
+  const identify = (row: Row) =>
+    hasKey ? JSON.stringify(primaryKey.map((column) => row[column])) : row;
+  const changes = new Map<unknown, RowChange>();
+  for (const before of subtract(copied, current, JSON.stringify))
+    changes.set(identify(before), { table, before });
+  for (const after of subtract(current, copied, JSON.stringify)) {
+    changes.set(identify(after), { ...changes.get(identify(after)), table, after });
+  }
+  return [...changes.values()];
+}

@@ -1,0 +1,80 @@
+// What all outputs show of a list of requests: the grid of pairs, and the rows of a finding.
+import { oneLine } from '../markup/one-line.ts';
+import { shorten } from '../markup/visible.ts';
+import type { Column, Table } from '../table.ts';
+import type { Mark } from '../verdict-marks.ts';
+import type { Comparison, RequestFinding } from './exploration.ts';
+
+const marks: Readonly<Record<Comparison['parts'][number]['result'], Mark>> = {
+  valid: { text: '✓', tone: 'good' },
+  invalid: { text: '✗', tone: 'bad' },
+  unknown: { text: '?', tone: 'unsure' },
+  warning: { text: '!', tone: 'unsure' },
+  accepted: { text: 'a', tone: 'unsure' },
+  note: { text: 'n', tone: 'good' },
+};
+
+export const gridLegend = [
+  ...Object.entries(marks).map(([result, { text }]) => `${text} ${result}`),
+  '· not run (no conflict)',
+].join(', ');
+
+/** Has a row and a numbered column for each request, and a column for its faults. */
+export function tabulatePairs({ requests, parts }: Comparison): Table<string> {
+  const createColumn = (title: string, ...others: readonly string[]): Column<string> => ({
+    title,
+    kind: 'label',
+    cell(request) {
+      const part = parts.find(
+        (each) => each.requests.toSorted().join() === [request, ...others].sort().join(),
+      );
+      return part === undefined ? '·' : marks[part.result];
+    },
+  });
+  return {
+    rows: requests,
+    columns: [
+      {
+        title: 'request',
+        kind: 'header',
+        cell: (request) => `${requests.indexOf(request) + 1} ${request}`,
+      },
+      ...requests.map((other, at) => createColumn(`${at + 1}`, other)),
+      createColumn('faults'),
+    ],
+  };
+}
+
+/** Formats the rows of a finding as a diff against the nearest serial run, and how to silence it. */
+export function formatFinding(
+  { id, level, subjects, rows }: RequestFinding,
+  width: number,
+): readonly string[] {
+  if (rows === undefined) return [];
+  const { order, common, missing, extra } = rows;
+  const format = (label: string, lines: readonly string[]) =>
+    lines.map((line) => `${label.padEnd(10)} ${shorten(line, width)}`);
+  const advice = `accept: ['${id}'] if it is known, or ignore: ['${subjects.join("', '")}']`;
+  return [
+    ...format('nearest', [
+      order.length === 0 ? 'the prepared state' : `the serial run of ${order.join(', then ')}`,
+    ]),
+    ...format('  in both', common),
+    ...format('- missing', missing),
+    ...format('+ extra', extra),
+    ...(level === 'invalid' || level === 'warning'
+      ? [`to allow   ${oneLine(advice, Infinity)}`]
+      : []),
+  ];
+}
+
+export function formatNotCompared({
+  notCompared: { ignored, generated, roles },
+}: Comparison): string {
+  return [
+    'state outside the SQL tables',
+    ...(roles.length > 0 ? [`the keys of ${roles.join(', ')}, which were restored`] : []),
+    ...(ignored.length > 0 ? [`${ignored.join(', ')} (ignored)`] : []),
+    ...(generated.length > 0 ? [`the generated values of ${generated.join(', ')}`] : []),
+  ].join('; ');
+}
