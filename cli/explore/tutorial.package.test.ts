@@ -4,17 +4,19 @@ import { followTutorial } from '../testing/follow-tutorial.ts';
 it('the tutorial finds, pins and fixes a double charge in an Express service', () =>
   followTutorial('find-a-double-charge.md', [
     { exitCode: 0, output: /^/ },
-    { exitCode: 2, output: /^\? UNKNOWN +the scenario passes without faults/ },
     {
       exitCode: 1,
       output:
-        /^✗ INVALID +1 of 1 case: expected 1 charge, got 2\n[^]*INSERT INTO charges .*✗ applied, but the reply was lost[^]*--pin 'reset after web>db INSERT INTO charges VALUES \(\?, \?\) for id'/,
+        /^✗ INVALID +\d+ of \d+ cases: two pay requests left rows[^]*⇄ INSERT INTO orders[^]*\+ extra +insert charges: order_id=7[^]*✗ applied, but the reply was lost[^]*--pin '\[pay\] reset after web>db INSERT INTO charges VALUES \(\?, \?\) with rows'/,
     },
-    { exitCode: 1, output: /✗ INVALID +1 of 1 case: expected 1 charge, got 2/ },
+    { exitCode: 1, output: /✗ INVALID +1 of 1 case: after a fault, a retry of pay did not repair/ },
     {
       exitCode: 1,
       output: /✗ INVALID +1 of 1 case: web exited with code 1: Error: read ECONNRESET/,
     },
-    { exitCode: 0, output: /pass 1/ },
-    { exitCode: 0, output: /^✓ VALID +\d+ cases passed/ },
+    {
+      exitCode: 0,
+      output: /^✓ VALID +\d+ cases passed, covering 1 commit, 1 request, 3 conflicts/,
+    },
+    { exitCode: 0, output: /^✓ VALID +10 cases passed/ },
   ]));

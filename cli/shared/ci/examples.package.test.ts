@@ -66,6 +66,22 @@ it.each(readdirSync(join(examples, 'github')))(
 
 // The workflows run concurrently in separate projects, because they mostly wait.
 describe.concurrent('with shorter times,', () => {
+  it('races.yml fails for the example application, and passes after its fix', async () => {
+    const project = await createProject('races');
+    const read = (name: string) => readFileSync(join(examples, '../application', name), 'utf8');
+    const names = ['schema.sql', 'server.mjs', 'shop.explore.mjs'];
+    await project.run('npm install --package-lock-only express pg');
+    await createRepository(project, Object.fromEntries(names.map((name) => [name, read(name)])));
+    const red = await runWorkflow(project, 'races.yml', {});
+    expect(red.exitCodes, red.output).toEqual([1]);
+    expect(red.summary).toContain("accept: ['[cancel, cancel] products.stock']");
+    expect(await project.run('dtest replay explore-shop', 1)).toContain('1 of 1 case: two cancel');
+
+    await commit(project, { 'server.mjs': read('server.mjs').replace('id = $1', '$& FOR UPDATE') });
+    const green = await runWorkflow(project, 'races.yml', {});
+    expect(green.exitCodes, green.output).toEqual([0]);
+  });
+
   it('nightly.yml passes, and fails for a protocol that waits for no majority', async () => {
     const project = await createChange('nightly');
     const green = await runWorkflow(project, 'nightly.yml', shortCampaign);
