@@ -98,6 +98,8 @@ export interface StatementReply {
   readonly hasChanged: boolean;
   /** Whether a change became durable, or an effect such as a POST request left the caller. */
   readonly isCommitPoint: boolean;
+  /** Of the bytes that the server sent. */
+  readonly checksum?: number | undefined;
   /** The state of the connection after the statement. */
   readonly transaction: TransactionState;
 }

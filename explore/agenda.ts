@@ -6,9 +6,10 @@
  * at each commit point. The others are kept, because SQL text hides triggers and cascades, and
  * because a fault at a read may still crash a process or leak a connection.
  */
+import type { Statement } from '../core/statement.ts';
 import type { Coverage } from '../reports/exploration/exploration.ts';
 import type { Case } from './cases.ts';
-import { Footprints } from './conflicts.ts';
+import { type Answer, Footprints, listAnswers } from './conflicts.ts';
 import { type FaultKind, getFaultGroup } from './faults.ts';
 import { type Interleaving, Interleavings, listFaultCases } from './queues.ts';
 import type { CaseRun } from './run-case.ts';
@@ -19,8 +20,8 @@ export interface AgendaOptions {
   readonly faults: readonly FaultKind[];
   readonly pairs: boolean;
   readonly preemptions: number;
-  /** Whether the concurrent requests are the same, so that it does not matter which goes first. */
-  readonly isSymmetric?: boolean;
+  /** Set if two requests race, and only the data that they leave matters. Fewer cases then cover their conflicts. */
+  readonly pair?: 'same' | 'different' | undefined;
 }
 
 /** What one or several essential cases cover. */
@@ -33,6 +34,8 @@ interface Point {
 interface Essential {
   readonly plan: Case;
   readonly point: Point;
+  /** The interruption at a conflict, as its serial order has it. */
+  readonly last?: Alternative | undefined;
   attemptsLeft: number;
   isReached: boolean;
 }
@@ -50,6 +53,8 @@ export class Agenda {
   readonly #footprints = new Footprints();
   /** The continuations of the serial orders, until all of those have shown what the requests do. */
   readonly #undecided: Interleaving[] = [];
+  /** The runs in which request 1, 2 and so on went first. */
+  readonly #orders: CaseRun[] = [];
   #faultCases: Case[] = [];
 
   constructor(options: AgendaOptions) {
@@ -112,6 +117,14 @@ export class Agenda {
     const alternatives = run.problem === undefined ? run.alternatives : [];
     if (essential?.point.kind === 'order') this.#continueOrder(run, alternatives);
     else for (const each of alternatives) this.interleavings.add([...run.switches, each]);
+    if (essential?.last !== undefined && run.isReached && run.problem === undefined) {
+      const { from, statement } = essential.last;
+      this.#coverEquivalent(
+        from.number,
+        listAnswers(run, from.number, run.switches.at(-1)?.statement),
+        statement,
+      );
+    }
     if (pairs && plan.faults.length === 1 && run.problem === undefined) {
       this.#faultCases = this.#faultCases.concat(listFaultCases(run.sites, faults, plan.faults));
     }
@@ -140,18 +153,20 @@ export class Agenda {
   }
 
   #continueOrder(run: CaseRun, alternatives: readonly Alternative[]): void {
-    this.#footprints.learn(run, this.#options.isSymmetric);
+    const { pair } = this.#options;
+    this.#orders.push(run);
+    this.#footprints.learn(run, pair === 'same');
     for (const each of alternatives) {
       const plan = { faults: [], switches: [...run.switches, each] };
       const goesFirst = !each.isPreemption && each.from.number === each.from.group;
-      if (goesFirst && run.switches.length === 0 && this.#options.isSymmetric === true) continue;
+      if (goesFirst && run.switches.length === 0 && pair === 'same') continue;
       if (goesFirst && run.switches.length === 0) this.#add(plan, { kind: 'order' });
       else if (!each.isPreemption || this.#options.preemptions > 0) this.#undecided.push(plan);
     }
     if (this.#listPending().some(({ point }) => point.kind === 'order')) return;
-    // Most races are a write that relies on an outdated read.
+    // Most races are a write that relies on an outdated read. In a pair, a case may cover later ones.
     const rank = ({ switches }: Interleaving): number =>
-      switches.at(-1)?.statement?.access.writes.length === 0 ? 1 : 0;
+      pair === undefined && switches.at(-1)?.statement?.access.writes.length === 0 ? 1 : 0;
     const keys = new Set<string>();
     for (const plan of this.#undecided.splice(0).sort((one, other) => rank(one) - rank(other))) {
       const last = plan.switches.at(-1);
@@ -161,8 +176,25 @@ export class Agenda {
         this.interleavings.add(plan.switches);
       } else {
         keys.add(key);
-        this.#add(plan, { kind: 'conflict' });
+        this.#add(plan, { kind: 'conflict' }, last);
       }
+    }
+    // To go second is to be interrupted before the first statement.
+    this.#coverEquivalent(1, listAnswers(run, pair === 'same' ? 2 : 1));
+    this.#coverEquivalent(2, listAnswers(this.#orders[0] ?? run, 2));
+  }
+
+  /** The covered cases are kept, as cases that are not essential. */
+  #coverEquivalent(number: number, resumed: readonly Answer[], first?: Statement): void {
+    const order = this.#orders[number - 1];
+    if (this.#options.pair === undefined || order === undefined) return;
+    const alone = listAnswers(order, number, first);
+    const equivalent = this.#footprints.listEquivalent(alone, resumed, number === 1 ? 2 : 1);
+    for (const each of this.#listPending()) {
+      if (each.last?.statement === undefined || !equivalent.includes(each.last.statement)) continue;
+      each.isReached = true;
+      each.attemptsLeft = 0;
+      this.interleavings.add([...order.switches, each.last]);
     }
   }
 
@@ -170,8 +202,8 @@ export class Agenda {
     return [...this.#essentials.values()].filter(({ attemptsLeft }) => attemptsLeft > 0);
   }
 
-  #add(plan: Case, point: Point): void {
+  #add(plan: Case, point: Point, last?: Alternative): void {
     const attemptsLeft = point.isRequired === true ? maxAttempts.required : maxAttempts.other;
-    this.#essentials.set(plan, { plan, point, attemptsLeft, isReached: false });
+    this.#essentials.set(plan, { plan, point, last, attemptsLeft, isReached: false });
   }
 }

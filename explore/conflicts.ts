@@ -3,9 +3,12 @@ import { type Statement, clientCaller, isConflicting } from '../core/statement.t
 import { removeIdentifiers } from '../worlds/statements/text.ts';
 import type { CaseRun } from './run-case.ts';
 import { type Alternative, isOwnRequest } from './scheduler.ts';
+import type { Site } from './trace.ts';
 
 /** Among more requests, those that differ only in values count as alike, or the pairs would be too many. */
 const maxDistinctRequests = 3;
+
+export type Answer = Site & { readonly mayTakeSnapshot: boolean };
 
 /** What each request does in the serial orders. One that comes second often does less. */
 export class Footprints {
@@ -30,11 +33,38 @@ export class Footprints {
   }
 
   /** Whether the switch delays a statement that conflicts with the request that runs instead. */
-  isConflict({ statement, request }: Alternative): boolean {
+  isConflict({ statement, request }: Pick<Alternative, 'statement' | 'request'>): boolean {
     if (statement === undefined) return false;
     const delayed = generalize(statement);
     const others = [...(this.#statements.get(request)?.values() ?? [])];
     return others.some((other) => !isOwnRequest(other) && isConflicting(delayed, other));
+  }
+
+  /**
+   * Compares what a request sent from one statement on: `alone` before the other request, and
+   * `resumed` after it. Returns the statements before which an interruption leaves the same data as
+   * this one. A read that got the same reply both times commutes with the other request.
+   */
+  listEquivalent(
+    alone: readonly Answer[],
+    resumed: readonly Answer[],
+    request: number,
+  ): readonly Statement[] {
+    const isRead = ({ statement: { access } }: Site): boolean =>
+      access.writes.length + access.locks.length === 0;
+    const statements = alone.map(({ statement }) => statement);
+    // With old data or with new, it only builds its response.
+    if ([...alone, ...resumed].every(isRead)) return statements;
+    const end = alone.findIndex((site, at) => {
+      const { statement, reply } = site;
+      // At repeatable read, the first query of a transaction fixes what all later ones see.
+      if (site.mayTakeSnapshot || statement.shape !== resumed[at]?.statement.shape) return true;
+      return (
+        this.isConflict({ statement, request }) &&
+        !(isRead(site) && (reply?.checksum ?? NaN) === resumed[at].reply?.checksum)
+      );
+    });
+    return end < 0 ? statements : statements.slice(0, end + 1);
   }
 
   /** Returns a key that a switch shares with its mirror images, in which requests that are alike swap places. */
@@ -42,6 +72,28 @@ export class Footprints {
     const describe = (number: number) => [...(this.#statements.get(number)?.keys() ?? [])].sort();
     return JSON.stringify([from.group, position, describe(from.number), describe(request)]);
   }
+}
+
+/** Lists the answered statements of a request, from one of them on. */
+export function listAnswers(
+  { sites }: CaseRun,
+  number: number,
+  first?: Statement,
+): readonly Answer[] {
+  const withSnapshot = new Set<number>();
+  const answers = sites
+    .filter(
+      (site) => site.request?.number === number && site.reply && !isOwnRequest(site.statement),
+    )
+    .map((site) => {
+      const { connection, transaction, access } = site.statement;
+      if (transaction === 'idle') withSnapshot.delete(connection);
+      const mayTakeSnapshot = site.reply?.transaction !== 'idle' && !withSnapshot.has(connection);
+      if (access.verb === 'SELECT' && access.reads.length > 0) withSnapshot.add(connection);
+      return { ...site, mayTakeSnapshot };
+    });
+  const start = answers.findIndex(({ statement }) => statement === (first ?? statement));
+  return start < 0 ? [] : answers.slice(start);
 }
 
 /** Lists the labels of the statements of a run that conflict with another, in the order in which they were sent. */

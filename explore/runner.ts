@@ -43,6 +43,8 @@ export class Runner {
   #observedRace: readonly string[] | undefined;
   /** Whether an interleaving waits long for a silent request, so that the machine's speed does not matter. */
   isPatient = true;
+  /** Whether other runs have made the warm-up unnecessary. */
+  protected isWarm = false;
   /** The sites of the run before the baseline. */
   warmUpSites: CaseRun['sites'] = [];
   readonly #fixtures = new Map<number, unknown>();
@@ -64,7 +66,7 @@ export class Runner {
     if (warmUp.problem !== undefined) return warmUp;
     this.warmUpSites = warmUp.sites;
     this.#coldMs = Math.max(this.#coldMs, warmUp.durationMs);
-    const baseline = await this.#learn();
+    const baseline = this.isWarm ? warmUp : await this.#learn();
     if (baseline.problem !== undefined) return baseline;
     await this.#options.idle.listen(baseline);
     for (const warning of this.#options.idle.listWarnings()) this.warnings.add(warning);

@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Statement } from '../core/statement.ts';
@@ -43,17 +44,25 @@ async function interleave(
   });
   const driven = scheduler.drive();
   let order = '';
+  // The letters a and x are two rows of one table. A write stores all that its request has read.
+  const data: Record<string, string> = { a: '', b: '', x: '' };
   const sites: Partial<Site>[] = [];
   const requests = programs.map((program, at) =>
     scheduler.runRequest(async () => {
+      let seen = '';
       for (const letter of program) {
-        const reads = [letter.toLowerCase()];
-        const writes = reads.includes(letter) ? [] : reads;
+        const row = letter.toLowerCase();
+        const reads = [row.replace('x', 'a')];
+        const writes = row === letter ? [] : reads;
         const access = { verb: '', target: '', condition: '', reads, writes, locks: [] };
         const statement = createStatement(letter, { access });
         const request = await scheduler.admit(statement, letter, false);
         expect(request?.number).toBe(at + 1);
         sites.push({ request, statement, label: letter, moment: 'before' });
+        if (row === letter) seen += `${row}=${data[row]}`;
+        else data[row] = `${data[row]}(${program} ${seen})`;
+        const reply = { checksum: crc32(data[row] ?? ''), transaction: 'idle' } as Site['reply'];
+        sites.push({ request, statement, label: letter, moment: 'after', reply });
         order += String(at + 1);
         await scheduler.complete(statement);
       }
@@ -63,7 +72,13 @@ async function interleave(
   scheduler.release();
   await driven;
   expect(scheduler.hasMadeAllSwitches).toBe(true);
-  return { order, sites, switches: scheduler.madeSwitches, alternatives: scheduler.alternatives };
+  return {
+    order,
+    data: JSON.stringify(data),
+    sites,
+    switches: scheduler.madeSwitches,
+    alternatives: scheduler.alternatives,
+  };
 }
 
 /** The reference: all merges of the requests, each with its number of preemptions. */
@@ -151,6 +166,33 @@ describe('the essential interleavings', () => {
         );
       }),
     );
+  });
+
+  async function listResults(requests: readonly string[], pair?: 'same' | 'different') {
+    const agenda = new Agenda({ faults: [], pairs: false, preemptions: 1, pair });
+    agenda.plan([], [], 2);
+    const results: string[] = [];
+    for (let [plan] = agenda.listEssential(); plan; [plan] = agenda.listEssential()) {
+      const run = await interleave(requests, plan.switches);
+      results.push(run.data);
+      agenda.record(plan, { ...run, id: 1, concurrency: 2, isReached: true } as unknown as CaseRun);
+    }
+    return results;
+  }
+
+  it('of a pair leave all the data that those of every conflict leave', async () => {
+    const request = fc.stringMatching(/^[abxABX]{1,5}$/);
+    await fc.assert(
+      fc.asyncProperty(request, request, fc.boolean(), async (one, other, isSame) => {
+        const requests = [one, isSame ? one : other];
+        const reduced = await listResults(requests, isSame ? 'same' : 'different');
+        expect(new Set(reduced)).toEqual(new Set(await listResults(requests)));
+      }),
+    );
+  });
+
+  it('of a pair leave out reads of other rows, and reads after the last write', async () => {
+    expect(await listResults(['xxaxxAaa', 'xxaxxAaa'], 'same')).toHaveLength(3);
   });
 
   it('leave out mirror images, and statements that commute', async () => {

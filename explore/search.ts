@@ -152,7 +152,7 @@ export class Search {
       await this.#search();
     }
     // The last fault may have left damage that only the next run shows.
-    if (this.#failures.length === 0 && this.#cases.length > 0) {
+    if (this.#failures.length === 0 && this.#cases.length > 0 && this.#options.pair === undefined) {
       const { failure } = await this.#runner.attempt(this.#runner.control);
       if (failure !== undefined) this.#addFailure(failure);
     }

@@ -22,6 +22,7 @@ export interface Site extends Position {
   readonly step: Draft;
   readonly request: RequestIdentity | undefined;
   readonly kinds: readonly FaultKind[];
+  readonly reply?: StatementReply | undefined;
   isBackground: boolean;
 }
 
@@ -142,7 +143,7 @@ export class Trace implements StatementInterceptor {
     // A poll that found something is part of the scenario.
     if (!this.#options.background.has(position.label)) delete step.isBackground;
     await this.#options.scheduler.complete(statement);
-    return this.#pass(statement, 'after', position);
+    return this.#pass(statement, 'after', position, reply);
   }
 
   onLost(statement: Statement): void {
@@ -156,7 +157,7 @@ export class Trace implements StatementInterceptor {
     this.#steps.set(statement, { caller, callee, text, parameters, access, ...marks });
   }
 
-  #pass(statement: Statement, moment: StatementMoment, position: Position) {
+  #pass(statement: Statement, moment: StatementMoment, position: Position, reply?: StatementReply) {
     const step = this.#steps.get(statement);
     if (!this.#isArmed || step === undefined) return undefined;
     const isBackground = this.#options.background.has(position.label);
@@ -169,7 +170,7 @@ export class Trace implements StatementInterceptor {
       (kind) => kind.moment === moment && this.#isPossible(kind, statement),
     );
     const request = this.#requests.get(statement);
-    const site = { ...position, statement, moment, step, request, kinds, isBackground };
+    const site = { ...position, statement, moment, step, request, kinds, reply, isBackground };
     if (this.hasInjectedAll) this.sites.push(site);
     const due = this.#faults.find(
       (fault) => fault.position === position.name && kinds.includes(fault.kind),

@@ -48,6 +48,7 @@ export class ComparingRunner extends Runner {
     this.#application = application;
     this.#list = list;
     this.#names = names;
+    this.isWarm = names.length > 1;
     if (names.length > 1) this.control = inOrder;
   }
 

@@ -79,14 +79,15 @@ async function searchParts(
     await runner.runSerially();
     if (runner.isBroken) continue;
     const faults = list.atomic?.includes(requests.join()) ? options.faults : options.basicFaults;
+    const pair = requests[0] === requests[1] ? 'same' : 'different';
     const share = 1 / (parts.length - (options.timeMs === undefined ? 0 : at));
     part.search = await new Search(
       {
         ...options,
         endMs,
         share,
-        isSymmetric: requests[0] === requests[1],
-        faults: requests.length > 1 ? [] : faults,
+
+        ...(requests.length > 1 ? { faults: [], pair } : { faults }),
         pins,
         onProgress,
       },

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { crc32 } from 'node:zlib';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../../core/cluster.ts';
 import type {
@@ -53,6 +54,8 @@ interface Arrival {
 interface Exchange {
   readonly interceptor: StatementInterceptor;
   readonly statement: Statement;
+  /** Of the reply so far. */
+  checksum?: number;
   readonly failures: RequestDescription['failures'];
   phase: StatementMoment | 'sent';
   isRequestComplete: boolean;
@@ -335,6 +338,7 @@ export class Connection {
       this.#caller.write(piece);
       return true;
     }
+    exchange.checksum = crc32(piece, exchange.checksum);
     const release = (): void => {
       exchange.isReplyStreamed = true;
       this.#caller.write(this.#reply.take());
@@ -352,10 +356,10 @@ export class Connection {
   }
 
   #answer(exchange: Exchange): void {
-    const { interceptor, statement, substitution } = exchange;
+    const { interceptor, statement, substitution, checksum } = exchange;
     const description = this.#codec.describeReply(substitution?.description);
-    const reply = { ...description, transaction: this.#codec.transaction };
     const received = this.#reply.take();
+    const reply = { ...description, transaction: this.#codec.transaction, checksum };
     exchange.phase = 'after';
     void this.#decide(exchange, 'after', substitution?.rewrite(received) ?? received, () =>
       interceptor.after?.(statement, reply),
