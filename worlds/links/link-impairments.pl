@@ -1,6 +1,6 @@
 # cspell:disable
 #
-# Impairs packets in user space, for kernels without netem. The kernel hands over what leaves for some
+# Impairs packets in user space, for kernels without netem. The kernel hands over the traffic with some
 # peers (NFQUEUE), and this program says when each packet may go on, as what, or never.
 #
 # Commands on standard input, one a line, each answered by a line:
@@ -135,28 +135,29 @@ sub last_packet_for {
 }
 
 sub decide {
-    my ($id, $packet) = @_;
+    my ($id, $hook, $packet) = @_;
+    my $is_inbound = $hook == 0;    # NF_INET_PRE_ROUTING
     my $now = now_ms();
-    my $peer = inet_ntoa(substr $packet, 16, 4);
+    my $peer = inet_ntoa(substr $packet, $is_inbound ? 12 : 16, 4);
     my $impairment = $impairments{$peer};
     my $header = 4 * (ord($packet) & 15);
     if (ord(substr $packet, 9, 1) == 17 && unpack('n', substr $packet, $header + 2, 2) == $probe_port) {
-        $counts{"met:$peer"}++;
+        $counts{"met:$peer"}++ if !$is_inbound;
         return let_go([ 0, $id ]);
     }
     return let_go([ 0, $id ]) if !$impairment;
-    my $earliest = $now + $impairment->{distanceMs};
-    return wait_until([ $earliest, $id ]) if $now < $impairment->{begins};
+    return wait_until([ $now + $impairment->{distanceMs}, $id ]) if $is_inbound;
+    return let_go([ 0, $id ]) if $now < $impairment->{begins};
 
     if (rand() < $impairment->{loss}) { $counts{lost}++; return drop($id) }
     my $flags = rand() < $impairment->{resets} ? $RST : rand() < $impairment->{closes} ? $FIN : 0;
     if ($flags && defined(my $ending = ending_for($packet, $flags))) {
         $counts{resets}++;
-        return wait_until([ $earliest, $id, $ending ]);
+        return let_go([ 0, $id, $ending ]);
     }
     if (rand() < $impairment->{idleCloses} && (my ($last, $reset) = last_packet_for($packet))) {
         $counts{resets}++;
-        wait_until([ $earliest, $id, $last ]);
+        let_go([ 0, $id, $last ]);
         return let_go([ 0, undef, $reset ]);
     }
     my $changed;
@@ -176,7 +177,6 @@ sub decide {
     $impairment->{share} = $impairment->{correlation} * $impairment->{share} + (1 - $impairment->{correlation}) * rand();
     $due += $impairment->{delayMs} + $impairment->{slowMs} * $impairment->{share} + $impairment->{backlog} * ($now - $impairment->{begins});
     $counts{delayed}++ if $due > $now;
-    $due += $impairment->{distanceMs};
     if (rand() < $impairment->{duplication}) {
         $counts{duplicated}++;
         wait_until([ $due, undef, $changed // $packet ]);
@@ -191,15 +191,15 @@ sub receive {
             my $attributes = substr $messages, 20, $length - 20;
             substr $messages, 0, ($length + 3) & ~3, '';
             next if $type != (3 << 8 | $PACKET);
-            my ($id, $packet);
+            my ($id, $hook, $packet);
             while (length $attributes >= 4) {
                 my ($size, $kind) = unpack 'S S', $attributes;
                 my $data = substr $attributes, 4, $size - 4;
                 substr $attributes, 0, ($size + 3) & ~3, '';
-                $id = unpack 'N', $data if $kind == 1;
+                ($id, $hook) = unpack 'N x2 C', $data if $kind == 1;
                 $packet = $data if $kind == 10;
             }
-            decide($id, $packet) if defined $packet;
+            decide($id, $hook, $packet) if defined $packet;
         }
     }
 }

@@ -87,9 +87,7 @@ function buildClassTree(peers: readonly PeerImpairments[]): string {
     `tc filter add dev eth0 parent 1: protocol ip prio ${priority} u32 ${match} flowid 1:${id}`;
   const isProbe = `match ip protocol 17 0xff match ip dport ${probePort} 0xffff`;
   const lines = peers.flatMap(({ peer, impairments }, at) => {
-    const { distanceMs: _, ...fault } = impairments;
-    const hasFault = Object.values(fault).some((amount) => amount > 0);
-    const id = ((hasFault ? firstPeerClass : firstDistanceClass) + at).toString(16);
+    const id = ((hasFault(impairments) ? firstPeerClass : firstDistanceClass) + at).toString(16);
     const probeId = (firstProbeClass + at).toString(16);
     const limit = computeQueueLimit(impairments);
     return [
@@ -101,6 +99,10 @@ function buildClassTree(peers: readonly PeerImpairments[]): string {
     ];
   });
   return ['tc qdisc add dev eth0 root handle 1: htb default 0', ...lines].join(' &&\n');
+}
+
+function hasFault({ distanceMs: _, ...fault }: LinkImpairments): boolean {
+  return Object.values(fault).some((amount) => amount > 0);
 }
 
 const maxQueuedPackets = 10_000;
@@ -167,12 +169,13 @@ impairer_tables=$tables
 $tables-restore -w --noflush << 'END' && break
 *mangle
 :DTEST-IMPAIR - [0:0]
-${ruleFor('192.0.2.1')}
+${ruleFor('-d 192.0.2.1')}
 COMMIT
 END
 done &&
 { $impairer_tables -w -t mangle -C POSTROUTING -j DTEST-IMPAIR 2> /dev/null ||
-$impairer_tables -w -t mangle -A POSTROUTING -j DTEST-IMPAIR; } &&
+{ $impairer_tables -w -t mangle -A PREROUTING -j DTEST-IMPAIR &&
+$impairer_tables -w -t mangle -A POSTROUTING -j DTEST-IMPAIR; }; } &&
 ask_impairer() { echo "$*" >&"\${IMPAIRER[1]}" && read -r response <&"\${IMPAIRER[0]}"; }`,
   supports: () => true,
   apply: (peers) =>
@@ -180,7 +183,7 @@ ask_impairer() { echo "$*" >&"\${IMPAIRER[1]}" && read -r response <&"\${IMPAIRE
       "$impairer_tables-restore -w --noflush << 'END' &&",
       '*mangle',
       ':DTEST-IMPAIR - [0:0]',
-      ...peers.map(({ peer }) => ruleFor(peer)),
+      ...peers.flatMap(listQueuedTraffic).map(ruleFor),
       'COMMIT',
       'END',
       ['ask_impairer clear', ...peers.map(commandFor)].join(' &&\n'),
@@ -200,9 +203,18 @@ ask_impairer() { echo "$*" >&"\${IMPAIRER[1]}" && read -r response <&"\${IMPAIRE
   },
 };
 
-function ruleFor(peer: string): string {
+/**
+ * The receiver adds the distance, which is the same in both directions. While a packet is queued at its
+ * sender, TCP holds back the next ones (see TCP Small Queues), which would add latency.
+ */
+function listQueuedTraffic({ peer, impairments }: PeerImpairments): string[] {
+  const outbound = hasFault(impairments) ? `-d ${peer}` : `-d ${peer} -p udp --dport ${probePort}`;
+  return impairments.distanceMs === undefined ? [outbound] : [outbound, `-s ${peer}`];
+}
+
+function ruleFor(match: string): string {
   const past = `-m mark ! --mark ${String(mark)}`;
-  return `-A DTEST-IMPAIR -d ${peer} ${past} -j NFQUEUE --queue-num ${String(queueNumber)} --queue-bypass`;
+  return `-A DTEST-IMPAIR ${match} ${past} -j NFQUEUE --queue-num ${String(queueNumber)} --queue-bypass`;
 }
 
 function commandFor({ peer, impairments }: PeerImpairments): string {

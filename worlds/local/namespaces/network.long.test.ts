@@ -84,6 +84,18 @@ describe.skipIf(detectNamespaces().tools === undefined)('nodes in network namesp
     expect(await network.carried?.()).toBe(0);
   });
 
+  it('do not keep a packet in its socket while it covers a distance, which would slow TCP down', async () => {
+    await using cluster = await startOnStage({ nodes, system: createDialers() });
+    const [n1, n2] = listNodes(cluster);
+    await waitForNodes(cluster);
+    await send(n1, n2, 'near');
+    await waitForDatagram(n2, 'near');
+    await cluster.network.distances!.set(listRoundTrips({ rttMs: 400_000 }, nodes));
+    await send(n1, n2, 'far');
+    await eventually('an empty send buffer', async () => (await ask(n1, 'unsent')) === '0');
+    expect(await ask(n2, 'received')).toBe('near');
+  });
+
   it('are partitioned at the addresses that clients use, over TCP and UDP', async () => {
     await using cluster = await startOnStage({
       nodes,

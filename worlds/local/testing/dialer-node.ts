@@ -1,5 +1,6 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
@@ -25,6 +26,10 @@ async function respond(line: string): Promise<string> {
     case 'send':
       udp.send(message, Number(toPort), toHost);
       return 'sent';
+    case 'unsent': {
+      const sockets = readFileSync('/proc/net/udp', 'utf8').matchAll(/ (\w{8}):\w{8} /g);
+      return [...sockets].map(([, bytes = '']) => Number.parseInt(bytes, 16)).join(',');
+    }
     case 'received':
       return received.join(',');
     case 'listen': {
