@@ -8,7 +8,6 @@ const modelNames: Readonly<Partial<Record<HistoryKind, string>>> = {
   register: 'cas-register',
   kv: 'cas-register',
   queue: 'fifo-queue',
-  pqueue: 'priority-queue',
 };
 
 /** Creates the checker for generated histories of this kind. */

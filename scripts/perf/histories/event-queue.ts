@@ -2,7 +2,6 @@ import { findPartitionPoint } from '../../../core/binary-search.ts';
 
 /** A priority queue ordered by time, and by insertion for equal times. */
 export interface EventQueue<Item> {
-  readonly size: number;
   add(atNs: number, item: Item): void;
   /** Removes and returns the earliest item, or null if the queue is empty. */
   next(): { readonly atNs: number; readonly item: Item } | null;
@@ -12,9 +11,6 @@ export interface EventQueue<Item> {
 export function createEventQueue<Item>(): EventQueue<Item> {
   const entries: { readonly atNs: number; readonly item: Item }[] = [];
   return {
-    get size() {
-      return entries.length;
-    },
     add(atNs, item) {
       const index = findPartitionPoint(entries.length, (at) => (entries[at]?.atNs ?? 0) <= atNs);
       entries.splice(index, 0, { atNs, item });

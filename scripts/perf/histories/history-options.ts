@@ -1,20 +1,10 @@
 /** The data types for which histories can be generated. */
-export const kinds = [
-  'register',
-  'kv',
-  'queue',
-  'stack',
-  'set',
-  'pqueue',
-  'mutex',
-  'multi-register',
-  'list-append',
-] as const;
+export const kinds = ['register', 'kv', 'queue', 'stack', 'set', 'list-append'] as const;
 
 export type HistoryKind = (typeof kinds)[number];
 
 /** Ways to corrupt one result. See `mutations.ts`. */
-export type Mutation = 'stale-read' | 'fifo' | 'lifo' | 'dup-deq' | 'flip' | 'lost-append';
+export type Mutation = 'stale-read' | 'fifo';
 
 /** The options that fully determine a generated history. */
 export interface HistoryOptions {
@@ -23,10 +13,8 @@ export interface HistoryOptions {
   readonly operations: number;
   readonly clients: number;
   readonly seed: number;
-  /** Number of keys for kv, multi-register and list-append. Default: 1. */
+  /** Number of keys for kv and list-append. Default: 1. */
   readonly keys?: number;
-  /** Zipf exponent of the key distribution. Default: 0 (uniform). */
-  readonly zipf?: number;
   /** Number of distinct values, or `unique`. Default: `unique`. */
   readonly values?: 'unique' | number;
   /** Number of indeterminate operations. Default: 0. */
@@ -36,8 +24,6 @@ export interface HistoryOptions {
   readonly mutateAt?: number;
   /** Whether events have timestamps. Default: true. */
   readonly times?: boolean;
-  /** Number of possible set elements. Default: 64. */
-  readonly universe?: number;
   /** Appends after which a key is retired and replaced by a new one. Default: unlimited. */
   readonly appendsPerKey?: number;
 }

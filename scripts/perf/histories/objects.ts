@@ -1,7 +1,5 @@
 import type { HistoryKind, HistoryOptions } from './history-options.ts';
 import { targetLength, readFraction, writeFraction } from './history-options.ts';
-import { createEventQueue } from './event-queue.ts';
-import { createKeySampler } from './random.ts';
 import type { SimulatedObject } from './simulated.ts';
 import { createTransactions } from './transactions.ts';
 
@@ -27,12 +25,9 @@ export function createObject(options: HistoryOptions, draw: () => number): Simul
   const makers: Record<HistoryKind, () => SimulatedObject> = {
     register: () => createRegisters(options, draw, value),
     kv: () => createRegisters(options, draw, value),
-    queue: () => createContainer(draw, 'enqueue', 'dequeue', createList(value, 'shift')),
-    pqueue: () => createContainer(draw, 'enqueue', 'dequeue', createSmallestFirst(value)),
-    stack: () => createContainer(draw, 'push', 'pop', createList(value, 'pop')),
-    set: () => createSet(options, draw),
-    mutex: () => createMutex(draw),
-    'multi-register': () => createTransactions(options, draw, value),
+    queue: () => createContainer(draw, value, 'enqueue', 'dequeue'),
+    stack: () => createContainer(draw, value, 'push', 'pop'),
+    set: () => createSet(draw),
     'list-append': () => createTransactions(options, draw, value),
   };
   return makers[options.kind]();
@@ -47,14 +42,13 @@ function createRegisters(
   draw: () => number,
   value: ValueGenerator,
 ): SimulatedObject {
-  const { kind, keys = 1, zipf = 0, values = 'unique', clients } = options;
-  const drawKey = createKeySampler(draw, keys, zipf);
+  const { kind, keys = 1, values = 'unique', clients } = options;
   const content = new Map<number, number>();
   const seen = Array.from({ length: clients }, () => new Map<number, number>());
   return {
     propose(client) {
       const choice = draw();
-      const at = kind === 'kv' ? drawKey() : 0;
+      const at = kind === 'kv' ? Math.floor(draw() * keys) : 0;
       const key = kind === 'kv' ? at : null;
       if (choice < readFraction) return { op: 'read', key, input: null };
       if (choice < readFraction + writeFraction) return { op: 'write', key, input: value() };
@@ -81,62 +75,34 @@ function createRegisters(
   };
 }
 
-interface Container {
-  readonly length: () => number;
-  readonly propose: () => number;
-  readonly put: (value: number) => void;
-  readonly take: () => number | null;
-}
-
 /** Creates a container with equal put and take rates. Puts become rarer above the target length. */
 function createContainer(
   draw: () => number,
-  put: string,
-  take: string,
-  container: Container,
+  value: ValueGenerator,
+  put: 'enqueue' | 'push',
+  take: 'dequeue' | 'pop',
 ): SimulatedObject {
-  return {
-    propose() {
-      const puts = draw() < (container.length() > targetLength ? 0.3 : 0.5);
-      return { op: puts ? put : take, key: null, input: puts ? container.propose() : null };
-    },
-    apply(operation) {
-      if (operation.op === put) container.put(operation.input as number);
-      else operation.output = container.take();
-    },
-  };
-}
-
-function createList(propose: ValueGenerator, removal: 'shift' | 'pop'): Container {
   const items: number[] = [];
   return {
-    propose,
-    length: () => items.length,
-    put: (value) => void items.push(value),
-    take: () => items[removal]() ?? null,
+    propose() {
+      const puts = draw() < (items.length > targetLength ? 0.3 : 0.5);
+      return { op: puts ? put : take, key: null, input: puts ? value() : null };
+    },
+    apply(operation) {
+      if (operation.op === put) items.push(operation.input as number);
+      else operation.output = (take === 'pop' ? items.pop() : items.shift()) ?? null;
+    },
   };
 }
 
-/**
- * Priorities are multiples of one prime modulo another, so they look random and are unique for the
- * first million.
- */
-function createSmallestFirst(value: ValueGenerator): Container {
-  const items = createEventQueue<number>();
-  return {
-    propose: () => (value() * 7919) % 1000003,
-    length: () => items.size,
-    put: (item) => items.add(item, item),
-    take: () => items.next()?.item ?? null,
-  };
-}
+const possibleElements = 64;
 
-function createSet({ universe = 64 }: HistoryOptions, draw: () => number): SimulatedObject {
+function createSet(draw: () => number): SimulatedObject {
   const members = new Set<number>();
   return {
     propose() {
       const choice = draw();
-      const input = Math.floor(draw() * universe);
+      const input = Math.floor(draw() * possibleElements);
       if (choice < readFraction) return { op: 'contains', key: null, input };
       return {
         op: choice < readFraction + (1 - readFraction) / 2 ? 'add' : 'remove',
@@ -149,22 +115,6 @@ function createSet({ universe = 64 }: HistoryOptions, draw: () => number): Simul
       if (operation.op === 'contains') operation.output = [element, members.has(element)];
       else if (operation.op === 'add') members.add(element);
       else members.delete(element);
-    },
-  };
-}
-
-/** Creates a mutex that its holder releases and all other clients try to acquire. */
-function createMutex(draw: () => number): SimulatedObject {
-  let holder: number | null = null;
-  return {
-    propose(client) {
-      draw();
-      return { op: holder === client ? 'release' : 'acquire', key: null, input: null };
-    },
-    apply(operation) {
-      if (operation.op === 'release') holder = null;
-      else if (holder === null) holder = operation.client;
-      else operation.phase = 'fail';
     },
   };
 }

@@ -1,5 +1,4 @@
 import type { Json } from '../../../core/json.ts';
-import { createKeySampler } from './random.ts';
 import type { HistoryOptions } from './history-options.ts';
 import type { SimulatedObject } from './simulated.ts';
 
@@ -10,28 +9,17 @@ const maxSteps = 4;
  * append to a list) of one key.
  */
 export function createTransactions(
-  { kind, keys = 1, zipf = 0, appendsPerKey = Infinity }: HistoryOptions,
+  { keys = 1, appendsPerKey = Infinity }: HistoryOptions,
   draw: () => number,
   value: () => number,
 ): SimulatedObject {
-  const isLists = kind === 'list-append';
-  const draws = createKeySampler(draw, keys, zipf);
   const open = createOpenKeys(keys, appendsPerKey);
-  const registers = new Map<number, Json>();
   const lists = new Map<number, number[]>();
-  const write = isLists ? 'append' : 'w';
-
   const step = ([action, key, written]: Step): Step => {
-    if (action === 'r') {
-      const found = isLists ? [...(lists.get(key) ?? [])] : (registers.get(key) ?? null);
-      return [action, key, found];
-    }
-    if (!isLists) registers.set(key, written);
-    else {
-      const list = lists.get(key);
-      if (list === undefined) lists.set(key, [written as number]);
-      else list.push(written as number);
-    }
+    const list = lists.get(key) ?? [];
+    if (action === 'r') return [action, key, [...list]];
+    list.push(written as number);
+    lists.set(key, list);
     return [action, key, written];
   };
 
@@ -40,9 +28,9 @@ export function createTransactions(
       draw();
       const input: Step[] = [];
       for (let left = 1 + Math.floor(draw() * maxSteps); left > 0; left--) {
-        const place = draws();
+        const place = Math.floor(draw() * keys);
         if (draw() < 0.5) input.push(['r', open.keyAt(place), null]);
-        else input.push([write, open.toAppendTo(place), value()]);
+        else input.push(['append', open.toAppendTo(place), value()]);
       }
       return { op: 'txn', key: null, input };
     },
