@@ -1,3 +1,4 @@
+import { table } from '../../reports/markup/markdown-text.ts';
 import type { Mutant } from './draw.ts';
 import type { TrialResult } from './trial.ts';
 
@@ -30,9 +31,7 @@ export function renderMutationTable(tested: readonly TestedMutant[]): string {
     const counts = columns.map((column) => kinds.filter((kind) => kind === column).length);
     const detected = own.filter(({ result }) => result.outcome !== 'survived').length;
     const missed = kinds.filter((kind) => kind === 'missed' || kind === 'unlabeled').length;
-    return [name, own.length, ...counts, `${detected} of ${detected + missed}`];
+    return [name, own.length, ...counts, `${detected} of ${detected + missed}`].map(String);
   });
-  return [heading, heading.map(() => '---'), ...rows]
-    .map((cells) => `| ${cells.join(' | ')} |\n`)
-    .join('');
+  return `${table(heading, rows)}\n`;
 }

@@ -36,11 +36,11 @@ const history = loadHistory(options);
 const checker = createChecker(options.kind);
 collectGarbage();
 
-const memory = watchPeakMemory();
+const readPeakMb = watchPeakMemory();
 const checkStart = process.cpuUsage();
 const verdict = await checker.check(history, { threads: 0 });
 const cpuMs = cpuMsSince(checkStart);
-const peakMb = memory.aboveMb();
+const peakMb = readPeakMb();
 
 // A verdict computes its evidence when it is first read.
 const evidenceStart = process.cpuUsage();

@@ -1,20 +1,14 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 
-/** Tracks the peak resident memory of this process. */
-export interface PeakMemory {
-  /** Returns the peak above the starting level, at least 0. */
-  aboveMb(): number;
-}
-
 /**
  * Starts tracking how far this process's peak memory rises from now on. Linux can reset the peak
  * (proc(5), `clear_refs`), which excludes earlier loading; on other systems, a check that needs
  * less memory than loading reports 0.
  */
-export function watchPeakMemory(): PeakMemory {
+export function watchPeakMemory(): () => number {
   const peakMb = tryResetPeak() ? highWaterMb : maxResidentMb;
   const startMb = peakMb();
-  return { aboveMb: () => Math.max(0, peakMb() - startMb) };
+  return () => Math.max(0, peakMb() - startMb);
 }
 
 /** Collects garbage, so that earlier allocations do not affect the measurement. */

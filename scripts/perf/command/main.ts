@@ -1,5 +1,6 @@
 // Measures `dtest check` as a whole process, in alternation with a baseline.
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
@@ -89,31 +90,28 @@ async function measurePorcupineSuites(): Promise<void> {
 }
 
 async function measureLargeHistories(): Promise<void> {
-  const cwd = mkdtempSync(join(tmpdir(), 'dtest-bench-'));
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'dtest-bench-'));
+  const cwd = directory.path;
   const parseLines = join(import.meta.dirname, 'parse-lines.ts');
-  try {
-    for (const layout of layouts) {
-      const file = join(cwd, 'history.jsonl');
-      const bytes = await writeHistory(file, layout, flags.operations);
-      const builtIn = { argv: createCheckArguments([file]), cwd, expected: /^VALID / };
-      await addRow(`${layout}, ${Math.round(bytes / 1e6)} MB`, builtIn, {
-        argv: [process.execPath, parseLines, file],
-        cwd,
-        expected: /^\d+ lines$/,
-      });
-      if (layout !== 'whole operations') continue;
-      const mapping = join(cwd, 'mapping.ts');
-      await execa(process.execPath, [
-        ...builtIn.argv.slice(1),
-        '--write-mapping',
-        '--output',
-        mapping,
-      ]);
-      const argv = [...builtIn.argv, '--mapping', mapping];
-      await addRow(`${layout}, mapping function`, { ...builtIn, argv }, builtIn);
-    }
-  } finally {
-    rmSync(cwd, { recursive: true });
+  for (const layout of layouts) {
+    const file = join(cwd, 'history.jsonl');
+    const bytes = await writeHistory(file, layout, flags.operations);
+    const builtIn = { argv: createCheckArguments([file]), cwd, expected: /^VALID / };
+    await addRow(`${layout}, ${Math.round(bytes / 1e6)} MB`, builtIn, {
+      argv: [process.execPath, parseLines, file],
+      cwd,
+      expected: /^\d+ lines$/,
+    });
+    if (layout !== 'whole operations') continue;
+    const mapping = join(cwd, 'mapping.ts');
+    await execa(process.execPath, [
+      ...builtIn.argv.slice(1),
+      '--write-mapping',
+      '--output',
+      mapping,
+    ]);
+    const argv = [...builtIn.argv, '--mapping', mapping];
+    await addRow(`${layout}, mapping function`, { ...builtIn, argv }, builtIn);
   }
 }
 

@@ -1,6 +1,7 @@
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { digits } from '../../../reports/format.ts';
 import { readScriptFlags } from '../script-flags.ts';
 import { textTable } from '../../../reports/text-table.ts';
 import { median } from '../statistics.ts';
@@ -65,14 +66,13 @@ function medianRatio({ dtest, redis }: Row): number {
 }
 
 function formatTable(all: readonly Row[]): string {
-  const count = (value: number): string => Math.round(value).toLocaleString('en-US');
   const columns = ['clients', 'dtest ops/s', 'redis-benchmark ops/s', 'ratio', 'CPU µs/op'];
   return textTable(
     columns.map((title) => ({ title, right: true })),
     all.map((row) => [
       String(row.clients),
-      count(median(row.dtest)),
-      count(median(row.redis)),
+      digits(median(row.dtest)),
+      digits(median(row.redis)),
       medianRatio(row).toFixed(2),
       median(row.cpuUs).toFixed(1),
     ]),

@@ -22,17 +22,14 @@ const digest: Digest = {
 
 /** Starts a fake worker that responds immediately, standing in for a thousand threads. */
 export async function idleWorker(url: URL): Promise<AsyncDisposable> {
-  const broker = await connectBroker(url);
+  const resources = new AsyncDisposableStack();
+  const broker = resources.use(await connectBroker(url));
   const taking = broker.take(runsQueue, 200, async (message) => {
     const { id, campaign, runs } = message as Batch;
     const results = runs.map(() => ({ digest, wallMs }));
     const response: BatchResponse = { id, worker: 'idle', threads: 1000, results };
     await broker.put(responseQueue(campaign), [response]);
   });
-  return {
-    async [Symbol.asyncDispose]() {
-      await taking[Symbol.asyncDispose]();
-      await broker[Symbol.asyncDispose]();
-    },
-  };
+  resources.use(taking);
+  return resources;
 }
