@@ -1,4 +1,5 @@
-import { closeSync, openSync, write } from 'node:fs';
+import { createWriteStream, openSync } from 'node:fs';
+import { finished } from 'node:stream/promises';
 
 /** The destination of a thread's journal. */
 export interface JournalSink {
@@ -20,52 +21,27 @@ const maxBufferedBytes = 64 << 20;
 
 /** Creates a sink that appends to a file asynchronously, one write at a time and in order. */
 export function createFileJournal(path: string, onError: (error: Error) => void): JournalSink {
-  const file = openSync(path, 'wx');
-  const waiting: Uint8Array[] = [];
-  let waitingBytes = 0;
-  let isWriting = false;
-  let whenIdle: (() => void) | null = null;
+  const file = createWriteStream(path, { fd: openSync(path, 'wx') });
   let broken: Error | null = null;
-
-  const fail = (why: string, cause?: Error): void => {
+  const fail = (why: string, cause?: unknown): void => {
+    if (broken !== null) return;
     broken = new Error(`the journal ${path} could not be written: ${why}`, { cause });
-    waiting.length = 0;
-    waitingBytes = 0;
+    file.destroy();
     onError(broken);
   };
-  const writeNext = (): void => {
-    const next = broken === null ? waiting.shift() : undefined;
-    if (next === undefined) {
-      isWriting = false;
-      whenIdle?.();
-      return;
-    }
-    isWriting = true;
-    waitingBytes -= next.length;
-    write(file, next, (error, written) => {
-      if (error !== null) fail('is the disk full?', error);
-      else if (written < next.length) {
-        waiting.unshift(next.subarray(written));
-        waitingBytes += next.length - written;
-      }
-      writeNext();
-    });
-  };
-
+  const closed = finished(file).catch((error: unknown) => fail('is the disk full?', error));
   return {
     kept: null,
     take(bytes) {
       if (broken !== null) return;
-      waiting.push(bytes);
-      waitingBytes += bytes.length;
-      if (!isWriting) writeNext();
-      else if (waitingBytes > maxBufferedBytes) {
+      file.write(bytes);
+      if (file.writableLength > maxBufferedBytes) {
         fail(`the disk is slower than the load, by ${maxBufferedBytes} bytes now; lower the load`);
       }
     },
     async end() {
-      if (isWriting) await new Promise<void>((resolve) => (whenIdle = resolve));
-      closeSync(file);
+      file.end();
+      await closed;
       if (broken !== null) throw broken;
     },
   };
