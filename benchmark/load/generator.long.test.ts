@@ -205,5 +205,5 @@ it('the journal is written to disk during the round', async () => {
 it('an unreachable system is reported before measurement starts', async () => {
   const generator = parts.use(createLoadGenerator(1));
   const prepared = generator.prepare({ ...baseJob, system: 'nobody' }, process.hrtime.bigint());
-  await expect(prepared).rejects.toThrow('expected a system, one of');
+  await expect(prepared).rejects.toThrow('expected a system (null, loopback, ');
 });

@@ -21,7 +21,7 @@ function shares(distribution: Distribution, count: number, countNow = count): Fl
     countNow: () => countNow,
   });
   const found = new Float64Array(countNow);
-  for (let draw = 0; draw < draws; draw++) found[source.next()]! += 1 / draws;
+  for (let draw = 0; draw < draws; draw++) found[source()]! += 1 / draws;
   return found;
 }
 

@@ -1,10 +1,9 @@
 import type { KeyChoice } from '../../../core/bench.ts';
+import { findPartitionPoint } from '../../../core/binary-search.ts';
 import { type Rng, rngOf } from '../../../core/rng.ts';
 
 /** Chooses the key of the next operation. */
-export interface KeySource {
-  next(): number;
-}
+export type KeySource = () => number;
 
 export interface KeySourceOptions {
   readonly choice: KeyChoice;
@@ -29,28 +28,28 @@ export const exponential = { operations: 0.95, keys: 0.8571428571 };
 export type Distribution = KeyChoice['distribution'];
 
 const makers: Readonly<Record<Distribution, (options: KeySourceOptions) => KeySource>> = {
-  uniform: ({ choice, rng }) => ({ next: () => rng.int(0, choice.count - 1) }),
+  uniform({ choice: { count }, rng }) {
+    return () => rng.int(0, count - 1);
+  },
   zipf({ choice: { count }, seed, rng }) {
-    const ranks = buildCdf(count, (rank) => zipfWeight(rank));
+    const ranks = buildCdf(count, zipfWeight);
     const keys = permuteKeys(count, seed);
-    return { next: () => keys[searchCdf(ranks, rng.float())] ?? 0 };
+    return () => keys[searchCdf(ranks, rng.float())] ?? 0;
   },
   latest({ choice: { count }, rng, countNow }) {
-    const ranks = buildCdf(count, (rank) => zipfWeight(rank));
-    return { next: () => countNow() - 1 - searchCdf(ranks, rng.float()) };
+    const ranks = buildCdf(count, zipfWeight);
+    return () => countNow() - 1 - searchCdf(ranks, rng.float());
   },
   hotspot({ choice: { count }, rng }) {
     const hot = Math.max(1, Math.round(count * hotspot.keys));
-    return {
-      next: () =>
-        hot === count || rng.float() < hotspot.operations
-          ? rng.int(0, hot - 1)
-          : rng.int(hot, count - 1),
-    };
+    return () =>
+      hot === count || rng.float() < hotspot.operations
+        ? rng.int(0, hot - 1)
+        : rng.int(hot, count - 1);
   },
   exponential({ choice: { count }, rng }) {
     const cdf = buildCdf(count, (index) => exponentialWeight(index, count));
-    return { next: () => searchCdf(cdf, rng.float()) };
+    return () => searchCdf(cdf, rng.float());
   },
 };
 
@@ -82,15 +81,8 @@ export function exponentialWeight(index: number, count: number): number {
 
 /** Returns a seeded permutation that maps ranks to keys. */
 export function permuteKeys(count: number, seed: number): Uint32Array {
-  const rng = rngOf(seed, 'ranks of keys');
-  const keys = Uint32Array.from({ length: count }, (_, key) => key);
-  for (let at = count - 1; at > 0; at--) {
-    const other = rng.int(0, at);
-    const moved = keys[at] ?? 0;
-    keys[at] = keys[other] ?? 0;
-    keys[other] = moved;
-  }
-  return keys;
+  const keys = Array.from({ length: count }, (_, key) => key);
+  return Uint32Array.from(rngOf(seed, 'ranks of keys').shuffle(keys));
 }
 
 /** Builds a cumulative distribution that ends at 1. It is exact and takes eight bytes per entry. */
@@ -107,12 +99,5 @@ function buildCdf(count: number, weightOf: (index: number) => number): Float64Ar
 
 /** Returns the first index whose cumulative probability exceeds `draw`, which is in [0, 1). */
 function searchCdf(sums: Float64Array, draw: number): number {
-  let low = 0;
-  let high = sums.length - 1;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((sums[middle] ?? 1) > draw) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return findPartitionPoint(sums.length - 1, (index) => (sums[index] ?? 1) <= draw);
 }

@@ -1,5 +1,5 @@
 import type { GeneratorHealth } from '../../../core/bench.ts';
-import type { ThreadSummary } from '../job.ts';
+import type { ThreadSummary, ThreadHealth } from '../job.ts';
 
 /** A thread that is busy for this fraction of the time may be the bottleneck. */
 const maxBusyFraction = 0.9;
@@ -23,40 +23,32 @@ export function summarizeHealth(
   { operations, p50Ms, isOpen }: HealthOptions,
 ): GeneratorHealth {
   const all = threads.map(({ health }) => health);
-  const sum = (of: (each: (typeof all)[number]) => number): number =>
-    all.reduce((total, each) => total + of(each), 0);
-  const max = (of: (each: (typeof all)[number]) => number): number => Math.max(0, ...all.map(of));
-  const cpuMs = sum(({ cpuMs: own }) => own);
-  const wallMs = sum(({ wallMs: own }) => own);
-  const busyShare = max((each) => each.busyShare);
-  const lateMs = max((each) => each.lateP99Ms);
+  const max = (field: keyof ThreadHealth): number => Math.max(0, ...all.map((each) => each[field]));
+  const cpuMs = all.reduce((sum, each) => sum + each.cpuMs, 0);
+  const cpuShare = cpuMs / all.reduce((sum, each) => sum + each.wallMs, 0);
+  const busyShare = max('busyShare');
+  const lateMs = max('lateP99Ms');
   return {
     threads: threads.length,
-    cpuShare: rounded(cpuMs / wallMs),
+    cpuShare: rounded(cpuShare),
     cpuPerOperationUs: rounded(operations === 0 ? 0 : (cpuMs * 1000) / operations),
-    eventLoopDelayP99Ms: rounded(max((each) => each.eventLoopDelayP99Ms)),
+    eventLoopDelayP99Ms: rounded(max('eventLoopDelayP99Ms')),
     busyShare: rounded(busyShare),
     lateP99Ms: rounded(lateMs),
-    limitedBy: describeBottleneck({ busyShare, cpuShare: cpuMs / wallMs, lateMs, p50Ms, isOpen }),
+    limitedBy:
+      describeOverload(busyShare, cpuShare) ?? (isOpen ? describeLag(lateMs, p50Ms) : null),
   };
 }
 
-function describeBottleneck(of: {
-  busyShare: number;
-  cpuShare: number;
-  lateMs: number;
-  p50Ms: number;
-  isOpen: boolean;
-}): string | null {
-  const { busyShare, cpuShare, lateMs, p50Ms, isOpen } = of;
-  if (busyShare >= maxBusyFraction) {
-    const why = cpuShare < busyShare / 2 ? ', mostly waiting for a core' : '';
-    return `a thread of the generator was busy for ${(busyShare * 100).toFixed(0)} % of the time${why}`;
-  }
-  if (isOpen && lateMs > maxDelayFraction * p50Ms) {
-    return `operations began up to ${lateMs.toFixed(1)} ms late, with a median latency of ${p50Ms.toFixed(1)} ms`;
-  }
-  return null;
+function describeOverload(busyShare: number, cpuShare: number): string | null {
+  if (busyShare < maxBusyFraction) return null;
+  const why = cpuShare < busyShare / 2 ? ', mostly waiting for a core' : '';
+  return `a thread of the generator was busy for ${(busyShare * 100).toFixed(0)} % of the time${why}`;
+}
+
+function describeLag(lateMs: number, p50Ms: number): string | null {
+  if (lateMs <= maxDelayFraction * p50Ms) return null;
+  return `operations began up to ${lateMs.toFixed(1)} ms late, with a median latency of ${p50Ms.toFixed(1)} ms`;
 }
 
 function rounded(value: number): number {

@@ -1,8 +1,7 @@
-import { connect } from 'node:net';
-import type { Address } from '../../../core/cluster.ts';
+import { clientAddress } from '../../../core/cluster.ts';
 import { entryPath } from '../../../core/entry-point.ts';
-import type { LoadTarget } from '../../../core/load-client.ts';
 import type { System } from '../../../core/system.ts';
+import { probeConnection } from '../../../systems/custom/reachable.ts';
 import { createRespLoadClient } from '../../../systems/resp/load-client.ts';
 import { nullSystem } from './null-system.ts';
 
@@ -20,7 +19,9 @@ export const loopbackSystem: System = {
     operations: ['read', 'write'],
     connect: (node, options) => nullSystem.driver.connect(node, options),
     async inspect(node) {
-      await probe(clientAddress(node));
+      const signal = AbortSignal.timeout(inspectDeadlineMs);
+      const problem = await probeConnection(clientAddress(node), signal);
+      if (problem !== null) throw new Error(problem);
       return nullSystem.driver.inspect(node);
     },
     createLoadClient: (target, options) =>
@@ -37,23 +38,3 @@ export const loopbackSystem: System = {
     ],
   },
 };
-
-function clientAddress({ id, addresses }: Pick<LoadTarget, 'id' | 'addresses'>): Address {
-  if (addresses.client !== undefined) return addresses.client;
-  throw new Error(`expected ${id} to have a port for clients`);
-}
-
-/** Resolves if the address accepts a connection. */
-function probe({ host, port }: Address): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const socket = connect({ host, port, timeout: inspectDeadlineMs });
-    const end = (error?: Error): void => {
-      socket.destroy();
-      if (error === undefined) resolve();
-      else reject(error);
-    };
-    socket.once('connect', () => end());
-    socket.once('error', end);
-    socket.once('timeout', () => end(new Error(`no connection within ${inspectDeadlineMs} ms`)));
-  });
-}

@@ -46,7 +46,7 @@ interface PoolState {
   readonly options: ClientPoolOptions;
   readonly slots: Slot[];
   readonly values: ValueCodec;
-  readonly keys: KeySource;
+  readonly drawKey: KeySource;
   readonly keyCount: Int32Array;
   readonly drawName: () => MixedName;
   readonly scanLengths: Rng;
@@ -68,7 +68,7 @@ export function createClientPool(options: ClientPoolOptions): ClientPool {
     keyCount,
     slots: [],
     values: createValueCodec(job.valueBytes),
-    keys: createKeySource({
+    drawKey: createKeySource({
       choice: job.keys,
       seed: job.seed,
       rng: rng.split('keys'),
@@ -138,7 +138,7 @@ function begin(state: PoolState, index: number, dueNs: number): void {
   const name = state.drawName();
   const slot = take(state, index, tags[name]);
   slot.dueNs = dueNs;
-  slot.key = name === 'insert' ? Atomics.add(state.keyCount, 0, 1) : state.keys.next();
+  slot.key = name === 'insert' ? Atomics.add(state.keyCount, 0, 1) : state.drawKey();
   if (name === 'write' || name === 'insert') {
     write(state, slot, slot.tag);
     return;

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { Clock } from '../../../core/clock.ts';
 import { rngOf } from '../../../core/rng.ts';
 import type { System } from '../../../core/system.ts';
+import { minWarmUpFraction } from '../../analysis/warm-up.ts';
 import type { NodeAddresses, ThreadJob, ThreadSummary } from '../job.ts';
 import { journalFileName } from '../../../results/op-log/codes.ts';
 import { createJournalEncoder } from '../../../results/op-log/encoder.ts';
@@ -152,9 +153,6 @@ async function run(state: RoundState, fromNs: number, untilNs: number): Promise<
   return { unissued, health: measured, journal: journal.kept, regions: pool.regions };
 }
 
-/** Start delays are ignored in this initial fraction of a round, which is always warm-up. */
-const warmUpFraction = 0.2;
-
 interface LoopTimes {
   readonly fromNs: number;
   readonly untilNs: number;
@@ -166,7 +164,8 @@ function createLoop({ pool, clock, job, clients }: RoundState, times: LoopTimes)
   const { thread, threads, load, seed } = job;
   const nowNs = (): number => clock.nowNs();
   const { fromNs, untilNs, health, wake } = times;
-  const settledNs = fromNs + warmUpFraction * (untilNs - fromNs);
+  // Start delays are ignored in the part of a round that is always warm-up.
+  const settledNs = fromNs + minWarmUpFraction * (untilNs - fromNs);
   if (load.kind === 'closed' || wake === null) {
     // Over a distance, clients that start together would stay in step and share every batch.
     return createClosedLoop(pool, clients, job.places ? (settledNs - fromNs) / 2e6 : 0);

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { entryUrl } from '../../../core/entry-point.ts';
 
@@ -12,14 +13,12 @@ export interface Wake {
 /** Memory shared between the timer thread and its owner. */
 export interface MetronomeData {
   /** Incremented whenever the timer is set, which interrupts the current wait. */
-  readonly settings: SharedArrayBuffer;
+  readonly setting: Int32Array;
   /** The time to fire, in nanoseconds on the round's clock. A negative value stops the thread. */
-  readonly alarms: SharedArrayBuffer;
+  readonly alarm: BigInt64Array;
   readonly epochNs: bigint;
 }
 
-export const settingIndex = 0;
-export const alarmIndex = 0;
 export const never = Number.MAX_SAFE_INTEGER;
 
 /** Wake-ups closer together than this are coalesced, to limit overhead at high rates. */
@@ -34,29 +33,25 @@ export interface Metronome extends Wake {
  * with its controls once it is running.
  */
 export async function startMetronome(epochNs: bigint, nowNs: () => number): Promise<Metronome> {
-  const settings = new SharedArrayBuffer(4);
-  const alarms = new SharedArrayBuffer(8);
-  const setting = new Int32Array(settings);
-  const alarm = new BigInt64Array(alarms);
+  const setting = new Int32Array(new SharedArrayBuffer(4));
+  const alarm = new BigInt64Array(new SharedArrayBuffer(8));
   const set = (timeNs: number): void => {
-    Atomics.store(alarm, alarmIndex, BigInt(Math.ceil(timeNs)));
-    Atomics.add(setting, settingIndex, 1);
-    Atomics.notify(setting, settingIndex);
+    Atomics.store(alarm, 0, BigInt(Math.ceil(timeNs)));
+    Atomics.add(setting, 0, 1);
+    Atomics.notify(setting, 0);
   };
   set(never);
-  const workerData: MetronomeData = { settings, alarms, epochNs };
+  const workerData: MetronomeData = { setting, alarm, epochNs };
   const worker = new Worker(entryUrl('benchmark/load/thread/metronome.ts'), { workerData });
   let act = (): void => undefined;
   let lastNs = -Infinity;
   worker.on('message', (firedSetting: number) => {
     // Ignore a message for a time that has since been canceled or replaced.
-    if (firedSetting !== Atomics.load(setting, settingIndex)) return;
+    if (firedSetting !== Atomics.load(setting, 0)) return;
     lastNs = nowNs();
     act();
   });
-  await new Promise<void>((resolve, reject) =>
-    worker.once('online', resolve).once('error', reject),
-  );
+  await once(worker, 'online');
   return {
     at(timeNs) {
       set(Math.max(timeNs, lastNs + minGapNs));
@@ -69,7 +64,7 @@ export async function startMetronome(epochNs: bigint, nowNs: () => number): Prom
     },
     async end() {
       set(-1);
-      await new Promise<void>((resolve) => worker.once('exit', () => resolve()));
+      await once(worker, 'exit');
     },
   };
 }
