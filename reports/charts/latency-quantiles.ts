@@ -2,7 +2,13 @@ import { findQuantile, listValues, buildLatencyAxis } from './axes.ts';
 import { type ChartDefinition, type Series, roundTime, roundValue } from './definition.ts';
 import { columnAt, ok, scheduleDelayMs, serviceTimeMs } from './observations.ts';
 import { type ChartData, describeFaultBands } from './chart-data.ts';
-import { type Windows, getFinerWindows, formatWindowWidth, divideIntoWindows } from './windows.ts';
+import {
+  type Windows,
+  getFinerWindows,
+  formatWindowWidth,
+  divideIntoWindows,
+  sortByWindow,
+} from './windows.ts';
 
 const quantiles = [
   { mark: 'p50', fraction: 0.5 },
@@ -40,7 +46,12 @@ export function buildQuantileChart(subject: ChartData): ChartDefinition {
 }
 
 function seriesOf(subject: ChartData, windows: Windows): Series[] {
-  const sorted = sortedByWindow(subject, windows);
+  const { seen, counted, toPosition } = subject;
+  const windowOf = (at: number): number =>
+    columnAt(seen.outcome, at) === ok
+      ? windows.windowOf(toPosition(columnAt(seen.callNs, at) / 1e9))
+      : -1;
+  const sorted = sortByWindow(counted, windows.count, windowOf, (at) => serviceTimeMs(seen, at));
   const x = sorted.map((_, window) => roundTime(windows.middleS(window)));
   const series = quantiles.map(({ mark, fraction }): Series => ({
     label: mark,
@@ -63,35 +74,4 @@ function findMaxDelays({ seen, counted, toPosition }: ChartData, windows: Window
     if (window >= 0) delays[window] = Math.max(delays[window] ?? 0, scheduleDelayMs(seen, at));
   }
   return delays;
-}
-
-/** Returns the sorted latencies of each window, as views of one array. */
-function sortedByWindow(
-  { seen, counted, toPosition }: ChartData,
-  windows: Windows,
-): Float64Array[] {
-  const starts = new Uint32Array(windows.count + 1);
-  const windowOf = (at: number): number =>
-    columnAt(seen.outcome, at) === ok
-      ? windows.windowOf(toPosition(columnAt(seen.callNs, at) / 1e9))
-      : -1;
-  for (let at = 0; at < counted; at++) {
-    const window = windowOf(at);
-    if (window >= 0) starts[window + 1] = (starts[window + 1] ?? 0) + 1;
-  }
-  for (let window = 0; window < windows.count; window++) {
-    starts[window + 1] = (starts[window + 1] ?? 0) + (starts[window] ?? 0);
-  }
-  const values = new Float64Array(starts[windows.count] ?? 0);
-  const next = starts.slice();
-  for (let at = 0; at < counted; at++) {
-    const window = windowOf(at);
-    if (window < 0) continue;
-    const place = next[window] ?? 0;
-    values[place] = serviceTimeMs(seen, at);
-    next[window] = place + 1;
-  }
-  return Array.from({ length: windows.count }, (_, window) =>
-    values.subarray(starts[window], starts[window + 1]).sort(),
-  );
 }

@@ -48,3 +48,27 @@ export function getFinerWindows(endS: number): Windows[] {
     .map((maxWindows) => divideIntoWindows(endS, maxWindows))
     .filter(({ widthS }, at, all) => widthS < (all[at - 1] ?? base).widthS);
 }
+
+/** Returns the sorted values of each of `count` windows. Rows outside all windows are left out. */
+export function sortByWindow(
+  rows: number,
+  count: number,
+  windowOf: (row: number) => number,
+  valueOf: (row: number) => number,
+): Float64Array[] {
+  const sizes = new Uint32Array(count);
+  for (let row = 0; row < rows; row++) {
+    const window = windowOf(row);
+    if (window >= 0 && window < count) sizes[window] = (sizes[window] ?? 0) + 1;
+  }
+  const windows = Array.from(sizes, (size) => new Float64Array(size));
+  for (let row = 0; row < rows; row++) {
+    const window = windowOf(row);
+    const values = windows[window];
+    if (values === undefined) continue;
+    const free = (sizes[window] ?? 0) - 1;
+    sizes[window] = free;
+    values[free] = valueOf(row);
+  }
+  return windows.map((values) => values.sort());
+}

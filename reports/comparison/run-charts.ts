@@ -13,7 +13,12 @@ import { type FaultBand, assignLanes } from '../charts/fault-bands.ts';
 import { columnAt, latencyMs, ok } from '../charts/observations.ts';
 import { type ChartData, describeFaultBands, getChartData } from '../charts/chart-data.ts';
 import { buildChartsOverTime, listNines, buildPercentileChart } from '../charts/overlays.ts';
-import { type Windows, formatWindowWidth, divideIntoWindows } from '../charts/windows.ts';
+import {
+  type Windows,
+  formatWindowWidth,
+  divideIntoWindows,
+  sortByWindow,
+} from '../charts/windows.ts';
 import { shorten } from '../markup/visible.ts';
 
 /** A run to plot, with its label in the comparison. */
@@ -79,16 +84,14 @@ interface WindowMetrics {
 }
 
 function windowMetrics({ seen, counted, endS }: ChartData, windows: Windows): WindowMetrics {
-  const latencies = Array.from({ length: windows.count }, (): number[] => []);
-  for (let at = 0; at < counted; at++) {
-    if (columnAt(seen.outcome, at) !== ok) continue;
-    latencies[windows.windowOf(columnAt(seen.endNs, at) / 1e9)]?.push(latencyMs(seen, at));
-  }
+  const windowOf = (at: number): number =>
+    columnAt(seen.outcome, at) === ok ? windows.windowOf(columnAt(seen.endNs, at) / 1e9) : -1;
+  const latencies = sortByWindow(counted, windows.count, windowOf, (at) => latencyMs(seen, at));
   return {
     rate: latencies.map(({ length }, window) =>
       windows.middleS(window) > endS ? null : roundValue(length / windows.lengthS(window)),
     ),
-    p99Ms: latencies.map((values) => findQuantile(Float64Array.from(values).sort(), 0.99)),
+    p99Ms: latencies.map((values) => findQuantile(values, 0.99)),
   };
 }
 
