@@ -1,16 +1,17 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { createRateSearch } from './slo-search.ts';
+import { chooseNextRate, findBestRate } from './slo-search.ts';
 
 /** Runs a search against a system that meets the objective up to a given rate. */
-function search(limit: number, firstRate: number) {
+function search(limit: number, firstRate: number, maxTries = 40) {
   const tried: number[] = [];
-  const found = createRateSearch({ firstRate, precision: 0.05, maxTries: 40 });
-  for (let rate = found.next; rate !== null; rate = found.next) {
+  const outcomes = new Map<number, boolean>();
+  const choose = () => chooseNextRate(outcomes, { firstRate, precision: 0.05, maxTries });
+  for (let rate = choose(); rate !== null && tried.length < 100; rate = choose()) {
     tried.push(rate);
-    found.report(rate <= limit);
+    outcomes.set(rate, rate <= limit);
   }
-  return { best: found.best, tried };
+  return { best: findBestRate(outcomes), tried };
 }
 
 it('finds the highest rate within five percent from any starting rate', () => {
@@ -38,7 +39,5 @@ it('reports no rate if none meets the objective', () => {
 });
 
 it('stops after the maximum number of tries and keeps the best rate', () => {
-  const found = createRateSearch({ firstRate: 1, precision: 0.05, maxTries: 3 });
-  for (let tries = 0; tries < 3; tries++) found.report(true);
-  expect(found).toMatchObject({ next: null, best: 4 });
+  expect(search(Infinity, 1, 3)).toEqual({ best: 4, tried: [1, 2, 4] });
 });

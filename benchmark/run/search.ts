@@ -1,12 +1,7 @@
-import type { ObjectiveFound } from '../../core/bench.ts';
+import type { ObjectiveFound, BenchCell } from '../../core/bench.ts';
 import { formatConditionsId } from '../../reports/benchmark/cell-labels.ts';
-import {
-  type CellConditions,
-  type Subject,
-  createCell,
-  listConditions,
-} from '../analysis/cells.ts';
-import { type RateSearch, createRateSearch } from '../analysis/slo-search.ts';
+import { type Subject, createCell, listConditions } from '../analysis/cells.ts';
+import { chooseNextRate, findBestRate } from '../analysis/slo-search.ts';
 import { attemptRound, isSkipped } from './attempt.ts';
 import { evaluateObjective } from './objective.ts';
 import type { Objective } from './loads.ts';
@@ -25,64 +20,59 @@ export async function searchAll(
   context: BenchContext,
   state: BenchState,
 ): Promise<void> {
-  const { firstRate } = objective;
+  const { firstRate, clients, arrivals, threshold } = objective;
+  const { world, keys } = context.request;
   for (const condition of listConditions(context.request)) {
-    const searches = context.request.subjects.map((subject): Search => {
-      const search = createRateSearch({ firstRate, precision, maxTries });
-      return { subject, condition, search, tried: [], isBroken: false };
-    });
-    const isOpen = ({ search, isBroken }: Search): boolean => search.next !== null && !isBroken;
-    while (searches.some(isOpen)) {
-      for (const each of searches.filter(isOpen)) {
-        const met = await tryNextRate(each, objective, context, state);
-        if (met === null) each.isBroken = true;
-        else each.search.report(met);
+    // A search that cannot be measured is dropped. That differs from finding no rate.
+    const searches = new Set(
+      context.request.subjects.map((subject): Search => ({
+        subject,
+        outcomes: new Map(),
+        tried: [],
+      })),
+    );
+    for (let turn = 0; turn < maxTries; turn++) {
+      for (const search of searches) {
+        const rate = chooseNextRate(search.outcomes, { firstRate, precision, maxTries });
+        if (rate === null) continue;
+        const load = { kind: 'open', clients, rate, arrivals } as const;
+        const cell = createCell(search.subject, { ...condition, world, keys, load, fault: null });
+        const met = await tryRate({ ...search, rate, cell }, objective, context, state);
+        if (met === null) searches.delete(search);
+        else search.outcomes.set(rate, met);
       }
     }
-    const ended = searches.filter(({ isBroken }) => !isBroken);
-    state.objectives.push(...ended.map((each) => toSearchResult(each, objective)));
+    const about = { conditions: formatConditionsId(condition), objective: threshold.text };
+    for (const { subject, outcomes, tried } of searches) {
+      state.objectives.push({
+        subject: subject.name,
+        ...about,
+        rate: findBestRate(outcomes),
+        tried,
+      });
+    }
   }
 }
 
 interface Search {
   readonly subject: Subject;
-  readonly condition: CellConditions;
-  readonly search: RateSearch;
+  readonly outcomes: Map<number, boolean>;
   readonly tried: ObjectiveFound['tried'][number][];
-  /** Whether measurement failed. This differs from finding that no rate meets the objective. */
-  isBroken: boolean;
-}
-
-function toSearchResult(
-  { subject, condition, search, tried }: Search,
-  { threshold }: Objective,
-): ObjectiveFound {
-  return {
-    subject: subject.name,
-    conditions: formatConditionsId(condition),
-    objective: threshold.text,
-    rate: search.best,
-    tried,
-  };
 }
 
 /** A rate fails only after two misses, so that one hiccup of the machine does not decide. */
 const maxMissesPerRate = 2;
 
 /**
- * Measures the next rate and returns whether it meets the objective, or `null` if it could not be
+ * Measures a rate and returns whether it meets the objective, or `null` if it could not be
  * measured.
  */
-async function tryNextRate(
-  { subject, condition, search, tried }: Search,
-  { firstRate, clients, arrivals, threshold }: Objective,
+async function tryRate(
+  { cell, rate, tried }: Search & { readonly cell: BenchCell; readonly rate: number },
+  { threshold }: Objective,
   context: BenchContext,
   state: BenchState,
 ): Promise<boolean | null> {
-  const { world, keys } = context.request;
-  const rate = search.next ?? firstRate;
-  const load = { kind: 'open', clients, rate, arrivals } as const;
-  const cell = createCell(subject, { ...condition, world, keys, load, fault: null });
   if (state.cells.every(({ id }) => id !== cell.id)) state.cells.push(cell);
   const attempts = (): number =>
     [...state.rounds, ...state.failures].filter((each) => each.cell === cell.id).length;
