@@ -78,17 +78,10 @@ async function measureOne(
   const earlier = state.rounds.find((each) => each.cell === cell.id);
   progress.begin(planned);
   const measured = await measureRound(planned, fault, {
+    ...context,
     system: lookUp('system', request.known, cell.system),
-    generator: context.generator,
-    pinner: context.pinner,
-    directory: context.directory,
-    nextRunId: () => `${context.runId}-${++state.clustersStarted}`,
+    runId: `${context.runId}-${++state.clustersStarted}`,
     roundMs,
-    timeoutMs: request.timeoutMs,
-    seed: request.seed,
-    signal,
-    journal: context.journal,
-    onStage: (stage) => progress.stage(stage),
     hasIntegerValues: earlier === undefined ? undefined : (earlier.hasIntegerValues ?? false),
     // A system that has started before is just slow, and need not be explained in every round.
     onSlowStart: earlier === undefined ? context.onNote : undefined,

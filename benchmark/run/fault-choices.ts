@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { WorldName } from '../../core/cluster.ts';
+import type { Nemesis } from '../../core/nemesis.ts';
 import { rngOf } from '../../core/rng.ts';
+import type { PlannedFault } from '../../core/run.ts';
 import type { System } from '../../core/system.ts';
 import type { Subject } from '../analysis/cells.ts';
 import { UsageError } from '../../core/failure.ts';
@@ -8,11 +10,16 @@ import { parseNemesis } from '../../api/plan/nemesis-choice.ts';
 import { whyFaultUnsupported, whyTooFewNodes } from '../../api/worlds/compatibility.ts';
 import type { NemesisChoice } from '../../runner/faults/fault-plan.ts';
 import { isNullSystem } from './null-systems.ts';
-import type { RoundFault } from './measure.ts';
 
 /** A fault type, or one variant of it, as given by the user. */
 export interface FaultChoice extends NemesisChoice {
   readonly name: string;
+}
+
+/** The fault to inject in a round, and its schedule. */
+export interface RoundFault {
+  readonly nemesis: Nemesis;
+  readonly planned: PlannedFault;
 }
 
 export interface FaultScope {

@@ -5,13 +5,11 @@ import type { Cluster } from '../../core/cluster.ts';
 import { listClientNodes } from '../../core/roles.ts';
 import { isFaultEvent } from '../../core/event.ts';
 import { collectFaultNeeds, isStreamFault } from '../../core/fault-needs.ts';
-import type { Nemesis } from '../../core/nemesis.ts';
 import { assertFaultsWork } from '../../core/preflight.ts';
 import { nodeIds } from '../../core/node-id.ts';
-import type { PlannedFault } from '../../core/run.ts';
 import { settleAll } from '../../core/settle-all.ts';
-import type { NodeStatus, System, World } from '../../core/system.ts';
-import type { LoadOutput, LoadGenerator } from '../load/generator.ts';
+import type { NodeStatus, System } from '../../core/system.ts';
+import type { LoadOutput } from '../load/generator.ts';
 import type { LoadJob } from '../load/job.ts';
 import { withAdministration } from '../../runner/faults/administrator.ts';
 import type { PlannedRound } from '../analysis/cells.ts';
@@ -29,41 +27,24 @@ import { ownerMark } from '../../api/owner.ts';
 import { realClock } from '../../api/real-clock.ts';
 import { faultsFile } from '../../results/op-log/round-history.ts';
 import { type RoundRecord, analyzeRound } from './analyze-round.ts';
-import type { Pinner } from './pinner.ts';
+import type { BenchContext } from './bench-state.ts';
 import { listClientPlaces } from '../load/client-places.ts';
+import type { RoundFault } from './fault-choices.ts';
 import { placeLeader, watchNetwork } from './round-network.ts';
 import { measureCpuUsage } from './server-cpu.ts';
 import { needsIntegers } from './value-probe.ts';
 
-/** Inputs shared by all rounds of a benchmark. */
-export interface MeasureContext {
-  readonly world: World;
+/** The inputs of one round. Its `runId` is unique to its cluster. */
+export interface MeasureContext extends BenchContext {
   readonly system: System;
-  readonly generator: LoadGenerator;
-  readonly pinner: Pinner;
-  /** The benchmark's directory. */
-  readonly directory: string;
-  /** Returns a unique run id for each cluster. */
-  readonly nextRunId: () => string;
   /** Round length, including the warm-up. */
   readonly roundMs: number;
-  readonly timeoutMs: number;
-  readonly seed: number;
-  readonly journal: boolean;
   /** Whether the cell's earlier rounds used integers. Undefined before its first round. */
   readonly hasIntegerValues: boolean | undefined;
-  readonly signal: AbortSignal;
-  readonly onStage: (stage: string) => void;
   /** Receives the problem and the last log lines while the start is slow. */
   readonly onSlowStart: ((line: string) => void) | undefined;
   /** Receives the facts that the world reports about the cluster. */
   readonly onFacts: (facts: Cluster['facts']) => void;
-}
-
-/** The fault to inject in a round, and its schedule. */
-export interface RoundFault {
-  readonly nemesis: Nemesis;
-  readonly planned: PlannedFault;
 }
 
 /** Thrown when the user interrupts the benchmark. The current round is discarded. */
@@ -78,7 +59,7 @@ export async function measureRound(
   fault: RoundFault | null,
   context: MeasureContext,
 ): Promise<BenchRound> {
-  const { directory, system, world, onStage, signal } = context;
+  const { directory, system, world, progress, signal } = context;
   const startedAt = new Date().toISOString();
   const workDir = join(directory, 'work');
   const journalDir = context.journal
@@ -87,9 +68,9 @@ export async function measureRound(
   await mkdir(workDir, { recursive: true });
   if (journalDir !== null) await mkdir(journalDir, { recursive: true });
   try {
-    onStage('starting');
+    progress.stage('starting');
     await using started = await world.start({
-      runId: context.nextRunId(),
+      runId: context.runId,
       owner: ownerMark(),
       keep: false,
       directClients: true,
@@ -97,7 +78,7 @@ export async function measureRound(
       system,
       settings: cell.settings,
       workDir,
-      seed: context.seed,
+      seed: context.request.seed,
       signal,
       ...collectFaultNeeds([fault?.nemesis]),
       ...(cell.geography && { linkFaults: true, linkImpairments: true, hasDistances: true }),
@@ -111,8 +92,8 @@ export async function measureRound(
     if (fault !== null) await assertFaultsWork([fault.planned], [fault.nemesis], cluster);
     const job = await createJob(cluster, { cell, round, journalDir }, context);
     const { hasIntegerValues = false } = job;
-    const record = await runLoad(cluster, { system, cell, job, fault, context });
-    onStage('judging');
+    const record = await runLoad(cluster, { ...context, cell, job, fault });
+    progress.stage('judging');
     const isChecked = context.journal;
     const about = { system, cell, round, startedAt, isChecked, hasIntegerValues, signal };
     return await analyzeRound({ ...record, ...about });
@@ -145,7 +126,8 @@ async function createJob(
   { cell, round, journalDir }: PlannedRound & Pick<LoadJob, 'journalDir'>,
   context: MeasureContext,
 ): Promise<LoadJob> {
-  const { system, pinner, timeoutMs, seed } = context;
+  const { system, pinner } = context;
+  const { timeoutMs, seed } = context.request;
   const { nodes, keyPrefix } = cluster;
   const clientNodes = listClientNodes(system, nodes);
   const serving = clientNodes.map(({ id }) => id);
@@ -153,7 +135,7 @@ async function createJob(
   const hasIntegerValues =
     context.hasIntegerValues ??
     (system.file !== undefined &&
-      (await needsIntegers(clientNodes, { ...context, cell, keyPrefix })));
+      (await needsIntegers(clientNodes, { ...context, cell, keyPrefix, timeoutMs })));
   return {
     system: cell.system,
     ...(system.file === undefined ? {} : { systemFile: system.file.path }),
@@ -174,20 +156,17 @@ async function createJob(
   };
 }
 
-interface LoadContext {
-  readonly system: System;
+interface LoadContext extends MeasureContext {
   readonly cell: BenchCell;
   readonly job: LoadJob;
   readonly fault: RoundFault | null;
-  readonly context: MeasureContext;
 }
 
 /** Delay between the preload and the first operation, so that all threads start together. */
 const headStartMs = 50;
 
-async function runLoad(cluster: Cluster, loadContext: LoadContext): Promise<RoundRecord> {
-  const { system, cell, job, fault, context } = loadContext;
-  const { generator, signal, roundMs, onStage } = context;
+async function runLoad(cluster: Cluster, context: LoadContext): Promise<RoundRecord> {
+  const { system, cell, job, fault, generator, signal, roundMs, progress } = context;
   const recorder = createRecorder(
     { append: () => undefined, flush: () => Promise.resolve() },
     realClock,
@@ -199,13 +178,13 @@ async function runLoad(cluster: Cluster, loadContext: LoadContext): Promise<Roun
   const ended = new AbortController();
   signal.addEventListener('abort', stop, { once: true });
   try {
-    onStage('loading');
+    progress.stage('loading');
     await generator.prepare(job, epochNs);
     // The delay begins only now, because it would make the start and the preload slow.
     const watch = cell.geography && (await watchNetwork(cluster, cell.geography));
     const before = await sampleStatuses(cluster, system);
     signal.throwIfAborted();
-    onStage('measuring');
+    progress.stage('measuring');
     const fromNs = recorder.nowNs() + headStartMs * 1e6;
     const untilNs = fromNs + roundMs * 1e6;
     const work = generator.go(fromNs, untilNs);
@@ -216,7 +195,7 @@ async function runLoad(cluster: Cluster, loadContext: LoadContext): Promise<Roun
       signal: ended.signal,
     });
     const [generated] = await settleAll([
-      withFault(work, { cluster, system, fault, recorder, fromNs, signal }),
+      withFault(work, { ...context, cluster, recorder, fromNs }),
       Promise.resolve(watch?.probe(fault?.planned.atMs ?? roundMs, signal)),
     ]);
     signal.throwIfAborted();
@@ -242,13 +221,10 @@ async function runLoad(cluster: Cluster, loadContext: LoadContext): Promise<Roun
   }
 }
 
-interface FaultContext {
+interface FaultContext extends LoadContext {
   readonly cluster: Cluster;
-  readonly system: System;
-  readonly fault: RoundFault | null;
   readonly recorder: Recorder;
   readonly fromNs: number;
-  readonly signal: AbortSignal;
 }
 
 /**
