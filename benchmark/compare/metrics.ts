@@ -13,56 +13,41 @@ export interface MetricSpec {
    * changes are noise.
    */
   readonly resolution: number;
-  readonly summary: string;
 }
 
 /** Histograms keep three significant digits. */
 const histogramResolution = 0.002;
 
-const cost = (summary: string, unit: MetricUnit = ''): MetricSpec => ({
-  unit,
+const cost: MetricSpec = {
+  unit: '',
   better: 'lower',
   effect: 'ratio',
   resolution: histogramResolution,
-  summary,
-});
-
-const latency = (summary: string): MetricSpec => cost(summary, 'ms');
+};
+const time: MetricSpec = { ...cost, unit: 'ms' };
 
 export const metricSpecs: Readonly<Record<string, MetricSpec>> = {
-  throughput: {
-    unit: '/s',
-    better: 'higher',
-    effect: 'ratio',
-    resolution: histogramResolution,
-    summary: 'successful operations per second',
-  },
-  p50: latency('median latency'),
-  p90: latency('latency at the 90th percentile'),
-  p99: latency('latency at the 99th percentile'),
-  'p99.9': latency('latency at the 99.9th percentile'),
-  max: latency('the slowest operation'),
-  mean: latency('mean latency'),
-  errors: {
-    unit: '%',
-    better: 'lower',
-    effect: 'difference',
-    resolution: 0.05,
-    summary: 'percentage of operations that were errors, or were due but never sent',
-  },
-  withoutService: latency('longest period without a success after a fault'),
-  recovery: latency('time from a fault until throughput recovers to 90 %'),
-  serverCpu: cost('CPU time of all nodes per operation', 'ms'),
-  messages: cost('messages between nodes per operation'),
-  bytes: cost('bytes between nodes per operation', 'B'),
-  fsyncs: cost('fsyncs per operation'),
-  elections: {
-    unit: '',
-    better: 'lower',
-    effect: 'difference',
-    resolution: 0.05,
-    summary: 'elections per round',
-  },
+  /** Successful operations per second. */
+  throughput: { unit: '/s', better: 'higher', effect: 'ratio', resolution: histogramResolution },
+  p50: time,
+  p90: time,
+  p99: time,
+  'p99.9': time,
+  max: time,
+  mean: time,
+  /** The operations that were errors, or were due but never sent. */
+  errors: { unit: '%', better: 'lower', effect: 'difference', resolution: 0.05 },
+  /** The longest period without a success after a fault. */
+  withoutService: time,
+  /** From a fault until throughput recovers to 90 %. */
+  recovery: time,
+  // These four are the totals of all nodes, per operation.
+  serverCpu: time,
+  messages: cost,
+  bytes: { ...cost, unit: 'B' },
+  fsyncs: cost,
+  /** Per round. */
+  elections: { unit: '', better: 'lower', effect: 'difference', resolution: 0.05 },
 };
 
 /** Metrics compared by default. */

@@ -1,4 +1,4 @@
-import type { Validity } from '../../core/verdict.ts';
+import type { ComparedResult } from '../../reports/comparison/comparison.ts';
 
 /** The values of each metric by round. `null` means that the round did not measure it. */
 export type Rounds = Readonly<Record<string, readonly (number | null)[]>>;
@@ -19,11 +19,6 @@ export interface Cell {
 }
 
 /** The baseline or a candidate of a comparison. */
-export interface Side {
-  readonly label: string;
-  readonly paths: readonly string[];
-  readonly startedAt: string;
-  readonly command: string;
-  readonly valid: Validity;
+export interface Side extends ComparedResult {
   readonly cells: readonly Cell[];
 }
