@@ -8,14 +8,7 @@ import { type ReadyImages, ensureImages } from './images/index.ts';
 /** Runs each node in containers, on Docker Engine 20.10 or later. */
 export const docker: World = {
   name: 'docker',
-  unavailable: async () => {
-    try {
-      await connectEngine();
-      return null;
-    } catch (error) {
-      return messageOf(error);
-    }
-  },
+  unavailable: () => connectEngine().then(() => null, messageOf),
   start: async (options) => startCluster(await connectEngine(), options),
   clean: async (options) => {
     const engine = await connectEngine();

@@ -7,7 +7,7 @@ import { messageOf } from '../core/message-of.ts';
 import type { Launch, WorldOptions } from '../core/system.ts';
 import { tailOf } from './demultiplex.ts';
 import { getStatusCode } from './errors.ts';
-import { type Report, withProgress } from './images/progress.ts';
+import type { Report } from './images/events.ts';
 import { imageId, pullImage } from './images/pull-and-build.ts';
 import { contentTag } from './images/tags.ts';
 import type { Labels } from './labels.ts';
@@ -66,8 +66,8 @@ async function ensureBuilt(service: BuiltService, context: ImageContext): Promis
     return image;
   }
   const tag = build.reusesImage && !isTaken ? image : createPrivateTag(service);
-  const what = `building image ${image}${tag === image ? '' : ` as ${tag}`}`;
-  await withProgress(what, report, () => runBuild(service, tag, signal));
+  report(`building image ${image}${tag === image ? '' : ` as ${tag}`} …`);
+  await runBuild(service, tag, signal);
   return tag;
 }
 
@@ -101,9 +101,9 @@ function renameImages(launch: Launch, tags: ReadonlyMap<string, string>): Launch
 async function ensurePlatform(container: Container, context: ImageContext): Promise<void> {
   if (await hasPlatform(container, context)) return;
   const { image, platform = '' } = container;
-  const pull = () => pullImage(context.docker, image, platform);
   try {
-    await withProgress(`pulling image ${image} for ${platform}`, context.report, pull);
+    context.report(`pulling image ${image} for ${platform} …`);
+    await pullImage(context.docker, image, platform);
   } catch (cause) {
     throw new Error(
       `Expected the image ${image} for ${platform}, which is not on this machine and could not be pulled: ` +

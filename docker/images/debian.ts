@@ -5,8 +5,8 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { getArch, getHomeDirectory, isLinux, isRootUser } from '../../core/platform.ts';
+import type { Report } from './events.ts';
 import { imageId, importImage } from './pull-and-build.ts';
-import { type Report, withProgress } from './progress.ts';
 import { killAfterExit } from '../../core/watchdog.ts';
 import { sendToGroup } from '../../worlds/local/process-group.ts';
 import { getAbortSignal } from '../engine.ts';
@@ -53,13 +53,11 @@ export async function ensureDebian(docker: Docker, report: Report): Promise<stri
   if ((await imageId(docker, debianReference)) !== undefined) return debianReference;
   const tar = join(cacheDirectory(), `debian-bookworm-${getArch()}.tar`);
   if (!existsSync(tar)) {
-    await withProgress("making a base image from Debian's packages", report, () =>
-      bootstrap(tar, getAbortSignal(docker)),
-    );
+    report("making a base image from Debian's packages …");
+    await bootstrap(tar, getAbortSignal(docker));
   }
-  await withProgress(`importing ${debianReference}`, report, () =>
-    importImage(docker, tar, debianReference),
-  );
+  report(`importing ${debianReference} …`);
+  await importImage(docker, tar, debianReference);
   return debianReference;
 }
 

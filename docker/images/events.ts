@@ -31,3 +31,6 @@ export function createTranscript() {
     },
   };
 }
+
+/** Reports one line of progress to the user. The display shows that the work continues. */
+export type Report = (message: string) => void;

@@ -9,8 +9,8 @@ import { getArch } from '../../core/platform.ts';
 import type { ImageSpec } from '../../core/system.ts';
 import { bundledFiles } from './bundle.ts';
 import { debianReference, ensureDebian } from './debian.ts';
+import type { Report } from './events.ts';
 import { type Build, buildImage, imageId, imageLabel, pullImage } from './pull-and-build.ts';
-import { type Report, withProgress } from './progress.ts';
 import { contentTag } from './tags.ts';
 
 /** The base images to use if a registry is reachable. */
@@ -172,11 +172,13 @@ async function explainSkippedPull(
 }
 
 function pull(docker: Docker, reference: string, report: Report): Promise<void> {
-  return withProgress(`pulling image ${reference}`, report, () => pullImage(docker, reference));
+  report(`pulling image ${reference} …`);
+  return pullImage(docker, reference);
 }
 
 function build(docker: Docker, image: Build, report: Report): Promise<void> {
-  return withProgress(`building image ${image.tag}`, report, () => buildImage(docker, image));
+  report(`building image ${image.tag} …`);
+  return buildImage(docker, image);
 }
 
 type RegistryImage = Extract<ImageSpec, { readonly kind: 'registry' }>;
@@ -251,10 +253,10 @@ async function chooseBaseImage(
 
 type Recipe = Omit<Build, 'base'>;
 
-async function readRecipe(name: string): Promise<Recipe> {
+async function readRecipe(name: string, files: Recipe['files'] = []): Promise<Recipe> {
   const recipe = await readFile(join(import.meta.dirname, name, 'Dockerfile'), 'utf8');
-  const tag = contentTag([{ path: 'Dockerfile', content: Buffer.from(recipe) }]);
-  return { tag: `dtest/${name}:${tag}`, recipe, files: [] };
+  const tag = contentTag([...files, { path: 'Dockerfile', content: Buffer.from(recipe) }]);
+  return { tag: `dtest/${name}:${tag}`, recipe, files };
 }
 
 export async function packagedRecipe(packages: readonly string[]): Promise<Recipe> {
@@ -273,13 +275,11 @@ export async function packagedRecipe(packages: readonly string[]): Promise<Recip
 }
 
 async function bundledContext(): Promise<Recipe> {
-  const { recipe } = await readRecipe('bundled');
   const files = bundledFiles(join(import.meta.dirname, '..', '..')).map((file) => ({
     ...file,
     path: `dtest/${file.path}`,
   }));
-  const tag = contentTag([...files, { path: 'Dockerfile', content: Buffer.from(recipe) }]);
-  return { tag: `dtest/bundled:${tag}`, recipe, files };
+  return readRecipe('bundled', files);
 }
 
 /**

@@ -1,5 +1,6 @@
 import { execa } from 'execa';
 import { join } from 'node:path';
+import { tryParseJson } from '../../core/json.ts';
 import { findConfigDirectory, getField, getText, readJson } from '../client-config.ts';
 
 /** Credentials in the form of the Engine API's `X-Registry-Auth` header. Never print them. */
@@ -91,12 +92,8 @@ async function askHelper(
     if (result.stdout.includes('credentials not found')) return undefined;
     return { failure: `failed (${result.exitCode ?? result.signal ?? result.code ?? ''})` };
   }
-  let answer: unknown;
-  try {
-    answer = JSON.parse(result.stdout);
-  } catch {
-    return { failure: 'did not print JSON' };
-  }
+  const answer = tryParseJson(result.stdout);
+  if (answer === undefined) return { failure: 'did not print JSON' };
   const username = getText(answer, 'Username');
   const secret = getText(answer, 'Secret');
   if (username === undefined || secret === undefined) return undefined;

@@ -152,14 +152,13 @@ async function follow(
         `${what}: no output from Docker for ${String(silenceMs / 1000)} s; check the daemon's log.`,
       ),
     );
-  let timer = setTimeout(onSilence, silenceMs);
+  const timer = setTimeout(onSilence, silenceMs);
   const finished = new Promise<void>((resolve, reject) => {
     docker.modem.followProgress(
       stream,
       (error: Error | null) => (error === null ? resolve() : reject(error)),
       (event: EngineEvent) => {
-        clearTimeout(timer);
-        timer = setTimeout(onSilence, silenceMs);
+        timer.refresh();
         transcript.add(event);
       },
     );
