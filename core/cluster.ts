@@ -362,11 +362,17 @@ export interface Network {
   messages?(): Promise<number>;
 }
 
-/** Returns the address of the port named `client`. Throws if the node has none. */
-export function clientAddress({ id, addresses }: Pick<Node, 'id' | 'addresses'>): Address {
-  const address = addresses.client;
+/** Returns the address of a port for clients. Throws if the node has none. */
+export function clientAddress(node: Pick<Node, 'id' | 'addresses'>, port = 'client'): Address {
+  const address = node.addresses[port];
   if (address !== undefined) return address;
-  throw new Error(`expected node ${id} to have a port named client, it has none`);
+  const known = Object.keys(node.addresses).join(', ') || 'none';
+  throw new Error(`expected node ${node.id} to have a port named ${port}, it has ${known}`);
+}
+
+/** Formats an address as `host:port`, as in a URL. */
+export function formatAddress({ host, port }: Address): string {
+  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
 export function formatLink({ from, to }: Link): string {

@@ -1,16 +1,14 @@
-import type { Address } from '../core/cluster.ts';
-import { tryParseJson } from '../core/json.ts';
+import { isNatural } from '../bundled/protocols/fields.ts';
+import { type Address, formatAddress } from '../core/cluster.ts';
+import { tryParseJson, isObject } from '../core/json.ts';
 import type { NodeStatus } from '../core/system.ts';
 
 /** A node that does not report its status within this time counts as unresponsive. */
 const deadlineMs = 500;
 
 /** Fetches `/status`. Rejects on a timeout or an invalid response. */
-export async function fetchStatus(
-  { host, port }: Address,
-  withinMs = deadlineMs,
-): Promise<NodeStatus> {
-  const url = `http://${host.includes(':') ? `[${host}]` : host}:${port}/status`;
+export async function fetchStatus(address: Address, withinMs = deadlineMs): Promise<NodeStatus> {
+  const url = `http://${formatAddress(address)}/status`;
   const { ok, code, text } = await get(url, withinMs);
   if (!ok) throw new Error(`expected ${url} to answer 200, got ${code}`);
   const status = parse(text);
@@ -39,11 +37,10 @@ const roles = new Set(['leader', 'follower', 'candidate', 'other', 'equal']);
 
 function parse(text: string): NodeStatus | undefined {
   const value = tryParseJson(text);
-  if (typeof value !== 'object' || value === null) return undefined;
-  const { id, role, term, leader, members, commitIndex, appliedIndex, counters } =
-    value as Readonly<Record<string, unknown>>;
+  if (!isObject(value)) return undefined;
+  const { id, role, term, leader, members, commitIndex, appliedIndex, counters } = value;
   if (typeof id !== 'string' || typeof role !== 'string' || !roles.has(role)) return undefined;
-  if (!isCount(term) || !isCount(commitIndex) || !isCount(appliedIndex)) return undefined;
+  if (!isNatural(term) || !isNatural(commitIndex) || !isNatural(appliedIndex)) return undefined;
   if (leader !== undefined && leader !== null && typeof leader !== 'string') return undefined;
   if (!isCounters(counters)) return undefined;
   if (members !== undefined && !isStringArray(members)) return undefined;
@@ -63,14 +60,6 @@ function isStringArray(value: unknown): value is readonly string[] {
   return Array.isArray(value) && value.every((each) => typeof each === 'string');
 }
 
-function isCount(value: unknown): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= 0;
-}
-
 function isCounters(value: unknown): value is Readonly<Record<string, number>> {
-  return (
-    typeof value === 'object' &&
-    value !== null &&
-    Object.values(value).every((each) => typeof each === 'number')
-  );
+  return isObject(value) && Object.values(value).every((each) => typeof each === 'number');
 }

@@ -6,6 +6,7 @@ import { storeBehaviorInvariants } from '../../bundled/protocols/behavior/index.
 import { storeInvariants } from '../../bundled/protocols/invariants.ts';
 import { storeCoveragePoints } from '../../bundled/protocols/coverage-points.ts';
 import { selectProtocol } from '../../bundled/protocols/store.ts';
+import { clientAddress } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { onOrOff } from '../../core/setting-kinds.ts';
 import type { Settings } from '../../core/settings.ts';
@@ -22,13 +23,7 @@ import { messageOf } from '../../core/message-of.ts';
 import { clientStallSetting, createStallTimer } from '../client-stalls.ts';
 import { bugSetting } from '../bug-setting.ts';
 import { clientBugs } from '../bugs/client-bugs.ts';
-import {
-  getAddress,
-  buildServerCommand,
-  serverPorts,
-  inspectNode,
-  openNode,
-} from './server-program.ts';
+import { buildServerCommand, serverPorts, inspectNode, openNode } from './server-program.ts';
 import { administer } from '../resp/administer.ts';
 import { createRespClient } from '../resp/client.ts';
 import { createRespLoadClient, createSharedRespClient } from '../resp/load-client.ts';
@@ -71,7 +66,7 @@ export function createBundledSystem(options: BundledOptions): System {
         if (chosen[sessionsSetting.name] === 'on' || isClientBug(chosen)) return null;
         // A shared connection returns its responses in order.
         const create = hasDistances === true ? createRespLoadClient : createSharedRespClient;
-        return create(() => getAddress(target, 'client'), rest);
+        return create(() => clientAddress(target), rest);
       },
       inspect: inspectNode,
       ...(store.isAdministrable ? { administer: administerNode } : {}),

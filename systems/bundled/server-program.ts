@@ -1,4 +1,4 @@
-import type { Node } from '../../core/cluster.ts';
+import { type Node, clientAddress } from '../../core/cluster.ts';
 import { entryPath } from '../../core/entry-point.ts';
 import type { HostConfig } from '../../core/host-config.ts';
 import { type NodeStatus, type PortSpec, isInspectable } from '../../core/system.ts';
@@ -51,20 +51,10 @@ export function buildServerCommand(
  */
 export function openNode(node: Node, timeoutMs: number, name?: string): Promise<RespConnection> {
   if (isDialable(node)) return node.dial(timeoutMs, name);
-  return openResp(getAddress(node, 'client'), timeoutMs);
+  return openResp(clientAddress(node), timeoutMs);
 }
 
 /** Fetches a node's status, directly if possible and otherwise over HTTP. */
 export function inspectNode(node: Node): Promise<NodeStatus> {
-  return isInspectable(node) ? node.inspect() : fetchStatus(getAddress(node, 'http'));
-}
-
-export function getAddress(
-  node: Pick<Node, 'id' | 'addresses'>,
-  port: string,
-): Node['addresses'][string] {
-  const address = node.addresses[port];
-  if (address !== undefined) return address;
-  const known = Object.keys(node.addresses).join(', ');
-  throw new Error(`expected node ${node.id} to have a port named ${port}, it has ${known}`);
+  return isInspectable(node) ? node.inspect() : fetchStatus(clientAddress(node, 'http'));
 }

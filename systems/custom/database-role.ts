@@ -1,11 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Address } from '../../core/cluster.ts';
+import { type Address, formatAddress } from '../../core/cluster.ts';
 import type { Database } from '../../core/database.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { Role } from '../../core/roles.ts';
 import type { ImageSpec } from '../../core/system.ts';
 import type { SystemDefinition } from './definition.ts';
-import { formatAddress } from './nodes.ts';
 import type { RoleEndpoint, StartingNode } from './peer.ts';
 
 const startDeadlineMs = 120_000;

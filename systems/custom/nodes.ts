@@ -1,4 +1,4 @@
-import type { Address } from '../../core/cluster.ts';
+import { type Address, formatAddress } from '../../core/cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { Settings } from '../../core/settings.ts';
 import type { NodeConfig, PortSpec } from '../../core/system.ts';
@@ -62,11 +62,6 @@ export function toStartingNode(config: NodeConfig, settings: Settings): Starting
     nodes: all,
     peers: all.filter((each) => each.id !== id),
   };
-}
-
-/** Formats an address as `host:port`. */
-export function formatAddress({ host, port }: Address): string {
-  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
 /** Returns the host and port of an HTTP or HTTPS URL. */

@@ -37,7 +37,7 @@ function findLoader(name: string): NodeJS.Require | undefined {
   return bases.map((place) => createRequire(place)).find((load) => canLoad(load, name));
 }
 
-function canLoad(load: NodeJS.Require, name: string): boolean {
+export function canLoad(load: NodeJS.Require, name: string): boolean {
   try {
     load.resolve(name);
     return true;

@@ -62,3 +62,9 @@ function decodeReply(reply: RespReply): RedisReply {
       return reply.value;
   }
 }
+
+/** Parses the `name:value` lines of a reply to INFO. */
+export function parseInfoFields(info: string): Readonly<Record<string, string>> {
+  const lines = [...info.matchAll(/^(.*?):(.*)$/gm)];
+  return Object.fromEntries(lines.map(([, name = '', value = '']) => [name, value]));
+}

@@ -1,7 +1,7 @@
 import { defineSystem } from '../custom/definition.ts';
 import type { StartingNode, Target } from '../custom/peer.ts';
 import { defineProcedure } from './procedure.ts';
-import { type Redis, openRedis } from './redis-connection.ts';
+import { type Redis, openRedis, parseInfoFields } from './redis-connection.ts';
 import { redisLocks } from './redis-locks.ts';
 import { redisOperations } from './redis-operations.ts';
 
@@ -133,15 +133,5 @@ async function fetchInfo(
   section: string,
 ): Promise<Readonly<Record<string, string>>> {
   const redis = await openRedis(node);
-  try {
-    const lines = String(await redis.ask('INFO', section)).split('\r\n');
-    return Object.fromEntries(
-      lines.flatMap((line) => {
-        const at = line.indexOf(':');
-        return at < 0 ? [] : [[line.slice(0, at), line.slice(at + 1)]];
-      }),
-    );
-  } finally {
-    redis.close();
-  }
+  return parseInfoFields(String(await redis.ask('INFO', section).finally(() => redis.close())));
 }

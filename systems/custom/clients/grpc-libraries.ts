@@ -1,5 +1,6 @@
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
+import { canLoad } from '../../databases/library.ts';
 
 /**
  * The parts of the gRPC libraries that the client uses. They are loaded from the user's project.
@@ -33,20 +34,10 @@ export function loadLibraries(directory: string): Libraries {
   };
 }
 
-/** Lists the libraries, by default those for gRPC, that are not installed in the user's project. */
-export function findMissingLibraries(
-  directory: string,
-  libraries: readonly string[] = names,
-): readonly string[] {
+/** Lists the gRPC libraries that are not installed in the user's project. */
+export function findMissingLibraries(directory: string): readonly string[] {
   const load = createLoader(directory);
-  return libraries.filter((name) => {
-    try {
-      load.resolve(name);
-      return false;
-    } catch {
-      return true;
-    }
-  });
+  return names.filter((name) => !canLoad(load, name));
 }
 
 function createLoader(directory: string): NodeJS.Require {

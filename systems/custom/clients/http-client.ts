@@ -1,4 +1,5 @@
 import { unescape } from 'node:querystring';
+import { formatAddress } from '../../../core/cluster.ts';
 import type { Op, Outcome } from '../../../core/event.ts';
 import { type JsonObject, isObject } from '../../../core/json.ts';
 import type { Client } from '../../../core/system.ts';
@@ -16,7 +17,6 @@ import {
   createUniqueNumber,
   renderRequest,
 } from './http-requests.ts';
-import { formatAddress } from '../nodes.ts';
 import { indeterminateOutcome, failOutcome, formatError } from '../outcomes.ts';
 import { attachExchange, excerpt } from '../raw-exchange.ts';
 import { classifyRedirect, doubtFailure, isFinalResponse } from './redirect-outcomes.ts';

@@ -1,7 +1,7 @@
-import type { Address } from '../../../core/cluster.ts';
+import { type Address, formatAddress } from '../../../core/cluster.ts';
 import { maskExternalText } from '../../../core/secrets/mask.ts';
 import { type Exchange, type HttpResponse, type Reply, sendRequest } from './http-exchange.ts';
-import { formatAddress, toAddress } from '../nodes.ts';
+import { toAddress } from '../nodes.ts';
 import type { Peer } from '../peer.ts';
 import type { Transport } from '../transport.ts';
 

@@ -70,68 +70,37 @@ function isSerializable(chosen: Settings): boolean {
   return readSettings(settings, chosen).reads === 'local';
 }
 
-/** Compacts old revisions and raises the quota. Otherwise etcd rejects writes after 2 GB. */
-const compactionFlags = [
-  '--quota-backend-bytes',
-  String(8 * 2 ** 30),
-  '--auto-compaction-mode',
-  'revision',
-  '--auto-compaction-retention',
-  '10000',
-];
-
 /** A member's ID is derived from its address, so all members must use the same address for it. */
 function command(place: NodeConfig, chosen: Settings): readonly string[] {
   const { id, host, nodes, listen, peers, cluster, dataDir } = place;
   const { heartbeatMs, electionMs } = readSettings(settings, chosen);
-  const advertiseUrl = (port: string): string => toUrl({ host, port: portOf(listen, port) });
-  const listenUrl = (port: string): string =>
-    toUrl(listen[port] ?? { host, port: portOf(listen, port) });
-  const members = nodes.map((node) => {
-    const address =
-      node === id ? advertiseUrl('peer') : toUrl(peers[node]?.peer ?? throwMissingAddress(node));
-    return `${node}=${address}`;
-  });
+  const toUrl = (node: string, name: string, at?: Pick<Address, 'host'>): string => {
+    const address = (node === id ? listen : peers[node])?.[name];
+    if (address === undefined) throw new Error(`expected the ${name} address of ${node}, got none`);
+    return `http://${formatAuthority({ ...address, ...at })}`;
+  };
+  const advertised = toUrl(id, 'peer', { host });
+  const members = nodes.map((node) => `${node}=${node === id ? advertised : toUrl(node, 'peer')}`);
+  const options = {
+    name: id,
+    'data-dir': `${dataDir}/etcd`,
+    logger: 'zap',
+    'listen-client-urls': toUrl(id, 'client'),
+    'advertise-client-urls': toUrl(id, 'client', { host }),
+    'listen-peer-urls': toUrl(id, 'peer'),
+    'initial-advertise-peer-urls': advertised,
+    'initial-cluster': members.join(','),
+    'initial-cluster-token': cluster,
+    'heartbeat-interval': heartbeatMs,
+    'election-timeout': electionMs,
+    // Without compaction and a higher quota, etcd rejects writes after 2 GB.
+    'quota-backend-bytes': 8 * 2 ** 30,
+    'auto-compaction-mode': 'revision',
+    'auto-compaction-retention': 10_000,
+  };
   return [
     'etcd',
-    '--name',
-    id,
-    '--data-dir',
-    `${dataDir}/etcd`,
-    '--logger',
-    'zap',
-    '--listen-client-urls',
-    listenUrl('client'),
-    '--advertise-client-urls',
-    advertiseUrl('client'),
-    '--listen-peer-urls',
-    listenUrl('peer'),
-    '--initial-advertise-peer-urls',
-    advertiseUrl('peer'),
-    '--initial-cluster',
-    members.join(','),
-    '--initial-cluster-token',
-    cluster,
-    '--heartbeat-interval',
-    String(heartbeatMs),
-    '--election-timeout',
-    String(electionMs),
+    ...Object.entries(options).flatMap(([name, value]) => [`--${name}`, String(value)]),
     ...(chosen['unsafe-no-fsync'] === 'true' ? ['--unsafe-no-fsync'] : []),
-    ...compactionFlags,
   ];
-}
-
-function portOf(listen: NodeConfig['listen'], name: string): number {
-  const address = listen[name];
-  if (address === undefined)
-    throw new Error(`expected a port named ${name} to listen on, got none`);
-  return address.port;
-}
-
-function throwMissingAddress(node: string): never {
-  throw new Error(`expected the address of ${node}, got none`);
-}
-
-function toUrl(address: Address): string {
-  return `http://${formatAuthority(address)}`;
 }

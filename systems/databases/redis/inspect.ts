@@ -2,6 +2,7 @@ import type { Address } from '../../../core/cluster.ts';
 import type { NodeId } from '../../../core/node-id.ts';
 import type { NodeStatus } from '../../../core/system.ts';
 import { openResp } from '../../resp/connection.ts';
+import { parseInfoFields } from '../redis-connection.ts';
 
 /** A node that does not report its status within this time counts as unresponsive. */
 const deadlineMs = 500;
@@ -35,14 +36,9 @@ const counterFields = {
 
 /** Parses the reply to Redis's INFO into a node status. */
 export function parseInfo(id: NodeId, info: string): NodeStatus {
-  const fields = new Map(
-    info.split('\r\n').flatMap((line) => {
-      const at = line.indexOf(':');
-      return at < 0 ? [] : [[line.slice(0, at), line.slice(at + 1)] as const];
-    }),
-  );
-  const numberOf = (name: string): number => Number(fields.get(name) ?? 0) || 0;
-  const serves = fields.get('role') === 'master' && fields.get('loading') === '0';
+  const fields = parseInfoFields(info);
+  const numberOf = (name: string): number => Number(fields[name] ?? 0) || 0;
+  const serves = fields.role === 'master' && fields.loading === '0';
   const offset = numberOf('master_repl_offset');
   return {
     id,

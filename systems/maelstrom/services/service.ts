@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from '../../../core/json.ts';
+import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
 
 /** Handles the requests of nodes, one at a time. */
 export type Service = (client: string, request: JsonObject) => JsonObject;
@@ -13,7 +13,7 @@ export function failure(code: number, text: string): JsonObject {
 /** Serializes a value with sorted keys, so that equal values give equal strings. */
 export function canonicalJson(value: Json | undefined): string {
   return JSON.stringify(value ?? null, (_, each: Json) =>
-    typeof each === 'object' && each !== null && !Array.isArray(each)
+    isObject(each)
       ? Object.fromEntries(Object.entries(each).sort(([one], [other]) => (one < other ? -1 : 1)))
       : each,
   );
