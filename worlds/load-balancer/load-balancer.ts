@@ -4,6 +4,7 @@ import { createBalancerNode } from '../../core/balancer-node.ts';
 import type { Address, Node } from '../../core/cluster.ts';
 import { type Policy, createPool } from '../../bundled/protocols/balancer/pool.ts';
 import type { LoadBalancer } from '../../core/load-balancer.ts';
+import { listen } from '../local/proxy/forwarder.ts';
 import { type BackendConnections, createBackendConnections } from './backend-connections.ts';
 import { startHealthChecks } from './health-checks.ts';
 import { serveHttp } from './serve-http.ts';
@@ -44,15 +45,6 @@ export async function openLoadBalancer({
     shares: () => Promise.resolve(links.bytes()),
     [Symbol.asyncDispose]: () => rest.disposeAsync(),
   };
-}
-
-async function listen(server: Server): Promise<Address> {
-  const host = '127.0.0.1';
-  server.listen(0, host);
-  await once(server, 'listening');
-  const bound = server.address();
-  if (bound === null || typeof bound === 'string') throw new Error('expected a TCP address');
-  return { host, port: bound.port };
 }
 
 async function closeServer(server: Server): Promise<void> {

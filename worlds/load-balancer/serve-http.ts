@@ -12,16 +12,7 @@ import type { BackendConnections } from './backend-connections.ts';
  * path.
  */
 export function serveHttp(links: BackendConnections, port: string): Server {
-  return createServer((incoming, outgoing) => {
-    void forward({ links, port, incoming, outgoing });
-  });
-}
-
-interface Exchange {
-  readonly links: BackendConnections;
-  readonly port: string;
-  readonly incoming: IncomingMessage;
-  readonly outgoing: ServerResponse;
+  return createServer((incoming, outgoing) => void forward(links, port, incoming, outgoing));
 }
 
 /**
@@ -31,8 +22,12 @@ interface Exchange {
 const safeMethods = new Set(['GET', 'HEAD', 'OPTIONS']);
 const maxAttempts = 3;
 
-async function forward(exchange: Exchange): Promise<void> {
-  const { links, port, incoming, outgoing } = exchange;
+async function forward(
+  links: BackendConnections,
+  port: string,
+  incoming: IncomingMessage,
+  outgoing: ServerResponse,
+): Promise<void> {
   const { method = 'GET', url = '/' } = incoming;
   const hasBody = 'content-length' in incoming.headers || 'transfer-encoding' in incoming.headers;
   const attempts = safeMethods.has(method) && !hasBody ? maxAttempts : 1;

@@ -115,7 +115,7 @@ async function startWithRetries(
   for (let attempt = 1; ; attempt++) {
     await options.refreshPorts?.();
     await waitUntilFree(listens, id);
-    const logStart = await fileSize(logPath);
+    const logStart = (await stat(logPath).catch(() => null))?.size ?? 0;
     assertNotKilled(activation, id);
     const usesStdio = exchange !== undefined;
     const child = spawnNodeProcess({
@@ -231,11 +231,4 @@ async function writeFiles(
     await mkdir(dirname(path), { recursive: true });
     await writeFile(path, content);
   }
-}
-
-async function fileSize(path: string): Promise<number> {
-  return stat(path).then(
-    ({ size }) => size,
-    () => 0,
-  );
 }

@@ -34,29 +34,25 @@ const maxTries = 200;
  */
 export async function reservePorts(count: number): Promise<PortBlock> {
   const range = findUsableRange();
-  const claims: Server[] = [];
+  await using claims = new AsyncDisposableStack();
   const ports: number[] = [];
   for (let tries = 0; tries < maxTries && ports.length < count; tries++) {
     const blocks = Math.floor((range.high - range.low + 1) / blockSize);
     const first = range.low + randomInt(blocks) * blockSize;
     const claim = (await isPortFree(first)) ? await listenOn(first) : null;
     if (claim === null) continue;
-    claims.push(claim);
+    claims.use(claim);
     for (let port = first + 1; port < first + blockSize && ports.length < count; port++) {
       if (await isPortFree(port)) ports.push(port);
     }
   }
-  const release = async (): Promise<void> => {
-    await Promise.all(claims.map((claim) => claim[Symbol.asyncDispose]()));
-  };
   if (ports.length < count) {
-    await release();
     throw new Error(
       `expected ${count} free ports on ${loopback} between ${range.low} and ${range.high}, found ` +
         `${ports.length} in ${maxTries} tries; see what listens there (ss -ltn, or lsof -i)`,
     );
   }
-  return { ports, [Symbol.asyncDispose]: release };
+  return Object.assign(claims.move(), { ports });
 }
 
 /**

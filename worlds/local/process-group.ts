@@ -43,17 +43,10 @@ export async function signalGroup(
 
 /** Sends SIGTERM once, and resolves with whether the whole group exited in time. */
 export async function terminateGroup(group: number | undefined): Promise<boolean> {
-  if (group !== undefined) sendToGroup(group, 'SIGTERM');
-  const isEmpty = async () => (await listGroupMembers(group)).length === 0;
+  if (group === undefined) return true;
+  sendToGroup(group, 'SIGTERM');
+  const isEmpty = async () => (await processTable.all()).every((entry) => entry.group !== group);
   return pollUntil(isEmpty, stopGraceMs, 10 * pollMs);
-}
-
-/** Lists the members of a group. Empty if it does not exist. */
-export async function listGroupMembers(
-  group: number | undefined,
-): Promise<readonly ProcessEntry[]> {
-  if (group === undefined) return [];
-  return (await processTable.all()).filter((entry) => entry.group === group);
 }
 
 /** Sends a signal, and returns whether the group existed. */
