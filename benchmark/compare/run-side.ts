@@ -1,7 +1,8 @@
 import { errorPercent } from '../../core/errors.ts';
-import { type OpEvent, isFaultEvent } from '../../core/event.ts';
+import type { OpEvent } from '../../core/event.ts';
 import { isError } from '../../core/reason.ts';
 import type { LatencyStats, Run, RunStats } from '../../core/run.ts';
+import { visitOperations } from '../../reports/evidence/witness.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { mergeValidity } from '../../core/verdict.ts';
 import { type Latencies, createLatencies } from '../../core/latencies.ts';
@@ -112,27 +113,19 @@ function splitIntoBlocks(run: Run): Rounds {
     latency: new Map(),
   }));
   const blockAt = (timeNs: number): Block | undefined => blocks[Math.floor(timeNs / blockNs)];
-  const open = new Map<number, OpEvent>();
-  let lastDueNs = 0;
-  for (const event of run.history.events()) {
-    if (isFaultEvent(event)) continue;
-    if (event.phase === 'invoke') {
-      if (event.timeNs >= durationMs * 1e6) continue;
-      open.set(event.process, event);
-      lastDueNs = Math.max(lastDueNs, event.dueNs ?? event.timeNs);
-      continue;
-    }
-    const invoke = open.get(event.process);
-    open.delete(event.process);
-    if (invoke !== undefined) account(event, invoke, blockAt);
-  }
   const countError = (timeNs: number): void => {
     const block = blockAt(timeNs);
     if (block === undefined) return;
     block.all++;
     block.errors++;
   };
-  for (const invoke of open.values()) countError(invoke.timeNs);
+  let lastDueNs = 0;
+  visitOperations(run.history, ({ invoke, complete }) => {
+    if (invoke.timeNs >= durationMs * 1e6) return;
+    lastDueNs = Math.max(lastDueNs, invoke.dueNs ?? invoke.timeNs);
+    if (complete === undefined) countError(invoke.timeNs);
+    else account(complete, invoke, blockAt);
+  });
   // Operations are sent in the order in which they are due, so unsent ones come after all others.
   for (let each = 1; each <= unissued; each++)
     countError(lastDueNs + ((durationMs * 1e6 - lastDueNs) * each) / (unissued + 1));

@@ -1,5 +1,6 @@
 import { findMin } from '../../core/arrays.ts';
 import type { FaultEvent } from '../../core/event.ts';
+import { type FaultPhases, assembleFaults } from '../../core/fault-spans.ts';
 import { isObject } from '../../core/json.ts';
 import { shorten } from '../markup/visible.ts';
 
@@ -46,8 +47,8 @@ const maxLanes = 5;
  * an end lasts until `lastNs`.
  */
 export function buildFaultBands(events: readonly FaultEvent[], lastNs: number): FaultBand[] {
-  const byId = Map.groupBy(events, ({ faultId }) => faultId);
-  return assignLanes([...byId.values()].slice(0, maxBands).map((all) => buildBand(all, lastNs)));
+  const faults = assembleFaults(events).slice(0, maxBands);
+  return assignLanes(faults.map((phases) => buildBand(phases, lastNs)));
 }
 
 /**
@@ -96,22 +97,18 @@ export function labelLimitS(band: FaultBand, bands: readonly FaultBand[]): numbe
   return findMin(later.map(({ beginS }) => beginS));
 }
 
-function buildBand(events: readonly FaultEvent[], lastNs: number): Band {
-  const timeOf = (phase: FaultEvent['phase']): number | undefined =>
-    events.find((event) => event.phase === phase)?.timeNs;
+function buildBand({ events, active, heal, end, failed }: FaultPhases, lastNs: number): Band {
   const first = events[0];
-  const failedNs = timeOf('failed');
-  const activeNs = timeOf('active');
-  const endNs = timeOf('end') ?? failedNs ?? lastNs;
+  const endNs = (end ?? failed)?.timeNs ?? lastNs;
   const kind = shorten(first?.fault ?? 'fault', 24);
   return {
     kind,
-    labels: labelsOf(kind, events, failedNs !== undefined),
+    labels: labelsOf(kind, events, failed !== undefined),
     beginS: (first?.timeNs ?? 0) / 1e9,
-    activeS: activeNs === undefined ? null : activeNs / 1e9,
-    healS: (timeOf('heal') ?? endNs) / 1e9,
+    activeS: active === undefined ? null : active.timeNs / 1e9,
+    healS: (heal?.timeNs ?? endNs) / 1e9,
     endS: endNs / 1e9,
-    failed: failedNs !== undefined,
+    failed: failed !== undefined,
   };
 }
 

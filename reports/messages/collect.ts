@@ -53,22 +53,20 @@ function listener(region: EvidenceRegion, nodes: readonly string[]) {
   const toNs = region.focusToNs + marginNs;
   let messages: RecordedMessage[] = [];
   const notes: NodeNote[] = [];
-  let omitted = 0;
+  let total = 0;
   return {
     wants: (timeNs: number) => timeNs >= fromNs && timeNs <= toNs,
     keep(message: RecordedMessage): void {
       messages.push(message);
-      if (messages.length <= maxBuffered) return;
-      const kept = nearest(messages, region);
-      omitted += messages.length - kept.length;
-      messages = kept;
+      total += 1;
+      if (messages.length > maxBuffered) messages = nearest(messages, region);
     },
     note(note: NodeNote): void {
       if (notes.length < maxNotes) notes.push(note);
     },
     finish(): MessageWindow {
       const kept = nearest(messages, region);
-      omitted += messages.length - kept.length;
+      const omitted = total - kept.length;
       const firstNs = omitted === 0 ? fromNs : (kept[0]?.sentNs ?? fromNs);
       const window = { name: region.name, fromNs: Math.max(0, firstNs), toNs };
       return { ...window, nodes, messages: kept, notes, omitted };
