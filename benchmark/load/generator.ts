@@ -17,7 +17,6 @@ import { decodeJournals } from '../../results/op-log/decoder.ts';
 
 /** The worker threads that generate load. They are reused between rounds to stay warm. */
 export interface LoadGenerator extends AsyncDisposable {
-  readonly threads: number;
   /** Connects the clients and preloads the keys. All times are relative to `epochNs`. */
   prepare(job: LoadJob, epochNs: bigint): Promise<void>;
   /** Generates load, and resolves when the last operation has completed. */
@@ -68,7 +67,6 @@ export function createLoadGenerator(count: number): LoadGenerator {
     }
   };
   return {
-    threads: count,
     async prepare(job, epochNs) {
       current = job;
       const keyCount = new SharedArrayBuffer(4);

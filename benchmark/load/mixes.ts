@@ -1,10 +1,7 @@
 import type { KeyChoice, Mix } from '../../core/bench.ts';
 
 /** A named benchmark workload: its operation ratios and key distribution. */
-export interface MixEntry {
-  readonly name: string;
-  readonly summary: string;
-  readonly shares: Readonly<Record<string, number>>;
+export interface MixEntry extends Mix {
   /** The default key distribution. */
   readonly distribution: KeyChoice['distribution'];
 }
@@ -16,42 +13,18 @@ export interface MixEntry {
  * followed by a write of the same key, which is not atomic in YCSB either.
  */
 export const mixes: readonly MixEntry[] = [
-  {
-    name: 'ycsb-a',
-    distribution: 'zipf',
-    summary: 'update heavy: half reads, half writes',
-    shares: { read: 0.5, write: 0.5 },
-  },
-  {
-    name: 'ycsb-b',
-    distribution: 'zipf',
-    summary: 'read mostly: 95 % reads, 5 % writes',
-    shares: { read: 0.95, write: 0.05 },
-  },
-  {
-    name: 'ycsb-c',
-    distribution: 'zipf',
-    summary: 'reads only',
-    shares: { read: 1 },
-  },
-  {
-    name: 'ycsb-d',
-    distribution: 'latest',
-    summary: 'read latest: 95 % reads of new keys, 5 % inserts',
-    shares: { read: 0.95, insert: 0.05 },
-  },
-  {
-    name: 'ycsb-e',
-    distribution: 'zipf',
-    summary: 'short ranges: 95 % scans of up to 100 keys, as sequential reads; 5 % inserts',
-    shares: { scan: 0.95, insert: 0.05 },
-  },
-  {
-    name: 'ycsb-f',
-    distribution: 'zipf',
-    summary: 'read, modify, write: half reads, half a read and then a write of the same key',
-    shares: { read: 0.5, modify: 0.5 },
-  },
+  // Update heavy: half reads, half writes.
+  { name: 'ycsb-a', distribution: 'zipf', shares: { read: 0.5, write: 0.5 } },
+  // Read mostly: 95 % reads, 5 % writes.
+  { name: 'ycsb-b', distribution: 'zipf', shares: { read: 0.95, write: 0.05 } },
+  // Reads only.
+  { name: 'ycsb-c', distribution: 'zipf', shares: { read: 1 } },
+  // Read latest: 95 % reads of new keys, 5 % inserts.
+  { name: 'ycsb-d', distribution: 'latest', shares: { read: 0.95, insert: 0.05 } },
+  // Short ranges: 95 % scans of up to 100 keys, as sequential reads; 5 % inserts.
+  { name: 'ycsb-e', distribution: 'zipf', shares: { scan: 0.95, insert: 0.05 } },
+  // Read, modify, write: half reads, half a read and then a write of the same key.
+  { name: 'ycsb-f', distribution: 'zipf', shares: { read: 0.5, modify: 0.5 } },
 ];
 
 /** Creates a mix of reads and writes with the given fraction of reads. */

@@ -39,8 +39,6 @@ export interface Reference {
   /** The operation as the evidence describes it, in case the history is not available. */
   readonly fallback?: Operation;
   readonly relevance: 'culprit' | 'named' | 'cause' | 'background';
-  /** Whether it alone contradicts the culprit. */
-  readonly isContradiction?: boolean;
   readonly label?: string;
   readonly note?: string | undefined;
 }
@@ -100,9 +98,7 @@ function fromFailure(failure: LinearizabilityFailure, checker: string): Violatio
         relevance: 'culprit',
         note: `cannot be ${isSequential ? 'ordered' : 'linearized'}`,
       };
-    const isContradiction = at === contradictedBy;
-    if (isContradiction || note !== undefined)
-      return { ...common, relevance: 'named', isContradiction, note };
+    if (at === contradictedBy || note !== undefined) return { ...common, relevance: 'named', note };
     return { ...common, relevance: isDirect ? 'background' : 'cause' };
   });
   const context = all.filter(({ relevance }) => relevance !== 'culprit' && relevance !== 'named');
@@ -170,7 +166,6 @@ function listFindingReferences({ events, transactions }: JsonObject): Reference[
     return events.map((index, at) => ({
       matches: ({ invoke, complete }) => invoke.index === index || complete?.index === index,
       relevance: at === events.length - 1 ? 'culprit' : 'named',
-      isContradiction: at === 0 && events.length === 2,
     }));
   }
   return filterItems(transactions, isObject).map((each) => ({
