@@ -22,6 +22,8 @@ export interface AgendaOptions {
   readonly preemptions: number;
   /** Set if two requests race, and only the data that they leave matters. Fewer cases then cover their conflicts. */
   readonly pair?: 'same' | 'different' | undefined;
+  /** Adds the tables that a statement uses without naming them. */
+  readonly reveal?: (statement: Statement) => Statement;
 }
 
 /** What one or several essential cases cover. */
@@ -50,7 +52,7 @@ export class Agenda {
   hasOverlap = false;
   readonly #options: AgendaOptions;
   readonly #essentials = new Map<Case, Essential>();
-  readonly #footprints = new Footprints();
+  readonly #footprints: Footprints;
   /** The continuations of the serial orders, until all of those have shown what the requests do. */
   readonly #undecided: Interleaving[] = [];
   /** The runs in which request 1, 2 and so on went first. */
@@ -59,6 +61,7 @@ export class Agenda {
 
   constructor(options: AgendaOptions) {
     this.#options = options;
+    this.#footprints = new Footprints(options.reveal);
     this.interleavings = new Interleavings(options.preemptions, (each) =>
       this.#footprints.isConflict(each),
     );

@@ -14,6 +14,11 @@ export type Answer = Site & { readonly mayTakeSnapshot: boolean };
 export class Footprints {
   /** By request, and then by a name that is the same in every case. */
   readonly #statements = new Map<number, Map<string, Statement>>();
+  readonly #reveal: (statement: Statement) => Statement;
+
+  constructor(reveal = (statement: Statement): Statement => statement) {
+    this.#reveal = reveal;
+  }
 
   learn(
     { sites, id, concurrency }: Pick<CaseRun, 'sites' | 'id' | 'concurrency'>,
@@ -27,7 +32,7 @@ export class Footprints {
         const { caller, text, parameters } = statement;
         const hasValues = caller === clientCaller && concurrency <= maxDistinctRequests;
         const values = hasValues ? [text, ...parameters].join().replaceAll(String(id), '') : '';
-        known.set(`${at} ${label} ${values}`, generalize(statement));
+        known.set(`${at} ${label} ${values}`, generalize(this.#reveal(statement)));
       }
     }
   }
@@ -35,7 +40,7 @@ export class Footprints {
   /** Whether the switch delays a statement that conflicts with the request that runs instead. */
   isConflict({ statement, request }: Pick<Alternative, 'statement' | 'request'>): boolean {
     if (statement === undefined) return false;
-    const delayed = generalize(statement);
+    const delayed = generalize(this.#reveal(statement));
     const others = [...(this.#statements.get(request)?.values() ?? [])];
     return others.some((other) => !isOwnRequest(other) && isConflicting(delayed, other));
   }

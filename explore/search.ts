@@ -115,7 +115,7 @@ export class Search {
     });
     const warnings = [
       ...this.#runner.warnings,
-      ...(this.#cases.length === 0 ? [] : baseline.warnings),
+      ...(this.#cases.length === 0 || this.#options.pair ? [] : baseline.warnings),
       ...(this.#harnessError === undefined ? [] : [`aborted: ${this.#harnessError}`]),
       ...logs.warnings,
     ];
@@ -175,6 +175,8 @@ export class Search {
       timeMs === undefined
         ? performance.now() + share * defaultTimeMs
         : this.#startMs + share * (endMs - this.#startMs);
+    // Many searches that each overrun a small share would multiply the budget.
+    if (share < 1) endMs -= this.#runner.estimateMs(inOrder);
     this.#runner.isPatient = false;
     await this.#tryUntil(endMs, () => agenda.interleavings.take(), interleavingShare);
     if (!this.#hasRace) await this.#tryUntil(endMs, () => agenda.takeFaults(1));

@@ -26,8 +26,8 @@ const maxRetries = 3;
  * show that the processes are unharmed, so it needs no restart.
  */
 export class ComparingRunner extends Runner {
-  /** Each has a table or a column that no earlier one has. */
-  readonly findings: Finding[] = [];
+  /** A finding is left out if others cover its tables and columns. */
+  findings: readonly Finding[] = [];
   specification: Specification;
   /** It ends the search. */
   disagreement: Disagreement | undefined;
@@ -35,7 +35,6 @@ export class ComparingRunner extends Runner {
   readonly #list: RequestList;
   readonly #names: readonly string[];
   readonly #observations = new WeakMap<CaseRun['steps'], Observation>();
-  readonly #known: Deviation[] = [];
 
   constructor(
     application: Application,
@@ -136,14 +135,19 @@ export class ComparingRunner extends Runner {
 
   #isKnown({ kind, subjects }: Deviation): boolean {
     return subjects.every((subject) =>
-      this.#known.some((each) => each.kind === kind && each.subjects.includes(subject)),
+      this.findings.some(
+        ({ finding: each }) => each.kind === kind && each.subjects.includes(subject),
+      ),
     );
   }
 
   #report(plan: Case, run: CaseRun, deviation: Deviation): Attempt {
     const failure = this.#describe(plan, run, deviation);
-    if (!this.#isKnown(deviation)) this.findings.push(failure);
-    this.#known.push(deviation);
+    const isDistinct = ({ finding: { kind, level, subjects } }: Finding): boolean =>
+      kind !== deviation.kind ||
+      level !== failure.finding.level ||
+      subjects.some((subject) => !deviation.subjects.includes(subject));
+    if (!this.#isKnown(deviation)) this.findings = [...this.findings.filter(isDistinct), failure];
     return failure.finding.level === 'invalid' ? { run, failure } : { run };
   }
 

@@ -106,6 +106,24 @@ it('an accepted finding hides neither another pair nor another table', async () 
   ]);
 });
 
+it('a conflict that a view hides is essential, also for a library in the process of the test', async () => {
+  const enter =
+    (table: string): RequestList<'db'>['requests'][string] =>
+    async ({ db }) => {
+      await using client = openDatabase('postgres', db.url);
+      if (((await client.query('SELECT FROM present')) as object[]).length > 0) return false;
+      return await client.query(`INSERT INTO ${table} VALUES (1)`);
+    };
+  const { failures, coverage } = await run('lock', {
+    prepare: ({ db }) =>
+      db.query(`CREATE TABLE cats (id int UNIQUE); CREATE TABLE dogs (id int UNIQUE);
+      CREATE VIEW present AS TABLE cats UNION TABLE dogs`),
+    requests: { cat: enter('cats'), dog: enter('dogs') },
+  });
+  expect(failures).toMatchObject([{ finding: { requests: ['cat', 'dog'] } }]);
+  expect(coverage?.conflict).toEqual({ covered: 8, total: 8 });
+});
+
 it('rows that a retry does not repair are a warning, and a failure if the request is atomic', async () => {
   const { comparison } = await run('autocommit', buy, { faults: 'default' });
   const { pin = '', finding } =

@@ -87,7 +87,9 @@ async function searchParts(
         endMs,
         share,
 
-        ...(requests.length > 1 ? { faults: [], pair } : { faults }),
+        ...(requests.length > 1
+          ? { faults: [], pair, reveal: revealAccess(application, requests) }
+          : { faults }),
         pins,
         onProgress,
       },
@@ -103,12 +105,8 @@ function planParts(application: Application, { faults }: ListOptions): readonly 
     const sent = run.sites.filter(
       ({ statement, moment }) => moment === 'before' && !isOwnRequest(statement),
     );
-    const alone = application.serialRuns.find(({ responses }) => responses[0]?.request === name);
-    const changed = alone?.changes.map(({ table }) => getBareName(table.name)) ?? [];
-    const tables = application.tables.map((table) => getBareName(table.name));
-    const statements = sent.map(({ statement }) =>
-      addHiddenAccess(generalize(statement), tables, [...new Set(changed)]),
-    );
+    const reveal = revealAccess(application, [name]);
+    const statements = sent.map(({ statement }) => generalize(reveal(statement)));
     return { name, statements, writes: application.writers.has(name) };
   });
   const writers = requests.filter(({ writes }) => writes).map(({ name }) => name);
@@ -129,17 +127,26 @@ function planParts(application: Application, { faults }: ListOptions): readonly 
 }
 
 /** SQL text shows neither what triggers and cascades write, nor what a view reads. */
-function addHiddenAccess(
-  statement: Statement,
-  tables: readonly string[],
-  changed: readonly string[],
-): Statement {
-  const { protocol, access } = statement;
-  if (protocol === 'http' || protocol === 'redis') return statement;
+function revealAccess(
+  { tables, serialRuns, runsAlone }: Application,
+  names: readonly string[],
+): (statement: Statement) => Statement {
+  const known = new Set(tables.map(({ name }) => getBareName(name)));
   const resolve = (name: string): string =>
-    tables.includes(getBareName(name)) ? getBareName(name) : everything;
-  const writes = [...access.writes.map(getBareName), ...changed];
-  return { ...statement, access: { ...access, reads: access.reads.map(resolve), writes } };
+    known.has(getBareName(name)) ? getBareName(name) : everything;
+  const hidden = names.flatMap((name) => {
+    const changes =
+      serialRuns.find(({ responses }) => responses[0]?.request === name)?.changes ?? [];
+    const named = runsAlone.get(name)?.sites.flatMap(({ statement }) => statement.access.writes);
+    const changed = new Set(changes.map(({ table }) => getBareName(table.name)));
+    return [...changed.difference(new Set(named?.map(getBareName)))];
+  });
+  return (statement) => {
+    const { protocol, access } = statement;
+    if (protocol === 'http' || protocol === 'redis') return statement;
+    const writes = access.writes.flatMap((name) => [getBareName(name), ...hidden]);
+    return { ...statement, access: { ...access, reads: access.reads.map(resolve), writes } };
+  };
 }
 
 function getBareName(table: string): string {

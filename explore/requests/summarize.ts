@@ -92,13 +92,15 @@ export function summarizeParts(
   const gaps = unmet
     .slice(1)
     .flatMap(({ status, reason }) => (status === 'violated' || cases.length === 0 ? [] : reason));
+  const more = failures.length > 1 ? `; and ${plural(failures.length - 1, 'other finding')}` : '';
   const leftOutBecause = results.find((each) => each.leftOutBecause)?.leftOutBecause;
   const runsAlone = [...application.runsAlone.values()];
   return {
     name,
     valid,
     reason:
-      unmet[0]?.reason ?? describeSuccess(countCases({ cases }, 'passed'), coverage, findings),
+      unmet[0]?.reason.concat(more) ??
+      describeSuccess(countCases({ cases }, 'passed'), coverage, findings),
     cases,
     ...(coverage && { coverage }),
     leftOut: sumTallies(results.map(({ leftOut }) => leftOut)),

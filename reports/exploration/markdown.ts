@@ -19,9 +19,9 @@ export function renderExplorationMarkdown(
     listFacts(scenario)
       .map(([name, text]) => `- **${name}:** ${cell(text, 2000)}`)
       .join('\n'),
-    ...scenario.failures.flatMap((failure) => [
+    ...scenario.failures.flatMap((failure, at) => [
       `**Failure:** ${cell(failure.message, 1000)}`,
-      fenced(formatFailure(failure, null).join('\n'), 'text', 10_000),
+      fenced(formatFailure(failure, null, at).join('\n'), 'text', 10_000),
       ...(failure.pin === '' ? [] : [fenced(formatPin(failure.pin, scenario.name))]),
     ]),
   ]);

@@ -38,7 +38,11 @@ export function formatScenario(
     '',
     ...failures.flatMap((failure, at) => [
       ...(at === 0 ? [] : [oneLine(failure.message, 500), '']),
-      ...formatFailure(failure, failure.pin === '' ? null : options.formatPin(failure.pin, name)),
+      ...formatFailure(
+        failure,
+        failure.pin === '' ? null : options.formatPin(failure.pin, name),
+        at,
+      ),
       '',
     ]),
     ...(comparison?.parts[0]
@@ -66,13 +70,18 @@ export function listFacts(scenario: ScenarioResult): readonly (readonly [string,
   ];
 }
 
+/** Of later findings, only the HTML report has the statements. */
+const maxTraces = 3;
+
 export function formatFailure(
   { steps, log, doubt, finding }: Failure,
   pin: string | null,
+  index: number,
 ): readonly string[] {
+  const isBrief = finding !== undefined && index >= maxTraces;
   return [
-    formatTextTable(tabulateFailure(steps), { wraps: false }),
-    ...(finding === undefined ? [] : ['', ...formatFinding(finding, 110)]),
+    ...(isBrief ? [] : [formatTextTable(tabulateFailure(steps), { wraps: false })]),
+    ...(finding === undefined ? [] : [...(isBrief ? [] : ['']), ...formatFinding(finding, 110)]),
     ...(log.length === 0 ? [] : ['', ...log.slice(0, 8).map((line) => `  ${oneLine(line, 200)}`)]),
     ...(doubt === undefined ? [] : ['', doubt]),
     ...(pin === null ? [] : ['', label('pin', pin)]),
