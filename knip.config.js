@@ -12,7 +12,7 @@ export default {
     'cli/testing/install.ts',
     '.ci/summarize.js',
     'examples/**',
-    '**/*.{test,bench}.ts',
+    '**/*.test.ts',
   ],
   // Tests start many of these as programs, by their paths.
   ignoreFiles: ['**/testing/**'],
@@ -22,6 +22,7 @@ export default {
     'dtest-node',
     '@nats-io/transport-node',
     'amqplib',
+    'express',
     'mongodb',
     'socks',
     'tslib',

@@ -95,12 +95,13 @@ export function listEffects(changes: readonly RowChange[], masks: Masks): readon
   const select = (wanted: (change: RowChange) => unknown) =>
     changes.filter(wanted).flatMap((each) => describe(each, masks));
   const inserted = select(({ before }) => !before);
-  const deleted = select(({ after }) => !after);
+  const deleted = select(({ after, table }) => !after && table.primaryKey.length < 2);
   const getRow = ({ identity }: Effect): string => identity.slice(identity.indexOf(' '));
   return [
     ...subtract(inserted, deleted, getRow),
     ...subtract(deleted, inserted, getRow),
-    ...select(({ before, after }) => before && after),
+    // A generated part of a composite key refers to another row, so that is no replacement.
+    ...select(({ before, after, table }) => before && (after ?? table.primaryKey.length > 1)),
   ];
 }
 

@@ -97,6 +97,17 @@ it.each<[string, string | null, string[], string | null, boolean]>([
   expect(specification.judgeRace(set(seen)) === undefined).toBe(isSerial);
 });
 
+it.each([
+  [['id'], true],
+  [['id', 'tag'], false],
+])('with the key %j, a new row replaces an equal one: %s', (primaryKey, isReplaced) => {
+  const table = { ...defineTable('tags'), primaryKey };
+  const replace = (id: string) =>
+    outcomeOf('aa', { table, before: { id: '1', tag: 'x' } }, insert(table, { id, tag: 'x' }));
+  const specification = new Specification([replace('2'), replace('3')], []);
+  expect(specification.judgeRace(outcomeOf('aa')) === undefined).toBe(isReplaced);
+});
+
 it('runs of one order with different statuses disagree', () => {
   const specification = new Specification([outcomeOf('a'), outcomeOf('A')], []);
   expect(specification.findDisagreement()).toMatchObject({ statuses: ['200', '409'] });
