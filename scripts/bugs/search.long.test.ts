@@ -29,7 +29,6 @@ const slow = [
   'raft-readindex-token',
   'raft-snapshot-merges',
   'paxos-ballot-reuse',
-  'paxos-telling-grants',
 ];
 
 /** Few seeds detect these bugs, so their searches start at one that is known to. */

@@ -7,6 +7,7 @@ import { bundledSystems } from '../../systems/index.ts';
 import { parseArguments } from '../../api/options/arguments.ts';
 import { runOptions } from '../../api/plan/options.ts';
 import { formatRunCommand } from '../../api/plan/command-line.ts';
+import type { ScheduledFault } from '../../api/plan/fault-schedule.ts';
 import { getBundledSystem } from '../../api/registry/find-system.ts';
 import { getBundledParts } from '../../api/registry/parts.ts';
 import { createPlan } from '../../api/plan/plan.ts';
@@ -184,16 +185,12 @@ function findDetector({ verdict }: Results): string {
 export function createSearchPlanner({ system, bug, words }: BugSearch): (seed: number) => Plan {
   const [workload = '', ...flags] = words;
   const planted = bug === null ? [] : ['--bug', bug];
-  const options = parseArguments(runOptions, [
-    ...flags,
-    '--system',
-    system,
-    '--world',
-    'sim',
-    ...planted,
-  ]);
+  const subject = ['--system', system, '--world', 'sim', ...planted];
+  const options = parseArguments(runOptions, [...flags, ...subject]);
   const parts = getBundledParts(workload, system);
-  return (seed) => createPlan(parts, 'sim', { ...options, seed });
+  const { nemesis = '' } = options;
+  const faults = nemesis.startsWith('[') ? (JSON.parse(nemesis) as ScheduledFault[]) : undefined;
+  return (seed) => createPlan(parts, 'sim', { ...options, schedule: faults && { faults }, seed });
 }
 
 /** Returns the CPU time of this thread. */

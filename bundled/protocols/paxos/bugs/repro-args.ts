@@ -64,9 +64,11 @@ export const duels = splitArguments(
   'register -n 3 --rate 20 --time 30s --mode liveness --nemesis partition,kill --nemesis-interval 10s',
 );
 
-/** Nodes lag after power loss, and catch up one entry per message over slow links. */
+/** Lagging nodes return while there is no leader, and receive promises one entry per message. */
 export const longTails = splitArguments(
-  'register -n 5 --rate 20 --time 15s --set electionMs=150 --set maxBatch=1 --set pipeline=1 --nemesis power:minority,power:all,power:after-syncing --nemesis-interval 2500ms',
+  'register -n 7 --rate 50 --read-ratio 0 --time 5s --set heartbeatMs=30 --set electionMs=100 --set maxBatch=1 --set pipeline=1 --nemesis ' +
+    '[{"fault":"kill","nodes":["n1","n2","n3"],"at":"0s","for":"4s"},' +
+    '{"fault":"kill","nodes":["n4","n5","n6","n7"],"at":"3900ms","for":"500ms"}]',
 );
 
 /** Each new leader is isolated, and only then do its predecessor's messages arrive. */
