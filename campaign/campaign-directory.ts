@@ -5,7 +5,7 @@ import { splitLines } from '../histories/formats/lines.ts';
 import { textChunks } from '../results/lines.ts';
 import { isLink, readJson, writeJson } from '../results/run-directory.ts';
 import { createTimestampedDirectory } from '../results/timestamped-directory.ts';
-import { UsageError, messageOf } from '../core/failure.ts';
+import { UsageError, throwUsageError } from '../core/failure.ts';
 import { quoteSavedCommand } from '../api/saved-data/saved-command.ts';
 import { shellQuote } from '../core/shell-quote.ts';
 import type { CampaignPlan } from './campaign-plan.ts';
@@ -80,11 +80,6 @@ async function findNewest(directory: string): Promise<string | undefined> {
     .sort();
   const newest = campaigns.at(-1);
   return newest === undefined ? undefined : join(directory, newest);
-}
-
-/** The files belong to the user, so an unreadable one is a usage error. */
-function throwUsageError(error: unknown): never {
-  throw new UsageError(messageOf(error));
 }
 
 function validatePlan(value: unknown, path: string): CampaignPlan {

@@ -5,6 +5,20 @@ export class UsageError extends Error {
   override readonly name = 'UsageError';
 }
 
+/** Rethrows an error as the user's. */
+export function throwUsageError(error: unknown): never {
+  throw new UsageError(messageOf(error));
+}
+
+/** Runs `work` on the user's input. Its error becomes a `UsageError` that starts with `context`. */
+export function blameInput<Result>(context: string, work: () => Result): Result {
+  try {
+    return work();
+  } catch (error) {
+    throw new UsageError(`${context}: ${messageOf(error)}`);
+  }
+}
+
 /** Joins the messages of an error and its causes, without stack traces. */
 export function messageOf(error: unknown): string {
   const messages: string[] = [];

@@ -11,7 +11,7 @@ import { type Mapping, mergeMappings } from '../../histories/mapping/mapping.ts'
 import type { TimeUnit } from '../../histories/mapping/times.ts';
 import { parseExactJson } from '../../core/exact-json.ts';
 import type { Json } from '../../core/json.ts';
-import { UsageError, messageOf } from '../../core/failure.ts';
+import { UsageError, blameInput } from '../../core/failure.ts';
 
 /** The options that describe the fields of a history. */
 export interface MappingFlags {
@@ -82,9 +82,7 @@ export function loadMapping(flags: MappingFlags): Mapping {
 }
 
 function readMappingFile(path: string): Json {
-  try {
-    return parseExactJson(readFileSync(path, 'utf8').replace(/^\uFEFF/, ''));
-  } catch (cause) {
-    throw new UsageError(`expected a JSON file with a mapping at ${path}: ${messageOf(cause)}`);
-  }
+  return blameInput(`expected a JSON file with a mapping at ${path}`, () =>
+    parseExactJson(readFileSync(path, 'utf8').replace(/^\uFEFF/, '')),
+  );
 }

@@ -11,7 +11,7 @@ import {
 } from '../../histories/check/checker-options.ts';
 import { formatCheckerFlags, parseCheckerFlags } from '../options/option-values.ts';
 import { parseDuration } from '../durations.ts';
-import { UsageError, messageOf } from '../../core/failure.ts';
+import { UsageError, blameInput } from '../../core/failure.ts';
 import { validateOptions, toFlagName } from '../options/accept.ts';
 import type { Completed } from '../../core/option.ts';
 import { defaultDeadlineMs } from '../../runner/phases/settle.ts';
@@ -88,12 +88,9 @@ export function planCheckerOptions(
 ): Pick<Plan, 'checkerOptions'> {
   const { settings } = plan;
   const declared = system.traits?.checkerOptions?.({ workload: workload.name, settings }) ?? {};
-  let fromSystem: PlannedCheckerOptions;
-  try {
-    fromSystem = parseChoices(workload, validateOptions(runCheckerOptions, declared));
-  } catch (error) {
-    throw new UsageError(`\`checkerOptions\` of the system ${system.name}: ${messageOf(error)}`);
-  }
+  const fromSystem = blameInput(`\`checkerOptions\` of the system ${system.name}`, () =>
+    parseChoices(workload, validateOptions(runCheckerOptions, declared)),
+  );
   const chosen = addImpliedOptions(workload, system, {
     ...fromSystem,
     ...parseChoices(workload, given),
@@ -182,12 +179,9 @@ export function listCheckerFlags({ checkerSpec }: Workload): readonly string[] {
  * Throws `UsageError` if the checker rejects the value of an option.
  */
 export function createChecker(plan: Plan, workload: Workload): Checker {
-  let checker: Checker;
-  try {
-    checker = workload.checker(plan);
-  } catch (error) {
-    throw new UsageError(`the checker of the workload "${workload.name}": ${messageOf(error)}`);
-  }
+  const checker = blameInput(`the checker of the workload "${workload.name}"`, () =>
+    workload.checker(plan),
+  );
   return {
     ...checker,
     async check(history, context) {

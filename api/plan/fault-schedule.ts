@@ -3,7 +3,7 @@ import { extname, resolve } from 'node:path';
 import { isObject } from '../../core/json.ts';
 import { assertKnown } from '../../core/nearest.ts';
 import { type Intensity, intensities } from '../../core/nemesis.ts';
-import { UsageError, messageOf } from '../../core/failure.ts';
+import { UsageError, blameInput, messageOf } from '../../core/failure.ts';
 import { importFile } from '../import-file.ts';
 
 /** One entry of a fault schedule (`--nemesis-file`, or an array as `nemesis`). Times are strings such as `5s` or `500ms`. */
@@ -83,20 +83,14 @@ function parseSchedule(found: unknown, path = valueName): ScheduledFault[] {
     const got = Array.isArray(found) ? 'an empty one' : describeValue(found);
     throw new UsageError(`${path}: expected an array of faults, such as ${example}, got ${got}`);
   }
-  return found.map((fault: unknown, at) => withEntryContext(path, at, () => parseEntry(fault)));
+  return found.map((fault: unknown, at) =>
+    blameInput(nameEntry(path, at), () => parseEntry(fault)),
+  );
 }
 
-/** Runs `work`, and prefixes any error with the file name and the entry's number. */
-export function withEntryContext<Result>(
-  path: string | undefined,
-  at: number,
-  work: () => Result,
-): Result {
-  try {
-    return work();
-  } catch (error) {
-    throw new UsageError(`${path ?? valueName}, fault ${at + 1}: ${messageOf(error)}`);
-  }
+/** Names the entry with this index in a schedule, for error messages. */
+export function nameEntry(path: string | undefined, at: number): string {
+  return `${path ?? valueName}, fault ${at + 1}`;
 }
 
 async function readContent(path: string): Promise<unknown> {
@@ -112,12 +106,10 @@ async function readContent(path: string): Promise<unknown> {
 }
 
 function parseJson(text: string, path: string): unknown {
-  try {
-    // Some editors add a byte order mark.
-    return JSON.parse(text.replace(/^\uFEFF/, '')) as unknown;
-  } catch (error) {
-    throw new UsageError(`expected JSON in ${path}, such as ${example}: ${messageOf(error)}`);
-  }
+  // Some editors add a byte order mark.
+  return blameInput(`expected JSON in ${path}, such as ${example}`, (): unknown =>
+    JSON.parse(text.replace(/^\uFEFF/, '')),
+  );
 }
 
 const stringFields = ['fault', 'at', 'for', 'every', 'until'];

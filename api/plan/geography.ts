@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { type WorldName, formatWorld } from '../../core/cluster.ts';
-import { UsageError, messageOf } from '../../core/failure.ts';
+import { UsageError, blameInput } from '../../core/failure.ts';
 import type { Geography, Regions } from '../../core/geography.ts';
 import { detectEncoding } from '../../results/encoding.ts';
 import { parseDuration } from '../durations.ts';
@@ -64,14 +64,9 @@ function parseRtt(text = '0'): Geography | undefined {
 }
 
 function loadRegions(name: string): Regions {
-  try {
-    return presets.find((each) => each.name === name) ?? readRegions(name);
-  } catch (error) {
-    const names = presets.map((each) => each.name).join(', ');
-    throw new UsageError(
-      `--regions ${name} is neither a preset (${names}) nor a valid JSON file: ${messageOf(error)}`,
-    );
-  }
+  const names = presets.map((each) => each.name).join(', ');
+  const problem = `--regions ${name} is neither a preset (${names}) nor a valid JSON file`;
+  return presets.find((each) => each.name === name) ?? blameInput(problem, () => readRegions(name));
 }
 
 function readRegions(path: string): Regions {

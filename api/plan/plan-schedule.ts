@@ -1,3 +1,4 @@
+import { blameInput } from '../../core/failure.ts';
 import { assertKnown } from '../../core/nearest.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { Rng } from '../../core/rng.ts';
@@ -5,7 +6,7 @@ import { mapNodeNames, mapNodeReferences } from '../../core/roles.ts';
 import type { PlannedFault } from '../../core/run.ts';
 import { type NemesisChoice, planFaults } from '../../runner/faults/fault-plan.ts';
 import { formatDuration, parseDuration } from '../durations.ts';
-import { type FaultSchedule, type ScheduledFault, withEntryContext } from './fault-schedule.ts';
+import { type FaultSchedule, type ScheduledFault, nameEntry } from './fault-schedule.ts';
 import { targetsExactly } from './named-targets.ts';
 import { type NemesisScope, parseNemesis } from './nemesis-choice.ts';
 
@@ -28,7 +29,7 @@ export function planSchedule(
   context: ScheduleContext,
 ): PlannedFault[] {
   const planned = faults.flatMap((fault, at) =>
-    withEntryContext(path, at, () =>
+    blameInput(nameEntry(path, at), () =>
       planOne(fault, { ...context, rng: context.rng.split(String(at)) }),
     ),
   );

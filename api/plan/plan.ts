@@ -14,7 +14,7 @@ import { createChecker, planCheckerOptions } from './checker-options.ts';
 import { type FaultOptions, chooseFaults } from './choose-faults.ts';
 import { parseDuration } from '../durations.ts';
 import { toClientName } from '../../systems/custom/clients/client-call.ts';
-import { UsageError, messageOf } from '../../core/failure.ts';
+import { UsageError, blameInput } from '../../core/failure.ts';
 import { assertLoadBalancerSupported } from '../../worlds/load-balancer/compatibility.ts';
 import { hasSameDialect, listMissingOperations } from '../registry/workload-support.ts';
 import { type Parts, listSupportedWorkloads } from '../registry/parts.ts';
@@ -78,6 +78,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     swarm,
     intervalMs: nemesisIntervalMs,
   });
+  for (const text of options.threshold ?? []) parseThreshold(text);
   const unchecked: Plan = {
     workload: workload.name,
     system: system.name,
@@ -101,7 +102,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     seed,
     revision: 4,
     faults,
-    thresholds: planThresholds(options.threshold),
+    thresholds: options.threshold ?? [],
     ...(options.expectedExit?.length ? { expectedExits: options.expectedExit } : {}),
     ...planLogViolations(world, options.logViolation),
     failFast: options.failFast,
@@ -282,17 +283,6 @@ function planSettings(
   return { settings, consistency: mode.consistency };
 }
 
-function planThresholds(texts: readonly string[] = []): Plan['thresholds'] {
-  for (const text of texts) {
-    try {
-      parseThreshold(text);
-    } catch (error) {
-      throw new UsageError(messageOf(error));
-    }
-  }
-  return texts;
-}
-
 function planLogViolations(
   world: WorldName,
   sources: readonly string[] = [],
@@ -303,13 +293,9 @@ function planLogViolations(
     );
   }
   for (const source of sources) {
-    try {
+    blameInput(`expected a regular expression for --log-violation, got "${source}"`, () => {
       if (new RegExp(source).test('')) throw new Error('it matches every line');
-    } catch (error) {
-      throw new UsageError(
-        `expected a regular expression for --log-violation, got "${source}": ${messageOf(error)}`,
-      );
-    }
+    });
   }
   return sources.length === 0 ? {} : { logViolations: sources };
 }

@@ -21,7 +21,7 @@ import { quoteSavedCommand } from '../saved-data/saved-command.ts';
 import { type Origin, findOrigin } from '../saved-data/trust.ts';
 import { admitPlan } from '../saved-data/saved-paths.ts';
 import type { SavedTest } from './saved-run.ts';
-import { UsageError, messageOf } from '../../core/failure.ts';
+import { UsageError, blameInput, messageOf, throwUsageError } from '../../core/failure.ts';
 import { findResult } from '../../results/kinds.ts';
 
 /** A saved run. It has no results if dtest was killed before the verdict. */
@@ -83,17 +83,10 @@ async function readResults(path: string): Promise<Results | undefined> {
 async function withOperations(test: SavedTest, path: string): Promise<SavedTest> {
   if (!existsSync(path)) return test;
   const lines = (await readFile(path, 'utf8')).split('\n').filter((line) => line !== '');
-  try {
-    const operations = lines.map((line) => JSON.parse(line) as PlannedOperation);
-    return { ...test, plan: { ...test.plan, operations } };
-  } catch (error) {
-    throw new UsageError(`expected one operation on each line of ${path}: ${messageOf(error)}`);
-  }
-}
-
-/** Files in the results directory belong to the user, so an unreadable one is a usage error. */
-function throwUsageError(error: unknown): never {
-  throw new UsageError(messageOf(error));
+  const operations = blameInput(`expected one operation on each line of ${path}`, () =>
+    lines.map((line) => JSON.parse(line) as PlannedOperation),
+  );
+  return { ...test, plan: { ...test.plan, operations } };
 }
 
 /** A history on disk that is read again on each iteration. */

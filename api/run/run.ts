@@ -3,7 +3,7 @@ import { formatRoles } from '../../core/roles.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { plural } from '../../reports/format.ts';
 import { assertGeneratorsWork } from '../../workloads/custom-workload.ts';
-import { UsageError, messageOf } from '../../core/failure.ts';
+import { blameInput } from '../../core/failure.ts';
 import { validateOptions } from '../options/accept.ts';
 import { findSystem } from '../registry/find-system.ts';
 import { resolveParts } from '../registry/parts.ts';
@@ -52,11 +52,7 @@ export async function createRunRequest(
   const parts = resolveParts(workload, await findSystem(wanted ?? options.system));
   // Validate the options before any slow work.
   const draft = createPlan(parts, guessWorld(options.world, parts.system), options);
-  try {
-    assertGeneratorsWork(parts.workload, draft);
-  } catch (error) {
-    throw new UsageError(`the workload "${draft.workload}": ${messageOf(error)}`);
-  }
+  blameInput(`the workload "${draft.workload}"`, () => assertGeneratorsWork(parts.workload, draft));
   const { world, why } = await chooseWorld(options.world, parts.system, options);
   const plan = createPlan(parts, world.name, { ...options, seed: draft.seed });
   const { bug = 'none' } = plan.settings;

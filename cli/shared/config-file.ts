@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { UsageError, messageOf } from '../../core/failure.ts';
+import { UsageError, messageOf, throwUsageError } from '../../core/failure.ts';
 import { importFile } from '../../api/import-file.ts';
 import { toFlagName, normalizeValue, toPropertyName } from '../../api/options/accept.ts';
 import type { Options } from '../../core/option.ts';
@@ -101,8 +101,4 @@ async function readConfigFile(): Promise<{ path: string; config: object } | null
   if (isObject(config)) return { path, config };
   const wanted = name.endsWith('.json') ? 'an object' : 'a default export with an object';
   throw new UsageError(`${path}: expected ${wanted} of flags, such as { "nodes": 3 }`);
-}
-
-function throwUsageError(error: unknown): never {
-  throw new UsageError(messageOf(error));
 }

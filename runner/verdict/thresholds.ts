@@ -1,4 +1,5 @@
 import { errorPercent } from '../../core/errors.ts';
+import { UsageError } from '../../core/failure.ts';
 import type { RunStats, ThresholdResult } from '../../core/run.ts';
 
 /** A requirement on a run's metrics, such as `p99<50ms`, `throughput>1000` or `errors<1%`. */
@@ -45,7 +46,7 @@ export function parseThreshold(text: string): Threshold {
   const unit = (otherUnits[name] ?? latencyUnits)[match?.[4] ?? ''];
   if (match === null || measure === undefined || unit === undefined) {
     const names = Object.keys(metrics).join(', ');
-    throw new Error(
+    throw new UsageError(
       `expected a threshold like "p99<50ms", "throughput>1000" or "errors<1%" (metrics: ${names}), got "${text}"`,
     );
   }
@@ -74,17 +75,17 @@ function assertMeaningful({ text, name, operator, limit }: Demand): void {
       name === 'throughput'
         ? ['more', `${name}>1000`]
         : ['less', `${name}<${name === 'errors' ? '1%' : '50ms'}`];
-    throw new Error(
+    throw new UsageError(
       `expected a threshold to be what has to hold, as in "${example}", because ${better} is better; got "${text}"`,
     );
   }
   const isErrors = name === 'errors';
   if (isUpper && limit === 0 && !(isErrors && operator === '<=')) {
     const instead = isErrors ? '; "errors<=0%" allows none' : '';
-    throw new Error(`expected a threshold that can be met, above 0, got "${text}"${instead}`);
+    throw new UsageError(`expected a threshold that can be met, above 0, got "${text}"${instead}`);
   }
   if (isErrors && (limit > 100 || (limit === 100 && operator === '<='))) {
-    throw new Error(`expected an error rate below 100 %, got "${text}", which all runs meet`);
+    throw new UsageError(`expected an error rate below 100 %, got "${text}", which all runs meet`);
   }
 }
 
