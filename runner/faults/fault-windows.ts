@@ -13,6 +13,7 @@ import { type Tally, sumTallies } from '../../core/real-node.ts';
 
 /** The period of one fault, from before its injection until shortly after it was healed. */
 export interface FaultWindow {
+  readonly faultId: number;
   readonly fault: string;
   /** The nodes that it made unavailable. */
   readonly targets: readonly NodeId[];
@@ -67,7 +68,9 @@ function createWindow({ events, active, heal, end, failed }: FaultPhases): Fault
   // A fault that failed is over, and must not make the rest of the run look faulty.
   const over = end ?? failed;
   const { variant, data } = (first.value ?? {}) as JsonObject;
+  const tallies = events.map((event) => readSeen(event).tally).filter((each) => each !== undefined);
   return {
+    faultId: first.faultId,
     fault: first.fault,
     targets: listFaultTargets({ begin: first }),
     beginNs: first.timeNs,
@@ -82,7 +85,7 @@ function createWindow({ events, active, heal, end, failed }: FaultPhases): Fault
     endNs: over === undefined ? Infinity : over.timeNs + aftermathNs,
     dropped: droppedBetween(active, end),
     impaired: countImpairedBetween(active, end),
-    tally: sumCounters(events),
+    tally: tallies.length === 0 ? null : sumTallies(tallies),
     reportsEffect: readSeen(active).effect !== undefined,
   };
 }
@@ -107,20 +110,12 @@ function countImpairedBetween(
   from: FaultEvent | undefined,
   to: FaultEvent | undefined,
 ): ImpairmentCounts | null {
-  const [before, after] = [from, to].map((event) => readImpaired(event?.value ?? null));
+  const [before, after] = [from, to].map(
+    (event) => event && (readFaultField(event, 'flawed') as ImpairmentCounts | undefined),
+  );
   if (before == null || after == null) return null;
   const entries = Object.entries(after) as [keyof ImpairmentCounts, number][];
   return Object.fromEntries(entries.map(([what, count]) => [what, count - (before[what] ?? 0)]));
-}
-
-function readImpaired(value: Json): ImpairmentCounts | null {
-  const { flawed: impaired } = (value ?? {}) as { readonly flawed?: ImpairmentCounts };
-  return impaired ?? null;
-}
-
-function sumCounters(events: readonly FaultEvent[]): Tally | null {
-  const all = events.map((event) => readSeen(event).tally).filter((tally) => tally !== undefined);
-  return all.length === 0 ? null : sumTallies(all);
 }
 
 /** Returns whether a time lies within a fault window, inclusive. */

@@ -8,6 +8,7 @@ const second = 1e9;
 
 /** Cuts n1 → n2 from second 10 to second 15. */
 const partition: FaultWindow = {
+  faultId: 0,
   fault: 'partition',
   targets: ['n1'],
   cut: [{ from: 'n1', to: 'n2' }],

@@ -42,7 +42,6 @@ export function summarizeExercised(
   const untried = listUntried({
     plan,
     windows,
-    begunIds: listFaultIds(history),
     assessment,
     failovers: observed,
     mayHaveRestarted,
@@ -63,12 +62,6 @@ export function summarizeExercised(
       ...unsupported,
     ],
   };
-}
-
-function listFaultIds(history: History): ReadonlySet<number> {
-  const ids = new Set<number>();
-  for (const event of history.events()) if (isFaultEvent(event)) ids.add(event.faultId);
-  return ids;
 }
 
 interface Restart {

@@ -37,14 +37,6 @@ export function classifyFailure(verdict: Verdict): FailureKind | null {
   return { checker, signature: `${checker}${what}`, summary, atNs };
 }
 
-/**
- * Strips the details that differ between seeds from the reason for an `unknown` verdict, so that
- * runs with the same cause can be grouped.
- */
-export function classifyReason(reason: string): string {
-  return withoutDetails(reason);
-}
-
 interface Classification {
   /** The part of the signature after the checker's name. */
   readonly what: string;
@@ -59,7 +51,7 @@ function classifyEvidence(verdict: Verdict): Classification {
     const found = reader(verdict, verdict.details ?? {});
     if (found !== null) return found;
   }
-  return { what: `: ${withoutDetails(verdict.summary)}`, atNs: null };
+  return { what: `: ${classifyReason(verdict.summary)}`, atNs: null };
 }
 
 function findInvariantViolation(_: Verdict, { breaches }: JsonObject): Classification | null {
@@ -109,7 +101,7 @@ function listOf(value: unknown): readonly unknown[] {
 const maxLength = 240;
 
 /** Removes values, keys, nodes, processes and times, which differ between failures of one kind. */
-function withoutDetails(text: string): string {
+export function classifyReason(text: string): string {
   const plain = text
     .replaceAll(/"(?:[^"\\]|\\.)*"/gu, '…')
     .replaceAll(/\[[^\]]*\]/gu, '…')

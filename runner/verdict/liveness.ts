@@ -1,4 +1,5 @@
 import { type FaultEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
+import { describeFault } from '../../core/fault-spans.ts';
 import type { History } from '../../core/history.ts';
 import type { Plan } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
@@ -106,7 +107,7 @@ function listPeriods(plan: Plan, execution: Execution): Period[] {
       };
       const owesAnswers =
         firstProblem?.phase !== 'info' && faults.every(({ fault }) => deaths.has(fault));
-      periods.push({ fromNs, toNs, faults: faults.map(summaryOf), owesAnswers, ...seen });
+      periods.push({ fromNs, toNs, faults: faults.map(describeFault), owesAnswers, ...seen });
     }
     fromNs = toNs;
   };
@@ -118,11 +119,6 @@ function listPeriods(plan: Plan, execution: Execution): Period[] {
   }
   close(mainEndNs);
   return periods;
-}
-
-function summaryOf({ fault, value }: FaultEvent): string {
-  const { summary } = (value ?? {}) as { readonly summary?: unknown };
-  return typeof summary === 'string' ? summary : fault;
 }
 
 /** Finds periods without a success that are longer than the bound. */

@@ -21,6 +21,7 @@ function fault(kind: string, targets: readonly string[], fromS: number, toS: num
   const [beginNs, healNs] = [fromS * second, toS * second];
   const counts = { dropped: null, impaired: null, tally: null, reportsEffect: false };
   return {
+    faultId: 0,
     fault: kind,
     targets,
     beginNs,

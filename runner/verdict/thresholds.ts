@@ -8,7 +8,7 @@ export interface Threshold {
   readonly measure: (stats: RunStats) => number;
   /** Whether the metric is a latency, which is meaningless if operations were left unsent. */
   readonly isLatency: boolean;
-  readonly operator: '<' | '<=' | '>' | '>=';
+  readonly operator: keyof typeof comparisons;
   readonly limit: number;
 }
 
@@ -22,6 +22,13 @@ const metrics: Readonly<Record<string, (stats: RunStats) => number>> = {
   throughput: (stats) => stats.throughput,
   errors: (stats) => errorPercent(stats) ?? 0,
 };
+
+const comparisons = {
+  '<': (measured, limit) => measured < limit,
+  '<=': (measured, limit) => measured <= limit,
+  '>': (measured, limit) => measured > limit,
+  '>=': (measured, limit) => measured >= limit,
+} satisfies Record<string, (measured: number, limit: number) => boolean>;
 
 type Units = Readonly<Record<string, number>>;
 
@@ -53,22 +60,16 @@ export function parseThreshold(text: string): Threshold {
   const operator = match[2] as Threshold['operator'];
   const isLatency = !(name in otherUnits);
   const limit = Number(match[3]) * unit;
-  assertMeaningful({ text, name, operator, limit });
-  return { text: text.trim(), measure, isLatency, operator, limit };
-}
-
-interface Demand {
-  readonly text: string;
-  readonly name: string;
-  readonly operator: Threshold['operator'];
-  readonly limit: number;
+  const threshold = { text: text.trim(), measure, isLatency, operator, limit };
+  assertMeaningful(name, threshold);
+  return threshold;
 }
 
 /**
  * A threshold that a better run misses, that no run meets, or that every run meets is a typing
  * error.
  */
-function assertMeaningful({ text, name, operator, limit }: Demand): void {
+function assertMeaningful(name: string, { text, operator, limit }: Threshold): void {
   const isUpper = operator.startsWith('<');
   if (name === 'throughput' ? isUpper : !isUpper) {
     const [better, example] =
@@ -101,7 +102,7 @@ export function checkThreshold(
   const measured = measure(stats);
   const why = stats.counts.ok === 0 ? 'no operation succeeded' : isLatency ? unsent(stats) : null;
   if (why !== null) return { text, measured, met: false, why };
-  return { text, measured, met: compare(measured, operator, limit) };
+  return { text, measured, met: comparisons[operator](measured, limit) };
 }
 
 /** An operation that was never sent has no latency, and would have had the worst. */
@@ -109,17 +110,4 @@ function unsent({ unissued }: RunStats): string | null {
   if (unissued === 0) return null;
   const were = unissued === 1 ? '1 operation was' : `${unissued} operations were`;
   return `${were} due and never sent, so latencies are worse than measured`;
-}
-
-function compare(measured: number, operator: Threshold['operator'], limit: number): boolean {
-  switch (operator) {
-    case '<':
-      return measured < limit;
-    case '<=':
-      return measured <= limit;
-    case '>':
-      return measured > limit;
-    case '>=':
-      return measured >= limit;
-  }
 }

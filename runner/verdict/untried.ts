@@ -9,8 +9,6 @@ import type { FaultAssessment } from './fault-effects.ts';
 export interface UntriedFacts {
   readonly plan: Plan;
   readonly windows: readonly FaultWindow[];
-  /** The IDs of the faults that the history records. */
-  readonly begunIds: ReadonlySet<number>;
   readonly assessment: FaultAssessment;
   readonly failovers: Failovers;
   readonly mayHaveRestarted: boolean;
@@ -37,7 +35,8 @@ export function listUntried(facts: UntriedFacts): string[] {
 }
 
 /** Counts the serial faults whose turn never came, because the earlier ones took too long. */
-function describeMissedRounds({ plan, begunIds }: UntriedFacts): string[] {
+function describeMissedRounds({ plan, windows }: UntriedFacts): string[] {
+  const begunIds = new Set(windows.map(({ faultId }) => faultId));
   const missed = plan.faults.filter(({ isSerial }, id) => isSerial === true && !begunIds.has(id));
   if (missed.length === 0) return [];
   return [`${missed.length} of ${plan.faults.length} planned faults (they never began)`];
