@@ -8,7 +8,6 @@ import { type NodeId, nodeIds } from '../core/node-id.ts';
 import type { InvariantViolation } from '../core/invariant.ts';
 import { type Role, listClientNodes } from '../core/roles.ts';
 import type { RunStats } from '../core/run.ts';
-import type { System } from '../core/system.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { collectFaultNeeds, isStreamFault } from '../core/fault-needs.ts';
 import { hasStorage } from '../core/real-node.ts';
@@ -18,7 +17,7 @@ import { withAdministration } from './faults/administrator.ts';
 import { type StopConditions, createStopConditions } from './stop-conditions.ts';
 import { type Observer, observe } from './observer.ts';
 import { areLinksUsed } from './faults/link-use.ts';
-import { shouldVerifyHealing, verifyHealing } from './faults/healing.ts';
+import { verifyHealing } from './faults/healing.ts';
 import { createKeyGuard } from './clients/key-guard.ts';
 import { type FinalLogs, readLogs, saveLogsOnDispose } from './logs/read.ts';
 import {
@@ -56,6 +55,7 @@ import {
   noPhaseFinished,
   unfinished,
 } from './phases/outcomes.ts';
+import { worldTraits } from './world-traits.ts';
 
 /** Everything that a test recorded, before it is checked. */
 export interface Execution extends Monitoring {
@@ -131,7 +131,7 @@ export async function executeTest(
   const cluster = withAdministration(started, system, clock);
   await using logs = saveLogsOnDispose(cluster, test, listener.onLog);
   assertFaultsSupported(test, cluster);
-  await using _system = closeOnDispose(system);
+  await using _system = { [Symbol.asyncDispose]: async () => system.driver.close?.() };
 
   const starting = checkStart(test, cluster, { listener, stopConditions, meter });
   let checked = test;
@@ -337,7 +337,8 @@ async function verifyHealingIfPossible(
   { test, cluster, stopConditions }: RunContext,
   unhealed: string | null,
 ): Promise<Execution['facts']> {
-  if (!shouldVerifyHealing(test, unhealed)) return {};
+  const { world, faults } = test.plan;
+  if (!worldTraits[world].canProbeLinks || faults.length === 0 || unhealed !== null) return {};
   return verifyHealing(cluster, test).catch((error: unknown) => {
     if (stopConditions.explainLostControl() === null) throw error;
     return {};
@@ -424,14 +425,6 @@ async function waitUntilHealthy(
   const { stopConditions } = context;
   if (stopConditions.violated()) return null;
   return unhealed ?? stopConditions.explainLostControl() ?? recoverWithRestarts(context);
-}
-
-function closeOnDispose(system: System): AsyncDisposable {
-  return {
-    async [Symbol.asyncDispose]() {
-      await system.driver.close?.();
-    },
-  };
 }
 
 /**

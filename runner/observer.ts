@@ -42,8 +42,7 @@ const ignore = (): void => undefined;
 export function observe(options: ObserverOptions): Observer {
   const { cluster, system, clock, nowNs, intervalMs } = options;
   const statusSamples: StatusSample[] = [];
-  let isEnded = false;
-  let wake = (): void => undefined;
+  const ended = new AbortController();
   let latest: StatusSample | undefined;
 
   const shardsByNode = new Map<NodeId, readonly string[]>();
@@ -75,20 +74,10 @@ export function observe(options: ObserverOptions): Observer {
     return statusSample;
   };
 
-  const rest = (): Promise<void> =>
-    new Promise((resolve) => {
-      const cancel = clock.after(intervalMs, resolve);
-      wake = () => {
-        cancel();
-        resolve();
-      };
-    });
-  // A function, because the signal may abort during an `await`.
-  const isRunning = (): boolean => !isEnded;
   const watch = async (): Promise<void> => {
-    while (isRunning()) {
+    while (!ended.signal.aborted) {
       await look();
-      if (isRunning()) await rest();
+      await clock.sleep(intervalMs, ended.signal);
     }
   };
   const watching = watch();
@@ -101,8 +90,7 @@ export function observe(options: ObserverOptions): Observer {
     silence: (node) => silences.get(node),
     look,
     async [Symbol.asyncDispose]() {
-      isEnded = true;
-      wake();
+      ended.abort();
       await watching;
     },
   };

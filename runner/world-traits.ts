@@ -7,11 +7,6 @@ export interface WorldTraits {
    * restarted, and some faults must be renewed while they last.
    */
   readonly hasRealProcesses: boolean;
-  /**
-   * Whether a failure to start can only be the system's fault. Elsewhere it may be the machine's,
-   * and is reported as an error instead of a verdict.
-   */
-  readonly hasControlledEnvironment: boolean;
   /** Whether dtest can probe the links to verify that faults were healed. */
   readonly canProbeLinks: boolean;
   /** The default time between the starts of two faults. */
@@ -22,7 +17,6 @@ export interface WorldTraits {
 
 const processTraits: WorldTraits = {
   hasRealProcesses: true,
-  hasControlledEnvironment: false,
   canProbeLinks: true,
   faultIntervalMs: 5000,
   recoveryTimeoutMs: 30_000,
@@ -34,10 +28,5 @@ export const worldTraits: Readonly<Record<WorldName, WorldTraits>> = {
   // A new pod takes seconds to start, and its peers may have cached its old address for 30 s.
   kubernetes: { ...processTraits, faultIntervalMs: 10_000, recoveryTimeoutMs: 90_000 },
   there: { ...processTraits, canProbeLinks: false },
-  sim: {
-    ...processTraits,
-    hasRealProcesses: false,
-    hasControlledEnvironment: true,
-    canProbeLinks: false,
-  },
+  sim: { ...processTraits, hasRealProcesses: false, canProbeLinks: false },
 };

@@ -3,16 +3,6 @@ import { collectFaultNeeds } from '../../core/fault-needs.ts';
 import { messageOf } from '../../core/message-of.ts';
 import { hasStorage } from '../../core/real-node.ts';
 import type { Test } from '../test.ts';
-import { worldTraits } from '../world-traits.ts';
-
-/**
- * Returns whether to probe the cluster for leftover faults after a run. That requires an
- * environment that can probe links, at least one planned fault, and no fault already known to be
- * unhealed.
- */
-export function shouldVerifyHealing({ plan }: Test, unhealed: string | null): boolean {
-  return worldTraits[plan.world].canProbeLinks && plan.faults.length > 0 && unhealed === null;
-}
 
 /**
  * Probes every link, process and disk of a real cluster after the last fault, and resolves with a

@@ -1,7 +1,5 @@
-import type { Clock } from '../../core/clock.ts';
-import type { Link, LinkTraffic, Network } from '../../core/cluster.ts';
+import { type Link, type LinkTraffic, type Network, formatLink } from '../../core/cluster.ts';
 import { messageOf } from '../../core/message-of.ts';
-import type { PlannedFault } from '../../core/run.ts';
 import type { Test } from '../test.ts';
 
 export const idleLinks =
@@ -12,28 +10,6 @@ export const idleLinks =
 /** Returns whether anything has been delivered between nodes so far; true if the world cannot count. */
 export async function areLinksUsed(network: Network): Promise<boolean> {
   return ((await network.carried?.()) ?? Infinity) > 0;
-}
-
-export interface LinkWatch {
-  readonly faults: readonly PlannedFault[];
-  readonly network: Network;
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-  readonly say: (line: string) => void;
-}
-
-/** Warns before the first partition if there is nothing to cut, so that the user need not wait for UNKNOWN. */
-export async function warnOfIdleLinks({
-  faults,
-  network,
-  clock,
-  signal,
-  say,
-}: LinkWatch): Promise<void> {
-  const first = faults.find(({ kind }) => kind === 'partition');
-  if (first === undefined || network.carried === undefined) return;
-  await clock.sleep(first.atMs / 2, signal);
-  if (!signal.aborted && !(await areLinksUsed(network))) say(idleLinks);
 }
 
 /** The traffic of one period, on the links that had any. */
@@ -106,7 +82,7 @@ export function sampleLinks(
   const scan = async (): Promise<Link[]> => {
     const bypassed = new Map<string, Link>();
     while (network.findBypasses !== undefined && !stopped.signal.aborted) {
-      for (const link of await network.findBypasses()) bypassed.set(nameLink(link), link);
+      for (const link of await network.findBypasses()) bypassed.set(formatLink(link), link);
       await clock.sleep(bypassScanIntervalMs, stopped.signal);
     }
     return [...bypassed.values()];
@@ -124,18 +100,14 @@ export function sampleLinks(
   };
 }
 
-function nameLink({ from, to }: Link): string {
-  return `${from} ${to}`;
-}
-
 function subtractTraffic(
   after: readonly LinkTraffic[],
   before: readonly LinkTraffic[],
 ): LinkTraffic[] {
-  const earlier = new Map(before.map((link) => [nameLink(link), link]));
+  const earlier = new Map(before.map((link) => [formatLink(link), link]));
   return after
     .map((link) => {
-      const { delivered = 0, blocked = 0 } = earlier.get(nameLink(link)) ?? {};
+      const { delivered = 0, blocked = 0 } = earlier.get(formatLink(link)) ?? {};
       return { ...link, delivered: link.delivered - delivered, blocked: link.blocked - blocked };
     })
     .filter(({ delivered, blocked }) => delivered + blocked > 0);

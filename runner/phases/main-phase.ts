@@ -1,10 +1,11 @@
 import { isFaultEvent } from '../../core/event.ts';
+import { settleAll } from '../../core/settle-all.ts';
 import { listReads } from '../clients/operation-kinds.ts';
 import type { WorkSource } from '../clients/workers.ts';
 import { type WorkloadDriver, createWorkloadDriver } from '../clients/workload-driver.ts';
 import { createFaultLoop } from '../faults/fault-loop.ts';
 import { followLeader } from '../faults/follow-leader.ts';
-import { warnOfIdleLinks } from '../faults/link-use.ts';
+import { areLinksUsed, idleLinks } from '../faults/link-use.ts';
 import { Pace } from '../faults/pace.ts';
 import { UpdatesInFlight } from '../faults/updates-in-flight.ts';
 import { watchForViolation } from '../live-check.ts';
@@ -67,15 +68,7 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   stopConditions.signal.addEventListener('abort', stop, { once: true });
   if (stopConditions.signal.aborted) stop();
   meter.enter('running', { recorder, observer, faults });
-  const hasStandbys = plan.roles?.some((role) => role.hasStandbys) === true;
-  void warnOfIdleLinks({
-    // Idle links are normal on shared storage.
-    faults: hasStandbys ? [] : plan.faults,
-    network: cluster.network,
-    clock,
-    signal: ended.signal,
-    say: (line) => listener.onNote?.(line),
-  }).catch(() => undefined);
+  void warnOfIdleLinks(context, ended.signal).catch(() => undefined);
   // A checker that throws does so again in the final check.
   const watching = watchForViolation(test, recorder, ended.signal).catch(() => false);
   let isDecided = false;
@@ -106,14 +99,11 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   const worked = workers
     .work({ take: (worker) => source.take(worker), update }, recorder)
     .then(() => recorder.nowNs());
-  const [main, healed] = await Promise.allSettled([worked, worked.then(heal, heal)]);
-  if (main.status === 'rejected') throw main.reason;
-  if (healed.status === 'rejected') throw healed.reason;
-  const mainEndNs = main.value;
+  const [mainEndNs, unhealed] = await settleAll([worked, worked.then(heal, heal)]);
   const dueNs = Math.min(mainEndNs, plan.timeMs * 1e6);
   const unissued = plan.rate > 0 && plan.ops === 0 ? source.overdue(dueNs) : 0;
   const stall = trackers?.pace.stall;
-  return { mainEndNs, unissued, unhealed: healed.value, stall, driver, isDecided };
+  return { mainEndNs, unissued, unhealed, stall, driver, isDecided };
 }
 
 /** Schedules and replays keep their times and targets. So does the simulator, which is never slow. */
@@ -129,4 +119,17 @@ function createTrackers({
     pace: new Pace({ nowNs, reads, deadlineMs: getRecoveryTimeoutMs(test) }),
     updates: new UpdatesInFlight({ clock, nowNs, reads }),
   };
+}
+
+/** Warns before the first partition if there is nothing to cut, so that the user need not wait for UNKNOWN. */
+async function warnOfIdleLinks(
+  { test: { plan, clock }, cluster: { network }, listener }: RunContext,
+  signal: AbortSignal,
+): Promise<void> {
+  // Idle links are normal on shared storage.
+  if (plan.roles?.some((role) => role.hasStandbys) === true) return;
+  const first = plan.faults.find(({ kind }) => kind === 'partition');
+  if (first === undefined || network.carried === undefined) return;
+  await clock.sleep(first.atMs / 2, signal);
+  if (!signal.aborted && !(await areLinksUsed(network))) listener.onNote?.(idleLinks);
 }

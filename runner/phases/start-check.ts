@@ -1,13 +1,12 @@
 import type { Cluster } from '../../core/cluster.ts';
 import type { OpEvent } from '../../core/event.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import type { RunContext } from '../run-context.ts';
 import { createNotReadyVerdict, runBaseline } from './baseline.ts';
-import type { StopConditions } from '../stop-conditions.ts';
-import type { ProgressMeter } from '../progress.ts';
 import { prepareCluster } from './prepare-cluster.ts';
 import { NotReady, SeveralLeaders } from './readiness.ts';
 import { monitorStart } from './start-monitor.ts';
-import { type Test, type RunListener, mayHaveOneObject } from '../test.ts';
+import { type Test, mayHaveOneObject } from '../test.ts';
 import { worldTraits } from '../world-traits.ts';
 
 export interface StartResult {
@@ -20,12 +19,6 @@ export interface StartResult {
   readonly baselineEvents?: readonly OpEvent[] | undefined;
 }
 
-interface StartContext {
-  readonly listener: RunListener;
-  readonly stopConditions: StopConditions;
-  readonly meter: ProgressMeter;
-}
-
 /**
  * Sets the cluster up, waits until it is ready, then runs the baseline. Two failures to become ready are verdicts
  * and not errors: a simulated cluster that violates an invariant, throws or keeps several leaders, and a
@@ -34,7 +27,7 @@ interface StartContext {
 export async function checkStart(
   test: Test,
   cluster: Cluster,
-  { listener, stopConditions, meter }: StartContext,
+  { listener, stopConditions, meter }: Pick<RunContext, 'listener' | 'stopConditions' | 'meter'>,
 ): Promise<StartResult> {
   const { plan, system } = test;
   using monitor = monitorStart(
@@ -54,7 +47,8 @@ export async function checkStart(
     meter.say(message);
     monitor.update(message);
   };
-  const isSimulated = worldTraits[plan.world].hasControlledEnvironment;
+  // A real cluster may fail to start because of the machine, which is an error and not a verdict.
+  const isSimulated = !worldTraits[plan.world].hasRealProcesses;
   // A violated invariant or an exception is a finding, which a failed baseline must not hide.
   const hasViolation = (): boolean =>
     isSimulated && (stopConditions.violated() || (cluster.thrown ?? []).length > 0);
