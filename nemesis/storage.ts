@@ -2,6 +2,7 @@ import type { FaultCluster } from '../core/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { Fault } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
+import { settleAll } from '../core/settle-all.ts';
 import { countRunning, tallyEvidence } from './tally.ts';
 import { type NodeWith, allNodesHave, requireNode } from './targets.ts';
 
@@ -48,10 +49,6 @@ export async function cutRealPower(
   const cuts = nodes.map(({ storage }) => storage.cutPower(tearSeed));
   // Wait for all cuts even if one fails, so that no node starts while its volume is still being
   // mounted.
-  await Promise.allSettled(cuts);
-  return {
-    dark: targets,
-    hasData,
-    ...tallyEvidence(cluster, { killedNodes }, ...(await Promise.all(cuts))),
-  };
+  const tallies = await settleAll(cuts);
+  return { dark: targets, hasData, ...tallyEvidence(cluster, { killedNodes }, ...tallies) };
 }

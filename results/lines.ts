@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
+import { findPartitionPoint } from '../core/binary-search.ts';
 import { type Encoding, detectEncoding, detectArchive } from './encoding.ts';
 
 /** V8 maps fresh memory for every string above 128 KB, which is slower than more reads. */
@@ -127,14 +128,10 @@ function incompleteTailLength(bytes: Uint8Array): number {
 }
 
 function invalidUtf8Error({ path, name }: Source, offset: number, bytes: Uint8Array): NotText {
-  let good = 0;
-  let bad = bytes.length;
-  while (bad - good > 1) {
-    const middle = (good + bad) >> 1;
-    const piece = bytes.subarray(0, middle);
-    if (isUtf8(piece.subarray(0, middle - incompleteTailLength(piece)))) good = middle;
-    else bad = middle;
-  }
+  const good = findPartitionPoint(bytes.length - 1, (last) => {
+    const piece = bytes.subarray(0, last + 1);
+    return isUtf8(piece.subarray(0, piece.length - incompleteTailLength(piece)));
+  });
   // The search finds the first invalid byte. Its character may have started earlier.
   const at = Math.max(0, good - incompleteTailLength(bytes.subarray(0, good)));
   const hex = [...bytes.subarray(at, at + 4)].map((byte) => byte.toString(16).padStart(2, '0'));

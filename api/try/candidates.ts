@@ -3,7 +3,7 @@
  * Derives `ok` and `absent` conditions from responses. A response that may report an error yields
  * none, even if the operation worked: under faults, the same words may mean that it did not.
  */
-import { type Json, isObject } from '../../core/json.ts';
+import { type Json, isObject, tryParseJson } from '../../core/json.ts';
 import {
   anyOf,
   findFailureSignal,
@@ -11,7 +11,7 @@ import {
   removeFieldNames,
   suggestsIndeterminate,
 } from '../../systems/custom/clients/failure-signals.ts';
-import { type RawResponse, escapeText, parseJson, saysAbsent, toPattern } from './responses.ts';
+import { type RawResponse, escapeText, saysAbsent, toPattern } from './responses.ts';
 
 /** A response, and the response to a read that returned a value. Their common lines say nothing. */
 export interface Sample {
@@ -76,7 +76,7 @@ export function listOkConditions([first, ...others]: readonly Sample[]): readonl
 export function listSharedFieldConditions(samples: readonly Sample[]): readonly string[] {
   const [first] = samples;
   if (first === undefined || !mayMeanSuccess(first)) return [];
-  const body = formatSharedFields(samples.map(({ response }) => parseJson(response.body)));
+  const body = formatSharedFields(samples.map(({ response }) => tryParseJson(response.body)));
   if (body === null) return [];
   const statuses = [...new Set(samples.flatMap(({ response }) => response.status ?? []))];
   const status = statuses.length > 1 ? `[${statuses.join(', ')}]` : statuses[0];
@@ -121,7 +121,7 @@ function combine(
 /** Each pattern extends to the end of a line or of the body, where an error may differ. */
 function listPatterns(sample: Sample, isDecisive: (line: string) => boolean): readonly string[] {
   const { status, body } = sample.response;
-  const isJson = parseJson(body) !== null;
+  const isJson = tryParseJson(body) != null;
   // The other lines are a banner, a log or the route of the request.
   const line =
     isJson || !body.includes('\n') ? undefined : listOwnLines(sample).findLast(isDecisive);
@@ -138,7 +138,7 @@ function listPatterns(sample: Sample, isDecisive: (line: string) => boolean): re
 }
 
 function listOwnLines({ response: { body }, reference }: Sample): readonly string[] {
-  if (parseJson(body) !== null || !body.includes('\n')) return [body];
+  if (tryParseJson(body) != null || !body.includes('\n')) return [body];
   const split = (text: string): readonly string[] => text.split('\n').map((line) => line.trim());
   const common = new Set(split(reference?.body ?? '').map(toPattern));
   return split(body).filter((line) => !common.has(toPattern(line)));
@@ -156,5 +156,5 @@ function isSuccessStatus(status: number): boolean {
 }
 
 function toJson(text: string): Json {
-  return (parseJson(text) ?? text) as Json;
+  return tryParseJson(text) ?? text;
 }

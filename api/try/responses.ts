@@ -61,7 +61,7 @@ export function containsNumber(outcome: Outcome, value: number): boolean {
 
 /** Lists what may follow `->` so that a response yields this number, the simplest first. */
 export function listAnswers({ body }: RawResponse, value: number): readonly string[] {
-  const path = findPath(value, parseJson(body));
+  const path = findPath(value, tryParseJson(body));
   const patterns = [...body.matchAll(new RegExp(String.raw`^(.*)\b${value}\b(.*)$`, 'gm'))].map(
     ([, before = '', after = '']) => {
       // The nearest word or the key names the value. What precedes it may differ between responses.
@@ -95,11 +95,6 @@ export function toPattern(text: string): string {
   return escapeText(text).replaceAll(varyingPart, (match, ...groups: readonly unknown[]) => {
     return varyingParts[groups.findIndex((group) => group !== undefined)]?.[1] ?? match;
   });
-}
-
-/** Returns null if the text is not JSON. */
-export function parseJson(text: string): unknown {
-  return tryParseJson(text) ?? null;
 }
 
 /** The path of a value in a response, such as `data.value`. Null if it is absent or is the whole response. */

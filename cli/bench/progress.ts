@@ -1,6 +1,6 @@
 import type { BenchStep } from '../../benchmark/run/progress.ts';
 import { count, formatRoughDuration } from '../../reports/format.ts';
-import type { ProgressLine } from '../shared/progress-line.ts';
+import { type ProgressLine, seconds } from '../shared/progress-line.ts';
 
 /**
  * Formats benchmark progress: `round 3/15 · raft, 16 clients · 4/13 s · 12,940 operations · 4
@@ -22,8 +22,4 @@ export function describeBench(step: BenchStep): ProgressLine {
 function describeMeasurement({ stageMs, roundMs, ok, errors }: BenchStep): string {
   const errorCount = errors === 0 ? '' : `, ${count(errors)} errors`;
   return `${seconds(stageMs)}/${seconds(roundMs)} s · ${count(ok)} operations${errorCount}`;
-}
-
-function seconds(ms: number): string {
-  return Math.floor(ms / 1000).toFixed(0);
 }

@@ -119,7 +119,7 @@ const labels = {
   checking: 'checking the history',
 } as const;
 
-function seconds(ms: number): string {
+export function seconds(ms: number): string {
   return Math.floor(ms / 1000).toFixed(0);
 }
 

@@ -4,6 +4,7 @@ import {
   absent,
   errorTag,
   firstValue,
+  partFlag,
   phaseCodes,
   unreadable,
   wordsTag,
@@ -121,8 +122,6 @@ function readString(decoding: DecoderState): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset + from, length).toString('utf8');
 }
 
-const isPart = 0x20;
-
 function decodeInvoke(decoding: DecoderState, tag: number, slot: number): void {
   const { columns, lastNs, processes } = decoding;
   const key = readVarint(decoding);
@@ -138,12 +137,12 @@ function decodeInvoke(decoding: DecoderState, tag: number, slot: number): void {
   columns.dueNs[at] = late === 0 ? lastNs : lastNs - late + 1;
   columns.callNs[at] = lastNs;
   columns.endNs[at] = Infinity;
-  ((tag & isPart) === 0 ? decoding.open : decoding.openPart)[slot] = at;
+  ((tag & partFlag) === 0 ? decoding.open : decoding.openPart)[slot] = at;
 }
 
 function decodeEnd(decoding: DecoderState, tag: number, slot: number): void {
   const { columns, lastNs, header, processes, words } = decoding;
-  const open = (tag & isPart) === 0 ? decoding.open : decoding.openPart;
+  const open = (tag & partFlag) === 0 ? decoding.open : decoding.openPart;
   const code = readVarint(decoding);
   const at = open[slot] ?? -1;
   if (at < 0) throw new Error(`expected an operation in flight in slot ${slot}, got only its end`);

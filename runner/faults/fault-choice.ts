@@ -1,14 +1,13 @@
-import { type Cluster, hasPowerControl } from '../../core/cluster.ts';
+import { hasPowerControl } from '../../core/cluster.ts';
 import type { Fault, Nemesis } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { rngOf } from '../../core/rng.ts';
 import type { PlannedFault } from '../../core/run.ts';
-import type { SystemTraits } from '../../core/system.ts';
 import { type Observer, findMembers } from '../observer.ts';
 import { worldTraits } from '../world-traits.ts';
 import { type FaultScope, listFaultScopes } from './fault-scopes.ts';
 import { followLeader } from './follow-leader.ts';
-import { observeStandbyRoles } from '../standbys.ts';
+import { type StandbyContext, observeStandbyRoles } from '../standbys.ts';
 
 /** A fault that is currently injected. */
 export interface ActiveFault {
@@ -17,10 +16,7 @@ export interface ActiveFault {
   readonly nemesis: Nemesis;
 }
 
-interface ChoiceContext {
-  readonly cluster: Cluster;
-  readonly observer: Observer;
-  readonly traits?: SystemTraits | undefined;
+interface ChoiceContext extends StandbyContext {
   readonly preferred?: readonly NodeId[] | undefined;
 }
 

@@ -96,7 +96,7 @@ function createFaultSource(
   const first = leaderFirst
     ? variants.find((each) => each === nemesis.selection?.leaderVariant)
     : undefined;
-  const nextVariant = after(first, cycleShuffled(variants, rng.split(nemesis.name)));
+  const nextVariant = cycleShuffled(variants, rng.split(nemesis.name), first);
   return () => ({ kind: nemesis.name, variant: nextVariant(), draw: rng.int(0, maxDraw), ...aim });
 }
 
@@ -142,19 +142,9 @@ function between(rng: Rng, low: number, high: number): number {
   return low + (high - low) * rng.float();
 }
 
-/** Returns `first` once, if it is defined, and then the results of `next`. */
-function after<T>(first: T | undefined, next: () => T): () => T {
-  let waiting = first;
-  return () => {
-    const item = waiting ?? next();
-    waiting = undefined;
-    return item;
-  };
-}
-
-/** Cycles through the items, shuffling them for each round. */
-function cycleShuffled<T>(items: readonly T[], rng: Rng): () => T {
-  let round: T[] = [];
+/** Cycles through the items, shuffling them for each round. `first` precedes the first round. */
+function cycleShuffled<T>(items: readonly T[], rng: Rng, first?: T): () => T {
+  let round: T[] = first === undefined ? [] : [first];
   return () => {
     if (round.length === 0) round = rng.shuffle(items);
     return round.pop() as T;

@@ -34,8 +34,8 @@ export function listPlanPasses({ settings, calm, clue }: PassesOptions): readonl
     ...(clue === undefined ? [] : [createEvidenceOnlyPass(clue)]),
     { name: 'earlier operations', run: keepLastOperations },
     thinningPass,
-    listPass('clients', workersIn, withWorkers),
-    listPass('keys', keysIn, withKeys),
+    groupPass('clients', 'worker'),
+    groupPass('keys', 'key'),
     conditionsPass(calm),
     listPass('operations', getPlannedOperations, withOperations),
     { name: 'nodes', run: fewerNodes },
@@ -89,28 +89,22 @@ async function keepLastOperations(search: Search<Plan>): Promise<void> {
   }
 }
 
-function workersIn(plan: Plan): readonly number[] {
-  return [...new Set(getPlannedOperations(plan).map(({ worker }) => worker))];
-}
-
-function withWorkers(plan: Plan, workers: readonly number[]): Plan {
-  const kept = getPlannedOperations(plan).filter(({ worker }) => workers.includes(worker));
-  return withOperations(plan, kept);
-}
-
-function keysIn(plan: Plan): readonly unknown[] {
-  return [...new Set(getPlannedOperations(plan).map(({ key }) => key))];
-}
-
-function withKeys(plan: Plan, keys: readonly unknown[]): Plan {
-  const kept = getPlannedOperations(plan).filter(({ key }) => keys.includes(key));
-  return withOperations(plan, kept);
+/** Creates a pass that removes all operations of a worker, or on a key, at once. */
+function groupPass(name: string, field: 'worker' | 'key'): Pass<Plan> {
+  const listGroups = (plan: Plan) => [
+    ...new Set(getPlannedOperations(plan).map((op) => op[field])),
+  ];
+  return listPass(name, listGroups, (plan, groups) => {
+    const kept = getPlannedOperations(plan).filter((op) => groups.includes(op[field]));
+    return withOperations(plan, kept);
+  });
 }
 
 /** Removes clients that have no operation, since every client takes part in the final reads. */
 async function renumberWorkers(search: Search<Plan>): Promise<void> {
   const plan = search.best();
-  const used = workersIn(plan).toSorted((a, b) => a - b);
+  const workers = new Set(getPlannedOperations(plan).map(({ worker }) => worker));
+  const used = [...workers].sort((a, b) => a - b);
   const most = Math.max(1, used.length);
   const renumbered = getPlannedOperations(plan).map((each) => ({
     ...each,

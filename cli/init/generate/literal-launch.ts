@@ -2,6 +2,7 @@
 import { statSync } from 'node:fs';
 import { basename, extname, relative, resolve } from 'node:path';
 import { getHomeDirectory } from '../../../core/platform.ts';
+import { escapeRegExp } from '../../../core/secrets/mask.ts';
 import { shellQuote } from '../../../core/shell-quote.ts';
 import { makeCurlStrict } from '../sources/curl.ts';
 import { findDirectory } from '../sources/directory.ts';
@@ -40,8 +41,6 @@ const nodeSuffix = /\d|(?<=[_ -])[A-Za-z]\b|(?<=[a-z])[A-Z]\b/g;
 const relativeChange = /^cd [^/~$]/;
 /** `../bin/kv` */
 const parentPath = /(?<=^|[ =])\.\.\/[\w./-]+/g;
-/** What needs a backslash in a regular expression, such as the dot in `a.db`. */
-const specialCharacter = /[$()*+.?[\\\]^{|}]/g;
 /** `/tmp/node1` */
 const outsidePath = /^(?:~|\$\{?HOME\}?|\/tmp|\/var)\//;
 /** `raft dir` */
@@ -168,10 +167,9 @@ interface DataPath {
 
 /** Replaces a path only as the value of its setting, since the name of the node may look the same. */
 function replacePath(source: string, { name, path, replacement }: DataPath): string {
-  const escape = (text: string): string => text.replaceAll(specialCharacter, '\\$&');
-  const before = name.startsWith('#') ? '.* ' : `(?:^|.* )${escape(name)}(?:=| +)`;
+  const before = name.startsWith('#') ? '.* ' : `(?:^|.* )${escapeRegExp(name)}(?:=| +)`;
   // For example, `--dir "a"`.
-  const settingWithPath = new RegExp(String.raw`(${before})(["']?)${escape(path)}\2(?= |$)`);
+  const settingWithPath = new RegExp(String.raw`(${before})(["']?)${escapeRegExp(path)}\2(?= |$)`);
   return source.replace(settingWithPath, (_, start: string) => `${start}${replacement}`);
 }
 

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { splitLines } from '../../../histories/formats/lines.ts';
-import { type Json, type JsonObject, isObject } from '../../../core/json.ts';
+import { type Json, isObject } from '../../../core/json.ts';
 import type { Verdict } from '../../../core/verdict.ts';
+import { filterItems } from '../../../reports/evidence/json.ts';
 import { textChunks } from '../../../results/lines.ts';
 
 interface Invocation {
@@ -21,10 +22,10 @@ export function findViolationLine(path: string, verdict: Verdict): number | null
 }
 
 function findInvocation({ details, parts = [] }: Verdict): Invocation | null {
-  for (const failure of toObjects(details?.failures)) {
+  for (const failure of filterItems(details?.failures, isObject)) {
     const { stuck, operations } = failure as { readonly stuck?: Json; readonly operations?: Json };
     const [first] = Array.isArray(stuck) ? (stuck as readonly Json[]) : [];
-    const found = typeof first === 'number' ? toObjects(operations)[first] : undefined;
+    const found = typeof first === 'number' ? filterItems(operations, isObject)[first] : undefined;
     if (found === undefined) continue;
     const { process, callNs } = found;
     if (typeof process === 'number' && typeof callNs === 'number') return { process, callNs };
@@ -34,8 +35,4 @@ function findInvocation({ details, parts = [] }: Verdict): Invocation | null {
     if (found !== null) return found;
   }
   return null;
-}
-
-function toObjects(value: Json | undefined): readonly JsonObject[] {
-  return Array.isArray(value) ? value.filter(isObject) : [];
 }
