@@ -18,26 +18,17 @@ export function detectEncoding(bytes: Uint8Array): Encoding {
 }
 
 /** Magic bytes of the archive formats that dtest does not decompress. */
-const archiveFormats: readonly (readonly [
-  name: string,
-  program: string,
-  bytes: readonly number[],
-])[] = [
-  ['a zip archive', 'unzip', [0x50, 0x4b, 0x03, 0x04]],
-  ['compressed with xz', 'xz -d', [0xfd, 0x37, 0x7a, 0x58, 0x5a]],
-  ['compressed with bzip2', 'bzip2 -d', [0x42, 0x5a, 0x68]],
-  ['a 7z archive', '7z x', [0x37, 0x7a, 0xbc, 0xaf]],
+const archiveFormats = [
+  { name: 'a zip archive', program: 'unzip', magic: [0x50, 0x4b, 0x03, 0x04] },
+  { name: 'compressed with xz', program: 'xz -d', magic: [0xfd, 0x37, 0x7a, 0x58, 0x5a] },
+  { name: 'compressed with bzip2', program: 'bzip2 -d', magic: [0x42, 0x5a, 0x68] },
+  { name: 'a 7z archive', program: '7z x', magic: [0x37, 0x7a, 0xbc, 0xaf] },
 ];
 
 /**
  * Detects an unsupported archive format and the program that extracts it. Returns null for other
  * files.
  */
-export function detectArchive(
-  bytes: Uint8Array,
-): { readonly name: string; readonly program: string } | null {
-  for (const [name, program, magic] of archiveFormats) {
-    if (magic.every((byte, at) => bytes[at] === byte)) return { name, program };
-  }
-  return null;
+export function detectArchive(bytes: Uint8Array): (typeof archiveFormats)[number] | null {
+  return archiveFormats.find(({ magic }) => magic.every((byte, at) => bytes[at] === byte)) ?? null;
 }

@@ -1,4 +1,4 @@
-import type { FileHandle } from 'node:fs/promises';
+import { mutex } from '../core/concurrent/mutex.ts';
 import { openFile } from '../core/open-file.ts';
 import { maskData } from '../core/secrets/mask.ts';
 
@@ -22,34 +22,8 @@ export async function openJournal<Line>(
   { append = false }: { readonly append?: boolean } = {},
 ): Promise<Journal<Line>> {
   const file = await openFile(path, append ? 'a' : 'ax');
-  const writer = createLineWriter(file);
-  const timer = setInterval(() => void writer.flush().catch(() => undefined), flushIntervalMs);
-  return {
-    append: (line) => writer.write(JSON.stringify(maskData(line))),
-    flush: () => writer.flush(),
-    async [Symbol.asyncDispose]() {
-      clearInterval(timer);
-      try {
-        await writer.flush();
-        await file.sync();
-      } finally {
-        await file.close();
-      }
-    },
-  };
-}
-
-interface LineWriter {
-  write(line: string): void;
-  flush(): Promise<void>;
-}
-
-/** Serializes writes. Lines that arrive during one write are batched into the next. */
-function createLineWriter(file: FileHandle): LineWriter {
   let waiting: string[] = [];
-  let writing: Promise<void> = Promise.resolve();
   let writeError: Error | undefined;
-
   const writeOut = async (): Promise<void> => {
     if (writeError !== undefined) throw writeError;
     if (waiting.length === 0) return;
@@ -62,15 +36,24 @@ function createLineWriter(file: FileHandle): LineWriter {
       throw writeError;
     }
   };
-
+  // Lines that arrive during one write are batched into the next.
+  const oneAtATime = mutex();
+  const flush = (): Promise<void> => oneAtATime(writeOut);
+  const timer = setInterval(() => void flush().catch(() => undefined), flushIntervalMs);
   return {
-    write: (line) => {
+    append(line) {
       if (writeError !== undefined) throw writeError;
-      waiting.push(line);
+      waiting.push(JSON.stringify(maskData(line)));
     },
-    flush: () => {
-      writing = writing.catch(() => undefined).then(writeOut);
-      return writing;
+    flush,
+    async [Symbol.asyncDispose]() {
+      clearInterval(timer);
+      try {
+        await flush();
+        await file.sync();
+      } finally {
+        await file.close();
+      }
     },
   };
 }
