@@ -13,7 +13,7 @@ export function listCoveragePoints(
 ): readonly CoverageSummary[] {
   const combinations = planners.map(({ parts: { system } }, index) => ({
     system,
-    reached: tally.reached(index),
+    reached: tally.combination(index),
   }));
   const instrumented = combinations.filter(({ reached }) => reached.surveyed > 0);
   const systems = Map.groupBy(instrumented, ({ system }) => system.name);

@@ -40,9 +40,7 @@ export function createFailureGroups(): FailureGroups {
     add(line) {
       const group = groupFor(line);
       group.count++;
-      const place = group.smallest.findIndex((other) => bySize(line, other) < 0);
-      group.smallest.splice(place < 0 ? group.smallest.length : place, 0, line);
-      if (group.smallest.length > maxExamples) group.smallest.pop();
+      group.smallest = [...group.smallest, line].sort(bySize).slice(0, maxExamples);
     },
     sizeOf: (line) => groupFor(line).count,
     saved: (line, path) => void groupFor(line).saved.set(line, path),

@@ -210,7 +210,7 @@ async function restartCampaign(older: OpenedCampaign, store: string): Promise<Op
   const notes = [
     `${older.path} was begun by dtest ${older.plan.dtest}, so all its seeds run again, in ${path}`,
   ];
-  const { invalid, crashed } = older.earlier.tally.counts();
+  const { invalid, crashed } = older.earlier.tally.counts;
   if (invalid + crashed > 0) {
     notes.push(
       `${plural(invalid + crashed, 'run')} had failed there; a seed may give another run now, so a pass does not show a fix`,

@@ -8,7 +8,7 @@ import type { RunPool } from './simulator-pool.ts';
 import type { SavedCampaign } from './campaign-directory.ts';
 import { findGap } from './older-results.ts';
 import type { SeedRange } from './seeds.ts';
-import { type Tally, createTally } from './tally.ts';
+import { Tally } from './tally.ts';
 
 /** The set of completed runs. */
 export interface CompletedRuns {
@@ -34,7 +34,7 @@ export function restoreProgress(
   planners: readonly Planner[],
 ): SavedProgress {
   const done = createCompletedRuns(createRunOrder(seeds, planners.length));
-  const tally = createTally(planners.length);
+  const tally = new Tally();
   const groups = createFailureGroups();
   const firsts = new Map<number, ResultLine>();
   const paths = new Map([...saved].map((each) => [runKey(each), each.path]));

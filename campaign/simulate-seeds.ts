@@ -121,7 +121,7 @@ async function runRemaining(
   const currentProgress = () => ({
     done: tally.done(),
     total,
-    outcomes: tally.counts(),
+    outcomes: { ...tally.counts },
     runsPerSecond: (1000 * (tally.done() - before)) / (performance.now() - startMs),
     workers: workers(),
   });

@@ -17,7 +17,7 @@ import type { Planner } from './combinations.ts';
 import type { FailureGroups } from './failure-groups.ts';
 import type { ResultLine } from './result-line.ts';
 import type { Ending } from './stop-condition.ts';
-import { type Tally, totalRuns } from './tally.ts';
+import { type Tally, listBuckets, totalRuns } from './tally.ts';
 
 export interface SummaryInput extends Ending {
   readonly plan: CampaignPlan;
@@ -47,12 +47,12 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
     reachedTimeLimit: input.reachedTimeLimit,
     done: tally.done(),
     total: input.totals.reduce((sum, each) => sum + each, 0),
-    outcomes: tally.counts(),
+    outcomes: tally.counts,
     combinations: planners.map((_, index) => combinationSummary(input, index)),
     failures: groups.list(['invalid', 'crashed'], commandOf),
     unknowns: groups.list(['unknown'], commandOf),
   };
-  const { valid, unmet } = decide(campaignConditions, { ...facts, gaps: tally.gaps() });
+  const { valid, unmet } = decide(campaignConditions, { ...facts, gaps: tally.gaps });
   const reason = unmet[0]?.reason ?? describeSuccess(facts);
   const { dtest, node, startedAt, seeds, shard } = plan;
   return {
@@ -72,16 +72,18 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
     ...facts,
     elapsedMs: Math.round(elapsedMs),
     seedsPerSecond: elapsedMs > 0 ? (1000 * tally.done()) / elapsedMs : 0,
-    virtualMs: tally.virtualMs(),
-    events: tally.events(),
-    faults: tally
-      .faults()
-      .map((each) => ({ ...each, effective: each.bit, runsAffected: each.runsBitten })),
+    virtualMs: tally.virtualMs,
+    events: tally.events,
+    faults: [...tally.faults.values()].map((each) => ({
+      ...each,
+      effective: each.bit,
+      runsAffected: each.runsBitten,
+    })),
     landmarks: listCoveragePoints(planners, tally),
-    operations: tally.operations(),
-    operationsPerRun: tally.operationsPerRun(),
-    bitesPerRun: tally.bitesPerRun(),
-    effectiveFaultsPerRun: tally.bitesPerRun(),
+    operations: tally.operations,
+    operationsPerRun: listBuckets(tally.operationsPerRun),
+    bitesPerRun: listBuckets(tally.effectiveFaultsPerRun),
+    effectiveFaultsPerRun: listBuckets(tally.effectiveFaultsPerRun),
     problems: input.problems,
   };
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createFailureGroups } from './failure-groups.ts';
 import type { ResultLine } from './result-line.ts';
-import { createTally } from './tally.ts';
+import { Tally, listBuckets } from './tally.ts';
 
 const line = (seed: number, more: Partial<ResultLine> = {}): ResultLine => ({
   combination: 0,
@@ -20,44 +20,44 @@ const line = (seed: number, more: Partial<ResultLine> = {}): ResultLine => ({
 const stale = (seed: number, toViolation: number, more: Partial<ResultLine> = {}): ResultLine =>
   line(seed, { outcome: 'invalid', kind: 'stale read', reason: 'because', toViolation, ...more });
 
-describe('createTally', () => {
+describe('Tally', () => {
   it('counts outcomes in total and per combination, with the throughput of one thread', () => {
-    const tally = createTally(2);
+    const tally = new Tally();
     for (const each of [line(1), line(2), stale(3, 5, { combination: 1, wallMs: 500 })])
       tally.add(each);
-    expect(tally.counts()).toEqual({ valid: 2, invalid: 1, crashed: 0, unknown: 0 });
-    expect(tally.combination(0)).toEqual({
+    expect(tally.counts).toEqual({ valid: 2, invalid: 1, crashed: 0, unknown: 0 });
+    expect(tally.combination(0)).toMatchObject({
       counts: { valid: 2, invalid: 0, crashed: 0, unknown: 0 },
       seedsPerSecond: 10,
     });
     expect(tally.combination(1).seedsPerSecond).toBe(2);
-    expect([tally.done(), tally.virtualMs(), tally.events()]).toEqual([3, 3000, 150]);
-    expect(tally.operations()).toEqual({ ok: 24, fail: 3, info: 3, mismatch: 0 });
+    expect([tally.done(), tally.virtualMs, tally.events]).toEqual([3, 3000, 150]);
+    expect(tally.operations).toEqual({ ok: 24, fail: 3, info: 3, mismatch: 0 });
   });
 
   it('counts the effective injections of each fault, and the runs affected', () => {
-    const tally = createTally(1);
+    const tally = new Tally();
     const faults = { kill: { injected: 3, bit: 2 }, pause: { injected: 1, bit: 0 } };
     tally.add(line(1, { faults }));
     tally.add(
       line(2, { faults: { kill: { injected: 1, bit: 1 }, pause: { injected: 0, bit: 0 } } }),
     );
-    expect(tally.faults()).toEqual([
+    expect([...tally.faults.values()]).toEqual([
       { fault: 'kill', injected: 4, bit: 3, runs: 2, runsBitten: 2 },
       { fault: 'pause', injected: 1, bit: 0, runs: 1, runsBitten: 0 },
     ]);
-    expect(tally.bitesPerRun()).toEqual([
+    expect(listBuckets(tally.effectiveFaultsPerRun)).toEqual([
       { from: 1, to: 1, runs: 1 },
       { from: 2, to: 4, runs: 1 },
     ]);
   });
 
   it('counts coverage points among the runs that report them', () => {
-    const tally = createTally(1);
+    const tally = new Tally();
     tally.add(line(1, { reached: ['leader deposed', 'killed leading'] }));
     tally.add(line(2, { reached: ['leader deposed'] }));
     tally.add(line(3));
-    const { surveyed, coveragePoints } = tally.reached(0);
+    const { surveyed, coveragePoints } = tally.combination(0);
     expect(surveyed).toBe(2);
     expect(Object.fromEntries(coveragePoints)).toEqual({
       'leader deposed': 2,
@@ -66,9 +66,9 @@ describe('createTally', () => {
   });
 
   it('assigns every size to a bucket, and includes the empty buckets in between', () => {
-    const tally = createTally(1);
+    const tally = new Tally();
     for (const ok of [0, 7, 999, 1000]) tally.add(line(ok, { ok, fail: 0, info: 0 }));
-    const buckets = tally.operationsPerRun();
+    const buckets = listBuckets(tally.operationsPerRun);
     expect(buckets.map(({ runs }) => runs)).toEqual([1, 0, 0, 1, 0, 0, 0, 0, 0, 1, 1]);
     expect(buckets.at(0)).toEqual({ from: 0, to: 0, runs: 1 });
     expect(buckets.at(-1)).toEqual({ from: 1000, to: 1999, runs: 1 });

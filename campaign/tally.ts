@@ -1,97 +1,66 @@
 import {
   type Bucket,
-  type CampaignSummary,
   type FaultSummary,
   type Outcome,
   type OutcomeCounts,
   outcomes,
 } from '../reports/campaign/campaign-summary.ts';
-import type { Gap } from './digest.ts';
 import { type ResultLine, countEffectiveFaults, countOperations } from './result-line.ts';
 
+/** The statistics of one combination's runs. */
+class CombinationTally {
+  readonly counts = zeroCounts();
+  wallMs = 0;
+  /** The number of runs that report coverage. */
+  surveyed = 0;
+  /** How many runs reached each coverage point. */
+  readonly coveragePoints = new Map<string, number>();
+
+  /** The throughput per thread. */
+  get seedsPerSecond(): number {
+    return this.wallMs === 0 ? 0 : (1000 * totalRuns(this.counts)) / this.wallMs;
+  }
+}
+
 /** Aggregates statistics of many runs in constant memory. */
-export interface Tally {
-  add(line: ResultLine): void;
-  done(): number;
-  counts(): OutcomeCounts;
-  gaps(): Readonly<Record<Gap, number>>;
-  /** Returns a combination's outcome counts and its throughput in seeds per second per thread. */
-  combination(index: number): { readonly counts: OutcomeCounts; readonly seedsPerSecond: number };
-  faults(): readonly FaultSummary[];
-  operations(): CampaignSummary['operations'];
-  operationsPerRun(): readonly Bucket[];
-  bitesPerRun(): readonly Bucket[];
-  /**
-   * Returns the number of a combination's runs that report coverage, and how many reached each
-   * coverage point.
-   */
-  reached(combination: number): CombinationCoverage;
-  virtualMs(): number;
-  events(): number;
-}
+export class Tally {
+  readonly counts = zeroCounts();
+  readonly gaps = { 'unrepeated-failure': 0, hang: 0, 'harness-error': 0, 'incomplete-run': 0 };
+  readonly faults = new Map<string, MutableFault>();
+  readonly operations = { ok: 0, fail: 0, info: 0, mismatch: 0 };
+  readonly operationsPerRun: Histogram = [];
+  readonly effectiveFaultsPerRun: Histogram = [];
+  readonly #combinations: CombinationTally[] = [];
+  virtualMs = 0;
+  events = 0;
 
-export interface CombinationCoverage {
-  readonly surveyed: number;
-  readonly coveragePoints: ReadonlyMap<string, number>;
-}
+  add(line: ResultLine): void {
+    this.counts[line.outcome]++;
+    if (line.gap !== undefined) this.gaps[line.gap]++;
+    const part = this.combination(line.combination);
+    part.counts[line.outcome]++;
+    part.wallMs += line.wallMs;
+    if (line.reached !== undefined) part.surveyed++;
+    for (const name of line.reached ?? []) {
+      part.coveragePoints.set(name, (part.coveragePoints.get(name) ?? 0) + 1);
+    }
+    for (const name of ['ok', 'fail', 'info', 'mismatch'] as const) {
+      this.operations[name] += line[name] ?? 0;
+    }
+    addFaults(this.faults, line);
+    addToHistogram(this.operationsPerRun, countOperations(line));
+    addToHistogram(this.effectiveFaultsPerRun, countEffectiveFaults(line));
+    this.virtualMs += line.virtualMs;
+    this.events += line.events;
+  }
 
-type Counter = Record<Outcome, number>;
+  done(): number {
+    return totalRuns(this.counts);
+  }
 
-/** Creates an accumulator of statistics over a campaign's runs. */
-export function createTally(combinations: number): Tally {
-  const counts = zeroCounts();
-  const gaps = { 'unrepeated-failure': 0, hang: 0, 'harness-error': 0, 'incomplete-run': 0 };
-  const parts = Array.from({ length: combinations }, () => ({
-    counts: zeroCounts(),
-    wallMs: 0,
-    surveyed: 0,
-    coveragePoints: new Map<string, number>(),
-  }));
-  const faults = new Map<string, MutableFault>();
-  const operations = { ok: 0, fail: 0, info: 0, mismatch: 0 };
-  const perRun: Histogram = [];
-  const effectiveFaults: Histogram = [];
-  const total = { virtualMs: 0, events: 0 };
-  return {
-    add(line) {
-      counts[line.outcome]++;
-      if (line.gap !== undefined) gaps[line.gap]++;
-      const part = parts[line.combination];
-      if (part !== undefined) {
-        part.counts[line.outcome]++;
-        part.wallMs += line.wallMs;
-        if (line.reached !== undefined) part.surveyed++;
-        for (const name of line.reached ?? []) {
-          part.coveragePoints.set(name, (part.coveragePoints.get(name) ?? 0) + 1);
-        }
-      }
-      for (const name of ['ok', 'fail', 'info', 'mismatch'] as const) {
-        operations[name] += line[name] ?? 0;
-      }
-      addFaults(faults, line);
-      addToHistogram(perRun, countOperations(line));
-      addToHistogram(effectiveFaults, countEffectiveFaults(line));
-      total.virtualMs += line.virtualMs;
-      total.events += line.events;
-    },
-    done: () => totalRuns(counts),
-    counts: () => ({ ...counts }),
-    gaps: () => ({ ...gaps }),
-    combination(index) {
-      const { counts: own, wallMs } = parts[index] ?? { counts: zeroCounts(), wallMs: 0 };
-      return {
-        counts: { ...own },
-        seedsPerSecond: wallMs === 0 ? 0 : (1000 * totalRuns(own)) / wallMs,
-      };
-    },
-    faults: () => [...faults.values()].map((each) => ({ ...each })),
-    operations: () => ({ ...operations }),
-    operationsPerRun: () => listBuckets(perRun),
-    bitesPerRun: () => listBuckets(effectiveFaults),
-    reached: (index) => parts[index] ?? { surveyed: 0, coveragePoints: new Map() },
-    virtualMs: () => total.virtualMs,
-    events: () => total.events,
-  };
+  combination(index: number): CombinationTally {
+    return (this.#combinations[index] ??= new CombinationTally());
+  }
 }
 
 /** Sums the run counts of all outcomes. */
@@ -99,7 +68,7 @@ export function totalRuns(counts: OutcomeCounts): number {
   return outcomes.reduce((sum, outcome) => sum + counts[outcome], 0);
 }
 
-function zeroCounts(): Counter {
+function zeroCounts(): Record<Outcome, number> {
   return { valid: 0, invalid: 0, crashed: 0, unknown: 0 };
 }
 
@@ -127,7 +96,7 @@ function addToHistogram(histogram: Histogram, value: number): void {
 }
 
 /** Returns the buckets from the first non-empty one to the last. */
-function listBuckets(histogram: Histogram): readonly Bucket[] {
+export function listBuckets(histogram: Histogram): readonly Bucket[] {
   return histogram
     .map((runs, at) => ({ from: bucketStart(at), to: bucketStart(at + 1) - 1, runs }))
     .slice(histogram.findIndex((runs) => runs > 0));
