@@ -1,6 +1,5 @@
 import { toFlagName } from '../api/options/accept.ts';
 import {
-  type Axis,
   type Expansion,
   createAxis,
   createSettingAxis,
@@ -8,17 +7,12 @@ import {
 } from './combinations.ts';
 import { type CampaignChoices, campaignPlanOptions, variedNames } from './options.ts';
 
-/** Creates a planner for each combination of the options of a new campaign. */
-export function planCombinations(options: CampaignChoices): Promise<Expansion> {
-  return expandCombinations(createAxes(options));
-}
-
 /**
- * Builds the axes. Systems vary slowest, then workloads, faults, settings and the remaining
- * options.
+ * Creates a planner for each combination of the options of a new campaign. Systems vary slowest,
+ * then workloads, faults, settings and the remaining options.
  */
-function createAxes(options: CampaignChoices): readonly Axis[] {
-  return [
+export function planCombinations(options: CampaignChoices): Promise<Expansion> {
+  return expandCombinations([
     createAxis('system', options.systems),
     ...(options.workloads === undefined ? [] : [createAxis('workload', options.workloads)]),
     ...(options.world === 'sim' ? [] : [createAxis('world', [options.world])]),
@@ -28,7 +22,7 @@ function createAxes(options: CampaignChoices): readonly Axis[] {
       const values = options[name] ?? defaultValues(options)[name];
       return values === undefined ? [] : [createAxis(toFlagName(name), values)];
     }),
-  ];
+  ]);
 }
 
 /**

@@ -114,7 +114,7 @@ function* readJsonLines(path: string): Generator {
   }
 }
 
-function parseLine(line: string, where: string): unknown {
+export function parseLine(line: string, where: string): unknown {
   try {
     return JSON.parse(line);
   } catch {

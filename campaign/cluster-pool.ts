@@ -6,7 +6,8 @@ import { loadParts } from '../api/registry/parts.ts';
 import { BrokenOff, executeRun } from '../api/run/saved-run.ts';
 import { loadWorld } from '../api/worlds/worlds.ts';
 import { type Digest, createHarnessErrorDigest, createDigest } from './digest.ts';
-import { type SaveResult, type RunPool, createUnsaved } from './simulator-pool.ts';
+import { type RunPool, createUnsaved } from './simulator-pool.ts';
+import type { SaveResult } from './thread.ts';
 
 /** The result of a run and its saved files. */
 interface ClusterRun {
@@ -33,21 +34,16 @@ export function createClusterPool({ atOnce, store, campaign }: ClusterOptions): 
   const wanted = new Set<Plan>();
   return {
     simulateAll: (jobs, { signal, onResult }) =>
-      forEachConcurrent(
-        jobs,
-        { workers: atOnce, ...(signal && { signal }) },
-        async (job, broken) => {
-          const startMs = performance.now();
-          const { plan } = job;
-          const ran = await runOnCluster(plan, { store, campaign });
-          runsByPlan.set(plan, ran);
-          if (!broken.aborted) onResult(job, ran.digest, performance.now() - startMs);
-          runsByPlan.delete(plan);
-          const { path } = ran.saved;
-          if (!wanted.delete(plan) && path !== null)
-            await rm(path, { recursive: true, force: true });
-        },
-      ),
+      forEachConcurrent(jobs, { workers: atOnce, signal }, async (job, broken) => {
+        const startMs = performance.now();
+        const { plan } = job;
+        const ran = await runOnCluster(plan, { store, campaign });
+        runsByPlan.set(plan, ran);
+        if (!broken.aborted) onResult(job, ran.digest, performance.now() - startMs);
+        runsByPlan.delete(plan);
+        const { path } = ran.saved;
+        if (!wanted.delete(plan) && path !== null) await rm(path, { recursive: true, force: true });
+      }),
     save(plan) {
       wanted.add(plan);
       return Promise.resolve(
@@ -58,7 +54,8 @@ export function createClusterPool({ atOnce, store, campaign }: ClusterOptions): 
   };
 }
 
-async function runOnCluster(
+/** Executes a plan on a real cluster, and saves the run in the store. */
+export async function runOnCluster(
   plan: Plan,
   { store, campaign }: Pick<ClusterOptions, 'store' | 'campaign'>,
 ): Promise<ClusterRun> {

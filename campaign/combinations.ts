@@ -1,4 +1,4 @@
-import type { WorldName } from '../core/cluster.ts';
+import { parseSetting } from '../api/plan/settings.ts';
 import type { Plan } from '../core/run.ts';
 import { bundledSystems } from '../systems/index.ts';
 import { workloads } from '../workloads/index.ts';
@@ -97,16 +97,11 @@ export async function createPlanner(combination: Combination, system?: string): 
   const { workload, words, parents = [] } = combination;
   const options = parseArguments(runOptions, words);
   const parts = resolveParts(workload, await findSystem(system ?? options.system));
-  const world = resolveWorld(options.world);
+  const world = isWorldName(options.world) ? options.world : 'sim';
   const planFor = (seed: number): Plan =>
     createPlan(parts, world, { ...options, seed, ancestors: chooseAncestors(seed, parents) });
   planFor(0);
   return { combination, parts, planFor };
-}
-
-/** Default: the simulator. */
-function resolveWorld(name: string): WorldName {
-  return isWorldName(name) ? name : 'sim';
 }
 
 type Choice = ReadonlyMap<string, string>;
@@ -179,11 +174,7 @@ function expandAll(flag: string, value: string): readonly string[] {
  * for that setting.
  */
 export function createSettingAxis(text: string): Axis {
-  const at = text.indexOf('=');
-  if (at <= 0) throw new UsageError(`expected --set name=value, got "${text}"`);
-  const values = text.slice(at + 1).split(',');
-  return createAxis(
-    `set ${text.slice(0, at)}`,
-    values.map((value) => value.trim()),
-  );
+  const [name, list] = parseSetting(text);
+  const values = list.split(',').map((value) => value.trim());
+  return createAxis(`set ${name}`, values);
 }

@@ -19,7 +19,7 @@ import { type SavedProgress, restoreProgress } from './saved-progress.ts';
 import { createSavedPlanner, getSavedSystem, standsFor } from './saved-planners.ts';
 import { type ExplorationOptions, exploreSeeds } from './exploration.ts';
 import { type SeedRange, countSeeds, parseSeeds, iterateSeeds } from './seeds.ts';
-import { type Shard, allRuns, parseShard, countShardSeeds } from './shard.ts';
+import { type Shard, parseShard, countShardSeeds } from './shard.ts';
 import { assertUnmasked } from '../api/plan/masked-settings.ts';
 
 /** A validated campaign that is ready to start or resume. */
@@ -111,7 +111,7 @@ async function createCampaign(
       `expected at most ${count(maxRuns)} runs, got ${size}; run several campaigns`,
     );
   }
-  const shard = options.shard === undefined ? allRuns : parseShard(options.shard);
+  const shard = parseShard(options.shard);
   if (countRuns({ seeds, shard, planners: fresh }) === 0) {
     throw new UsageError(
       `expected runs in shard ${shard.number} of ${shard.of}, but ${size} are too few for that many shards`,
@@ -187,7 +187,7 @@ async function resumeCampaign(
     plan.combinations.map((each) => createSavedPlanner(each, trust)),
   );
   const seeds = parseSeeds(plan.seeds);
-  const shard = plan.shard === undefined ? allRuns : parseShard(plan.shard);
+  const shard = parseShard(plan.shard);
   const earlier = restoreProgress(results, seeds, planners);
   const heading = [`dtest campaign · continuing ${path}`];
   const opened = { plan, path, planners, seeds, shard, earlier, heading, notes: [] };

@@ -4,7 +4,8 @@ import { openJournal } from '../results/journal.ts';
 import { type SavedLine, savedFile } from './campaign-directory.ts';
 import type { FailureGroups } from './failure-groups.ts';
 import type { ResultLine } from './result-line.ts';
-import type { SaveResult, RunPool } from './simulator-pool.ts';
+import type { RunPool } from './simulator-pool.ts';
+import type { SaveResult } from './thread.ts';
 
 export interface SaverOptions {
   /** The campaign's directory. */

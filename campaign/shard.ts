@@ -9,10 +9,8 @@ export interface Shard {
   readonly of: number;
 }
 
-export const allRuns: Shard = { number: 1, of: 1 };
-
-/** Parses a shard such as `3/16`. */
-export function parseShard(text: string): Shard {
+/** Parses a shard such as `3/16`. Default: the shard with all runs. */
+export function parseShard(text = '1/1'): Shard {
   const [, number, of] = /^(\d+)\/(\d+)$/u.exec(text.trim()) ?? [];
   const shard = { number: Number(number), of: Number(of) };
   if (shard.number >= 1 && shard.number <= shard.of) return shard;

@@ -5,7 +5,7 @@ import { entryUrl } from '../core/entry-point.ts';
 import type { Json } from '../core/json.ts';
 import type { Plan } from '../core/run.ts';
 import { type Digest, createHarnessErrorDigest, createTimeoutDigest } from './digest.ts';
-import type { TaskResponse, Task } from './thread.ts';
+import type { SaveResult, Task, TaskResponse } from './thread.ts';
 import { watchTimeBudget } from './time-budget.ts';
 
 /** CPU time limit per run. A simulated minute normally takes less than a second. */
@@ -44,14 +44,6 @@ export interface RunPool extends AsyncDisposable {
   save(plan: Plan, store: string, facts: Readonly<Record<string, Json>>): Promise<SaveResult>;
 }
 
-export interface SaveResult {
-  /** Null if the run could not be saved. */
-  readonly path: string | null;
-  /** The kind of failure in the rerun, if any. */
-  readonly failure: string | null;
-  readonly problems: readonly string[];
-}
-
 /** The result of a save that failed. */
 export function createUnsaved(problem: string): SaveResult {
   return { path: null, failure: null, problems: [problem] };
@@ -72,7 +64,7 @@ export function createSimulatorPool(workers: number): RunPool {
   };
   return {
     simulateAll: (jobs, { signal, onResult }) =>
-      forEachConcurrent(jobs, { workers, ...(signal && { signal }) }, async (job, broken) => {
+      forEachConcurrent(jobs, { workers, signal }, async (job, broken) => {
         const { answer, wallMs } = await ask({ kind: 'simulate', plan: job.plan });
         if (!broken.aborted) onResult(job, toDigest(answer), wallMs);
       }),

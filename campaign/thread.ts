@@ -18,15 +18,17 @@ export type Task =
       readonly facts: Readonly<Record<string, Json>>;
     };
 
+export interface SaveResult {
+  /** Null if the run could not be saved. */
+  readonly path: string | null;
+  /** The kind of failure in the rerun, if any. */
+  readonly failure: string | null;
+  readonly problems: readonly string[];
+}
+
 export type TaskResponse =
   | { readonly kind: 'simulated'; readonly digest: Digest }
-  | {
-      readonly kind: 'saved';
-      readonly path: string;
-      /** The kind of failure, if it failed. */
-      readonly failure: string | null;
-      readonly problems: readonly string[];
-    }
+  | ({ readonly kind: 'saved' } & SaveResult)
   | { readonly kind: 'unsaved'; readonly message: string };
 
 parentPort?.on('message', (task: Task) => {

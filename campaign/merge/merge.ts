@@ -23,7 +23,7 @@ import type { ResultLine } from '../result-line.ts';
 import { createSavedPlanner } from '../saved-planners.ts';
 import { type CompletedRuns, restoreProgress } from '../saved-progress.ts';
 import { countSeeds, iterateSeeds, parseSeeds } from '../seeds.ts';
-import { allRuns, parseShard, shardIncludes } from '../shard.ts';
+import { parseShard, shardIncludes } from '../shard.ts';
 import { hasReachedTimeLimit } from '../older-results.ts';
 import { completeEnding } from '../stop-condition.ts';
 import { summarizeCampaign } from '../summarize.ts';
@@ -149,7 +149,7 @@ function isCutByTimeLimit(
       ({ summary, lines }) =>
         summary !== null && hasReachedTimeLimit(summary) && countLines(lines) === summary.done,
     )
-    .map(({ plan: { shard } }) => (shard === undefined ? allRuns : parseShard(shard)));
+    .map(({ plan: { shard } }) => parseShard(shard));
   let seedAt = 0;
   for (const seed of iterateSeeds(parseSeeds(plan.seeds))) {
     for (const combination of plan.combinations.keys()) {

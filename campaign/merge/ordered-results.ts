@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../core/failure.ts';
-import { resultsFile } from '../campaign-directory.ts';
+import { parseLine, resultsFile } from '../campaign-directory.ts';
 import type { RunOrder } from '../run-order.ts';
 import type { ResultLine } from '../result-line.ts';
 import { formatFingerprint } from '../saved-progress.ts';
@@ -33,11 +33,11 @@ export function indexResults(
   let known = 0;
   for (const [at, reader] of readers.entries()) {
     for (const { start, text } of readLines(reader)) {
-      const result = parseResult(text, files[at] ?? '');
+      const result = parseLine(text, files[at] ?? '') as ResultLine;
       const position = positionOf(result);
       const before = lineOf(position);
       if (before !== undefined) {
-        assertSameResult(parseResult(before, files[at] ?? ''), result);
+        assertSameResult(JSON.parse(before) as ResultLine, result);
         continue;
       }
       known++;
@@ -66,16 +66,6 @@ function* readLines(
   for (let line = reader.lineAt(0); line !== null; line = reader.lineAt(start)) {
     if (line.text !== '') yield { start, text: line.text };
     start = line.end;
-  }
-}
-
-function parseResult(text: string, path: string): ResultLine {
-  try {
-    return JSON.parse(text) as ResultLine;
-  } catch {
-    throw new UsageError(
-      `${path}: expected lines of JSON, got ${JSON.stringify(text.slice(0, 60))}`,
-    );
   }
 }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { mutex } from '../../core/concurrent/mutex.ts';
 import type { Plan } from '../../core/run.ts';
 import { chooseWorld } from '../../api/worlds/worlds.ts';
-import { createClusterPool } from '../cluster-pool.ts';
+import { runOnCluster } from '../cluster-pool.ts';
 import { createSimulatorPool } from '../simulator-pool.ts';
 import type { QueuedRunResult } from './batch.ts';
 import { packRun } from './packed-run.ts';
@@ -27,17 +27,14 @@ export function createWorkerPool(threads: number): WorkerPool {
       if (plans.some(({ world }) => world !== 'sim'))
         return exclusively(() => runOnClusters(plans));
       const results: QueuedRunResult[] = [];
-      await pool.simulateAll(numbered(plans), {
+      const jobs = plans.map((plan, at) => ({ at, plan }));
+      await pool.simulateAll(jobs, {
         onResult: ({ at }, digest, wallMs) => void (results[at] = { digest, wallMs }),
       });
       return results;
     },
     [Symbol.asyncDispose]: () => pool[Symbol.asyncDispose](),
   };
-}
-
-function numbered(plans: readonly Plan[]) {
-  return plans.map((plan, at) => ({ at, plan }));
 }
 
 /**
@@ -48,21 +45,13 @@ async function runOnClusters(plans: readonly Plan[]): Promise<readonly QueuedRun
   for (const world of new Set(plans.map((plan) => plan.world))) await chooseWorld(world);
   const store = await mkdtemp(join(tmpdir(), 'dtest-worker-'));
   try {
-    await using pool = createClusterPool({ atOnce: 1, store, campaign: '' });
-    const ended: {
-      readonly result: QueuedRunResult;
-      readonly saved: ReturnType<typeof pool.save> | null;
-    }[] = [];
-    await pool.simulateAll(numbered(plans), {
-      onResult({ at, plan }, digest, wallMs) {
-        const saved = digest.outcome === 'invalid' ? pool.save(plan, store, {}) : null;
-        ended[at] = { result: { digest, wallMs }, saved };
-      },
-    });
     const results: QueuedRunResult[] = [];
-    for (const { result, saved } of ended) {
-      const { path = null, failure = null } = (await saved) ?? {};
-      results.push(path === null ? result : { ...result, run: await packRun(path, failure) });
+    for (const plan of plans) {
+      const startMs = performance.now();
+      const { digest, saved } = await runOnCluster(plan, { store, campaign: '' });
+      const result = { digest, wallMs: performance.now() - startMs };
+      if (digest.outcome !== 'invalid' || saved.path === null) results.push(result);
+      else results.push({ ...result, run: await packRun(saved.path, saved.failure) });
     }
     return results;
   } finally {

@@ -3,7 +3,7 @@ export interface ConcurrencyOptions {
   /** The number of concurrent jobs; at least 1. */
   readonly workers: number;
   /** No job starts after it is aborted. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /**
