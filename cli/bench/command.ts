@@ -1,7 +1,7 @@
 import { Args } from '@oclif/core';
 import { benchOptions } from '../../benchmark/run/options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
-import { allCellsFlag, flagsFor, junitFlag, markdownFlag, quietFlag } from '../shared/flags.ts';
+import { allCellsFlag, ciFlags, flagsFor } from '../shared/flags.ts';
 import { type ParsedLine, givenOptions } from '../shared/given-options.ts';
 import { runFlags } from '../run/flags.ts';
 import { warnOfIgnoredSystem } from '../shared/system-file.ts';
@@ -48,9 +48,7 @@ export default class Bench extends BaseCommand {
   static override readonly flags = {
     // Systems are usually positional arguments; the flag adds to them.
     ...flagsFor({ system: systemsOption, ...otherOptions }),
-    junit: junitFlag,
-    markdown: markdownFlag,
-    quiet: quietFlag,
+    ...ciFlags,
     verbose: allCellsFlag,
   };
 
@@ -74,19 +72,11 @@ export default class Bench extends BaseCommand {
       { allowed: Object.keys(runFlags), takes: appliesToBench },
     );
     const { junit, markdown, quiet, system, verbose } = line.flags;
-    const [
-      { bench },
-      { validateOutputPaths },
-      { outputBench },
-      { withProgress },
-      { describeBench },
-    ] = await Promise.all([
-      import('../../benchmark/run/bench.ts'),
-      import('../shared/ci/output-files.ts'),
-      import('./output.ts'),
-      import('../shared/with-progress.ts'),
-      import('./progress.ts'),
-    ]);
+    const { bench } = await import('../../benchmark/run/bench.ts');
+    const { validateOutputPaths } = await import('../shared/ci/output-files.ts');
+    const { outputBench } = await import('./output.ts');
+    const { withProgress } = await import('../shared/with-progress.ts');
+    const { describeBench } = await import('./progress.ts');
     await validateOutputPaths({ junit, markdown });
     const options = givenOptions(line, benchOptions);
     const systems = [...(line.argv as string[]), ...String(system ?? '').split(',')];

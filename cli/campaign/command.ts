@@ -1,9 +1,9 @@
 import { delayJitOptimization, simulationFlags } from '../../api/compile-late.ts';
 import { campaignOptions } from '../../campaign/options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
+import { ciFlags, flagsFor } from '../shared/flags.ts';
 import { givenOptions, isSpecified } from '../shared/given-options.ts';
 import { hideArgv } from '../shared/hide-argv.ts';
-import { campaignFlags } from './flags.ts';
 import { warnOfIgnoredSystem } from '../shared/system-file.ts';
 import type { CommonFlags } from '../shared/help.ts';
 
@@ -25,7 +25,7 @@ export default class Campaign extends BaseCommand {
     '<%= config.bin %> <%= command.id %> --resume latest',
   ];
 
-  static override readonly flags = campaignFlags;
+  static override readonly flags = { ...flagsFor(campaignOptions), ...ciFlags };
 
   static readonly commonFlags: CommonFlags = {
     systems: 'Systems under test, or all.',
@@ -44,19 +44,11 @@ export default class Campaign extends BaseCommand {
     const line = await this.parse(Campaign);
     const { junit, markdown, quiet, queue } = line.flags;
     hideArgv(queue as string | undefined, 'dtest campaign');
-    const [
-      { campaign },
-      { validateOutputPaths },
-      { outputCampaign },
-      { withProgress },
-      { describeCampaign },
-    ] = await Promise.all([
-      import('../../campaign/campaign.ts'),
-      import('../shared/ci/output-files.ts'),
-      import('./output.ts'),
-      import('../shared/with-progress.ts'),
-      import('./progress.ts'),
-    ]);
+    const { campaign } = await import('../../campaign/campaign.ts');
+    const { validateOutputPaths } = await import('../shared/ci/output-files.ts');
+    const { outputCampaign } = await import('./output.ts');
+    const { withProgress } = await import('../shared/with-progress.ts');
+    const { describeCampaign } = await import('./progress.ts');
     delayJitOptimization(simulationFlags);
     await validateOutputPaths({ junit, markdown });
     const summary = await withProgress(

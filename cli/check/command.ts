@@ -87,21 +87,18 @@ export default class Check extends BaseCommand {
     const { checkFiles } = await import('./check-files.ts');
     delayJitOptimization(smallCheckFlags);
     const { checker: checkers = [], model, html, junit, markdown, quiet } = flags;
-    const outputOptions = {
-      html,
-      junit,
-      markdown,
-      quiet,
-      json: this.jsonEnabled(),
-      command: this.typed(),
-    };
     return this.finish(
       await checkFiles(files, {
         ...reading,
-        ...outputOptions,
         checkers,
         model,
+        html,
+        junit,
+        markdown,
+        quiet,
         options: pickCheckerFlags(flags),
+        json: this.jsonEnabled(),
+        command: this.typed(),
       }),
     );
   }

@@ -1,9 +1,8 @@
 import { Args } from '@oclif/core';
 import type { MergeStep } from '../../campaign/merge/merge.ts';
 import { mergeOptions } from '../../campaign/merge/options.ts';
-import { campaignFlags } from '../campaign/flags.ts';
 import { BaseCommand } from '../shared/base-command.ts';
-import { flagsFor, optionsAmong } from '../shared/flags.ts';
+import { ciFlags, flagsFor, optionsAmong } from '../shared/flags.ts';
 
 export default class Merge extends BaseCommand {
   static override readonly summary = 'Merge the shards of a campaign that ran with --shard.';
@@ -28,12 +27,7 @@ export default class Merge extends BaseCommand {
     }),
   };
 
-  static override readonly flags = {
-    ...flagsFor(mergeOptions),
-    junit: campaignFlags.junit,
-    markdown: campaignFlags.markdown,
-    quiet: campaignFlags.quiet,
-  };
+  static override readonly flags = { ...flagsFor(mergeOptions), ...ciFlags };
 
   async run(): Promise<unknown> {
     const { argv, flags } = await this.parse(Merge);

@@ -1,7 +1,7 @@
 import { Args, Flags } from '@oclif/core';
 import { historyFileFlags, pickHistoryFileOptions } from '../check/flags.ts';
 import { BaseCommand } from '../shared/base-command.ts';
-import { allCellsFlag } from '../shared/flags.ts';
+import { allCellsFlag, storeFlag } from '../shared/flags.ts';
 import type { CommonFlags } from '../shared/help.ts';
 
 export default class Report extends BaseCommand {
@@ -31,12 +31,7 @@ export default class Report extends BaseCommand {
   };
 
   static override readonly flags = {
-    store: Flags.string({
-      default: 'store',
-      helpGroup: 'Output',
-      helpValue: 'DIR',
-      description: 'Results directory.',
-    }),
+    store: storeFlag,
     system: Flags.string({
       char: 's',
       helpGroup: 'Input',

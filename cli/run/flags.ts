@@ -1,6 +1,6 @@
 import { Flags } from '@oclif/core';
 import { runOptions } from '../../api/plan/options.ts';
-import { flagsFor, junitFlag, markdownFlag, quietFlag, verboseFlag } from '../shared/flags.ts';
+import { ciFlags, flagsFor, verboseFlag } from '../shared/flags.ts';
 
 /** The flags of `dtest run` that are not options of the library's `run`. */
 const outputFlags = {
@@ -10,9 +10,7 @@ const outputFlags = {
     description:
       'Check that the run is deterministic: repeat the seed twice, compare every event, random number and byte, and print the first difference. Simulator only.',
   }),
-  junit: junitFlag,
-  markdown: markdownFlag,
-  quiet: quietFlag,
+  ...ciFlags,
   verbose: verboseFlag,
 };
 

@@ -1,5 +1,6 @@
 import { Flags } from '@oclif/core';
 import { BaseCommand } from '../shared/base-command.ts';
+import { storeFlag } from '../shared/flags.ts';
 
 export default class Serve extends BaseCommand {
   static override readonly summary = 'Browse the results directory in a local web interface.';
@@ -35,20 +36,12 @@ export default class Serve extends BaseCommand {
       description: 'Accept connections from other machines, without authentication.',
     }),
     open: Flags.boolean({ default: false, description: 'Open the page in a browser.' }),
-    store: Flags.string({
-      default: 'store',
-      helpGroup: 'Output',
-      helpValue: 'DIR',
-      description: 'Results directory.',
-    }),
+    store: storeFlag,
   };
 
   async run(): Promise<unknown> {
     const { flags } = await this.parse(Serve);
     const { serveStore } = await import('./serve.ts');
-    return serveStore(
-      { ...flags, remote: flags['allow-remote'] },
-      { say: (text) => this.say(text) },
-    );
+    return serveStore({ ...flags, remote: flags['allow-remote'] }, (text) => this.say(text));
   }
 }

@@ -16,10 +16,7 @@ export interface ServeFlags {
 }
 
 /** Runs `dtest serve` until Ctrl-C. */
-export async function serveStore(
-  flags: ServeFlags,
-  { say }: { readonly say: (text: string) => void },
-): Promise<unknown> {
+export async function serveStore(flags: ServeFlags, say: (text: string) => void): Promise<unknown> {
   const { host, remote, port } = flags;
   if (!isLoopback(host) && !remote) {
     throw new UsageError(

@@ -1,5 +1,6 @@
 import { Flags, type Interfaces } from '@oclif/core';
 import { toFlagName } from '../../api/options/accept.ts';
+import { storeOption } from '../../api/options/store.ts';
 import type { Option, Options } from '../../core/option.ts';
 
 export const quietFlag = Flags.boolean({
@@ -32,6 +33,16 @@ export const markdownFlag = Flags.string({
   helpValue: 'FILE',
   description: 'Write the summary as Markdown.',
 });
+
+export const storeFlag = Flags.string({
+  default: storeOption.default,
+  helpGroup: storeOption.group,
+  helpValue: storeOption.valueName,
+  description: storeOption.description,
+});
+
+/** The output flags of the commands that show progress and write reports for CI. */
+export const ciFlags = { junit: junitFlag, markdown: markdownFlag, quiet: quietFlag };
 
 /** Creates the flags for a table of options: `ops-per-key` for `opsPerKey`. */
 export function flagsFor(table: Options): Interfaces.FlagInput {

@@ -23,11 +23,9 @@ export default class Worker extends BaseCommand {
     const { flags } = await this.parse(Worker);
     const { quiet, queue } = flags as { readonly quiet: boolean; readonly queue?: string };
     hideArgv(queue, 'dtest worker');
-    const [{ worker }, { withProgress }, { plural }] = await Promise.all([
-      import('../../campaign/queue/worker.ts'),
-      import('../shared/with-progress.ts'),
-      import('../../reports/format.ts'),
-    ]);
+    const { worker } = await import('../../campaign/queue/worker.ts');
+    const { withProgress } = await import('../shared/with-progress.ts');
+    const { plural } = await import('../../reports/format.ts');
     delayJitOptimization(simulationFlags);
     const worked = await withProgress(
       {
