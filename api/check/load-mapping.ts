@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import type { Completed } from '../../core/option.ts';
 import { findGaps, gapMarker } from '../../histories/mapping/print/source-text.ts';
 import {
   parseFields,
@@ -8,20 +9,15 @@ import {
 } from '../../histories/mapping/parse-mapping.ts';
 import type { MappingFunction } from '../../histories/mapping/mapping-function.ts';
 import { type Mapping, mergeMappings } from '../../histories/mapping/mapping.ts';
-import type { TimeUnit } from '../../histories/mapping/times.ts';
 import { parseExactJson } from '../../core/exact-json.ts';
 import type { Json } from '../../core/json.ts';
 import { UsageError, blameInput } from '../../core/failure.ts';
+import type { readingOptions } from './options.ts';
 
 /** The options that describe the fields of a history. */
-export interface MappingFlags {
+export interface MappingFlags extends Partial<Omit<Completed<typeof readingOptions>, 'mapping'>> {
   /** A mapping, a mapping function, or the path of a file that contains either. */
   readonly mapping?: string | Mapping | MappingFunction | undefined;
-  readonly map?: readonly string[] | undefined;
-  readonly mapValue?: readonly string[] | undefined;
-  readonly ignoreField?: readonly string[] | undefined;
-  readonly timeUnit?: TimeUnit | undefined;
-  readonly durationUnit?: TimeUnit | undefined;
 }
 
 /** A mapping function, or the path of the module that exports it. Only a path can be sent to a subprocess. */

@@ -22,16 +22,13 @@ import {
   formatNemesisChoice,
   mergeChoices,
 } from './nemesis-choice.ts';
+import type { RunChoices } from './options.ts';
 import { planSchedule } from './plan-schedule.ts';
 import { hasFaultsByRole, listRoleFaults, planRoleFaults } from './role-faults.ts';
 import type { Swarm } from './swarm.ts';
 
 /** The user's fault options. */
-export interface FaultOptions {
-  readonly nemesis?: string | undefined;
-  readonly nemesisInterval?: string | undefined;
-  readonly nemesisIntensity?: string | undefined;
-  readonly upgradeTo?: readonly string[] | undefined;
+export interface FaultOptions extends Partial<RunChoices> {
   /** The content of `--nemesis-file`. */
   readonly schedule?: FaultSchedule | undefined;
 }
@@ -77,9 +74,8 @@ export function draftFaults(options: FaultOptions, context: FaultPlanContext): F
   const { parts, timeMs, seed, swarm } = context;
   const scope = createScope(context);
   if (schedule !== undefined) {
-    const hasNoLeader = parts.system.traits?.hasNoLeader === true;
     const rng = rngOf(seed, 'schedule');
-    const faults = planSchedule(schedule, { scope, timeMs, hasNoLeader, rng });
+    const faults = planSchedule(schedule, { scope, timeMs, rng });
     if (faults.some((fault) => fault.nodes === undefined)) assertMajorityRemains(scope);
     const kinds = new Set(faults.map(({ kind }) => kind));
     const fullRestart = schedule.faults.some(({ at }) => at === 'end');

@@ -5,6 +5,7 @@ import { assertKnown } from '../../core/nearest.ts';
 import { type Intensity, intensities } from '../../core/nemesis.ts';
 import { UsageError, blameInput, messageOf } from '../../core/failure.ts';
 import { importFile } from '../import-file.ts';
+import type { RunChoices } from './options.ts';
 
 /** One entry of a fault schedule (`--nemesis-file`, or an array as `nemesis`). Times are strings such as `5s` or `500ms`. */
 export interface ScheduledFault {
@@ -53,11 +54,9 @@ const example = '[{ "fault": "kill:leader", "at": "5s", "for": "3s" }]';
  * Reads and validates the fault schedule of a run, if it has one: a file, or a JSON array in place of
  * the names of faults. Throws `UsageError` before the run starts if it is invalid.
  */
-export async function findFaultSchedule(options: {
-  readonly nemesis?: string | undefined;
-  readonly nemesisFile?: string | undefined;
-  readonly nemesisInterval?: string | undefined;
-}): Promise<FaultSchedule | undefined> {
+export async function findFaultSchedule(
+  options: Partial<RunChoices>,
+): Promise<FaultSchedule | undefined> {
   const { nemesis = '', nemesisFile, nemesisInterval } = options;
   if (nemesisFile !== undefined) return readFaultSchedule(nemesisFile);
   if (!nemesis.trimStart().startsWith('[')) return undefined;

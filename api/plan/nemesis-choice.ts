@@ -338,11 +338,9 @@ function needsLeader(nemesis: Nemesis, variant: string): boolean {
 }
 
 function listAllowedVariants(nemesis: Nemesis, scope: NemesisScope): readonly string[] {
-  return restrictToMode(
-    listAvailableVariants(nemesis, findVariantWorld(nemesis, scope)),
-    nemesis,
-    scope,
-  );
+  const world = findVariantWorld(nemesis, scope);
+  const available = nemesis.variants.filter((variant) => isAvailableIn(world, nemesis, variant));
+  return restrictToMode(available, nemesis, scope);
 }
 
 /**
@@ -362,10 +360,6 @@ function restrictToMode(
 ): readonly string[] {
   const { selection: { minorityVariants: minority = [] } = {} } = nemesis;
   return mode === 'safety' ? variants : minority.filter((variant) => variants.includes(variant));
-}
-
-function listAvailableVariants(nemesis: Nemesis, world: WorldName): readonly string[] {
-  return nemesis.variants.filter((variant) => isAvailableIn(world, nemesis, variant));
 }
 
 function assertFaultAvailable(nemesis: Nemesis, scope: NemesisScope): void {

@@ -13,8 +13,6 @@ import { type NemesisScope, parseNemesis } from './nemesis-choice.ts';
 export interface ScheduleContext {
   readonly scope: NemesisScope;
   readonly timeMs: number;
-  /** Whether the system is leaderless, so that there are no elections to wait for. */
-  readonly hasNoLeader: boolean;
   readonly rng: Rng;
 }
 
@@ -37,13 +35,13 @@ export function planSchedule(
 }
 
 function planOne(scheduled: ScheduledFault, context: ScheduleContext): PlannedFault[] {
-  const { scope, timeMs, hasNoLeader, rng } = context;
+  const { scope, timeMs, rng } = context;
   const { afterElections, every, intensity, file, seed } = scheduled;
   const nodes = scheduled.nodes && resolveNodes(scheduled.nodes, scope);
   const [leader, ...others] =
     scheduled.leader === undefined ? [] : resolveNodes([scheduled.leader], scope);
   if (others.length > 0) throw new Error('expected one node as "leader", got a role');
-  if (afterElections !== undefined && hasNoLeader) {
+  if (afterElections !== undefined && scope.hasNoLeader === true) {
     throw new Error('expected no "afterElections": the system has no leader');
   }
   const choices = restrictToTargets(parseNemesis(scheduled.fault, scope), nodes, context);

@@ -78,6 +78,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     swarm,
     intervalMs: nemesisIntervalMs,
   });
+  if (options.viaBalancer !== undefined) assertLoadBalancerSupported(system, world);
   for (const text of options.threshold ?? []) parseThreshold(text);
   const unchecked: Plan = {
     workload: workload.name,
@@ -96,7 +97,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
       runOptions.ops.fallback,
     opsPerKey: options.opsPerKey ?? pace?.opsPerKey ?? runOptions.opsPerKey.fallback,
     timeoutMs,
-    ...planLoadBalancer(options, system, world),
+    ...(options.viaBalancer === undefined ? {} : { viaBalancer: options.viaBalancer }),
     ...named,
     nemesisIntervalMs: named.nemesisIntervalMs ?? nemesisIntervalMs,
     seed,
@@ -117,16 +118,6 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
   };
   assertFailFastSupported(plan, createChecker(plan, workload));
   return plan;
-}
-
-function planLoadBalancer(
-  { viaBalancer }: Choices,
-  system: System,
-  world: WorldName,
-): Pick<Plan, 'viaBalancer'> {
-  if (viaBalancer === undefined) return {};
-  assertLoadBalancerSupported(system, world);
-  return { viaBalancer };
 }
 
 /** Large clusters are chosen only in the simulator, where nodes need no processes. */
