@@ -2,17 +2,13 @@ import { basename } from 'node:path';
 import { parseArguments } from '../api/options/arguments.ts';
 import { isPath } from '../api/registry/find-system.ts';
 import { runOptions } from '../api/plan/options.ts';
-import { type Origin, admitSystem, assertValuesTrusted } from '../api/saved-data/trust.ts';
+import { type ValueTrust, admitSystem, assertValuesTrusted } from '../api/saved-data/trust.ts';
 import { type Combination, type Planner, createPlanner } from './combinations.ts';
 
 /** Where saved combinations came from, and what the user allowed them. */
-export interface CampaignTrust {
-  readonly origin: Origin;
+export interface CampaignTrust extends ValueTrust {
   /** The values of `--system`. */
   readonly systems: readonly string[];
-  readonly trustValues: boolean;
-  /** The values of `--set`. */
-  readonly set?: readonly string[];
 }
 
 /**

@@ -35,7 +35,4 @@ export async function countInDoubt(
 }
 
 /** The counters of one incarnation of a node. */
-interface Life {
-  readonly parts: number;
-  readonly lockedMs: number;
-}
+type Life = Pick<InDoubt, 'parts' | 'lockedMs'>;

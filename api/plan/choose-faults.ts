@@ -1,9 +1,7 @@
-import type { WorldName } from '../../core/cluster.ts';
 import { intensities } from '../../core/nemesis.ts';
 import { rngOf } from '../../core/rng.ts';
 import { countMinority, listFailoverRoles } from '../../core/roles.ts';
 import type { Mode, Plan } from '../../core/run.ts';
-import type { Settings } from '../../core/settings.ts';
 import {
   type FaultPlanOptions,
   type NemesisChoice,
@@ -34,13 +32,9 @@ export interface FaultOptions extends Partial<RunChoices> {
 }
 
 /** The parts of the plan that are decided before its faults. */
-export interface FaultPlanContext {
+export interface FaultPlanContext extends Pick<Plan, 'world' | 'settings' | 'nodes' | 'timeMs'> {
   readonly parts: Parts;
-  readonly world: WorldName;
   readonly mode: Mode;
-  readonly settings: Settings;
-  readonly nodes: number;
-  readonly timeMs: number;
   readonly intervalMs: number;
   readonly seed: number;
   readonly swarm: Swarm | null;

@@ -102,7 +102,7 @@ function hasDefaultExport(file: string): boolean {
   return /^export default\b/m.test(readFileSync(file, 'utf8'));
 }
 
-interface ValueTrust {
+export interface ValueTrust {
   readonly origin: Origin;
   readonly trustValues: boolean;
   /** The values of `--set`. */

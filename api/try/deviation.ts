@@ -1,22 +1,15 @@
 import type { Outcome } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { sameData } from '../../core/same-data.ts';
-import { quoteResponse, unknownCause } from './finding.ts';
+import { type Finding, quoteResponse, unknownCause } from './finding.ts';
 import type { ProbeStep, Expected } from './probe-cases.ts';
 import { findPath } from './responses.ts';
-
-/** A response that differs from the expected one, with what is known about it. */
-export interface Deviation {
-  readonly came: string;
-  readonly expected: string;
-  readonly next: string;
-}
 
 /** Compares an outcome with the expected one. Returns null if they match. */
 export function findDeviation(
   { op, value, wanted }: ProbeStep,
   outcome: Outcome,
-): Deviation | null {
+): Pick<Finding, 'came' | 'expected' | 'next'> | null {
   const came = `${formatRequest(op, value)} → ${formatOutcome(outcome)}`;
   if (wanted.kind === 'refused' && !('needsCondition' in outcome)) {
     if (outcome.phase === 'fail' || 'failedAfterRedirect' in outcome) return null;

@@ -1,5 +1,6 @@
 import { Flags } from '@oclif/core';
 import { runOptions } from '../../api/plan/options.ts';
+import type { ReportFiles } from '../shared/ci/output-files.ts';
 import { ciFlags, flagsFor, verboseFlag } from '../shared/flags.ts';
 
 /** The flags of `dtest run` that are not options of the library's `run`. */
@@ -18,10 +19,8 @@ const outputFlags = {
 export const runFlags = { ...flagsFor(runOptions), ...outputFlags };
 
 /** The parsed values of `outputFlags`. */
-export interface OutputFlagValues {
+export interface OutputFlagValues extends ReportFiles {
   readonly verify: boolean;
-  readonly junit: string | undefined;
-  readonly markdown: string | undefined;
   readonly quiet: boolean;
   readonly verbose: boolean;
 }

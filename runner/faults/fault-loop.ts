@@ -7,12 +7,16 @@ import type { Nemesis } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { listFailoverRoles, listRoles } from '../../core/roles.ts';
 import type { PlannedFault } from '../../core/run.ts';
-import type { SystemTraits } from '../../core/system.ts';
-import { type Takeover, areWritersHidden, findWriters, waitForTakeover } from './failover.ts';
+import {
+  type FailoverContext,
+  type Takeover,
+  areWritersHidden,
+  findWriters,
+  waitForTakeover,
+} from './failover.ts';
 import { type ActiveFault, chooseFault } from './fault-choice.ts';
 import { listFailedStarts, restartCrashedTargets, sustainFault } from './sustain.ts';
-import { type Observer, countElections, isSettled } from '../observer.ts';
-import type { Recorder } from '../recorder.ts';
+import { countElections, isSettled } from '../observer.ts';
 import { worldTraits } from '../world-traits.ts';
 import { observeStandbyRoles, sampleWithoutStandbys } from '../standbys.ts';
 import { areLinksUsed } from './link-use.ts';
@@ -37,21 +41,14 @@ export interface FaultLoop {
   postponedNs(): number;
 }
 
-export interface FaultLoopOptions {
+export interface FaultLoopOptions extends FailoverContext {
   readonly faults: readonly PlannedFault[];
   readonly nemeses: ReadonlyMap<string, Nemesis>;
   readonly cluster: Cluster;
-  readonly observer: Observer;
-  readonly clock: Clock;
-  readonly recorder: Recorder;
-  readonly signal: AbortSignal;
   /** Aborts if the user interrupts the run. `signal` also aborts at its regular end. */
   readonly interruption?: AbortSignal | undefined;
   /** The id of the plan's first fault in the history. Default: 0. */
   readonly firstId?: number;
-  /** The workload's read-only operations, if they are not named `read`. */
-  readonly reads?: readonly string[] | undefined;
-  readonly traits?: SystemTraits | undefined;
   /** Lists the nodes that a supervisor would restart. They are started whenever a fault ends. */
   readonly listExited?: () => Promise<readonly Node[]>;
   /** Makes each fault wait until the system has served. Default: faults keep their times. */

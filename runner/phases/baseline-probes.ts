@@ -2,7 +2,7 @@ import type { Op, Outcome } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { sameData } from '../../core/same-data.ts';
-import { readDeadlineMs, writeDeadlineMs } from '../../core/smoke-test.ts';
+import { type SmokeProblem, readDeadlineMs, writeDeadlineMs } from '../../core/smoke-test.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Probe } from '../../core/workload.ts';
 import type { Workers } from '../clients/workers.ts';
@@ -28,10 +28,8 @@ interface Written {
 }
 
 /** The reason why the baseline failed. */
-export interface Problem {
-  readonly what: string;
+export interface Problem extends SmokeProblem {
   readonly exchanges: readonly Exchange[];
-  readonly advice: string;
 }
 
 /** Sends the operations of the baseline and interprets their outcomes. */

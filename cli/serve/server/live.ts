@@ -10,22 +10,16 @@ import { reasonOf } from '../../../core/reason.ts';
 import type { Plan } from '../../../core/run.ts';
 import type { Validity } from '../../../core/verdict.ts';
 import { historyFile, planFile, readJson } from '../../../results/run-directory.ts';
+import type { Progress } from '../../../runner/test.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { type Entry, readEntry } from './entry.ts';
 
 /** The state of a run in progress, as sent to its page. */
-export interface LiveState {
+export interface LiveState extends Pick<Progress, 'ok' | 'fail' | 'info' | 'mismatch' | 'faults'> {
   readonly state: Entry['state'];
   readonly elapsedMs: number;
-  readonly ok: number;
-  readonly fail: number;
-  readonly info: number;
-  /** The part of `fail` that was a mismatch. */
-  readonly mismatch: number;
   /** Successful operations in the last second of the history. */
   readonly perSecond: number;
-  /** The active faults. */
-  readonly faults: readonly string[];
   /** Before the run ends, `valid` only means that no violation has been found yet. */
   readonly verdict: { readonly valid: Validity; readonly summary: string };
 }
