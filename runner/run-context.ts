@@ -1,5 +1,4 @@
 import type { Cluster } from '../core/cluster.ts';
-import type { OpStage } from '../core/event.ts';
 import type { OpGenerator } from '../core/generator.ts';
 import { rngOf } from '../core/rng.ts';
 import type { StopConditions } from './stop-conditions.ts';
@@ -45,20 +44,4 @@ export function createPhaseSource(
     workers: plan.concurrency,
     maxOps,
   });
-}
-
-/**
- * Runs the workers on the scheduled operations, repeating until a pass completes none. Repeating
- * lets workers that have finished pick up operations that others left.
- */
-export async function exhaustSource(
-  source: OpSource,
-  { workers, recorder }: RunContext,
-  stage?: OpStage,
-): Promise<void> {
-  const completed = (): number => recorder.counts.ok + recorder.counts.fail + recorder.counts.info;
-  for (let before = -1; completed() > before;) {
-    before = completed();
-    await workers.work(source, recorder, stage);
-  }
 }

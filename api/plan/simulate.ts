@@ -1,6 +1,7 @@
 import type { Thrown } from '../../core/cluster.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import { type Execution, executeTest } from '../../runner/execute.ts';
+import { noSink } from '../../runner/recorder.ts';
 import { evaluateDespiteError } from '../../runner/verdict/despite-error.ts';
 import { evaluateRun } from '../../runner/verdict/evaluate.ts';
 import type { EventSink, RunListener } from '../../runner/test.ts';
@@ -44,9 +45,13 @@ export async function simulate(
     { plan, parts: found, world, keep: false },
     { runId: 'simulated', workDir: '' },
   );
+  // Events are only traced; the runner keeps the history in memory.
+  const sink: EventSink = {
+    ...noSink,
+    append: (event) => trace?.note('the history', 'gets', JSON.stringify(event)),
+  };
   const { execution, results } = await evaluateDespiteError(
-    (onRecorded) =>
-      time.run(() => executeTest(test, createTraceSink(trace), { ...listener, onRecorded })),
+    (onRecorded) => time.run(() => executeTest(test, sink, { ...listener, onRecorded })),
     (recorded) =>
       evaluateRun(plan, recorded, found.workload.checker(plan), {
         hasNoLeader: test.system.traits?.hasNoLeader,
@@ -56,12 +61,4 @@ export async function simulate(
   const ended = { execution, results, virtualNs: time.nowNs(), events: time.events() };
   const { simulation: { coveragePoints = [] } = {} } = test.system;
   return coveragePoints.length === 0 ? ended : { ...ended, reached: [...reached] };
-}
-
-/** Only traces events; the runner keeps the history in memory. */
-function createTraceSink(trace: Trace | undefined): EventSink {
-  return {
-    append: (event) => trace?.note('the history', 'gets', JSON.stringify(event)),
-    flush: () => Promise.resolve(),
-  };
 }

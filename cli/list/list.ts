@@ -18,13 +18,13 @@ export interface Listing {
  */
 export async function list(topic?: string, name?: string): Promise<Listing> {
   if (topic === undefined) {
-    const catalog = await loadCatalog(Object.keys(listers));
+    const catalog = await loadCatalog();
     return { text: formatOverview(catalog), json: catalog };
   }
   if (name !== undefined) return listWithinKind(topic, name);
   if (isPath(topic)) return showDetails(await describeFile(topic));
   if (Object.hasOwn(listers, topic)) return showTable(topic, await loadEntries(topic));
-  return showDetails(selectByName(await loadCatalog(Object.keys(listers)), topic));
+  return showDetails(selectByName(await loadCatalog(), topic));
 }
 
 async function describeFile(path: string): Promise<Catalog> {
@@ -48,9 +48,9 @@ async function loadEntries(kind: string): Promise<readonly Entry[]> {
   return lookUp('kind', listers, kind)();
 }
 
-async function loadCatalog(kinds: readonly string[]): Promise<Catalog> {
+async function loadCatalog(): Promise<Catalog> {
   const catalog: Record<string, readonly Entry[]> = {};
-  for (const kind of kinds) catalog[kind] = await loadEntries(kind);
+  for (const kind of Object.keys(listers)) catalog[kind] = await loadEntries(kind);
   return catalog;
 }
 

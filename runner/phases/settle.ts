@@ -3,9 +3,10 @@ import { type History, historyOf } from '../../core/history.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { findDecidingPart } from '../../core/verdict.ts';
 import { defaultSettleMs } from '../../checkers/final-reads.ts';
+import type { OpSource } from '../clients/op-source.ts';
 import { maxStepsPerCheck } from '../live-check.ts';
 import { type Recorder, createRecorder, noSink } from '../recorder.ts';
-import { type RunContext, createPhaseSource, exhaustSource } from '../run-context.ts';
+import { type RunContext, createPhaseSource } from '../run-context.ts';
 import { drainBacklog } from './drain-backlog.ts';
 import { type KeyReadResult, readKeysOnEveryNode } from './key-reads.ts';
 
@@ -235,11 +236,23 @@ async function runFinalOperations(context: RunContext, retry: boolean): Promise<
     if (generator === undefined) return;
     const source = createPhaseSource(context, 'final', generator);
     const cancel = clock.after((endNs - clock.nowNs()) / 1e6, () => source.stop());
-    await exhaustSource(source, context, 'recovery').finally(cancel);
+    await exhaustSource(source, context).finally(cancel);
     if (!retry || !hasOnlyFailed(recorder.counts) || stopConditions.violated()) return;
     await workers.extendTimeout();
     await workers.rotate();
     endNs += await drainBacklog(context);
     if (clock.nowNs() >= endNs) return;
+  }
+}
+
+/**
+ * Runs the workers on the scheduled operations, repeating until a pass completes none. Repeating
+ * lets workers that have finished pick up operations that others left.
+ */
+async function exhaustSource(source: OpSource, { workers, recorder }: RunContext): Promise<void> {
+  const completed = (): number => recorder.counts.ok + recorder.counts.fail + recorder.counts.info;
+  for (let before = -1; completed() > before;) {
+    before = completed();
+    await workers.work(source, recorder, 'recovery');
   }
 }

@@ -1,4 +1,3 @@
-import type { ExpectedExit } from '../../core/incarnation.ts';
 import type { Plan } from '../../core/run.ts';
 import type { System } from '../../core/system.ts';
 import { type Crash, type Lifetime, declaredExcuse, hasStarted } from './crashes.ts';
@@ -45,11 +44,7 @@ function failedToBind({ cause, log }: Crash, lifetime: Lifetime | undefined): bo
 
 /** Lists the process exits that the system or the plan declares as expected. */
 export function listExpectedExits({ plan, system }: Declarations): string[] {
-  const all: ExpectedExit[] = [
-    ...(system.traits?.expectedExits ?? []),
-    ...(plan.expectedExits ?? []),
-  ];
-  return all.map(String);
+  return [...(system.traits?.expectedExits ?? []), ...(plan.expectedExits ?? [])].map(String);
 }
 
 /**

@@ -112,7 +112,7 @@ export function formatImport(kind: string): string {
   return `import { defineSystem, ${kind} } from 'dtest';`;
 }
 
-function formatRequest({ operation, request, from }: ClientRequest, prefix: string): Line {
+export function formatRequest({ operation, request, from }: ClientRequest, prefix: string): Line {
   return { code: `${operation}: ${quote(request)},`, origin: `${prefix} ${from}.` };
 }
 

@@ -1,6 +1,6 @@
 /* Generates a `resp`, `tcp` or `shell` client from examples. */
 import { type TextCall, listPorts, portPattern } from '../sources/text-calls.ts';
-import { type ClientSection, formatClient, formatImport } from './client.ts';
+import { type ClientSection, formatClient, formatImport, formatRequest } from './client.ts';
 import { quote } from './code.ts';
 import { type Templates, hasVerb, insertPlaceholders, makeIdsUnique } from './placeholders.ts';
 
@@ -62,10 +62,7 @@ export function generateTextClient({ write, read, templates }: TextPair): Client
     { operation: 'read', request: complete(templates.read), from: read.from },
     { operation: 'write', request: complete(templates.write), from: write.from },
   ];
-  const lines = requests.map(({ operation, request, from }) => ({
-    code: `${operation}: ${quote(request)},`,
-    origin: `From ${from}.`,
-  }));
+  const lines = requests.map((request) => formatRequest(request, 'From'));
   const fields = [
     ...(terminator === '\n' ? [] : [`terminator: ${quote(terminator)}`]),
     ...(write.halfClose === true ? ['halfClose: true'] : []),

@@ -28,7 +28,8 @@ export async function* watchCampaign(
     const entry = await readEntry(directory, Date.now());
     if (entry === null) return;
     // Keep the last progress after the file is removed.
-    last = (await readProgress(directory)) ?? last;
+    const found = await readJson(join(directory, progressFile)).catch(() => null);
+    last = (found as CampaignProgressFile | null) ?? last;
     yield buildStateSafely(entry, last);
     if (entry.state !== 'running') return;
     await waitForNextPoll(signal);
@@ -43,11 +44,6 @@ const noProgress: CampaignProgressFile = {
   outcomes: {},
   workers: [],
 };
-
-async function readProgress(directory: string): Promise<CampaignProgressFile | null> {
-  const found = await readJson(join(directory, progressFile)).catch(() => null);
-  return found as CampaignProgressFile | null;
-}
 
 /** Builds the state, ignoring a malformed progress file. */
 function buildStateSafely(entry: Entry, progress: CampaignProgressFile): LiveCampaign {

@@ -28,7 +28,7 @@ const maxCells = 60;
 
 /** Renders a benchmark as a Markdown summary for CI. */
 export function renderBenchMarkdown({ bench, path, comparison }: BenchReport): string {
-  const side = sideOf(bench, path);
+  const side = benchToSide(bench, { label: bench.name, path, named: true });
   const rest = side.cells.length - maxCells;
   const notes = side.cells
     .flatMap(({ label, caveats }) => caveats.map((caveat) => `${label}: ${caveat}`))
@@ -108,8 +108,4 @@ export function buildBenchNotices({ bench, comparison }: BenchReport): readonly 
     })),
     ...(comparison === null ? [] : buildComparisonNotices(comparison)),
   ];
-}
-
-function sideOf(bench: Bench, path: string): Side {
-  return benchToSide(bench, { label: bench.name, path, named: true });
 }

@@ -1,5 +1,5 @@
 import { join, relative } from 'node:path';
-import type { Results, Run } from '../../../core/run.ts';
+import type { Run } from '../../../core/run.ts';
 import type { Verdict } from '../../../core/verdict.ts';
 import type { CampaignSummary } from '../../../reports/campaign/campaign-summary.ts';
 import type { Comparison } from '../../../reports/comparison/comparison.ts';
@@ -15,14 +15,11 @@ const levels = { invalid: 'error', unknown: 'warning', valid: 'notice' } as cons
 
 /** Creates the CI annotations of a run. A valid run that meets its thresholds has none. */
 export function runNotices(run: Run): readonly Notice[] {
-  const { plan, path, command, results } = run;
+  const { plan, command, results } = run;
   const title = `${plan.workload} on ${plan.system}`;
   const reproduction = `\n${command}`;
   return [
-    ...verdictNotices(results, title, join(path, historyFile)).map((notice) => ({
-      ...notice,
-      message: `${notice.message}${reproduction}`,
-    })),
+    ...verdictNotices(run, title),
     ...results.thresholds
       .filter(({ met }) => !met)
       .map((each): Notice => ({
@@ -33,15 +30,14 @@ export function runNotices(run: Run): readonly Notice[] {
   ];
 }
 
-function verdictNotices(
-  { valid, reason, verdict }: Results,
-  title: string,
-  path: string,
-): Notice[] {
+function verdictNotices(run: Run, title: string): Notice[] {
+  const { valid, reason, verdict } = run.results;
   if (valid === 'valid') return [];
+  const path = join(run.path, historyFile);
+  const message = `${reason}\n${run.command}`;
   const line = valid === 'invalid' ? findViolationLine(path, verdict) : null;
   const where = line === null ? {} : { file: relative(process.cwd(), path), line };
-  return [{ level: levels[valid], title: `${title}: ${valid}`, message: reason, ...where }];
+  return [{ level: levels[valid], title: `${title}: ${valid}`, message, ...where }];
 }
 
 /**
