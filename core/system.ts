@@ -2,15 +2,13 @@ import type { DeclaredCheckerOptions } from './checker.ts';
 import type { BehaviorInvariant } from './behavior-invariant.ts';
 import type { Bug } from './bug.ts';
 import type { Clock } from './clock.ts';
-import type { Address, Cluster, Link, Node, WorldName } from './cluster.ts';
+import type { Address, Link, Node, WorldName } from './cluster.ts';
 import type { Companion, Container } from './container.ts';
-import type { Conditions } from './conditions.ts';
 import type { Database } from './database.ts';
 import type { Op, OpName, Outcome } from './event.ts';
 import type { Exchange, ExchangeOptions } from './exchange.ts';
-import type { FaultNeeds } from './fault-needs.ts';
 import type { ExpectedExit } from './incarnation.ts';
-import type { Invariant, ReportedViolation } from './invariant.ts';
+import type { Invariant } from './invariant.ts';
 import type { KubernetesDeployment } from './kubernetes.ts';
 import type { ReadKey, StateSummary, SummarizeState } from './state-summary.ts';
 import type { CoveragePoint } from './coverage-point.ts';
@@ -437,74 +435,6 @@ export interface Inspectable {
 /** Whether the node reports its status directly, without a network request. */
 export function isInspectable(node: Node): node is Node & Inspectable {
   return 'inspect' in node;
-}
-
-/** Virtual time, which advances only when nothing is left to do before the next event. */
-export interface VirtualTime {
-  readonly clock: Clock;
-  /** Advances time until the work is done. The work must await only timers of this clock. */
-  run<Result>(work: () => Promise<Result>): Promise<Result>;
-}
-
-/** Starts clusters of a system in one world. */
-export interface World {
-  readonly name: WorldName;
-  /** The flags that select it in addition to `--world`, such as `{ context: 'kind-kind' }`. */
-  readonly flags?: Readonly<Record<string, string>>;
-  /** Its virtual time. Default: real time. */
-  readonly time?: VirtualTime;
-  /** Resolves with why this machine cannot run the world, or with null if it can. */
-  unavailable(): Promise<string | null>;
-  start(options: WorldOptions): Promise<Cluster>;
-  /** Removes what dead runs left behind in this world. Resolves with one line for each item. */
-  clean(options: CleanOptions): Promise<readonly string[]>;
-  /** Resolves when the removals are complete, in a world where `clean` only starts them. */
-  waitUntilClean?(options: CleanOptions): Promise<void>;
-}
-
-export interface CleanOptions {
-  /** Whether the dtest process that owns this run (`WorldOptions.owner`) still runs. */
-  isAlive(owner: string, runId: string): boolean;
-  /** Also removes clusters that were kept on purpose. */
-  readonly includeKept: boolean;
-  /** Loads the system of a file, whose hooks heal the faults of an existing cluster. */
-  readonly findSystem?: (path: string) => Promise<System>;
-}
-
-export interface WorldOptions extends FaultNeeds {
-  readonly runId: string;
-  /**
-   * Identifies the dtest process that owns the run. Every resource is labeled with it and the run's
-   * id.
-   */
-  readonly owner: string;
-  /** The user wants the cluster left up at the end; only an explicit clean removes it. */
-  readonly keep: boolean;
-  readonly nodes: readonly NodeId[];
-  readonly system: System;
-  readonly settings: Settings;
-  /** The seed of the nodes' random choices and, in the simulator, of the environment's. */
-  readonly seed?: number;
-  /** The behavior of the simulated environment. Other worlds ignore it. */
-  readonly conditions?: Conditions;
-  /**
-   * A directory for node data and logs. The caller creates it, and the world removes the data in
-   * it.
-   */
-  readonly workDir: string;
-  readonly onProgress?: (message: string) => void;
-  /** Aborts when the user interrupts the start. */
-  readonly signal?: AbortSignal | undefined;
-  /** Clients must reach the nodes without a tunnel, as a benchmark requires. Default: false. */
-  readonly directClients?: boolean;
-  /** Called for a problem that does not affect the verdict. */
-  readonly onWarning?: ((message: string) => void) | undefined;
-  /** Called with each node's log if the cluster fails to start, before the nodes are removed. */
-  readonly onLog?: ((node: NodeId, log: string) => Promise<void>) | undefined;
-  /** Called once, with the reason, if the world can no longer observe or control the cluster. */
-  readonly onControlLost?: (reason: string) => void;
-  /** Called for every invariant violation, by worlds that can inspect nodes. */
-  readonly onInvariantViolation?: (violation: ReportedViolation) => void;
 }
 
 /** Returns the default cluster size of a system. */

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import type { CleanOptions } from '../core/system.ts';
+import type { CleanOptions } from '../core/world.ts';
 import { isOrphaned } from '../worlds/shared/orphans.ts';
 import { type DockerResource, listResources, removeAll } from './remove.ts';
 

@@ -5,7 +5,7 @@ import { startDatabases } from '../core/database.ts';
 import { messageOf } from '../core/message-of.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { settleAll } from '../core/settle-all.ts';
-import type { WorldOptions } from '../core/system.ts';
+import type { WorldOptions } from '../core/world.ts';
 import {
   type DataAccess,
   needsStorage,

@@ -1,5 +1,6 @@
 import { messageOf } from '../core/message-of.ts';
-import type { ImageSpec, World } from '../core/system.ts';
+import type { ImageSpec } from '../core/system.ts';
+import type { World } from '../core/world.ts';
 import { cleanEngine } from './clean.ts';
 import { startCluster } from './cluster.ts';
 import { connectEngine } from './engine.ts';

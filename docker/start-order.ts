@@ -4,7 +4,7 @@ import type { Container, Dependency } from '../core/container.ts';
 import { ExitedAtStart } from '../core/incarnation.ts';
 import { summarizeLog } from '../core/log-summary.ts';
 import { messageOf } from '../core/message-of.ts';
-import type { WorldOptions } from '../core/system.ts';
+import type { WorldOptions } from '../core/world.ts';
 import { demultiplex } from './demultiplex.ts';
 
 /** A node or companion whose container has been created. */

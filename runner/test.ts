@@ -4,8 +4,9 @@ import type { OpenLoadBalancer } from '../core/load-balancer.ts';
 import type { Nemesis, StatusSample } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
 import type { Plan } from '../core/run.ts';
-import type { System, World, WorldOptions } from '../core/system.ts';
+import type { System } from '../core/system.ts';
 import type { Workload } from '../core/workload.ts';
+import type { World, WorldOptions } from '../core/world.ts';
 
 /** A test as a value: its components, and the plan that says how to use them. */
 export interface Test {

@@ -1,5 +1,6 @@
 import type { Plan } from '../../core/run.ts';
-import type { System, World } from '../../core/system.ts';
+import type { System } from '../../core/system.ts';
+import type { World } from '../../core/world.ts';
 import type { Test } from '../../runner/test.ts';
 import { chooseLoadBalancer } from '../../worlds/load-balancer/choose-load-balancer.ts';
 import { lookUp } from '../../core/lookup.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { Cluster } from '../../core/cluster.ts';
 import { canExportData } from '../../core/real-node.ts';
 import type { Run } from '../../core/run.ts';
-import type { World } from '../../core/system.ts';
+import type { World } from '../../core/world.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { defaultStateDir, ensureStateDirectory } from '../../worlds/local/state-directory.ts';
 import { messageOf } from '../../core/failure.ts';

@@ -1,8 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { type WorldName, formatWorld } from '../../core/cluster.ts';
 import type { KubernetesOptions } from '../../core/kubernetes.ts';
-import type { System, World } from '../../core/system.ts';
+import type { System } from '../../core/system.ts';
 import { UsageError } from '../../core/failure.ts';
+import type { World } from '../../core/world.ts';
 import { whyWorldUnsupported } from './compatibility.ts';
 import { entryUrl } from '../../core/entry-point.ts';
 import { runAfterExit } from '../../core/watchdog.ts';

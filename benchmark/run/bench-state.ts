@@ -7,8 +7,8 @@ import type {
   ObjectiveFound,
 } from '../../core/bench.ts';
 import type { Json } from '../../core/json.ts';
-import type { World } from '../../core/system.ts';
 import { maskData } from '../../core/secrets/mask.ts';
+import type { World } from '../../core/world.ts';
 import { warmUpRule } from '../analysis/warm-up.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { benchFile, writeJson } from '../../results/run-directory.ts';

@@ -3,9 +3,9 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { isLinux } from '../../core/platform.ts';
 import { assertFaultsWork } from '../../core/preflight.ts';
 import { hasStorage } from '../../core/real-node.ts';
-import type { World } from '../../core/system.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import { isRoot, itAsRoot } from '../../core/testing/root.ts';
+import type { World } from '../../core/world.ts';
 import { canSetWallClocks } from '../../worlds/local/wall-clock.ts';
 import { nemeses } from '../index.ts';
 import { type WitnessCluster, startWitnessCluster } from './witness-cluster.ts';

@@ -7,8 +7,8 @@ import { realClock } from '../../api/real-clock.ts';
 import { resolveSettings } from '../../api/plan/settings.ts';
 import { healthyDisk } from '../../core/cluster.ts';
 import { hasStorage } from '../../core/real-node.ts';
-import type { World } from '../../core/system.ts';
 import { eventually } from '../../core/testing/eventually.ts';
+import type { World } from '../../core/world.ts';
 import { raft } from '../../systems/bundled/raft.ts';
 import { requireNode } from '../targets.ts';
 

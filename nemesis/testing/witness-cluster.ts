@@ -8,8 +8,8 @@ import type { Cluster, Node } from '../../core/cluster.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { Fault, FaultContext } from '../../core/nemesis.ts';
 import { rngOf } from '../../core/rng.ts';
-import type { World, WorldOptions } from '../../core/system.ts';
 import { eventually } from '../../core/testing/eventually.ts';
+import type { World, WorldOptions } from '../../core/world.ts';
 import { nemeses } from '../index.ts';
 import { ask, witness } from './witness.ts';
 

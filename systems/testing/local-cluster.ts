@@ -4,7 +4,8 @@ import type { Cluster, Node } from '../../core/cluster.ts';
 import type { Op, Outcome } from '../../core/event.ts';
 import { nodeIds } from '../../core/node-id.ts';
 import { type Settings, withDefaults } from '../../core/settings.ts';
-import type { Client, NodeStatus, System, WorldOptions } from '../../core/system.ts';
+import type { Client, NodeStatus, System } from '../../core/system.ts';
+import type { WorldOptions } from '../../core/world.ts';
 import { startOnStage } from '../../worlds/local/testing/heartbeats.ts';
 
 /** A cluster of local processes, with clients for it. */

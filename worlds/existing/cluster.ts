@@ -1,5 +1,6 @@
 import type { Cluster, Network, Node } from '../../core/cluster.ts';
-import type { WorldOptions, FaultActions } from '../../core/system.ts';
+import type { FaultActions } from '../../core/system.ts';
+import type { WorldOptions } from '../../core/world.ts';
 import { createExistingNode } from './node.ts';
 
 /**

@@ -5,7 +5,8 @@ import { type Address, type Cluster, type Node, healthyLinks } from '../../core/
 import type { JsonObject } from '../../core/json.ts';
 import type { KubernetesDeployment } from '../../core/kubernetes.ts';
 import { messageOf } from '../../core/message-of.ts';
-import type { PortSpec, WorldOptions } from '../../core/system.ts';
+import type { PortSpec } from '../../core/system.ts';
+import type { WorldOptions } from '../../core/world.ts';
 import { openClusters } from '../existing/open-clusters.ts';
 import { reservePorts } from '../local/ports.ts';
 import { saveLogsOfFailedStart } from '../shared/failed-start.ts';

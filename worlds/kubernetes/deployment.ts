@@ -4,7 +4,7 @@ import { mutex } from '../../core/concurrent/mutex.ts';
 import type { KubernetesDeployment } from '../../core/kubernetes.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { Settings } from '../../core/settings.ts';
-import type { WorldOptions } from '../../core/system.ts';
+import type { WorldOptions } from '../../core/world.ts';
 import { assertSafeToDeploy } from './guards.ts';
 import {
   type HelperImage,

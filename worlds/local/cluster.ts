@@ -6,7 +6,7 @@ import type { Cluster } from '../../core/cluster.ts';
 import { startDatabases } from '../../core/database.ts';
 import { getOs } from '../../core/platform.ts';
 import { messageOf } from '../../core/message-of.ts';
-import type { WorldOptions } from '../../core/system.ts';
+import type { WorldOptions } from '../../core/world.ts';
 import { saveLogsOfFailedStart } from '../shared/failed-start.ts';
 import { killProcesses } from './clean.ts';
 import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';

@@ -1,6 +1,7 @@
 import { copyFile, mkdir, readdir, rename, stat } from 'node:fs/promises';
 import { dirname, join, matchesGlob, relative } from 'node:path';
-import type { NodeConfig, WorldOptions } from '../../core/system.ts';
+import type { NodeConfig } from '../../core/system.ts';
+import type { WorldOptions } from '../../core/world.ts';
 
 const bookkeeping = /(?:^|[/.])(?:pid|lock)$/i;
 

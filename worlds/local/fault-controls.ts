@@ -2,7 +2,8 @@ import type { Node, WallClockControl } from '../../core/cluster.ts';
 import { hostFaultsVariable } from '../../core/host-faults.ts';
 import { messageOf } from '../../core/message-of.ts';
 import { getTrials } from '../../core/preflight.ts';
-import type { NodeConfig, WorldOptions } from '../../core/system.ts';
+import type { NodeConfig } from '../../core/system.ts';
+import type { WorldOptions } from '../../core/world.ts';
 import { includesData } from './data-files.ts';
 import {
   type FaketimeAccess,

@@ -1,5 +1,5 @@
 import { withSleep } from '../../core/clock.ts';
-import type { VirtualTime } from '../../core/system.ts';
+import type { VirtualTime } from '../../core/world.ts';
 import { createEventQueue } from './event-queue.ts';
 import type { Trace } from './trace.ts';
 

@@ -11,7 +11,7 @@ import type { Conditions } from '../../core/conditions.ts';
 import type { ReportedViolation } from '../../core/invariant.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { rngOf } from '../../core/rng.ts';
-import type { World, WorldOptions } from '../../core/system.ts';
+import type { World, WorldOptions } from '../../core/world.ts';
 import { type Ambushes, createAmbushes } from './ambush/ambushes.ts';
 import { type BehaviorWatch, watchBehavior } from './behavior-watch.ts';
 import { defaultConditions } from './conditions.ts';

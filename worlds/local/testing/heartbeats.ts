@@ -7,7 +7,8 @@ import { createInterface } from 'node:readline';
 import { eventually } from '../../../core/testing/eventually.ts';
 import type { Cluster, Link, Node } from '../../../core/cluster.ts';
 import { type NodeId, nodeIds } from '../../../core/node-id.ts';
-import type { System, WorldOptions } from '../../../core/system.ts';
+import type { System } from '../../../core/system.ts';
+import type { WorldOptions } from '../../../core/world.ts';
 import { localWorld } from '../world.ts';
 import type { Heard, NodeConfig } from './heartbeat-node.ts';
 
