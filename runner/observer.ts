@@ -42,7 +42,8 @@ const ignore = (): void => undefined;
 export function observe(options: ObserverOptions): Observer {
   const { cluster, system, clock, nowNs, intervalMs } = options;
   const statusSamples: StatusSample[] = [];
-  const ended = new AbortController();
+  let isEnded = false;
+  let wake = (): void => undefined;
   let latest: StatusSample | undefined;
 
   const shardsByNode = new Map<NodeId, readonly string[]>();
@@ -74,10 +75,20 @@ export function observe(options: ObserverOptions): Observer {
     return statusSample;
   };
 
+  const rest = (): Promise<void> =>
+    new Promise((resolve) => {
+      const cancel = clock.after(intervalMs, resolve);
+      wake = () => {
+        cancel();
+        resolve();
+      };
+    });
+  // A function, because the signal may abort during an `await`.
+  const isRunning = (): boolean => !isEnded;
   const watch = async (): Promise<void> => {
-    while (!ended.signal.aborted) {
+    while (isRunning()) {
       await look();
-      await clock.sleep(intervalMs, ended.signal);
+      if (isRunning()) await rest();
     }
   };
   const watching = watch();
@@ -90,7 +101,8 @@ export function observe(options: ObserverOptions): Observer {
     silence: (node) => silences.get(node),
     look,
     async [Symbol.asyncDispose]() {
-      ended.abort();
+      isEnded = true;
+      wake();
       await watching;
     },
   };

@@ -2,8 +2,8 @@
 // nothing about how the system behaves under faults.
 
 import type { ImpairmentCounts } from '../../core/cluster.ts';
-import { type OpEvent, withoutLateResponse } from '../../core/event.ts';
-import { type History, operationsOf } from '../../core/history.ts';
+import { type OpEvent, isFaultEvent, withoutLateResponse } from '../../core/event.ts';
+import type { History } from '../../core/history.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import { sumTallies } from '../../core/real-node.ts';
@@ -220,13 +220,23 @@ interface Completion {
 
 /** On a real machine, a backlog that grows by itself must not pass for the effect of a fault. */
 function listCompletions(history: History, includesDelay: boolean): Completion[] {
-  return operationsOf(history).flatMap(({ invoke, complete }) => {
-    if (complete === undefined) return [];
-    const seen = withoutLateResponse(complete);
+  const open = new Map<number, OpEvent>();
+  const completions: Completion[] = [];
+  for (const event of history.events()) {
+    if (isFaultEvent(event)) continue;
+    if (event.phase === 'invoke') {
+      open.set(event.process, event);
+      continue;
+    }
+    const invoke = open.get(event.process);
+    open.delete(event.process);
+    if (invoke === undefined) continue;
+    const seen = withoutLateResponse(event);
     const { timeNs, phase } = seen;
     const latencyNs = timeNs - ((includesDelay ? invoke.dueNs : undefined) ?? invoke.timeNs);
-    return { timeNs, phase, isError: isError(seen), node: invoke.node, latencyNs };
-  });
+    completions.push({ timeNs, phase, isError: isError(seen), node: invoke.node, latencyNs });
+  }
+  return completions;
 }
 
 /** How operations behave while no fault is active. */
