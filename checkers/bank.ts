@@ -3,9 +3,7 @@ import type { OpEvent } from '../core/event.ts';
 import { type Operation, operationsOf } from '../core/history.ts';
 import type { Json, JsonObject } from '../core/json.ts';
 import {
-  type Tally,
   createEventTimeFormatter,
-  createTally,
   truncateValue,
   formatKeySuffix,
   maxExamples,
@@ -14,6 +12,8 @@ import {
   successOf,
   inconclusive,
   createVerdict,
+  createTallies,
+  type Tallies,
 } from './findings.ts';
 import { formatValue } from './models/value.ts';
 
@@ -29,11 +29,8 @@ export interface BankOptions {
 type Balances = readonly (readonly [string, number])[];
 
 /** The findings so far. */
-interface Analysis {
+interface Analysis extends Tallies<'wrongTotal' | 'negative' | 'wrongAccounts'> {
   readonly at: (event: OpEvent) => string;
-  readonly wrongTotal: Tally;
-  readonly negative: Tally;
-  readonly wrongAccounts: Tally;
   readonly unreadable: OpEvent[];
   /** The total that each bank's reads were compared with. */
   readonly totals: Set<number>;
@@ -74,10 +71,8 @@ export function bank(options: BankOptions = {}): Checker {
       const operations = operationsOf(history);
       const problem = describeUnsupportedOps(operations, ['transfer', ...readOps, ...setupOps]);
       if (problem !== null) return inconclusive('bank', problem);
-      const wrongTotal = createTally();
-      const negative = createTally();
-      const wrongAccounts = createTally();
-      const tallies = { wrongTotal, negative, wrongAccounts };
+      const tallies = createTallies('wrongTotal', 'negative', 'wrongAccounts');
+      const { wrongTotal, wrongAccounts } = tallies;
       const analysis: Analysis = {
         at: createEventTimeFormatter(operations),
         ...tallies,
@@ -97,10 +92,7 @@ export function bank(options: BankOptions = {}): Checker {
       }
       return createVerdict({
         checker: 'bank',
-        violations:
-          negativeBalances === 'convict'
-            ? { wrongTotal, negative, wrongAccounts }
-            : { wrongTotal, wrongAccounts },
+        violations: negativeBalances === 'convict' ? tallies : { wrongTotal, wrongAccounts },
         inconclusiveReasons: [...inconclusiveReasons, ...listInconclusiveReasons(reads, analysis)],
         validSummary: `${reads} reads: ${summary}`,
         details: { reads, unreadable: analysis.unreadable.length, totals: [...analysis.totals] },

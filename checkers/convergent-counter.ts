@@ -6,7 +6,6 @@ import {
   type Finding,
   type Tally,
   createEventTimeFormatter,
-  createTally,
   createVerdict,
   describeUnsupportedOps,
   formatKeySuffix,
@@ -15,6 +14,8 @@ import {
   outcomeOf,
   successOf,
   hasFindings,
+  createTallies,
+  type Tallies,
 } from './findings.ts';
 import { formatValue } from './models/value.ts';
 
@@ -24,11 +25,8 @@ export interface ConvergentCounterOptions {
   readonly settleMs: number;
 }
 
-interface Analysis extends ConvergentCounterOptions {
+interface Analysis extends ConvergentCounterOptions, Tallies<'impossible' | 'lost' | 'diverged'> {
   readonly at: (event: OpEvent) => string;
-  readonly impossible: Tally;
-  readonly lost: Tally;
-  readonly diverged: Tally;
   readonly inconclusiveReasons: string[];
   finalReads: number;
 }
@@ -56,11 +54,7 @@ export function convergentCounter(options: ConvergentCounterOptions): Checker {
         describeUnsupportedOps(operations, ['add', 'decrement', 'add-and-get', 'read']) ??
         validateAmounts(operations);
       if (problem !== null) return inconclusive(name, problem);
-      const violations = {
-        impossible: createTally(),
-        lost: createTally(),
-        diverged: createTally(),
-      };
+      const violations = createTallies('impossible', 'lost', 'diverged');
       const analysis: Analysis = {
         ...options,
         ...violations,

@@ -1,7 +1,8 @@
 import type { Checker } from '../core/checker.ts';
 import type { OpEvent } from '../core/event.ts';
 import { type Operation, operationsOf } from '../core/history.ts';
-import type { Json, JsonObject } from '../core/json.ts';
+import { type Json, type JsonObject, isObject } from '../core/json.ts';
+import { nameReader } from './final-reads.ts';
 import {
   type Tally,
   createEventTimeFormatter,
@@ -14,6 +15,8 @@ import {
   createVerdict,
   inconclusive,
   hasFindings,
+  createTallies,
+  type Tallies,
 } from './findings.ts';
 import { valueKey, formatValue } from './models/value.ts';
 
@@ -39,13 +42,8 @@ interface LookupResult {
   readonly ownDistance: number;
 }
 
-interface Analysis {
+interface Analysis extends Tallies<'lost' | 'foreign' | 'different' | 'owners' | 'misplaced'> {
   readonly at: (event: OpEvent) => string;
-  readonly foreign: Tally;
-  readonly lost: Tally;
-  readonly different: Tally;
-  readonly owners: Tally;
-  readonly misplaced: Tally;
   /** Histogram of hop counts for lookups after recovery. */
   readonly hops: Map<number, number>;
   readonly nodes: Set<string>;
@@ -69,13 +67,10 @@ export function dht({ nodes }: DhtOptions = {}): Checker {
       const operations = operationsOf(history);
       const problem = describeUnsupportedOps(operations, ['put', 'get', 'lookup']);
       if (problem !== null) return inconclusive('dht', problem);
+      const tallies = createTallies('lost', 'foreign', 'different', 'owners', 'misplaced');
       const analysis: Analysis = {
         at: createEventTimeFormatter(operations),
-        foreign: createTally(),
-        lost: createTally(),
-        different: createTally(),
-        owners: createTally(),
-        misplaced: createTally(),
+        ...tallies,
         hops: new Map(),
         nodes: new Set(),
         found: 0,
@@ -84,11 +79,11 @@ export function dht({ nodes }: DhtOptions = {}): Checker {
         checkValues(analysis, own);
         checkOwner(analysis, own);
       }
-      const { foreign, lost, different, owners, misplaced, found } = analysis;
+      const { found } = analysis;
       const far = checkHops(analysis, nodes);
       return createVerdict({
         checker: 'dht',
-        violations: { lost, foreign, different, owners, misplaced, far },
+        violations: { ...tallies, far },
         inconclusiveReasons:
           found === 0 ? ['no acknowledged key was read after the cluster was stable'] : [],
         validSummary: `${analysis.nodes.size} nodes found all ${found} acknowledged keys; ${describeHops(analysis)}`,
@@ -114,8 +109,8 @@ function checkValues(analysis: Analysis, operations: readonly Operation[]): void
     const { value } = complete;
     const put = puts.get(valueKey(value));
     const isStable = invoke.value === atRest;
-    if (isStable) analysis.nodes.add(describeNode(complete));
-    const about = `${describeNode(complete)} got ${formatValue(value)} of key ${formatValue(keyOf(complete))} at ${at(complete)}`;
+    if (isStable) analysis.nodes.add(nameReader(complete));
+    const about = `${nameReader(complete)} got ${formatValue(value)} of key ${formatValue(keyOf(complete))} at ${at(complete)}`;
     const evidence = { key: keyOf(complete), value: truncateValue(value), index: complete.index };
     if (value === null) {
       if (!isStable || acknowledged === null) continue;
@@ -132,7 +127,7 @@ function checkValues(analysis: Analysis, operations: readonly Operation[]): void
       // An indeterminate put may still take effect, even now.
       first ??= complete;
       if (valueKey(first.value) === valueKey(value)) continue;
-      const message = `${about}, although the cluster was stable and ${describeNode(first)} had got ${formatValue(first.value)}`;
+      const message = `${about}, although the cluster was stable and ${nameReader(first)} had got ${formatValue(first.value)}`;
       different.add({ severity: 0, message, events: [first, complete], evidence });
     }
   }
@@ -159,8 +154,8 @@ function checkOwner(analysis: Analysis, operations: readonly Operation[]): void 
     owners.add({
       severity: 0,
       message:
-        `${describeNode(complete)} said at ${at(complete)} that ${result.owner} owns key ${key}, ` +
-        `although the cluster was stable and ${describeNode(first.event)} had named ` +
+        `${nameReader(complete)} said at ${at(complete)} that ${result.owner} owns key ${key}, ` +
+        `although the cluster was stable and ${nameReader(first.event)} had named ` +
         first.result.owner,
       events: [first.event, complete],
       evidence: { key: keyOf(complete), first: first.event.index, index: complete.index },
@@ -171,17 +166,17 @@ function checkOwner(analysis: Analysis, operations: readonly Operation[]): void 
   misplaced.add({
     severity: result.distance - nearest.distance,
     message:
-      `${describeNode(event)} said at ${at(event)} that ${result.owner} owns key ` +
+      `${nameReader(event)} said at ${at(event)} that ${result.owner} owns key ` +
       `${formatValue(keyOf(event))}, although the cluster was stable and ` +
-      `${describeNode(nearest.event)} is nearer to it`,
+      `${nameReader(nearest.event)} is nearer to it`,
     events: [nearest.event, event],
     evidence: { key: keyOf(event), index: event.index, nearer: nearest.event.index },
   });
 }
 
 function parseLookupResult(value: Json): LookupResult | null {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return null;
-  const { owner, hops, distance, ownDistance } = value as JsonObject;
+  if (!isObject(value)) return null;
+  const { owner, hops, distance, ownDistance } = value;
   const areNumbers = [hops, distance, ownDistance].every((each) => typeof each === 'number');
   return typeof owner === 'string' && areNumbers ? (value as unknown as LookupResult) : null;
 }
@@ -228,10 +223,6 @@ function describeHops(analysis: Analysis): string {
   if (counts.length === 0) return 'no owner was looked up';
   const message = counts.map(([steps, times]) => `${steps} × ${Number(times)}`).join(', ');
   return `steps to owners: ${message} (mean ${computeMeanHops(analysis).mean.toFixed(1)})`;
-}
-
-function describeNode({ node, process }: OpEvent): string {
-  return node ?? `process ${process}`;
 }
 
 function keyOf({ key = '' }: OpEvent): string | number {

@@ -62,6 +62,14 @@ export function createTally(): Tally {
   };
 }
 
+/** A tally for each kind of finding. */
+export type Tallies<Kind extends string> = Readonly<Record<Kind, Tally>>;
+
+/** The result keeps the order of the kinds, by which `createVerdict` ranks them. */
+export function createTallies<Kind extends string>(...kinds: readonly Kind[]): Tallies<Kind> {
+  return Object.fromEntries(kinds.map((kind) => [kind, createTally()])) as Tallies<Kind>;
+}
+
 /** The inputs of `createVerdict`. */
 export interface VerdictInput {
   readonly checker: string;

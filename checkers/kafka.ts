@@ -14,6 +14,8 @@ import {
   createVerdict,
   inconclusive,
   hasFindings,
+  createTallies,
+  type Tallies,
 } from './findings.ts';
 import {
   type Log,
@@ -28,12 +30,13 @@ import {
 } from './kafka-logs.ts';
 import { valueKey, formatValue } from './models/value.ts';
 
-type Anomaly = 'lost' | 'unexpected' | 'conflicting' | 'backwards' | 'skipped' | 'reordered';
+const kinds = ['lost', 'unexpected', 'conflicting', 'backwards', 'skipped', 'reordered'] as const;
+type Anomaly = (typeof kinds)[number];
 
 interface Analysis {
   readonly formatTime: (event: OpEvent) => string;
   readonly logs: Map<string, Log>;
-  readonly anomalies: Readonly<Record<Anomaly, Tally>>;
+  readonly anomalies: Tallies<Anomaly>;
   /** Acknowledged messages beyond the highest offset that was polled. */
   readonly unpolled: Tally;
   readonly unpolledKeys: Set<string>;
@@ -66,14 +69,7 @@ export const kafka: Checker = {
     const analysis: Analysis = {
       formatTime: createEventTimeFormatter(operations),
       logs: new Map(),
-      anomalies: {
-        lost: createTally(),
-        unexpected: createTally(),
-        conflicting: createTally(),
-        backwards: createTally(),
-        skipped: createTally(),
-        reordered: createTally(),
-      },
+      anomalies: createTallies(...kinds),
       unpolled: createTally(),
       unpolledKeys: new Set(),
     };

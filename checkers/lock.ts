@@ -7,7 +7,6 @@ import {
   type Finding,
   type Tally,
   createEventTimeFormatter,
-  createTally,
   formatKeySuffix,
   maxExamples,
   groupByKey,
@@ -15,6 +14,8 @@ import {
   createVerdict,
   inconclusive,
   hasFindings,
+  createTallies,
+  type Tallies,
 } from './findings.ts';
 import {
   type Hold,
@@ -45,13 +46,9 @@ export interface LockOptions {
   readonly fencing?: 'tokens' | 'none';
 }
 
-interface Analysis {
+interface Analysis extends Tallies<'twoHolders' | 'tokenOrder' | 'staleWrites' | 'lostLocks'> {
   readonly at: (event: OpEvent) => string;
   readonly reentrant: boolean;
-  readonly twoHolders: Tally;
-  readonly tokenOrder: Tally;
-  readonly staleWrites: Tally;
-  readonly lostLocks: Tally;
   /** Pairs of holds that may not have overlapped, because the first one may have ended early. */
   readonly perhaps: Tally;
   /** Whether there is such a pair on a lock whose resource is not fenced. */
@@ -114,11 +111,7 @@ function createAnalysis(operations: readonly Operation[], reentrant: boolean): A
   return {
     at: createEventTimeFormatter(operations),
     reentrant,
-    twoHolders: createTally(),
-    tokenOrder: createTally(),
-    staleWrites: createTally(),
-    lostLocks: createTally(),
-    perhaps: createTally(),
+    ...createTallies('twoHolders', 'tokenOrder', 'staleWrites', 'lostLocks', 'perhaps'),
     isInconclusive: false,
     acquired: 0,
     tokens: 0,

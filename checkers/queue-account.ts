@@ -1,12 +1,11 @@
+import { findPartitionPoint } from '../core/binary-search.ts';
 import type { OpEvent } from '../core/event.ts';
 import { type Operation, operationsOf } from '../core/history.ts';
 import type { History } from '../core/history.ts';
 import type { Json } from '../core/json.ts';
 import type { Verdict } from '../core/verdict.ts';
 import {
-  type Tally,
   createEventTimeFormatter,
-  createTally,
   truncateValue,
   formatKeySuffix,
   groupByKey,
@@ -16,6 +15,8 @@ import {
   successOf,
   inconclusive,
   createVerdict,
+  createTallies,
+  type Tallies,
 } from './findings.ts';
 import { valueKey, formatValue } from './models/value.ts';
 import { type LateElementCounter, createLateElementCounter } from './queue-takers.ts';
@@ -30,12 +31,9 @@ export interface QueueAccountOptions {
   readonly drained: boolean;
 }
 
-interface Account {
+interface Account extends Tallies<'lost' | 'duplicated' | 'unexpected'> {
   readonly at: (event: OpEvent) => string;
   readonly countLate: LateElementCounter;
-  readonly lost: Tally;
-  readonly duplicated: Tally;
-  readonly unexpected: Tally;
   attempted: number;
   acknowledged: number;
   delivered: number;
@@ -88,10 +86,11 @@ export function checkQueueDelivery(history: History, options: QueueAccountOption
     validateElements(operations) ??
     validateDrains(operations);
   if (problem !== null) return inconclusive(checker, problem);
-  const lost = createTally();
-  const duplicated = createTally();
-  const unexpected = createTally();
-  const counts = {
+  const account: Account = {
+    at: createEventTimeFormatter(operations),
+    countLate: createLateElementCounter(history),
+    ...createTallies('lost', 'duplicated', 'unexpected'),
+    isUnbounded: false,
     attempted: 0,
     acknowledged: 0,
     delivered: 0,
@@ -100,23 +99,9 @@ export function checkQueueDelivery(history: History, options: QueueAccountOption
     probablyLost: 0,
     left: 0,
   };
-  const account: Account = {
-    at: createEventTimeFormatter(operations),
-    countLate: createLateElementCounter(history),
-    lost,
-    duplicated,
-    unexpected,
-    isUnbounded: false,
-    ...counts,
-  };
   for (const own of groupByKey(operations).values()) checkQueue(account, own);
-  const {
-    at: _at,
-    countLate: _countLate,
-    unexpected: _unexpected,
-    isUnbounded: _isUnbounded,
-    ...details
-  } = account;
+  const { at: _at, countLate: _countLate, isUnbounded: _, unexpected, ...details } = account;
+  const { lost, duplicated } = account;
   return createVerdict({
     checker,
     violations: {
@@ -280,14 +265,8 @@ function createEmptyLookup(
     }
   }
   return (event) => {
-    let low = 0;
-    let high = emptyResults.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((emptyResults[middle]?.invoke.index ?? 0) > event.index) high = middle;
-      else low = middle + 1;
-    }
-    return soonest[low] ?? null;
+    const isBefore = (at: number): boolean => (emptyResults[at]?.invoke.index ?? 0) <= event.index;
+    return soonest[findPartitionPoint(emptyResults.length, isBefore)] ?? null;
   };
 }
 

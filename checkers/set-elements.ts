@@ -1,3 +1,4 @@
+import { findPartitionPoint } from '../core/binary-search.ts';
 import type { OpEvent } from '../core/event.ts';
 import type { Operation } from '../core/history.ts';
 import type { Json } from '../core/json.ts';
@@ -98,14 +99,7 @@ export function countMissesBefore(element: Element, reads: readonly Read[], plac
 
 /** Returns the index of the first read that began after an event. */
 function firstAfter(reads: readonly Read[], event: OpEvent): number {
-  let low = 0;
-  let high = reads.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((reads[middle]?.invoke.index ?? 0) > event.index) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return findPartitionPoint(reads.length, (at) => (reads[at]?.invoke.index ?? 0) <= event.index);
 }
 
 /** The first final read that lacks the element although it began after the element was known. */

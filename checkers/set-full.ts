@@ -6,7 +6,6 @@ import { describeEarlyRead, isPastDeadline, listLastRecoveryReads } from './fina
 import {
   type Tally,
   createEventTimeFormatter,
-  createTally,
   truncateValue,
   formatKeySuffix,
   groupByKey,
@@ -15,6 +14,8 @@ import {
   inconclusive,
   createVerdict,
   hasFindings,
+  createTallies,
+  type Tallies,
 } from './findings.ts';
 import { valueKey, formatValue } from './models/value.ts';
 import {
@@ -32,16 +33,12 @@ export interface SetFullOptions extends Pick<QueueOptions, 'delivery'> {
   readonly staleReads?: 'convict' | 'allow';
 }
 
-interface Analysis {
+interface Analysis extends Tallies<'lost' | 'stale' | 'duplicated' | 'unexpected'> {
   readonly at: (event: OpEvent) => string;
   /** How long a final read may lack an element after its `add`; null if no read may. */
   readonly settleMs: number | null;
-  readonly lost: Tally;
   /** Elements that final reads lack, before their deadline. */
   readonly pending: Tally;
-  readonly stale: Tally;
-  readonly duplicated: Tally;
-  readonly unexpected: Tally;
   /** The elements of the current set that are counted as duplicated or unexpected, by kind. */
   readonly reported: Set<string>;
   /** For each element that was not lost: how long, at least, reads lacked it after it was known. */
@@ -140,12 +137,8 @@ function renameBroadcast({ invoke, complete }: Operation): Operation {
 function createAnalysis(operations: readonly Operation[], settleMs: number | null): Analysis {
   return {
     settleMs,
-    pending: createTally(),
     at: createEventTimeFormatter(operations),
-    lost: createTally(),
-    stale: createTally(),
-    duplicated: createTally(),
-    unexpected: createTally(),
+    ...createTallies('pending', 'lost', 'stale', 'duplicated', 'unexpected'),
     reported: new Set(),
     invisibleNs: [],
     survivedNs: [],

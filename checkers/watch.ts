@@ -3,9 +3,7 @@ import type { OpEvent } from '../core/event.ts';
 import { type Operation, operationsOf } from '../core/history.ts';
 import type { Json } from '../core/json.ts';
 import {
-  type Tally,
   createEventTimeFormatter,
-  createTally,
   formatKeySuffix,
   groupByKey,
   outcomeOf,
@@ -13,6 +11,8 @@ import {
   successOf,
   createVerdict,
   inconclusive,
+  createTallies,
+  type Tallies,
 } from './findings.ts';
 import { valueKey, formatValue } from './models/value.ts';
 
@@ -35,13 +35,7 @@ export const watch: Checker = {
       streams.map(validateStream).find(Boolean) ??
       null;
     if (problem !== null) return inconclusive('watch', problem);
-    const violations = {
-      skipped: createTally(),
-      lost: createTally(),
-      disagreed: createTally(),
-      reordered: createTally(),
-      unexpected: createTally(),
-    };
+    const violations = createTallies('skipped', 'lost', 'disagreed', 'reordered', 'unexpected');
     const analysis = { ...violations, at: createEventTimeFormatter(operations) };
     const delivered = streams.reduce((sum, own) => sum + checkStream(analysis, own), 0);
     return createVerdict({
@@ -55,7 +49,7 @@ export const watch: Checker = {
 };
 
 type Kind = 'skipped' | 'lost' | 'disagreed' | 'reordered' | 'unexpected';
-type Analysis = Readonly<Record<Kind, Tally>> & { readonly at: (event: OpEvent) => string };
+type Analysis = Tallies<Kind> & { readonly at: (event: OpEvent) => string };
 
 /** One change as delivered to one watcher. */
 interface Delivery {
