@@ -16,14 +16,13 @@ export function compose(checkers: Readonly<Record<string, Checker>>): Checker {
       const parts: Verdict[] = [];
       for (const [at, [name, checker]] of named.entries()) {
         if (context.isPrefix === true && checker.isIrrevocable === undefined) continue;
-        parts.push(
-          await checkSafely(name, () =>
-            checker.check(history, {
-              ...context,
-              onProgress: (share) => context.onProgress?.((at + share) / named.length),
-            }),
-          ),
-        );
+        const onProgress = (share: number) => context.onProgress?.((at + share) / named.length);
+        try {
+          const verdict = await checker.check(history, { ...context, onProgress });
+          parts.push({ ...verdict, checker: name });
+        } catch (error) {
+          parts.push(failedVerdict(name, error));
+        }
       }
       return mergeVerdicts(parts);
     },
@@ -39,9 +38,12 @@ export function compose(checkers: Readonly<Record<string, Checker>>): Checker {
   };
 }
 
+/** Joins the summaries of the checkers with the worst verdict. */
 function mergeVerdicts(parts: readonly Verdict[]): Verdict {
   const valid = mergeValidity(parts.map((part) => part.valid));
-  return { checker: 'compose', valid, summary: summarize(parts), parts };
+  const worst = parts.filter((part) => part.valid === valid);
+  const summary = worst.map((part) => `${part.checker}: ${part.summary}`).join('; ');
+  return { checker: 'compose', valid, summary, parts };
 }
 
 /** Feeds events to each checker until it returns `invalid` or throws; that verdict is final. */
@@ -84,27 +86,7 @@ function composeStreams(
   };
 }
 
-async function checkSafely(
-  name: string,
-  check: () => Promise<Verdict> | Verdict,
-): Promise<Verdict> {
-  try {
-    return { ...(await check()), checker: name };
-  } catch (error) {
-    return failedVerdict(name, error);
-  }
-}
-
 function failedVerdict(checker: string, error: unknown): Verdict {
   const reason = messageOf(error);
   return { checker, valid: 'unknown', summary: `the checker itself failed: ${reason}` };
-}
-
-/** Joins the summaries of the checkers with the worst verdict. */
-function summarize(parts: readonly Verdict[]): string {
-  const valid = mergeValidity(parts.map((part) => part.valid));
-  return parts
-    .filter((part) => part.valid === valid)
-    .map((part) => `${part.checker}: ${part.summary}`)
-    .join('; ');
 }

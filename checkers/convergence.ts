@@ -33,6 +33,7 @@ interface Analysis {
   readonly diverged: Tally;
   readonly perhaps: Tally;
   readonly nameOf: (value: Json) => string | number;
+  readonly readings: readonly string[];
   readonly settleNs: number;
   agreed: number;
   alone: number;
@@ -58,12 +59,13 @@ export function convergence(options: ConvergenceOptions = {}): Checker {
         diverged: createTally(),
         perhaps: createTally(),
         nameOf: order === 'matters' ? valueKey : multisetKey,
+        readings,
         settleNs: settleMs * 1e6,
         agreed: 0,
         alone: 0,
         unread: 0,
       };
-      for (const [key, own] of groupByKey(operations)) checkKey(analysis, { key, own, readings });
+      for (const [key, own] of groupByKey(operations)) checkKey(analysis, key, own);
       const { diverged, perhaps, agreed, alone, unread } = analysis;
       return createVerdict({
         checker: 'convergence',
@@ -90,13 +92,8 @@ function listInconclusiveReasons({ perhaps, agreed, diverged }: Analysis): strin
   return inconclusiveReasons;
 }
 
-interface KeyHistory {
-  readonly key: string;
-  readonly own: readonly Operation[];
-  readonly readings: readonly string[];
-}
-
-function checkKey(analysis: Analysis, { key, own, readings }: KeyHistory): void {
+function checkKey(analysis: Analysis, key: string, own: readonly Operation[]): void {
+  const { readings } = analysis;
   const updates = own.filter(
     (each) => !readings.includes(each.invoke.op) && outcomeOf(each) !== 'fail',
   );

@@ -88,27 +88,27 @@ const entries: readonly CheckerEntry[] = [
   entry('n', () => uniqueIds),
   entry('n', () => echo),
   entry('n', () => kafka),
-  entry('number of balances read', (options) => bank(options)),
+  entry('number of balances read', bank),
   entry('n log n', ({ init = 0, ...options } = {}) =>
     counterBounds({ ...options, init: requireNumber(init, 'the initial value') }),
   ),
-  entry('size of the reads, plus n log n', (options) => setFull(options)),
-  entry('n log n', (options) => totalQueue(options)),
-  entry('n log n', (options) => unorderedQueue(options)),
-  entry('n; n for each process where sessions disagree', ({ init } = {}) =>
-    sessions(init === undefined ? {} : { init }),
+  entry('size of the reads, plus n log n', setFull),
+  entry('n log n', totalQueue),
+  entry('n log n', unorderedQueue),
+  entry('n; n for each process where sessions disagree', ({ init = null } = {}) =>
+    sessions({ init }),
   ),
   ...guarantees.map((guarantee) => ({
-    ...entry('that of `sessions`', ({ init } = {}) =>
-      sessions({ guarantees: [guarantee], ...(init === undefined ? {} : { init }) }),
+    ...entry('that of `sessions`', ({ init = null } = {}) =>
+      sessions({ guarantees: [guarantee], init }),
     ),
     section: 'sessions',
   })),
-  { ...entry('about n', (options) => listAppend(options)), page: 'transactions.md' },
-  entry('n log n', (options) => monotonic(options)),
-  entry('n log n', (options) => lock(options)),
+  { ...entry('about n', listAppend), page: 'transactions.md' },
+  entry('n log n', monotonic),
+  entry('n log n', lock),
   entry('n log n', () => watch),
-  entry('n log n', (options) => convergence(options)),
+  entry('n log n', convergence),
   entry('that of `linearizable`', ({ init = null, settleMs = defaultSettleMs } = {}) => ({
     ...allowStaleReads(linearizable(resolveModel('cas-register', init), {}), { init, settleMs }),
     name: 'convergent-register',
@@ -119,13 +119,10 @@ const entries: readonly CheckerEntry[] = [
   entry('n', () => leaderElection),
   entry('n', () => placement),
   entry('n', () => dht()),
-  entry('size of the logs', (options) => logPatterns(options)),
-  { ...entry('about n', (options) => rwRegister(options)), page: 'transactions.md' },
+  entry('size of the logs', logPatterns),
+  { ...entry('about n', rwRegister), page: 'transactions.md' },
   { ...entry('n log n', () => longFork), page: 'transactions.md' },
-  {
-    ...entry('n√n to n times clients', (options) => isolation(options)),
-    page: 'transactions.md',
-  },
+  { ...entry('n√n to n times clients', isolation), page: 'transactions.md' },
 ];
 
 /** Creates a registry entry, with the name and summary of the checker's default configuration. */

@@ -37,7 +37,7 @@ export function sequential(model: Model, options: LinearizableOptions = {}): Che
     summary: `one order of all operations keeps the order of every process, as on one ${model.name}`,
     async check(history, context = {}) {
       try {
-        return await checkSequential(model, { history, options, context });
+        return await checkSequential(model, history, options, context);
       } catch (error) {
         // An exception in the model is not a violation by the system.
         const reason = messageOf(error);
@@ -47,15 +47,11 @@ export function sequential(model: Model, options: LinearizableOptions = {}): Che
   };
 }
 
-interface CheckInput {
-  readonly history: History;
-  readonly options: LinearizableOptions;
-  readonly context: CheckContext;
-}
-
 async function checkSequential(
   model: Model,
-  { history, options, context }: CheckInput,
+  history: History,
+  options: LinearizableOptions,
+  context: CheckContext,
 ): Promise<Verdict> {
   const { maxSteps = defaultMaxSteps, maxMemoryMb = defaultMaxMemoryMb } = context;
   const signal = createCheckSignal(context);

@@ -1,5 +1,5 @@
 import type { CheckStream, Checker } from '../core/checker.ts';
-import { type HistoryEvent, isFaultEvent } from '../core/event.ts';
+import { isFaultEvent } from '../core/event.ts';
 import type { Verdict } from '../core/verdict.ts';
 
 /**
@@ -17,15 +17,30 @@ export const stats: Checker = {
   stream: createStatsStream,
 };
 
-/** Keeps the counts and the open operations, not the history. */
+/** Counts operations by kind and outcome; one without a completion counts as `info`. */
 function createStatsStream(): CheckStream {
-  const counts = createCounts();
+  const counts = new Map<string, Count>();
+  const open = new Map<number, Count>();
   return {
     next(event) {
-      counts.take(event);
+      if (isFaultEvent(event)) return null;
+      const { process, phase, op } = event;
+      const begun = open.get(process);
+      if (phase === 'invoke') {
+        if (begun !== undefined) begun.info++;
+        let count = counts.get(op);
+        if (count === undefined) counts.set(op, (count = { ok: 0, fail: 0, info: 0 }));
+        open.set(process, count);
+      } else if (begun !== undefined) {
+        begun[phase]++;
+        open.delete(process);
+      }
       return null;
     },
-    end: () => buildVerdict(counts.finish()),
+    end() {
+      for (const count of open.values()) count.info++;
+      return buildVerdict(Object.fromEntries(counts));
+    },
   };
 }
 
@@ -45,30 +60,4 @@ function buildVerdict(counts: Readonly<Record<string, Count>>): Verdict {
   const total = kinds.reduce((sum, [, { ok }]) => sum + ok, 0);
   const summary = `${total} operations succeeded, at least one of every kind`;
   return { checker: 'stats', valid: 'valid', summary, details };
-}
-
-/** Counts operations by kind and outcome; one without a completion counts as `info`. */
-function createCounts() {
-  const counts = new Map<string, Count>();
-  const open = new Map<number, Count>();
-  return {
-    take(event: HistoryEvent): void {
-      if (isFaultEvent(event)) return;
-      const { process, phase, op } = event;
-      const begun = open.get(process);
-      if (phase === 'invoke') {
-        if (begun !== undefined) begun.info++;
-        let count = counts.get(op);
-        if (count === undefined) counts.set(op, (count = { ok: 0, fail: 0, info: 0 }));
-        open.set(process, count);
-      } else if (begun !== undefined) {
-        begun[phase]++;
-        open.delete(process);
-      }
-    },
-    finish(): Readonly<Record<string, Count>> {
-      for (const count of open.values()) count.info++;
-      return Object.fromEntries(counts);
-    },
-  };
 }
