@@ -5,7 +5,6 @@ import {
   createReadStream,
   createWriteStream,
   existsSync,
-  fstatSync,
   openSync,
   readSync,
   readdirSync,
@@ -47,8 +46,7 @@ export type HistorySource = PlainSource & AsyncDisposable;
  * copy.
  */
 export async function openSource(argument: string, signal?: AbortSignal): Promise<HistorySource> {
-  if (argument === '-')
-    return copyToTemporaryFile(standardInput, process.stdin, { isCompressed: 'maybe', signal });
+  if (argument === '-') return copyToTemporaryFile(standardInput, process.stdin, signal);
   return isDirectory(argument) ? openDirectory(argument, signal) : openFile(argument, signal);
 }
 
@@ -68,7 +66,7 @@ export function joinFiles(
   signal?: AbortSignal,
 ): Promise<HistorySource> {
   const joined = Readable.from(concatenateFiles(paths));
-  return copyToTemporaryFile(name, joined, { isCompressed: 'maybe', signal });
+  return copyToTemporaryFile(name, joined, signal);
 }
 
 async function openFile(name: string, signal?: AbortSignal): Promise<HistorySource> {
@@ -81,12 +79,9 @@ async function openFile(name: string, signal?: AbortSignal): Promise<HistorySour
   }
   const stats = statSync(name);
   const { size } = stats;
-  if (stats.isFIFO() && isLinux())
-    return copyToTemporaryFile(name, await openPipe(name), { isCompressed: 'maybe', signal });
-  if (!stats.isFile())
-    return copyToTemporaryFile(name, createReadStream(name), { isCompressed: 'maybe', signal });
-  if (isGzip(name))
-    return copyToTemporaryFile(name, createReadStream(name), { isCompressed: 'yes', signal });
+  if (stats.isFIFO() && isLinux()) return copyToTemporaryFile(name, await openPipe(name), signal);
+  if (!stats.isFile()) return copyToTemporaryFile(name, createReadStream(name), signal);
+  if (isGzip(name)) return copyToTemporaryFile(name, createReadStream(name), signal, 'gzip');
   return { name, path: name, bytes: size, [Symbol.asyncDispose]: () => Promise.resolve() };
 }
 
@@ -103,10 +98,7 @@ function writeTemporaryFile(
   events: Iterable<object>,
   signal?: AbortSignal,
 ): Promise<HistorySource> {
-  return copyToTemporaryFile(name, Readable.from(toJsonLines(events)), {
-    isCompressed: 'maybe',
-    signal,
-  });
+  return copyToTemporaryFile(name, Readable.from(toJsonLines(events)), signal);
 }
 
 function* toJsonLines(events: Iterable<object>): Iterable<string> {
@@ -160,14 +152,18 @@ function findHistoryFile(argument: string): string {
 }
 
 function isGzip(path: string): boolean {
-  const magic = Buffer.alloc(2);
+  const magic = readBytes(path, 0, 2);
+  return magic[0] === 0x1f && magic[1] === 0x8b;
+}
+
+function readBytes(path: string, start: number, length: number): Buffer {
+  const bytes = Buffer.alloc(length);
   const file = openSync(path, 'r');
   try {
-    readSync(file, magic);
+    return bytes.subarray(0, readSync(file, bytes, 0, length, start));
   } finally {
     closeSync(file);
   }
-  return magic[0] === 0x1f && magic[1] === 0x8b;
 }
 
 /** A file stream would block a thread while the writer is silent, and the process could not exit. */
@@ -180,30 +176,24 @@ async function openPipe(path: string): Promise<NodeJS.ReadableStream> {
 async function copyToTemporaryFile(
   name: string,
   from: NodeJS.ReadableStream,
-  {
-    isCompressed,
-    signal,
-  }: { readonly isCompressed: 'yes' | 'maybe'; readonly signal: AbortSignal | undefined },
+  signal: AbortSignal | undefined,
+  encoding?: 'gzip',
 ): Promise<HistorySource> {
   const directory = await mkdtemp(join(tmpdir(), 'dtest-history-'));
   const remove = (): Promise<void> => rm(directory, { recursive: true, force: true });
   const path = join(directory, 'history');
   try {
     const { pipeline } = await import('node:stream/promises');
-    const decompressors =
-      isCompressed === 'yes' ? [(await import('node:zlib')).createGunzip()] : [];
+    const decompressors = encoding === 'gzip' ? [(await import('node:zlib')).createGunzip()] : [];
     await pipeline([from, ...decompressors, createWriteStream(path)], { signal });
-    if (isCompressed === 'maybe' && isGzip(path)) {
-      const decompressed = await copyToTemporaryFile(name, createReadStream(path), {
-        isCompressed: 'yes',
-        signal,
-      });
+    if (encoding === undefined && isGzip(path)) {
+      const decompressed = await copyToTemporaryFile(name, createReadStream(path), signal, 'gzip');
       await remove();
       return decompressed;
     }
   } catch (cause) {
     await remove();
-    const what = isCompressed === 'yes' ? 'a complete gzip file' : 'a history that can be read';
+    const what = encoding === 'gzip' ? 'a complete gzip file' : 'a history that can be read';
     throw new UsageError(`expected ${what} at ${name}: ${messageOf(cause)}`);
   }
   return { name, path, bytes: statSync(path).size, [Symbol.asyncDispose]: remove };
@@ -216,15 +206,8 @@ const tailBytes = 64 * 1024;
  * with the value of the invocation; the `history.txt` beside it has the real results.
  */
 function lacksFinalPolls(path: string): boolean {
-  const file = openSync(path, 'r');
-  try {
-    const tail = Buffer.alloc(tailBytes);
-    const start = Math.max(0, fstatSync(file).size - tailBytes);
-    const length = readSync(file, tail, 0, tailBytes, start);
-    return /:type :ok,.*:value \[\[:poll\]\]/.test(tail.toString('utf8', 0, length));
-  } finally {
-    closeSync(file);
-  }
+  const tail = readBytes(path, Math.max(0, statSync(path).size - tailBytes), tailBytes);
+  return /:type :ok,.*:value \[\[:poll\]\]/.test(tail.toString());
 }
 
 const maxNamedFiles = 10;
