@@ -76,11 +76,7 @@ function create(name: string, options: CheckerOptions): Checker {
   }
 }
 
-interface Names {
-  readonly names: readonly string[];
-  readonly model: string | null;
-  readonly guessed: boolean;
-}
+type Names = Pick<ChosenChecker, 'names' | 'model' | 'guessed'>;
 
 function resolveNames(flags: CheckerSelection, events: GuessBasis, about: HistoryInfo): Names {
   const named = flags.model?.name;

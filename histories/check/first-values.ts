@@ -1,7 +1,7 @@
 import { type HistoryEvent, type Key, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import { parseExactJson } from '../../core/exact-json.ts';
 import type { History } from '../../core/history.ts';
-import type { Json } from '../../core/json.ts';
+import { type Json, isObject } from '../../core/json.ts';
 import { valueKey, toCanonicalJson } from '../../checkers/models/value.ts';
 import { UsageError } from '../../core/failure.ts';
 
@@ -194,15 +194,12 @@ export function parseFirstValues(text: string, events: Iterable<HistoryEvent>): 
   let write = 'write';
   let transaction: Json | null = null;
   for (const event of events) {
-    if (!isFaultEvent(event) && event.op === 'txn') {
+    if (isFaultEvent(event)) continue;
+    if (event.op === 'txn') {
       transaction = toWriteTransaction(given);
       break;
     }
-    if (
-      isFaultEvent(event) ||
-      !(keyValueOps.has(event.op) || writeOps.has(event.op) || event.op === 'read')
-    )
-      continue;
+    if (!(keyValueOps.has(event.op) || writeOps.has(event.op) || event.op === 'read')) continue;
     write = keyValueOps.has(event.op) ? 'put' : 'write';
     break;
   }
@@ -219,7 +216,7 @@ export function parseFirstValues(text: string, events: Iterable<HistoryEvent>): 
 function parseValueMap(text: string): ReadonlyMap<string, Json> {
   try {
     const value = parseExactJson(text);
-    if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
+    if (isObject(value)) {
       return new Map(Object.entries(value).map(([key, each]) => [key, each ?? null]));
     }
   } catch {

@@ -3,15 +3,9 @@ import type { Json } from '../../core/json.ts';
 import { valueKey } from '../../checkers/models/value.ts';
 import { type MicroOperation, isMicroOperation } from '../events/transactions.ts';
 
-/** The checker for a history, and its model if it needs one. */
-export interface CheckerChoice {
-  readonly checker: string;
-  readonly model: string | null;
-}
-
-/** An inferred checker, or the reason why none applies. */
+/** An inferred checker with its model if it needs one, or the reason why none applies. */
 export type CheckerGuess =
-  | ({ readonly kind: 'known' } & CheckerChoice)
+  | { readonly kind: 'known'; readonly checker: string; readonly model: string | null }
   | { readonly kind: 'unknown'; readonly reason: string };
 
 /**

@@ -28,16 +28,7 @@ import {
 import { parseRenames, reinterpretEvents } from './reinterpreted-events.ts';
 
 /** Callbacks that are invoked while a history is read. */
-export type ReadListeners = Pick<
-  ReadOptions,
-  | 'onNote'
-  | 'onDoubt'
-  | 'onMissingClient'
-  | 'onUnrecognized'
-  | 'onAmbiguity'
-  | 'onLayout'
-  | 'onRecord'
->;
+export type ReadListeners = Pick<ReadOptions, Extract<keyof ReadOptions, `on${string}`>>;
 
 /** A history whose format is known. */
 export interface OpenedHistory {
@@ -90,7 +81,7 @@ export async function openHistory(
   const text = openText(source);
   const format = detectFormat(text, flags);
   await format.load?.();
-  return createHistory(text, format, flags, flags.sort === 'time' ? 'time' : 'file');
+  return createHistory(text, format, flags);
 }
 
 interface TextSource extends Omit<PlainSource, 'path'> {
@@ -114,7 +105,7 @@ function createHistory(
   source: TextSource,
   format: HistoryFormat,
   flags: ReadingFlags,
-  order: ReadingOrder,
+  order: ReadingOrder = flags.sort === 'time' ? 'time' : 'file',
 ): OpenedHistory {
   const { name, bytes } = source;
   const { model, mapping, keyed, sort = 'auto', nilReads } = flags;
@@ -122,7 +113,6 @@ function createHistory(
   const hasCustomModel = model !== undefined && !Object.values(models).includes(model);
   const rename = parseRenames(flags.rename);
   const results = parseResultMeanings(flags.results);
-  const needsReinterpreting = Object.keys(rename).length > 0 || nilReads === 'unknown';
   const isNative = format.name === 'dtest-jsonl';
   let firstValues: FirstValues | null = null;
   let bytesRead = 0;
@@ -165,9 +155,7 @@ function createHistory(
             results,
             getLayout: () => layout,
           });
-      const reinterpreted = needsReinterpreting
-        ? reinterpretEvents(normalized, rename, nilReads === 'unknown' ? 'unknown' : 'nothing')
-        : normalized;
+      const reinterpreted = reinterpretEvents(normalized, rename, nilReads);
       const converted = (flags.conversions ?? []).reduce(mapEvents, reinterpreted);
       if (flags.firstValues === undefined) return converted;
       firstValues ??= resolveFirstValues(source, format, flags, order);
@@ -176,10 +164,7 @@ function createHistory(
     },
     isOrderSure: () => isNative || sort !== 'auto' || order !== 'file' || watch.isSure(),
     arranged: () => createHistory(source, format, flags, 'arranged'),
-    reread(reading) {
-      const changed = addFlags(flags, reading);
-      return createHistory(source, format, changed, changed.sort === 'time' ? 'time' : 'file');
-    },
+    reread: (reading) => createHistory(source, format, addFlags(flags, reading)),
     flags,
   };
 }
