@@ -50,6 +50,11 @@ export class Batches<Item> implements IterableIterator<Item> {
     }
   }
 
+  /** Converts the remaining items lazily, one batch at a time. */
+  mapBatches<Result>(convert: (batch: readonly Item[]) => readonly Result[]): Batches<Result> {
+    return new Batches(mapLazily(this.arrays(), convert));
+  }
+
   next(): IteratorResult<Item> {
     const done = this.index === this.batch.length && !this.refill();
     return { value: done ? undefined : this.batch[this.index++], done } as IteratorResult<Item>;
@@ -75,6 +80,10 @@ export class Batches<Item> implements IterableIterator<Item> {
     }
     return false;
   }
+}
+
+function* mapLazily<From, To>(items: Iterable<From>, convert: (item: From) => To): Generator<To> {
+  for (const item of items) yield convert(item);
 }
 
 /** Yields the items in arrays of this size. The last one is shorter, and may be empty. */

@@ -1,7 +1,7 @@
 import { pushAll } from '../../core/arrays.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
-import { Batches } from '../batches.ts';
+import type { Batches } from '../batches.ts';
 import { operationsWithInput, definiteRefusals, isRefusal } from '../mapping/conventions.ts';
 import { type ResultOptions, UpdateResults } from './update-results.ts';
 
@@ -39,18 +39,10 @@ function findOperationsWithoutInput(beginning: readonly HistoryEvent[]): Readonl
 }
 
 /**
- * Returns the events with three corrections: the results of updates are labeled, an input that only the completion has
+ * Yields the events with three corrections: the results of updates are labeled, an input that only the completion has
  * is copied to its invocation, and an `ok` completion with the result `false` becomes `fail` or `info`.
  */
-export function interpretCompletions(
-  events: Batches<HistoryEvent>,
-  beginning: readonly HistoryEvent[],
-  options: CompletionOptions,
-): Batches<HistoryEvent> {
-  return new Batches(interpretBatches(events, beginning, options));
-}
-
-function* interpretBatches(
+export function* interpretCompletions(
   events: Batches<HistoryEvent>,
   beginning: readonly HistoryEvent[],
   options: CompletionOptions,

@@ -38,7 +38,7 @@ export function createEventReader(pass: FilePass): EventReader {
     const process =
       named === undefined
         ? numberOperation(isInvocation, where)
-        : pass.numberProcess(named, isInvocation, record);
+        : pass.numberProcess(named, isInvocation, where);
     const decoded = decoder.decode(
       record,
       type,

@@ -43,19 +43,19 @@ export class FilePass {
 
   /** Spells the mapped fields that first appear after the beginning as the layout does. */
   respell(records: Batches<HistoryRecord>): Batches<HistoryRecord> {
-    return this.absentPaths.length === 0 ? records : new Batches(this.respellBatches(records));
+    if (this.absentPaths.length === 0) return records;
+    const { notes } = this.decoder.findings;
+    return records.mapBatches((batch) =>
+      batch.map((record) => respellLateFields(record, this.absentPaths, notes)),
+    );
   }
 
-  numberProcess(
-    process: Json,
-    isInvocation: boolean,
-    record: Pick<HistoryRecord, 'where'>,
-  ): number {
+  numberProcess(process: Json, isInvocation: boolean, where: SourceLocation): number {
     if (typeof process !== 'number' || Number.isSafeInteger(process)) {
       return this.processes.of(process, isInvocation);
     }
     if (Number.isInteger(process)) return this.processes.of(String(process), isInvocation);
-    throw new BadInput(record.where, 'a process that is an integer or a name', String(process));
+    throw new BadInput(where, 'a process that is an integer or a name', String(process));
   }
 
   /** Counts a record that is not about an operation. */
@@ -76,12 +76,5 @@ export class FilePass {
     const records = skipped === 1 ? '1 record that is' : `${skipped} records that are`;
     const { file, line } = firstSkipped;
     options.onNote?.(`skipped ${records} not about an operation, the first at ${file}:${line}`);
-  }
-
-  private *respellBatches(records: Batches<HistoryRecord>): Generator<readonly HistoryRecord[]> {
-    const { notes } = this.decoder.findings;
-    for (const batch of records.arrays()) {
-      yield batch.map((record) => respellLateFields(record, this.absentPaths, notes));
-    }
   }
 }

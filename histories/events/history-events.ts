@@ -25,7 +25,7 @@ export function convertRecords(
     const { mappingFunction } = options;
     const mapper = mappingFunction && new RecordMapper(mappingFunction, options);
     const raw = Batches.from(records);
-    const written = mapper === undefined ? raw : new Batches(mapper.mapBatches(raw));
+    const written = mapper === undefined ? raw : raw.mapBatches((batch) => mapper.mapBatch(batch));
     const beginning = written.peek(sampleRecords);
     const pass = new FilePass(beginning, options, mapper?.createLayout());
     const all = pass.respell(written);
@@ -35,7 +35,8 @@ export function convertRecords(
     };
     const pairOrdered = (items: Iterable<LooseItem>, note: string | null = null) => {
       const end = (): readonly string[] => (note === null ? [] : [note]);
-      return pairEvents({ items, read: (item) => item, end, finish, isWatched: false }, options);
+      const source = { items, read: (item: LooseItem) => item, end, finish, isWatched: false };
+      return new Batches(pairEvents(source, options));
     };
     if (pass.layout.shape === 'operations')
       return new Batches(readOperations(all, pass, finish, options));
@@ -59,7 +60,8 @@ export function convertRecords(
       options.onDoubt?.(doubt);
       return ['events are taken in the order of the file'];
     };
-    return pairEvents({ items: all, read, end, finish, isWatched: watch !== undefined }, options);
+    const source = { items: all, read, end, finish, isWatched: watch !== undefined };
+    return new Batches(pairEvents(source, options));
   });
 }
 
@@ -89,10 +91,5 @@ function watchOrder(watch: OrderWatch, conflicts: TimeConflicts, read: EventRead
 }
 
 function readAll(records: Iterable<HistoryRecord>, read: EventReader): readonly LooseItem[] {
-  const items: LooseItem[] = [];
-  for (const record of records) {
-    const item = read(record);
-    if (item !== null) items.push(item);
-  }
-  return items;
+  return Array.from(records, read).filter((item) => item !== null);
 }

@@ -26,6 +26,10 @@ export interface LooseEvent {
   readonly where: SourceLocation;
 }
 
+/** The parts of an event that show how a record was understood. */
+export type EventSummary = Pick<LooseEvent, 'process' | 'phase' | 'op' | 'value' | 'timeNs'> &
+  Partial<Pick<LooseEvent, 'key' | 'error'>>;
+
 /** A nemesis record, which may start or end a fault. */
 export interface NemesisLine {
   readonly process: 'nemesis';

@@ -32,26 +32,17 @@ export function normalizeEvents(
       if (conflict !== null) options.onUnrecognized?.(conflict);
     }
     const change = split ?? createTransactionRenamer(beginning);
-    if (change === null) return interpretCompletions(all, beginning, options);
+    if (change === null) return new Batches(interpretCompletions(all, beginning, options));
     if (split === null)
       onNote?.(
         'all operations are treated as transactions, because their values are micro-operations',
       );
     // A splitter is stateful, so each pass over the events needs its own.
     const sampleChange = split === null ? change : (createKeySplitter(beginning, keyed) ?? change);
-    return interpretCompletions(
-      new Batches(transformBatches(all, change)),
-      transformEvents(beginning, sampleChange),
-      options,
-    );
+    const changed = all.mapBatches((batch) => transformEvents(batch, change));
+    const sample = transformEvents(beginning, sampleChange);
+    return new Batches(interpretCompletions(changed, sample, options));
   });
-}
-
-function* transformBatches(
-  events: Batches<HistoryEvent>,
-  change: EventTransform,
-): Generator<readonly HistoryEvent[]> {
-  for (const batch of events.arrays()) yield transformEvents(batch, change);
 }
 
 function transformEvents(

@@ -30,14 +30,7 @@ export interface Source<Item> {
  * and turning nemesis records into fault events. Throws `BadInput` if a completion cannot be
  * matched.
  */
-export function pairEvents<Item>(
-  source: Source<Item>,
-  options: ReadOptions,
-): Batches<HistoryEvent> {
-  return new Batches(pairBatches(source, options));
-}
-
-function* pairBatches<Item>(
+export function* pairEvents<Item>(
   source: Source<Item>,
   options: ReadOptions,
 ): Generator<readonly HistoryEvent[]> {

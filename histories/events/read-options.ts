@@ -1,4 +1,4 @@
-import type { LooseEvent } from './loose-event.ts';
+import type { EventSummary } from './loose-event.ts';
 import type { MappingFunction } from '../mapping/mapping-function.ts';
 import type { Unrecognized } from '../mapping/findings.ts';
 import type { Layout } from '../mapping/layout.ts';
@@ -36,5 +36,7 @@ export interface ReadOptions extends DecodeOptions {
   /** Called once with the complete mapping, in formats whose records have named fields. */
   readonly onLayout?: ((layout: Layout) => void) | undefined;
   /** Called with each client record and the events that it became. */
-  readonly onRecord?: ((record: HistoryRecord, events: readonly LooseEvent[]) => void) | undefined;
+  readonly onRecord?:
+    | ((record: HistoryRecord, events: readonly EventSummary[]) => void)
+    | undefined;
 }

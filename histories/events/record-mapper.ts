@@ -1,6 +1,5 @@
 import type { JsonObject } from '../../core/json.ts';
 import { BadInput } from '../bad-input.ts';
-import type { Batches } from '../batches.ts';
 import type { ReadOptions } from './read-options.ts';
 import type { MappingFunction } from '../mapping/mapping-function.ts';
 import { outcomes } from '../mapping/conventions.ts';
@@ -35,10 +34,6 @@ export class RecordMapper {
   constructor(map: MappingFunction, options: ReadOptions) {
     this.map = map;
     this.options = options;
-  }
-
-  *mapBatches(records: Batches<HistoryRecord>): Generator<readonly HistoryRecord[]> {
-    for (const batch of records.arrays()) yield this.mapBatch(batch);
   }
 
   /** The layout of the mapped records. Call it after the first of them have been read. */
@@ -83,7 +78,7 @@ export class RecordMapper {
     }
   }
 
-  private mapBatch(batch: readonly HistoryRecord[]): readonly HistoryRecord[] {
+  mapBatch(batch: readonly HistoryRecord[]): readonly HistoryRecord[] {
     const mapped: HistoryRecord[] = [];
     for (const record of batch) {
       const result = this.call(record);

@@ -1,7 +1,6 @@
 import { type Batches, batchSize } from '../batches.ts';
 import { freeArray } from './free-array.ts';
 import { type Lane, createLanes } from './lanes.ts';
-import type { LooseEvent } from './loose-event.ts';
 import { quote } from '../mapping/findings.ts';
 import { nameField } from '../mapping/layout.ts';
 import { OperationTable, type WholeOperation } from './operation-table.ts';
@@ -42,7 +41,7 @@ export function* readWholeOperations(
     laneNumbers[operation] = lane.index + 1;
     if (lane.index < lanes.length) return;
     const where = { file, line: operations.getLine(operation) };
-    lanes.push({ lane, process: pass.numberProcess(lane.process, true, { where }) });
+    lanes.push({ lane, process: pass.numberProcess(lane.process, true, where) });
   };
   const createBatch = (from: number): readonly OpEvent[] => {
     const events: OpEvent[] = [];
@@ -83,34 +82,6 @@ const exactTies =
 const looseTies =
   'the clock is too coarse to do that for all clients at once; some such operations count as concurrent, as in Porcupine';
 
-interface EventOptions extends Pick<LooseEvent, 'process' | 'where'> {
-  readonly isStart: boolean;
-}
-
-/** Describes an event for `onRecord`. */
-function createEvent(
-  operation: WholeOperation,
-  { process, isStart, where }: EventOptions,
-): LooseEvent {
-  const { op, key, input, output, phase, error, startNs, endNs, node } = operation;
-  return {
-    process,
-    isNamed: false,
-    phase: isStart ? 'invoke' : phase,
-    op,
-    key,
-    value: isStart ? input : output,
-    timeNs: isStart ? startNs : endNs,
-    dueNs: undefined,
-    reason: undefined,
-    error: isStart ? undefined : error,
-    node,
-    isFinal: false,
-    index: undefined,
-    where,
-  };
-}
-
 function readOperation(record: HistoryRecord, pass: FilePass): WholeOperation | null {
   const { fields, where } = record;
   const { decoder } = pass;
@@ -140,12 +111,12 @@ function readOperation(record: HistoryRecord, pass: FilePass): WholeOperation | 
     line: where.line,
   };
   if (pass.onRecord !== undefined) {
-    const process = pass.numberProcess(decoded.process ?? 0, true, record);
-    const ends = endNs === undefined ? [true] : [true, false];
-    const events = ends.map((isStart) =>
-      createEvent({ ...operation, op: decoded.op ?? 'txn' }, { process, isStart, where }),
-    );
-    pass.onRecord(record, events);
+    const process = pass.numberProcess(decoded.process ?? 0, true, where);
+    const { key, input, output, phase, error } = operation;
+    const common = { process, op: decoded.op ?? 'txn', key };
+    const start = { ...common, phase: 'invoke', value: input, timeNs: startNs } as const;
+    const end = { ...common, phase, value: output, timeNs: endNs, error };
+    pass.onRecord(record, endNs === undefined ? [start] : [start, end]);
   }
   return operation;
 }

@@ -1,4 +1,4 @@
-import type { LooseEvent } from '../events/loose-event.ts';
+import type { LooseEvent, EventSummary } from '../events/loose-event.ts';
 import { type Field, type Layout, readPath } from '../mapping/layout.ts';
 import { type Role, roles } from '../mapping/mapping.ts';
 import { OutOfOrder } from '../events/order/order-watch.ts';
@@ -55,16 +55,13 @@ function explainHistory(history: OpenedHistory): ExplainedInput {
   const diagnostics = collectDiagnostics();
   const records: ExplainedInput['records'][number][] = [];
   const events: ExplainedEvent[] = [];
-  const onRecord = ({ fields, where }: HistoryRecord, made: readonly LooseEvent[]): void => {
+  const onRecord = ({ fields, where }: HistoryRecord, made: readonly EventSummary[]): void => {
     if (records.length === maxRecords) return;
     records.push({ line: where.line, record: fields, events: made.map(pickEvent) });
   };
   let error: string | null = null;
   try {
-    for (const event of history.events({
-      ...diagnostics,
-      onRecord,
-    })) {
+    for (const event of history.events({ ...diagnostics, onRecord })) {
       if (events.length === maxRecords || isFaultEvent(event)) continue;
       // In a history without times, the index stands in for the time.
       events.push({
@@ -112,6 +109,6 @@ function pickEvent({
   value,
   timeNs,
   error,
-}: LooseEvent | OpEvent): ExplainedEvent {
+}: EventSummary): ExplainedEvent {
   return { process, phase, op, key, value, timeNs, error };
 }

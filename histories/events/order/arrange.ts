@@ -35,8 +35,7 @@ export function arrange(items: readonly LooseItem[]): ArrangeResult {
     };
   }
   if (events.some(({ timeNs }) => timeNs === undefined)) assertSingleHistory(events);
-  const boundary = findLogBoundary(events);
-  if (boundary !== null) throw createConcatenationError(boundary);
+  assertUniqueProcesses(events);
   if (!areLogsConcatenated(events)) return { by: 'file', items, note: describeTimeJumps(events) };
   const note =
     'the events were sorted by time, because the file concatenates the logs of several clients';
@@ -71,38 +70,29 @@ function assertSingleHistory(events: readonly LooseEvent[]): void {
   );
 }
 
-interface LogBoundary {
-  readonly event: LooseEvent;
-  readonly backNs: number;
-}
-
 /**
- * Finds a process whose time jumps far back, which happens when two logs use the same process
+ * Rejects a process whose time jumps far back, which happens when two logs use the same process
  * number.
  */
-function findLogBoundary(events: readonly LooseEvent[]): LogBoundary | null {
+function assertUniqueProcesses(events: readonly LooseEvent[]): void {
   const last = new Map<number, number>();
   let [firstNs, latestNs] = [Infinity, -Infinity];
   for (const event of events) {
     const { process, timeNs } = event;
     if (timeNs === undefined) continue;
     const backNs = (last.get(process) ?? -Infinity) - timeNs;
-    if (backNs > 0 && latestNs - timeNs > minBoundaryFraction * (latestNs - firstNs))
-      return { event, backNs };
+    if (backNs > 0 && latestNs - timeNs > minBoundaryFraction * (latestNs - firstNs)) {
+      throw new BadInput(
+        event.where,
+        `process ${process} to continue after its previous event, not ${seconds(backNs)} before it: if this file ` +
+          'concatenates several logs, give each client a unique process; otherwise add --sort no',
+        'an earlier time',
+      );
+    }
     last.set(process, timeNs);
     firstNs = Math.min(firstNs, timeNs);
     latestNs = Math.max(latestNs, timeNs);
   }
-  return null;
-}
-
-function createConcatenationError({ event, backNs }: LogBoundary): BadInput {
-  return new BadInput(
-    event.where,
-    `process ${event.process} to continue after its previous event, not ${seconds(backNs)} before it: if this file ` +
-      'concatenates several logs, give each client a unique process; otherwise add --sort no',
-    'an earlier time',
-  );
 }
 
 /**
