@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from '../../core/json.ts';
+import { type Json, type JsonObject, isObject } from '../../core/json.ts';
 
 /**
  * The state of etcd, following the model of its robustness tests (Apache 2.0, © The etcd Authors).
@@ -22,13 +22,10 @@ interface EtcdValue {
 
 export const emptyStore: EtcdState = { revision: 1, compacted: -1, keys: {}, leases: [] };
 
-/**
- * The next state and the expected response, limited to the fields that the tests compare. Null
- * matches any response.
- */
+/** The next state and the expected response, limited to the fields that the tests compare. */
 export interface EtcdStep {
   readonly state: EtcdState;
-  readonly response: JsonObject | null;
+  readonly response: JsonObject;
 }
 
 /** The revision in responses that carry no ordering information. */
@@ -60,8 +57,7 @@ export function applyEtcdRequest(state: EtcdState, request: JsonObject): EtcdSte
 }
 
 /** Returns the value if it is a JSON object, and otherwise an empty object. */
-export const asObject = (value: Json | undefined): JsonObject =>
-  typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as JsonObject) : {};
+export const asObject = (value: Json | undefined): JsonObject => (isObject(value) ? value : {});
 
 /** Reads a field as an array of objects. A missing field is an empty array. */
 export const getObjects = (fields: JsonObject, name: string): readonly JsonObject[] =>

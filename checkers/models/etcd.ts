@@ -44,7 +44,7 @@ export function etcdModel(init: Json | undefined, name: string): Model<EtcdState
 function step(state: EtcdState, { input, output, phase }: ModelOperation): readonly EtcdState[] {
   const { state: next, response } = applyEtcdRequest(state, asObject(input));
   if (phase !== 'ok') return next === state ? [state] : [state, next];
-  return response === null || matches(response, asObject(output)) ? [next] : [];
+  return matches(response, asObject(output)) ? [next] : [];
 }
 
 /**

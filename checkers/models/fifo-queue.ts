@@ -4,12 +4,10 @@ import type { Model, ModelOperation } from './model.ts';
 import {
   describeSequence,
   encodeElement,
-  elementTokens,
   validateElement,
   encodeSequence,
-  findUnobservedInsertions,
+  createCollectionHooks,
 } from './sequence.ts';
-import { describeRemoval, partitionByKey, toCanonicalJson, formatValue } from './value.ts';
 
 /**
  * A first-in, first-out queue for each key: `enqueue`, and `dequeue`, which returns null if the
@@ -20,7 +18,7 @@ export function fifoQueueModel(init: Json | undefined, name: string): Model<stri
   return {
     name,
     summary: 'each key is a queue whose elements leave in the order they came',
-    operations: ['enqueue', 'dequeue'],
+    ...createCollectionHooks('enqueue', 'dequeue'),
     usage: {
       exchanges: 'enqueue element; dequeue → element, null when empty',
       initial: 'a list, first out first, empty by default',
@@ -29,17 +27,7 @@ export function fifoQueueModel(init: Json | undefined, name: string): Model<stri
     init: initial,
     step,
     stateKey: (state) => state,
-    partition: partitionByKey,
-    readOnly: ({ op, phase, output }) => op === 'dequeue' && phase === 'ok' && output === null,
-    effect: ({ op, input, output, phase }) =>
-      op === 'enqueue' ? encodeElement(input) : `${phase}${toCanonicalJson(output)}`,
-    unobservable: (operations) => findUnobservedInsertions(operations, 'enqueue'),
-    tokens: (operation) => elementTokens(operation, 'enqueue'),
     ...(initial === '' ? { view: collectionView('queue', 'enqueue') } : {}),
-    describeOperation: (operation) =>
-      operation.op === 'enqueue'
-        ? `enqueue ${formatValue(operation.input)}`
-        : describeRemoval(operation),
     describeState: describeSequence,
   };
 }

@@ -1,8 +1,8 @@
 import type { Json } from '../../core/json.ts';
 import { collectionView } from './collection-view.ts';
 import type { Model, ModelOperation } from './model.ts';
-import { elementTokens, findUnobservedInsertions } from './sequence.ts';
-import { describeRemoval, requireNumber, partitionByKey, formatValue } from './value.ts';
+import { createCollectionHooks } from './sequence.ts';
+import { requireNumber, formatValue } from './value.ts';
 
 /**
  * A queue of numbers for each key: `enqueue`, and `dequeue`, which returns the smallest, or null if
@@ -13,7 +13,7 @@ export function priorityQueueModel(init: Json | undefined, name: string): Model<
   return {
     name,
     summary: 'each key is a queue of numbers whose smallest leaves first',
-    operations: ['enqueue', 'dequeue'],
+    ...createCollectionHooks('enqueue', 'dequeue'),
     usage: {
       exchanges: 'enqueue number; dequeue → the smallest, null when empty',
       initial: 'a list, empty by default',
@@ -22,17 +22,7 @@ export function priorityQueueModel(init: Json | undefined, name: string): Model<
     init: initial,
     step,
     stateKey: (state) => state.join(' '),
-    partition: partitionByKey,
-    readOnly: ({ op, phase, output }) => op === 'dequeue' && phase === 'ok' && output === null,
-    effect: ({ op, input, output, phase }) =>
-      op === 'enqueue' ? `in ${JSON.stringify(input)}` : `${phase} ${JSON.stringify(output)}`,
-    unobservable: (operations) => findUnobservedInsertions(operations, 'enqueue'),
-    tokens: (operation) => elementTokens(operation, 'enqueue'),
     ...(initial.length === 0 ? { view: collectionView('priority-queue', 'enqueue') } : {}),
-    describeOperation: (operation) =>
-      operation.op === 'enqueue'
-        ? `enqueue ${formatValue(operation.input)}`
-        : describeRemoval(operation),
     describeState: formatValue,
   };
 }

@@ -1,6 +1,6 @@
 import type { Json } from '../../core/json.ts';
-import type { ModelOperation } from './model.ts';
-import { toCanonicalJson } from './value.ts';
+import type { ModelOperation, Model } from './model.ts';
+import { toCanonicalJson, formatValue, partitionByKey } from './value.ts';
 
 /**
  * Encodes an element of a queue or stack as a newline followed by its canonical JSON, which
@@ -52,12 +52,30 @@ export function describeSequence(sequence: string): string {
   return `[${ends.slice(0, 5).join(',')}, … ${elements.length - 10} more …, ${ends.slice(5).join(',')}]`;
 }
 
+/** The hooks that all queues and stacks share, given the names of their two operations. */
+export function createCollectionHooks(insertion: string, removal: string) {
+  return {
+    operations: [insertion, removal],
+    partition: partitionByKey,
+    readOnly: ({ op, phase, output }) => op === removal && phase === 'ok' && output === null,
+    effect: ({ op, input, output, phase }) =>
+      op === insertion ? encodeElement(input) : `${phase}${toCanonicalJson(output)}`,
+    unobservable: (operations) => findUnobservedInsertions(operations, insertion),
+    tokens: (operation) => elementTokens(operation, insertion),
+    describeOperation: ({ op, input, output, phase }) => {
+      if (op === insertion) return `${op} ${formatValue(input)}`;
+      if (phase === 'info') return `${op} → unknown`;
+      return `${op} → ${output === null ? 'empty' : formatValue(output)}`;
+    },
+  } satisfies Partial<Model>;
+}
+
 /**
  * Finds indeterminate insertions that can be omitted: those of an element that no completed removal
  * returned. In any linearization, the element can be omitted together with an indeterminate removal
  * that may have taken it. The other elements keep their order, and an empty result stays correct.
  */
-export function findUnobservedInsertions(
+function findUnobservedInsertions(
   operations: readonly ModelOperation[],
   insertion: string,
 ): readonly boolean[] {
@@ -76,10 +94,7 @@ export function findUnobservedInsertions(
  * drops all operations on an element together. Returns null for an indeterminate removal, which
  * must stay, and for an empty result, which stays correct with fewer elements.
  */
-export function elementTokens(
-  operation: ModelOperation,
-  insertion: string,
-): readonly string[] | null {
+function elementTokens(operation: ModelOperation, insertion: string): readonly string[] | null {
   if (operation.op === insertion) return [toCanonicalJson(operation.input)];
   if (operation.phase !== 'ok') return null;
   return operation.output === null ? null : [toCanonicalJson(operation.output)];

@@ -1,3 +1,4 @@
+import { findPartitionPoint } from '../../core/binary-search.ts';
 import type { Json } from '../../core/json.ts';
 import { toCanonicalJson } from './value.ts';
 
@@ -13,7 +14,7 @@ export function toSortedElements(list: Json | undefined, what: string): SortedEl
   if (!Array.isArray(list)) {
     throw new Error(`expected ${what} to be a list of elements, got ${JSON.stringify(list)}`);
   }
-  return (list as readonly Json[]).map(toCanonicalJson).sort(byText);
+  return (list as readonly Json[]).map(toCanonicalJson).sort();
 }
 
 /** Returns a string that is equal for equal sets. */
@@ -46,16 +47,5 @@ export function describeSorted(sorted: SortedElements): string {
 
 /** Returns the index of the first element that is not smaller. */
 function lowerBound(sorted: SortedElements, element: string): number {
-  let low = 0;
-  for (let high = sorted.length; low < high;) {
-    const middle = (low + high) >> 1;
-    if ((sorted[middle] ?? '') < element) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
-function byText(one: string, other: string): number {
-  if (one === other) return 0;
-  return one < other ? -1 : 1;
+  return findPartitionPoint(sorted.length, (at) => (sorted[at] ?? '') < element);
 }

@@ -4,12 +4,10 @@ import type { Model, ModelOperation } from './model.ts';
 import {
   describeSequence,
   encodeElement,
-  elementTokens,
   validateElement,
   encodeSequence,
-  findUnobservedInsertions,
+  createCollectionHooks,
 } from './sequence.ts';
-import { describeRemoval, partitionByKey, toCanonicalJson, formatValue } from './value.ts';
 
 /** A stack for each key: `push`, and `pop`, which returns null if the stack is empty. */
 export function stackModel(init: Json | undefined, name: string): Model<string> {
@@ -17,7 +15,7 @@ export function stackModel(init: Json | undefined, name: string): Model<string> 
   return {
     name,
     summary: 'each key is a stack whose last element leaves first',
-    operations: ['push', 'pop'],
+    ...createCollectionHooks('push', 'pop'),
     usage: {
       exchanges: 'push element; pop → element, null when empty',
       initial: 'a list, bottom first, empty by default',
@@ -26,15 +24,7 @@ export function stackModel(init: Json | undefined, name: string): Model<string> 
     init: initial,
     step,
     stateKey: (state) => state,
-    partition: partitionByKey,
-    readOnly: ({ op, phase, output }) => op === 'pop' && phase === 'ok' && output === null,
-    effect: ({ op, input, output, phase }) =>
-      op === 'push' ? encodeElement(input) : `${phase}${toCanonicalJson(output)}`,
-    unobservable: (operations) => findUnobservedInsertions(operations, 'push'),
-    tokens: (operation) => elementTokens(operation, 'push'),
     ...(initial === '' ? { view: collectionView('stack', 'push') } : {}),
-    describeOperation: (operation) =>
-      operation.op === 'push' ? `push ${formatValue(operation.input)}` : describeRemoval(operation),
     describeState: describeSequence,
   };
 }

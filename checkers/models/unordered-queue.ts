@@ -1,6 +1,6 @@
 import type { Json } from '../../core/json.ts';
 import type { Model, ModelOperation } from './model.ts';
-import { elementTokens, validateElement, findUnobservedInsertions } from './sequence.ts';
+import { validateElement, createCollectionHooks } from './sequence.ts';
 import {
   type SortedElements,
   describeSorted,
@@ -10,7 +10,7 @@ import {
   withElement,
   toSortedElements,
 } from './sorted.ts';
-import { describeRemoval, partitionByKey, toCanonicalJson, formatValue } from './value.ts';
+import { toCanonicalJson } from './value.ts';
 
 /**
  * A queue for each key without an order: `enqueue`, and `dequeue`, which returns any element, or
@@ -20,7 +20,7 @@ export function unorderedQueueModel(init: Json | undefined, name: string): Model
   return {
     name,
     summary: 'each key is a queue whose elements leave in any order',
-    operations: ['enqueue', 'dequeue'],
+    ...createCollectionHooks('enqueue', 'dequeue'),
     usage: {
       exchanges: 'enqueue element; dequeue → any element, null when empty',
       initial: 'a list, empty by default',
@@ -28,16 +28,6 @@ export function unorderedQueueModel(init: Json | undefined, name: string): Model
     init: toSortedElements(init, 'the initial value'),
     step,
     stateKey: keyOf,
-    partition: partitionByKey,
-    readOnly: ({ op, phase, output }) => op === 'dequeue' && phase === 'ok' && output === null,
-    effect: ({ op, input, output, phase }) =>
-      op === 'enqueue' ? `in ${toCanonicalJson(input)}` : `${phase} ${toCanonicalJson(output)}`,
-    unobservable: (operations) => findUnobservedInsertions(operations, 'enqueue'),
-    tokens: (operation) => elementTokens(operation, 'enqueue'),
-    describeOperation: (operation) =>
-      operation.op === 'enqueue'
-        ? `enqueue ${formatValue(operation.input)}`
-        : describeRemoval(operation),
     describeState: describeSorted,
   };
 }

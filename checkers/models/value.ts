@@ -75,10 +75,3 @@ export function formatValue(value: Json): string {
   const text = JSON.stringify(value);
   return text.length <= 80 ? text : `${text.slice(0, 50)}… (${text.length} characters)`;
 }
-
-/** Formats a removal: `dequeue → 7`, `dequeue → unknown`. */
-export function describeRemoval(operation: ModelOperation): string {
-  return operation.phase === 'info'
-    ? `${operation.op} → unknown`
-    : `${operation.op} → ${operation.output === null ? 'empty' : formatValue(operation.output)}`;
-}
