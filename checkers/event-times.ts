@@ -1,3 +1,4 @@
+import { findMax, findMin } from '../core/arrays.ts';
 import type { OpEvent } from '../core/event.ts';
 import type { Operation } from '../core/history.ts';
 
@@ -25,4 +26,12 @@ export function hasUsableTimes(operations: readonly Operation[]): boolean {
 /** Returns an event's time, or its index if the timestamps are not usable. */
 export function getEventTime({ index, timeNs }: OpEvent, isTimed: boolean): number {
   return isTimed ? timeNs : index;
+}
+
+/** The time from the first invocation to the last completion of some operations. */
+export function findTimeWindow(records: readonly Operation[], isTimed: boolean) {
+  return {
+    fromNs: findMin(records.map(({ invoke }) => getEventTime(invoke, isTimed))),
+    toNs: findMax(records.map(({ invoke, complete }) => getEventTime(complete ?? invoke, isTimed))),
+  };
 }

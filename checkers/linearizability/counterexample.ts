@@ -1,14 +1,12 @@
-import { findMax, findMin } from '../../core/arrays.ts';
 import type { EvidenceOperation, LinearizabilityFailure } from '../../core/evidence.ts';
 import type { Operation } from '../../core/history.ts';
-import { hasUsableTimes, getEventTime } from '../event-times.ts';
+import { hasUsableTimes, findTimeWindow } from '../event-times.ts';
 import { toEvidenceOperation } from '../evidence-operation.ts';
 import type { Model } from '../models/model.ts';
 import { prefixWithKey, maxShownOperations } from './evidence.ts';
 import { type Explanation, explain } from './explain/explain.ts';
 import type { KeyHistory } from './explain/key-history.ts';
 import { type LongestPrefix, cutAt, findLongestPrefix, minimize } from './minimize.ts';
-import { getTimedOperation } from './operations.ts';
 import { type Partition, filterPartition } from './partition.ts';
 import { createStateSpace } from './porcupine/state-space.ts';
 
@@ -54,6 +52,8 @@ export function buildCounterexample(
     { part, shown, culprit, isTimed },
     explanation,
   );
+  const blockedAt = order.stuck.length === 0 ? [culprit] : order.stuck;
+  const blocked = blockedAt.flatMap((at) => part.records()[at] ?? []);
   return {
     key: part.key,
     model: model.name,
@@ -61,7 +61,7 @@ export function buildCounterexample(
     violation: explanation.violation,
     summary: prefixWithKey(part.key, explanation.sentence),
     ...(explanation.proof !== '' && { proof: explanation.proof }),
-    window: findFailureWindow(part, order.stuck.length === 0 ? [culprit] : order.stuck, isTimed),
+    window: findTimeWindow(blocked, isTimed),
     operations,
     linearization: placed
       .map((at, step) => ({ operation: placeOf(at), state: order.states[step] ?? '' }))
@@ -170,8 +170,7 @@ function describeStates(model: Model, part: Partition, placed: readonly number[]
   const space = createStateSpace(model);
   let state = space.initial;
   return placed.map((at) => {
-    const operation = getTimedOperation(part.operations, at)?.operation;
-    if (operation !== undefined) state = space.next(state, operation);
+    state = space.next(state, part.operations.operation(at));
     return space.describe(state);
   });
 }
@@ -190,16 +189,4 @@ function selectShown(part: Partition, required: readonly number[]): number[] {
   return [...required, ...others.slice(0, maxShownOperations - required.length)].sort(
     (one, other) => one - other,
   );
-}
-
-function findFailureWindow(
-  part: Partition,
-  stuck: readonly number[],
-  isTimed: boolean,
-): { fromNs: number; toNs: number } {
-  const records = stuck.map((at) => part.records()[at]).filter((each) => each !== undefined);
-  return {
-    fromNs: findMin(records.map(({ invoke }) => getEventTime(invoke, isTimed))),
-    toNs: findMax(records.map(({ invoke, complete }) => getEventTime(complete ?? invoke, isTimed))),
-  };
 }

@@ -50,15 +50,14 @@ export async function decidePartitions(
 ): Promise<Decisions> {
   const { algorithm, signal, threads, maxMemoryMb } = options;
   const decisions: (Decision | null)[] = parts.map(() => null);
-  const undecided = (): number[] =>
-    [...decisions.keys()].filter((at) => (decisions[at]?.valid ?? 'unknown') === 'unknown');
   /**
    * One violation makes the whole history invalid, so long searches of other partitions are
    * skipped.
    */
   const hasViolation = (): boolean => decisions.some((each) => each?.valid === 'invalid');
   /** The partitions that more steps may decide. */
-  const open = (): number[] => undecided().filter((at) => decisions[at]?.isFull !== true);
+  const open = (): number[] =>
+    findUndecided(decisions).filter((at) => decisions[at]?.isFull !== true);
   let stepsLeft = options.maxSteps;
   let done = 0;
   let pool: DeciderPool = createLocalDecider(model);
@@ -84,7 +83,7 @@ export async function decidePartitions(
   } finally {
     await pool.close();
   }
-  return { decisions, stopped: signal.aborted && undecided().length > 0 };
+  return { decisions, stopped: signal.aborted && findUndecided(decisions).length > 0 };
 
   function jobFor(wanted: Job['algorithm'], maxSteps: number): (at: number) => Job {
     return (at) => {
@@ -100,6 +99,11 @@ export async function decidePartitions(
     stepsLeft -= decision.steps;
     if (decision.valid !== 'unknown') options.onProgress?.(++done / parts.length);
   }
+}
+
+/** Returns the indexes of the partitions without a verdict. */
+export function findUndecided(decisions: Decisions['decisions']): number[] {
+  return [...decisions.keys()].filter((at) => (decisions[at]?.valid ?? 'unknown') === 'unknown');
 }
 
 /**

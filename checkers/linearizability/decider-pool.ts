@@ -92,11 +92,3 @@ export function createJobDecider(
     ? createMonitor(model, operations)
     : createDecider(model, operations, algorithm, maxMemoryMb);
 }
-
-/**
- * Runs a linearizability check synchronously until it finishes or has used `maxSteps`, and returns
- * its result.
- */
-export function decideSync(decider: Decider, maxSteps: number): Decision {
-  return toDecision(decider, decider.run(maxSteps));
-}

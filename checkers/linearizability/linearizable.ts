@@ -7,7 +7,7 @@ import { attempt } from '../attempt.ts';
 import type { Model } from '../models/model.ts';
 import { describeAbort, createCheckSignal } from '../work.ts';
 import type { Algorithm } from './algorithm.ts';
-import { decidePartitions } from './decide-partitions.ts';
+import { decidePartitions, findUndecided, type Decisions } from './decide-partitions.ts';
 import type { Decision } from './decider.ts';
 import { type LinearizabilityEvidence, namePartitions, validSummary } from './evidence.ts';
 import { explainFailedPartitions } from './failures.ts';
@@ -89,10 +89,9 @@ async function checkLinearizability(
       ? await findLinearizations(model, parts, { extent, maxSteps, signal })
       : null;
   // The evidence may cost more than the verdict, so it is computed lazily.
-  const details = once(() => ({
-    ...buildEvidence(outcome),
-    ...(linearization && { linearization }),
-  }));
+  let evidence: LinearizabilityEvidence | undefined;
+  const details = (): LinearizabilityEvidence =>
+    (evidence ??= { ...buildEvidence(outcome), ...(linearization && { linearization }) });
   const summary = {
     valid: () => validSummary(model, details()),
     invalid: () =>
@@ -111,17 +110,10 @@ async function checkLinearizability(
   };
 }
 
-function once<Value>(make: () => Value): () => Value {
-  let made: { readonly value: Value } | undefined;
-  return () => (made ??= { value: make() }).value;
-}
-
-interface CheckOutcome {
+interface CheckOutcome extends Decisions {
   readonly model: Model;
   readonly history: History;
   readonly parts: readonly Partition[];
-  readonly decisions: readonly (Decision | null)[];
-  readonly stopped: boolean;
   readonly context: CheckContext & { readonly maxSteps: number; readonly maxMemoryMb: number };
 }
 
@@ -161,11 +153,6 @@ function countByAlgorithm(
     if (decision !== null) counts[decision.algorithm] = (counts[decision.algorithm] ?? 0) + 1;
   }
   return counts;
-}
-
-/** Returns the indexes of the partitions without a verdict. */
-function findUndecided(decisions: readonly (Decision | null)[]): number[] {
-  return [...decisions.keys()].filter((at) => (decisions[at]?.valid ?? 'unknown') === 'unknown');
 }
 
 /**

@@ -71,14 +71,8 @@ function removableTokens(model: Model, part: Partition): RemovableUnits {
       }
     }
   }
-  const byRoot = new Map<string, number[]>();
-  for (const [at, [first]] of tokens.entries()) {
-    if (first === undefined) continue;
-    const group = byRoot.get(rootOf(first));
-    if (group === undefined) byRoot.set(rootOf(first), [at]);
-    else group.push(at);
-  }
-  const groups = [...byRoot.values()];
+  const linked = [...tokens.keys()].filter((at) => tokens[at]?.[0] !== undefined);
+  const groups = [...Map.groupBy(linked, (at) => rootOf(tokens[at]?.[0] as string)).values()];
   return {
     units: groups.length,
     operationsOf: (units) => units.flatMap((unit) => groups[unit] ?? []),

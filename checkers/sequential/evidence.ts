@@ -1,7 +1,7 @@
-import { findMax, findMin } from '../../core/arrays.ts';
+import { findMax } from '../../core/arrays.ts';
 import type { LinearizabilityFailure } from '../../core/evidence.ts';
 import type { Operation } from '../../core/history.ts';
-import { hasUsableTimes, getEventTime } from '../event-times.ts';
+import { hasUsableTimes, findTimeWindow } from '../event-times.ts';
 import { toEvidenceOperation } from '../evidence-operation.ts';
 import { createEventTimeFormatter } from '../findings.ts';
 import type { Partition } from '../linearizability/partition.ts';
@@ -39,10 +39,7 @@ export function buildSequentialCounterexample(
     model: model.name,
     violation: 'has no place in any order that keeps the order of every process',
     ...summarize(program, search, createEventTimeFormatter(all)),
-    window: {
-      fromNs: findMin(times.map(({ invoke }) => getEventTime(invoke, isTimed))),
-      toNs: findMax(times.map(({ invoke, complete }) => getEventTime(complete ?? invoke, isTimed))),
-    },
+    window: findTimeWindow(times, isTimed),
     operations: shown.map((place) => {
       const { operation, record } = operationOf(program, place);
       return toEvidenceOperation(model, operation, record, isTimed);
