@@ -12,13 +12,18 @@ import { type Transactions, never, outcome } from './transaction.ts';
  * explainer).
  */
 export interface Explainer {
+  /** Formats a transaction's operations: `append x 3, read y [1, 2]`. */
   readonly label: (transaction: number) => string;
-  readonly why: (link: {
-    readonly from: number;
-    readonly to: number;
-    readonly names: readonly [string, string];
-    readonly kind: 'ww' | 'wr' | 'rw';
-  }) => string;
+  /** Explains a data dependency: `T1 appended 3 to x, and T2 read it`. */
+  readonly why: (link: Link) => string;
+}
+
+/** A dependency of one transaction on another, with their names. */
+export interface Link {
+  readonly from: number;
+  readonly to: number;
+  readonly names: readonly [string, string];
+  readonly kind: 'ww' | 'wr' | 'rw';
 }
 
 /** A summary lists at most this many reasons. `dependencies` has all of them. */

@@ -1,26 +1,15 @@
 import type { Json } from '../../core/json.ts';
 import { formatValue } from '../models/value.ts';
+import type { Explainer, Link } from './evidence.ts';
 import { type ListHistory, findLastObserved } from './list-graph.ts';
 import { type Transactions, micro } from './transaction.ts';
 import { noTransaction } from './version-order.ts';
 
 /** Formats the elements, reads, transactions and dependencies of a list-append history. */
-export interface ListExplainer {
+export interface ListExplainer extends Explainer {
   readonly element: (element: number) => string;
   /** Formats a read's result: `[1, 2]`. A long list is shortened in the middle. */
   readonly list: (each: number) => string;
-  /** Formats a transaction's operations: `append x 3, read y [1, 2]`. */
-  readonly label: (transaction: number) => string;
-  /** Explains a data dependency: `T1 appended 3 to x, and T2 read it`. */
-  readonly why: (link: Link) => string;
-}
-
-/** A dependency of one transaction on another, with their names. */
-export interface Link {
-  readonly from: number;
-  readonly to: number;
-  readonly names: readonly [string, string];
-  readonly kind: 'ww' | 'wr' | 'rw';
 }
 
 /**

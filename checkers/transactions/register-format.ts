@@ -1,5 +1,5 @@
 import { formatValue } from '../models/value.ts';
-import { describeTransaction } from './evidence.ts';
+import { describeTransaction, type Link } from './evidence.ts';
 import { keyName, listMicroOperations, formatKey } from './list-explainer.ts';
 import type { FaultyRead } from './register-reads.ts';
 import { type Registers, initial } from './registers.ts';
@@ -26,15 +26,8 @@ export function formatRegisterKey({ transactions }: Registers, key: number): str
   return formatKey(transactions.keys[key] ?? null);
 }
 
-/** A dependency of one transaction on another, with their names. */
-export interface RegisterLink {
-  readonly from: number;
-  readonly to: number;
-  readonly names: readonly [string, string];
-}
-
 /** Explains a wr dependency: `T1 wrote 3 to x, and T2 read it`. */
-export function explainWr(registers: Registers, { from, to, names: [one, other] }: RegisterLink) {
+export function explainWr(registers: Registers, { from, to, names: [one, other] }: Link) {
   const { transactions, writer, valueOf } = registers;
   for (const each of listMicroOperations(transactions, to)) {
     const version = transactions.microValue[each] ?? initial;

@@ -1,12 +1,7 @@
 import { formatValue } from '../models/value.ts';
-import { type Explainer, describeTransaction, missingReason } from './evidence.ts';
+import { type Explainer, describeTransaction, missingReason, type Link } from './evidence.ts';
 import { type Grouping, range, groupRows } from './grouping.ts';
-import {
-  type RegisterLink,
-  formatRegisterKey,
-  registerLabel,
-  explainWr,
-} from './register-format.ts';
+import { formatRegisterKey, registerLabel, explainWr } from './register-format.ts';
 import { initial } from './registers.ts';
 import type { VersionEdges } from './version-edges.ts';
 import type { Accesses } from './weak-order.ts';
@@ -52,10 +47,7 @@ function edgeTo(
   return null;
 }
 
-function explainWw(
-  context: ExplainContext,
-  { from, to, names: [one, other] }: RegisterLink,
-): string {
+function explainWw(context: ExplainContext, { from, to, names: [one, other] }: Link): string {
   const { registers, writes } = context.accesses;
   const { start, rows } = writes.byWriter;
   for (let each = start[from] ?? 0; each < (start[from + 1] ?? 0); each++) {
@@ -70,10 +62,7 @@ function explainWw(
   throw missingReason();
 }
 
-function explainRw(
-  context: ExplainContext,
-  { from, to, names: [one, other] }: RegisterLink,
-): string {
+function explainRw(context: ExplainContext, { from, to, names: [one, other] }: Link): string {
   const { registers, reads, writes } = context.accesses;
   for (let each = reads.start[from] ?? 0; each < (reads.start[from + 1] ?? 0); each++) {
     const key = reads.key[each] ?? 0;

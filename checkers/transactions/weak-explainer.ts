@@ -1,12 +1,7 @@
 import { formatValue } from '../models/value.ts';
 import { type DependencyGraph, kindBit } from './dependency-graph.ts';
-import { type Explainer, describeTransaction, missingReason } from './evidence.ts';
-import {
-  type RegisterLink,
-  formatRegisterKey,
-  registerLabel,
-  explainWr,
-} from './register-format.ts';
+import { type Explainer, describeTransaction, missingReason, type Link } from './evidence.ts';
+import { formatRegisterKey, registerLabel, explainWr } from './register-format.ts';
 import { initial } from './registers.ts';
 import type { WeakLevel } from './weak-levels.ts';
 import type { Accesses } from './weak-order.ts';
@@ -31,7 +26,7 @@ export function createWeakExplainer(
 }
 
 /** The first transaction read the initial value of a key, and the other one wrote the key. */
-function explainInitialRead({ registers, reads, writes }: Accesses, link: RegisterLink): string {
+function explainInitialRead({ registers, reads, writes }: Accesses, link: Link): string {
   const [one, other] = link.names;
   for (let each = reads.start[link.from] ?? 0; each < (reads.start[link.from + 1] ?? 0); each++) {
     if (reads.version[each] !== initial) continue;
@@ -55,7 +50,7 @@ type Visibility = (transaction: number) => (reader: number, each: number) => boo
  */
 function explainSkippedWrite(
   { registers, reads, writes }: Accesses,
-  link: RegisterLink,
+  link: Link,
   visibility: Visibility,
 ): string {
   const { transactions, writer, valueOf } = registers;
