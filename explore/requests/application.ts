@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { isPlainObject } from '../../core/secrets/mask.ts';
+import type { Failure, Problem } from '../../reports/exploration/exploration.ts';
 import { describeBaseline } from '../baseline.ts';
 import { withoutFaults } from '../cases.ts';
 import { isAssertion } from '../context.ts';
@@ -15,11 +16,14 @@ import { assertIgnoredExist } from './validate.ts';
 
 /** A run without faults and without a race has failed. */
 export class SerialRunError extends Error {
-  readonly run: CaseRun;
+  readonly problem: Problem;
+  readonly failure: Failure;
 
-  constructor(name: string, run: CaseRun) {
-    super(`${name}: ${run.problem?.message}`);
-    this.run = run;
+  constructor(name: string, problem: Problem, steps: Failure['steps']) {
+    super(`${name}: ${problem.message}`);
+    const doubt = 'It must pass without faults, whenever it runs on the prepared state.';
+    this.problem = problem;
+    this.failure = { ...problem, message: this.message, pin: '', steps, doubt };
   }
 }
 
@@ -183,7 +187,7 @@ export class Application implements AsyncDisposable {
 
   async #run(name: string, scenario: Scenario): Promise<CaseRun> {
     const run = await new Runner({ ...this.#options, scenario }).run(withoutFaults);
-    if (run.problem !== undefined) throw new SerialRunError(name, run);
+    if (run.problem !== undefined) throw new SerialRunError(name, run.problem, run.steps);
     return run;
   }
 }

@@ -104,7 +104,7 @@ export class ComparingRunner extends Runner {
       return { ...run, steps };
     } catch (error) {
       if (!(error instanceof SerialRunError)) throw error;
-      return { ...run, problem: error.run.problem, steps: [...steps, ...error.run.steps] };
+      return { ...run, problem: error.problem, steps: [...steps, ...error.failure.steps] };
     }
   }
 

@@ -124,6 +124,26 @@ it('a conflict that a view hides is essential, also for a library in the process
   expect(coverage?.conflict).toEqual({ covered: 8, total: 8 });
 });
 
+it('a table that a request creates is named as not compared', async () => {
+  const db = postgres({ url: urls.postgres, disposable: true });
+  const explored = explore(
+    defineOffice(db, 'lock'),
+    {
+      prepare: () => ({
+        sql: 'CREATE TABLE IF NOT EXISTS late (id int); INSERT INTO late VALUES (1)',
+      }),
+      requests: {
+        async add(context, { sql }) {
+          await using client = openDatabase('postgres', context.db.url);
+          return await client.query(sql);
+        },
+      },
+    },
+    { store, faults: 'none' },
+  );
+  await expect(explored).rejects.toThrow(/UNKNOWN[^]*late is written but not compared/);
+});
+
 it('rows that a retry does not repair are a warning, and a failure if the request is atomic', async () => {
   const { comparison } = await run('autocommit', buy, { faults: 'default' });
   const { pin = '', finding } =

@@ -7,6 +7,7 @@ import type { FaultKind } from '../faults.ts';
 import type { RequestList } from '../scenario.ts';
 import { isOwnRequest } from '../scheduler.ts';
 import { Search, type SearchOptions, type SearchResult } from '../search.ts';
+import { getBareName } from '../snapshot/dialect.ts';
 import { Application, SerialRunError } from './application.ts';
 import { ComparingRunner } from './comparing-runner.ts';
 import { type Part, summarizeParts } from './summarize.ts';
@@ -147,10 +148,6 @@ function revealAccess(
     const writes = access.writes.flatMap((name) => [getBareName(name), ...hidden]);
     return { ...statement, access: { ...access, reads: access.reads.map(resolve), writes } };
   };
-}
-
-function getBareName(table: string): string {
-  return table.slice(table.indexOf('.') + 1).toLowerCase();
 }
 
 function groupPins(all: readonly Case[], list: RequestList): readonly Part[] {

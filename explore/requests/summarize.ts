@@ -3,6 +3,7 @@ import { inspect } from 'node:util';
 import { type Decision, decide } from '../../core/decision.ts';
 import { sumTallies } from '../../core/real-node.ts';
 import { maskExternalText } from '../../core/secrets/mask.ts';
+import { everything } from '../../core/statement.ts';
 import type {
   Comparison,
   Coverage,
@@ -17,6 +18,7 @@ import { describeBaseline } from '../baseline.ts';
 import { type Case, prefixRequests } from '../cases.ts';
 import type { RequestList } from '../scenario.ts';
 import type { SearchOptions, SearchResult } from '../search.ts';
+import { getBareName } from '../snapshot/dialect.ts';
 import type { Application, SerialRunError } from './application.ts';
 import type { ComparingRunner } from './comparing-runner.ts';
 import { listConditions } from './conditions.ts';
@@ -50,22 +52,10 @@ export function summarizeParts(
   const results = parts.flatMap(({ search }) => search?.result ?? []);
   const cases = parts.flatMap((part) => addRequests(part, part.search?.result.cases));
   const disagreements = parts.flatMap(({ runner }) => runner?.disagreement ?? []);
-  const all = listFailures(
-    parts,
-    disagreements.flatMap(({ subjects }) => subjects),
-  );
+  const all = listFailures(parts);
   const failures = all.filter(({ finding }) => (finding?.level ?? 'invalid') === 'invalid');
   const findings = all.filter((each) => !failures.includes(each));
-  if (failedRun?.run.problem) {
-    const doubt = 'It must pass without faults, whenever it runs on the prepared state.';
-    failures.push({
-      ...failedRun.run.problem,
-      message: failedRun.message,
-      pin: '',
-      steps: failedRun.run.steps,
-      doubt,
-    });
-  }
+  if (failedRun !== undefined) failures.push(failedRun.failure);
   const { valid, unmet } = decide(listConditions, {
     cases,
     failures,
@@ -110,7 +100,13 @@ export function summarizeParts(
       durationMs: runsAlone.reduce((sum, run) => sum + run.durationMs, 0),
       steps: runsAlone.flatMap(({ steps }) => steps),
     },
-    warnings: [...new Set([...gaps, ...parts.flatMap(({ search }) => search?.warnings ?? [])])],
+    warnings: [
+      ...new Set([
+        ...gaps,
+        ...describeUnknownTables(application),
+        ...parts.flatMap(({ search }) => search?.warnings ?? []),
+      ]),
+    ],
     comparison: {
       requests: [...application.runsAlone.keys()],
       parts: parts.map((part) => ({ requests: part.requests, result: rate(part, parts) })),
@@ -155,7 +151,8 @@ function addRequests<Item extends { readonly pin: string }>(
 }
 
 /** Lists each once, and the certain ones first. Rows that vary in any serial runs prove nothing. */
-function listFailures(parts: readonly Part[], unstable: readonly string[]): readonly Failure[] {
+function listFailures(parts: readonly Part[]): readonly Failure[] {
+  const unstable = parts.flatMap(({ runner }) => runner?.disagreement?.subjects ?? []);
   const doubt = 'Serial runs also differ in these rows.';
   const all = parts
     .flatMap((part) => {
@@ -191,14 +188,8 @@ function isUnfinished({ runner, search }: Part): boolean {
 function rate(part: Part, parts: readonly Part[]): Comparison['parts'][number]['result'] {
   const { runner, search } = part;
   if (search?.result.valid === 'invalid') return 'invalid';
-  if (
-    !search ||
-    runner?.isBroken ||
-    search.result.failures.length > 0 ||
-    search.isOutOfTime ||
-    listUnmet(part, parts).length > 0
-  )
-    return 'unknown';
+  const isComplete = search?.isOutOfTime === false && search.result.failures.length === 0;
+  if (!isComplete || runner?.isBroken || listUnmet(part, parts).length > 0) return 'unknown';
   const levels = runner?.findings.map(({ finding }) => finding.level);
   return (
     (['warning', 'accepted', 'note'] as const).find((level) => levels?.includes(level)) ?? 'valid'
@@ -219,6 +210,18 @@ function listIneffective({ application, testbed }: Circumstances): readonly stri
     if (writeRequest === undefined || application.writers.has(name)) return [];
     return `${name} wrote nothing in any serial order (${writeRequest}); prepare what it needs, or remove it`;
   });
+}
+
+/** Such a table may be in another database, or the first request may have created it. */
+function describeUnknownTables({ tables, runsAlone }: Application): readonly string[] {
+  const known = [everything, ...tables.map(({ name }) => getBareName(name))];
+  return [...runsAlone.values()]
+    .flatMap(({ sites }) => sites.filter(({ statement }) => statement.protocol !== 'redis'))
+    .flatMap(({ statement }) => statement.access.writes)
+    .filter((name) => !known.includes(getBareName(name)))
+    .map(
+      (name) => `${name} is written but not compared, because it was no table after \`prepare\``,
+    );
 }
 
 function listNotCompared(

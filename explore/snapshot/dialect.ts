@@ -44,3 +44,8 @@ export interface Dialect {
 
 /** A transaction that the application keeps open must not block dtest forever. */
 export const lockTimeoutSeconds = 20;
+
+/** Removes the schema and the case, in which a statement and the catalog may differ. */
+export function getBareName(table: string): string {
+  return table.slice(table.indexOf('.') + 1).toLowerCase();
+}
