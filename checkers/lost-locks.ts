@@ -1,3 +1,4 @@
+import { findMax } from '../core/arrays.ts';
 import type { OpEvent } from '../core/event.ts';
 import type { Operation } from '../core/history.ts';
 import { outcomeOf } from './findings.ts';
@@ -23,10 +24,7 @@ export function findLostLock(operations: readonly Operation[], leaseMs: number):
   const acquires = operations.filter(({ invoke }) => invoke.op === 'acquire');
   const renewals = operations.filter(({ invoke }) => renewalNames.includes(invoke.op));
   const taken = [...acquires, ...renewals].filter((each) => outcomeOf(each) !== 'fail');
-  const lastTaken = Math.max(
-    -1,
-    ...taken.map(({ complete, invoke }) => (complete ?? invoke).index),
-  );
+  const lastTaken = findMax(taken.map(({ complete, invoke }) => (complete ?? invoke).index));
   const firstOf = new Map<number, OpEvent>();
   for (const { invoke, complete } of acquires) {
     if (invoke.index < lastTaken || complete?.reason !== 'mismatch') continue;
