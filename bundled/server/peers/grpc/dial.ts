@@ -1,6 +1,7 @@
 import { type ClientHttp2Stream, connect } from 'node:http2';
-import { type Socket, connect as connectTcp } from 'node:net';
+import type { Socket } from 'node:net';
 import type { DialOptions } from '../carrier.ts';
+import { connectToPeer, watchHandshake } from '../dialing.ts';
 import { encodeHelloHeaders } from '../hello-headers.ts';
 
 /** The method defined in `peers.proto`. */
@@ -16,15 +17,10 @@ export interface Call {
 type Headers = Readonly<Record<string, unknown>>;
 
 /** Connects to a peer and opens the streaming gRPC call that carries messages. */
-export function dial({ address, hello, timeoutMs, signal }: DialOptions): Promise<Call> {
+export function dial(options: DialOptions): Promise<Call> {
   return new Promise((resolve, reject) => {
-    const { host, port } = address;
-    const socket = connectTcp({
-      ...address,
-      noDelay: true,
-      keepAlive: true,
-      keepAliveInitialDelay: 5000,
-    });
+    const { host, port } = options.address;
+    const socket = connectToPeer(options);
     const session = connect(`http://${host.includes(':') ? `[${host}]` : host}:${port}`, {
       createConnection: () => socket,
     });
@@ -33,37 +29,23 @@ export function dial({ address, hello, timeoutMs, signal }: DialOptions): Promis
       ':path': deliverPath,
       'content-type': 'application/grpc',
       te: 'trailers',
-      ...encodeHelloHeaders(hello),
+      ...encodeHelloHeaders(options.hello),
     });
-    const fail = (reason: string): void => {
-      cleanUp();
+    const { finish, fail } = watchHandshake(session, options, (error) => {
       session.destroy();
       socket.destroy();
-      reject(new Error(reason));
-    };
-    const onAbort = (): void => fail('got told to stop');
-    const onError = (error: Error): void => fail(`got ${error.message}`);
-    const onClose = (): void => fail('got a closed connection');
+      reject(error);
+    });
     const onResponse = (headers: Headers): void => {
       const refusal = findRejection(headers);
       if (refusal !== null) {
         fail(refusal);
         return;
       }
-      cleanUp();
+      finish();
       resolve({ socket, stream });
     };
-    const cleanUp = (): void => {
-      clearTimeout(deadline);
-      signal.removeEventListener('abort', onAbort);
-      session.off('error', onError).off('close', onClose);
-      stream.off('response', onResponse);
-    };
-    const deadline = setTimeout(() => fail(`got nothing for ${timeoutMs} ms`), timeoutMs);
-    signal.addEventListener('abort', onAbort);
-    for (const each of [session, stream]) each.on('error', () => undefined);
-    session.on('error', onError).on('close', onClose);
-    stream.on('response', onResponse);
+    stream.on('error', () => undefined).once('response', onResponse);
   });
 }
 
