@@ -56,22 +56,23 @@ export function createRespServer(
 ): RespServer {
   const budget = createMemoryBudget(limits.maxMemoryBytes);
   const connections = new Map<Socket, Connection>();
-  const counts = { ids: 0, commands: 0, refused: 0, cutOff: 0 };
+  const counts = { commands: 0, clientsRefused: 0, clientsCutOff: 0 };
+  let lastId = 0;
   const onCommand = (): void => {
     counts.commands++;
   };
   const onDisconnect = (): void => {
-    counts.cutOff++;
+    counts.clientsCutOff++;
   };
 
   // Allow half-open connections, so that a client that has closed its side still gets its replies.
   const server = createServer({ allowHalfOpen: true, noDelay: true, keepAlive: true }, (socket) => {
     if (connections.size >= limits.maxClients) {
-      counts.refused++;
+      counts.clientsRefused++;
       rejectClient(socket);
       return;
     }
-    const id = ++counts.ids;
+    const id = ++lastId;
     socket.once('close', () => connections.delete(socket));
     const options = { id, socket, service, limits, budget, onCommand, onDisconnect };
     connections.set(socket, createConnection(options));
@@ -97,14 +98,7 @@ export function createRespServer(
       clearTimeout(deadline);
     },
     get stats() {
-      const { commands, refused, cutOff } = counts;
-      return {
-        clients: connections.size,
-        commands,
-        clientsRefused: refused,
-        clientsCutOff: cutOff,
-        heldBytes: budget.taken,
-      };
+      return { clients: connections.size, ...counts, heldBytes: budget.taken };
     },
   };
 }
