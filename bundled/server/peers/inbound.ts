@@ -3,19 +3,24 @@ import type { Address } from '../../../core/cluster.ts';
 import type { NodeId } from '../../../core/node-id.ts';
 import type { TransportName } from '../../../core/transport.ts';
 import { listen } from '../listen.ts';
+import type { Log } from '../log.ts';
 import type { InboundPeer, Acceptor } from './carrier.ts';
 import { validateHello } from './hello.ts';
-import type { OnMessage, PeerLog } from './peer-transport.ts';
+import type { OnMessage, PeerCounters } from './peer-transport.ts';
 
-export interface InboundOptions {
+export interface InboundOptions extends InboundLimits {
   readonly self: NodeId;
   readonly nodes: readonly NodeId[];
   readonly cluster: string;
   readonly listen: Address;
   readonly transport: TransportName;
   readonly acceptor: Acceptor;
-  readonly log: PeerLog;
-  readonly maxConnections: number;
+  readonly log: Log;
+  readonly counters: PeerCounters;
+}
+
+export interface InboundLimits {
+  readonly maxInboundConnections: number;
   /** A connection that has not completed the handshake by then is closed. */
   readonly handshakeTimeoutMs: number;
   /** Peers ping regularly, so a connection that is silent for this long is closed. */
@@ -26,12 +31,7 @@ export interface InboundOptions {
 export interface Inbound {
   start(onMessage: OnMessage): Promise<void>;
   close(): Promise<void>;
-  readonly stats: {
-    readonly connections: number;
-    readonly frames: number;
-    readonly bytes: number;
-    readonly rejected: number;
-  };
+  countConnections(): number;
 }
 
 interface InboundConnection {
@@ -50,9 +50,6 @@ interface ListenerState {
   /** Mismatched transports seen so far, so that each is logged only once. */
   readonly others: Set<TransportName>;
   onMessage: OnMessage;
-  frames: number;
-  bytes: number;
-  rejected: number;
 }
 
 const sweepMs = 500;
@@ -65,9 +62,6 @@ export function createInbound(options: InboundOptions): Inbound {
     connections,
     others: new Set(),
     onMessage: () => true,
-    frames: 0,
-    bytes: 0,
-    rejected: 0,
   };
   const server = createServer({ noDelay: true, keepAlive: true }, (socket) =>
     accept(listener, socket),
@@ -85,10 +79,7 @@ export function createInbound(options: InboundOptions): Inbound {
       options.acceptor.close();
       await new Promise((resolve) => server.close(resolve));
     },
-    get stats() {
-      const { frames, bytes, rejected } = listener;
-      return { connections: connections.size, frames, bytes, rejected };
-    },
+    countConnections: () => connections.size,
   };
 }
 
@@ -102,7 +93,7 @@ function accept(listener: ListenerState, socket: Socket): void {
   };
   socket.on('error', () => undefined);
   socket.on('close', () => connections.delete(connection));
-  if (connections.size >= options.maxConnections && !evictUnidentified(listener)) {
+  if (connections.size >= options.maxInboundConnections && !evictUnidentified(listener)) {
     reject(listener, connection);
     return;
   }
@@ -141,7 +132,7 @@ function evictUnidentified(listener: ListenerState): boolean {
 
 function reject(listener: ListenerState, connection: InboundConnection): void {
   if (connection.socket.destroyed) return;
-  listener.rejected++;
+  listener.options.counters.rejectedConnections++;
   listener.connections.delete(connection);
   connection.socket.destroy();
 }
@@ -152,7 +143,7 @@ function createInboundPeer(listener: ListenerState, connection: InboundConnectio
       const { self, nodes, cluster } = listener.options;
       const result = validateHello(hello, self, nodes, cluster);
       if (result.kind === 'stranger') {
-        listener.rejected++;
+        listener.options.counters.rejectedConnections++;
         connection.refused = true;
         return result.reason;
       }
@@ -166,8 +157,8 @@ function createInboundPeer(listener: ListenerState, connection: InboundConnectio
     isAccepted: () =>
       connection.from !== null && !connection.refused && !connection.socket.destroyed,
     recordTraffic(frames, bytes) {
-      listener.frames += frames;
-      listener.bytes += bytes;
+      listener.options.counters.receivedFrames += frames;
+      listener.options.counters.receivedBytes += bytes;
       // The handshake deadline runs from connection time, so trickling bytes does not extend it.
       if (connection.from !== null) connection.lastReceivedMs = performance.now();
     },

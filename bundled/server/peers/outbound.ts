@@ -1,17 +1,24 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../../../core/cluster.ts';
 import type { Rng } from '../../../core/rng.ts';
 import { messageOf } from '../../../core/message-of.ts';
+import type { Log } from '../log.ts';
 import { type Backoff, createBackoff } from './backoff.ts';
 import { type Carrier, type OutboundConnection, maxMessageBytes } from './carrier.ts';
 import type { Hello } from './hello.ts';
-import type { PeerLog } from './peer-transport.ts';
+import type { PeerCounters } from './peer-transport.ts';
 
-export interface OutboundOptions {
+export interface OutboundOptions extends OutboundLimits {
   readonly carrier: Carrier;
   readonly hello: Hello;
   readonly address: Address;
   readonly rng: Rng;
-  readonly log: PeerLog;
+  readonly log: Log;
+  readonly counters: PeerCounters;
+}
+
+export interface OutboundLimits {
+  /** Limit per peer, in addition to the kernel's buffer. Further messages are dropped. */
   readonly maxQueueBytes: number;
   /** Covers both connecting and the handshake. */
   readonly dialTimeoutMs: number;
@@ -31,15 +38,7 @@ export interface OutboundOptions {
 export interface Outbound {
   send(payload: Uint8Array): void;
   close(): void;
-  readonly stats: OutboundStats;
-}
-
-export interface OutboundStats {
-  readonly connected: boolean;
-  readonly connects: number;
-  readonly frames: number;
-  readonly bytes: number;
-  readonly dropped: number;
+  isConnected(): boolean;
 }
 
 interface LinkState {
@@ -52,10 +51,7 @@ interface LinkState {
   /** Messages of the current turn, sent in one write. */
   payloads: Uint8Array[];
   payloadBytes: number;
-  connects: number;
-  sent: number;
-  sentBytes: number;
-  dropped: number;
+  hasConnected: boolean;
 }
 
 /** A connection that lasts this long resets the backoff. */
@@ -73,10 +69,7 @@ export function createOutbound(options: OutboundOptions): Outbound {
     isConnecting: false,
     payloads: [],
     payloadBytes: 0,
-    connects: 0,
-    sent: 0,
-    sentBytes: 0,
-    dropped: 0,
+    hasConnected: false,
   };
   const pinger = setInterval(() => keepAlive(link), options.pingMs);
   void reconnect(link);
@@ -87,10 +80,7 @@ export function createOutbound(options: OutboundOptions): Outbound {
       link.closing.abort();
       link.connection?.close();
     },
-    get stats() {
-      const { connection, connects, sent, sentBytes, dropped } = link;
-      return { connected: connection !== null, connects, frames: sent, bytes: sentBytes, dropped };
-    },
+    isConnected: () => link.connection !== null,
   };
 }
 
@@ -98,7 +88,7 @@ function send(link: LinkState, payload: Uint8Array): void {
   const { connection, options } = link;
   const queued = (connection?.waitingBytes() ?? 0) + link.payloadBytes + payload.length;
   if (connection === null || queued > options.maxQueueBytes || payload.length > maxMessageBytes) {
-    link.dropped++;
+    options.counters.droppedFrames++;
     return;
   }
   if (link.payloads.length === 0) queueMicrotask(() => flush(link));
@@ -107,15 +97,15 @@ function send(link: LinkState, payload: Uint8Array): void {
 }
 
 function flush(link: LinkState): void {
-  const { payloads, connection } = link;
+  const { payloads, connection, options } = link;
   link.payloads = [];
   link.payloadBytes = 0;
   if (connection === null) {
-    link.dropped += payloads.length;
+    options.counters.droppedFrames += payloads.length;
     return;
   }
-  link.sentBytes += connection.send(payloads);
-  link.sent += payloads.length;
+  options.counters.sentBytes += connection.send(payloads);
+  options.counters.sentFrames += payloads.length;
 }
 
 function keepAlive(link: LinkState): void {
@@ -133,7 +123,7 @@ async function reconnect(link: LinkState): Promise<void> {
   const { carrier, hello, address, log, dialTimeoutMs: timeoutMs } = options;
   let lastReason = '';
   // Back off before reconnecting too, because a short-lived connection may fail again immediately.
-  if (link.connects > 0) await pause(link.retry.nextMs(), closing.signal);
+  if (link.hasConnected) await pause(link.retry.nextMs(), closing.signal);
   while (needsConnection(link)) {
     try {
       useConnection(
@@ -160,12 +150,13 @@ function needsConnection(link: LinkState): boolean {
 }
 
 function useConnection(link: LinkState, connection: OutboundConnection): void {
-  const { log, hello } = link.options;
+  const { log, hello, counters } = link.options;
   link.connection?.close();
   link.connection = connection;
   const adoptedAtMs = performance.now();
   link.lastReceivedMs = adoptedAtMs;
-  link.connects++;
+  link.hasConnected = true;
+  counters.connects++;
   const onPong = (): void => {
     link.lastReceivedMs = performance.now();
   };
@@ -181,14 +172,5 @@ function useConnection(link: LinkState, connection: OutboundConnection): void {
 }
 
 function pause(delayMs: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const done = (): void => {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', done);
-      resolve();
-    };
-    const timer = setTimeout(done, delayMs);
-    signal.addEventListener('abort', done);
-    if (signal.aborted) done();
-  });
+  return sleep(delayMs, undefined, { signal }).catch(() => undefined);
 }

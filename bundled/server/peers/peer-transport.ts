@@ -18,27 +18,24 @@ export interface PeerTransport {
  */
 export type OnMessage = (from: NodeId, payload: Uint8Array) => boolean;
 
-export interface PeerStats {
+export interface PeerStats extends Readonly<PeerCounters> {
   /** Peers with an established outbound connection. */
   readonly connected: number;
   /** Inbound connections, including those without a completed handshake. */
   readonly inbound: number;
-  readonly connects: number;
-  readonly sentFrames: number;
-  readonly sentBytes: number;
-  readonly receivedFrames: number;
-  readonly receivedBytes: number;
-  readonly droppedFrames: number;
+}
+
+/** The totals to which all connections of a transport add. */
+export interface PeerCounters {
+  connects: number;
+  sentFrames: number;
+  sentBytes: number;
+  receivedFrames: number;
+  receivedBytes: number;
+  droppedFrames: number;
   /**
    * Inbound connections closed for a bad handshake, invalid data, a timeout or the connection
    * limit.
    */
-  readonly rejectedConnections: number;
+  rejectedConnections: number;
 }
-
-/** The transport's logger. */
-export type PeerLog = (
-  level: 'info' | 'warn',
-  message: string,
-  fields?: Readonly<Record<string, unknown>>,
-) => void;

@@ -2,10 +2,11 @@ import type { Address } from '../../../core/cluster.ts';
 import type { NodeId } from '../../../core/node-id.ts';
 import type { Rng } from '../../../core/rng.ts';
 import type { TransportName } from '../../../core/transport.ts';
+import type { Log } from '../log.ts';
 import type { Carrier } from './carrier.ts';
-import { createInbound } from './inbound.ts';
-import { type Outbound, createOutbound } from './outbound.ts';
-import type { PeerLog, PeerStats, PeerTransport } from './peer-transport.ts';
+import { type InboundLimits, createInbound } from './inbound.ts';
+import { type Outbound, type OutboundLimits, createOutbound } from './outbound.ts';
+import type { PeerCounters, PeerTransport } from './peer-transport.ts';
 
 export interface TransportOptions {
   readonly name: TransportName;
@@ -17,22 +18,11 @@ export interface TransportOptions {
   readonly listen: Address;
   readonly peers: Readonly<Record<NodeId, Address>>;
   readonly rng: Rng;
-  readonly log: PeerLog;
+  readonly log: Log;
   readonly limits?: Partial<TransportLimits>;
 }
 
-export interface TransportLimits {
-  /** Limit per peer, in addition to the kernel's buffer. Further messages are dropped. */
-  readonly maxQueueBytes: number;
-  readonly maxInboundConnections: number;
-  readonly handshakeTimeoutMs: number;
-  readonly idleTimeoutMs: number;
-  readonly dialTimeoutMs: number;
-  readonly pingMs: number;
-  readonly silenceMs: number;
-  readonly firstRetryMs: number;
-  readonly maxRetryMs: number;
-}
+export type TransportLimits = InboundLimits & OutboundLimits;
 
 const defaultLimits: TransportLimits = {
   maxQueueBytes: 32 << 20,
@@ -54,6 +44,15 @@ export function createPeerTransport(options: TransportOptions): PeerTransport {
   const { name, carrier, self, nodes, cluster, listen, rng, log } = options;
   const limits = { ...defaultLimits, ...options.limits };
   const links = new Map<NodeId, Outbound>();
+  const counters: PeerCounters = {
+    connects: 0,
+    sentFrames: 0,
+    sentBytes: 0,
+    receivedFrames: 0,
+    receivedBytes: 0,
+    droppedFrames: 0,
+    rejectedConnections: 0,
+  };
   const inbound = createInbound({
     self,
     nodes,
@@ -62,9 +61,8 @@ export function createPeerTransport(options: TransportOptions): PeerTransport {
     transport: name,
     acceptor: carrier.createAcceptor(),
     log,
-    maxConnections: limits.maxInboundConnections,
-    handshakeTimeoutMs: limits.handshakeTimeoutMs,
-    idleTimeoutMs: limits.idleTimeoutMs,
+    counters,
+    ...limits,
   });
   return {
     async start(onMessage) {
@@ -73,7 +71,7 @@ export function createPeerTransport(options: TransportOptions): PeerTransport {
         const address = options.peers[to];
         if (to === self || address === undefined) continue;
         const hello = { cluster, from: self, to };
-        const link = { carrier, hello, address, log, rng: rng.split(to) };
+        const link = { carrier, hello, address, log, counters, rng: rng.split(to) };
         links.set(to, createOutbound({ ...limits, ...link }));
       }
     },
@@ -83,29 +81,8 @@ export function createPeerTransport(options: TransportOptions): PeerTransport {
       await inbound.close();
     },
     get stats() {
-      return aggregateStats(
-        [...links.values()].map((link) => link.stats),
-        inbound.stats,
-      );
+      const connected = [...links.values()].filter((link) => link.isConnected()).length;
+      return { connected, inbound: inbound.countConnections(), ...counters };
     },
-  };
-}
-
-function aggregateStats(
-  links: readonly Outbound['stats'][],
-  inbound: ReturnType<typeof createInbound>['stats'],
-): PeerStats {
-  const sum = (pick: (link: Outbound['stats']) => number): number =>
-    links.reduce((total, link) => total + pick(link), 0);
-  return {
-    connected: links.filter((link) => link.connected).length,
-    inbound: inbound.connections,
-    connects: sum((link) => link.connects),
-    sentFrames: sum((link) => link.frames),
-    sentBytes: sum((link) => link.bytes),
-    receivedFrames: inbound.frames,
-    receivedBytes: inbound.bytes,
-    droppedFrames: sum((link) => link.dropped),
-    rejectedConnections: inbound.rejected,
   };
 }
