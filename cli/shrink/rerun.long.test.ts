@@ -80,13 +80,13 @@ it('refuses a history file', async () => {
 });
 
 describe('a failure of a service with a secret setting', () => {
-  // One password makes reads wrong, and any other causes a violation in the log.
+  // One password corrupts the keys of the workload, which the baseline does not use.
+  // Any other causes a violation in the log.
   const server = `const values = new Map();
-let writes = 0;
 const isWrong = process.env.PASSWORD === 'Wq7-misreads';
 require('node:http').createServer(({ url }, response) => {
   const [, key, value] = url.split('/');
-  if (value) values.set(key, Number(value) + (isWrong && ++writes > 10 ? 1e6 : 0));
+  if (value) values.set(key, Number(value) + (isWrong && key < 1e6 ? 1e6 : 0));
   if (!isWrong) console.log('diverged');
   response.end(JSON.stringify({ value: values.get(key) ?? null }));
 }).listen(process.env.PORT, process.env.HOST);`;
@@ -103,7 +103,7 @@ export default defineSystem({
   beforeAll(async () => {
     write('server.cjs', server);
     ({ path } = await json(
-      'run rw -w local -n 1 -c 1 --keys 2 -t 1s --rate 200 --nemesis none --log-violation diverged --set password=Wq7-misreads -s',
+      'run rw -w local -n 1 -c 1 --keys 2 -t 1s --rate 50 --timeout 30s --nemesis none --log-violation diverged --set password=Wq7-misreads -s',
       `./${write('vault.system.ts', system)}`,
     ));
   });
