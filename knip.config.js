@@ -7,7 +7,6 @@ export default {
     'scripts/perf/checkers/check-process.ts',
     'scripts/perf/command/parse-lines.ts',
     'scripts/perf/compare/*.ts',
-    'scripts/perf/simulator/compare/checkout-process.ts',
     'docker/images/build.ts',
     'cli/testing/install.ts',
     '.ci/summarize.js',

@@ -97,8 +97,7 @@ function assertRealTime(world: WorldName): void {
   if (world !== 'sim') return;
   throw new UsageError(
     'expected --world docker or local, got sim: the simulator uses virtual time, ' +
-      'so there is nothing to measure; use dtest run --world sim for correctness tests, ' +
-      'or npm run bench:sim:compare to benchmark the simulator itself',
+      'so there is nothing to measure; use dtest run --world sim for correctness tests',
   );
 }
 
