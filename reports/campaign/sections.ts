@@ -38,7 +38,7 @@ const textLimit = 1000;
 
 /** Renders the verdict, its reason, the totals and the command that reproduces the campaign. */
 export function verdictSection(summary: CampaignSummary): Markup {
-  const { valid, reason, combinations, virtualMs, events } = summary;
+  const { valid, reason, combinations, operations, virtualMs, events } = summary;
   const tiles = renderTiles([
     ['runs', formatProgress(summary)],
     ...outcomes.map((outcome) => {
@@ -48,7 +48,7 @@ export function verdictSection(summary: CampaignSummary): Markup {
     ['runs per second', digits(summary.seedsPerSecond)],
     ['real time', duration(summary.elapsedMs)],
     virtualMs > 0 && ['virtual hours', digits(virtualMs / 3.6e6)],
-    ['operations', count(sum(Object.values(summary.operations)))],
+    ['operations', count(operations.ok + operations.fail + operations.info)],
     events > 0 && ['events', count(events)],
   ]);
   return markup`<section id="verdict" class="verdict ${valid}">
