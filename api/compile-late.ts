@@ -23,6 +23,15 @@ const lateFlags: readonly string[] = [
   '--invocation-count-for-osr=50000',
 ];
 
+/** For a process that reads large files, in a few loops that call many small functions for each event. */
+export const largeCheckFlags: readonly string[] = [
+  ...lateFlags,
+  '--max-inlined-bytecode-size=900',
+  '--max-inlined-bytecode-size-cumulative=2500',
+  '--no-turbo-loop-peeling',
+  '--no-maglev-loop-peeling',
+];
+
 /**
  * For a process that checks only small files, where the top-tier compiler costs more than it saves. A hard
  * search still reaches these counts. Its time is spread over hundreds of functions, so each gets baseline

@@ -1,5 +1,6 @@
 // The entry point of the subprocess that checks histories for `check-process.ts`.
-import { delayJitOptimization } from '../compile-late.ts';
+import { flushCompileCache } from 'node:module';
+import { delayJitOptimization, largeCheckFlags } from '../compile-late.ts';
 import { messageOf } from '../../core/failure.ts';
 import type { CheckJob, ChildMessage, ParentMessage, TaskJob } from './check-process.ts';
 import { checkSource } from './check-source.ts';
@@ -12,7 +13,9 @@ const minProgressIntervalMs = 50;
 
 let controller = new AbortController();
 
-delayJitOptimization();
+// The cache is otherwise written on exit, and this process ends by a kill.
+flushCompileCache();
+delayJitOptimization(largeCheckFlags);
 // Ctrl-C reaches every process of the terminal. The parent decides what it means.
 process.on('SIGINT', () => undefined);
 process.on('disconnect', () => process.exit());

@@ -56,10 +56,12 @@ export interface ExchangeRecorder {
   /** Caches an operation's exchange. `call` and `completion` are the indexes of its events. */
   note(operation: ModelOperation, call: number, completion: number): void;
   /**
-   * Returns the exchanges of the operations with these calls and returns, or undefined if the
-   * object is not a register.
+   * Copies an exchange to place `at` of `total`. In the order of the history, those of one key are so
+   * far apart that each would miss the CPU cache.
    */
-  noted(calls: Float64Array, returns: Float64Array): CachedExchanges | undefined;
+  move(call: number, completion: number, at: number, total: number): void;
+  /** Returns the exchanges from a place on, or undefined if the object is not a register. */
+  noted(start: number): CachedExchanges | undefined;
 }
 
 /** Creates a cache of the value that each operation observed and the value that it stored. */
@@ -67,18 +69,24 @@ export function createExchangeRecorder(model: Model, places: number): ExchangeRe
   const numberOf = createValueNumbers();
   /** Holds `found` at the index of the call and `left` at the index of the return. */
   let byEventIndex: Int32Array | null = null;
+  let byPlace: Int32Array | null = null;
   let object: RegisterLike | null = null;
   let isOver = model.view === undefined;
   return {
-    noted(calls, returns) {
-      if (object === null || byEventIndex === null) return undefined;
-      const values = byEventIndex;
+    move(call, completion, at, total) {
+      if (byEventIndex === null) return;
+      byPlace ??= createScratchArray(2 * total, notCached);
+      byPlace[2 * at] = byEventIndex[call] as number;
+      byPlace[2 * at + 1] = byEventIndex[completion] as number;
+    },
+    noted(start) {
+      if (object === null || byPlace === null) return undefined;
+      const values = byPlace;
       return {
         object,
         numberOf,
-        found: (at) =>
-          returns[at] === Infinity ? notCached : (values[calls[at] as number] as number),
-        left: (at) => values[returns[at] as number] as number,
+        found: (at) => values[2 * (start + at)] as number,
+        left: (at) => values[2 * (start + at) + 1] as number,
       };
     },
     note(operation, call, completion) {

@@ -35,7 +35,7 @@ export function partitionHistory(
   failedCas: FailedCas = 'drop',
 ): Partition[] {
   const pairs = pairEvents(history, model, failedCas);
-  const { sizes, links } = pairs;
+  const { sizes, links, exchanges } = pairs;
   let total = 0;
   const ends = sizes.map((size) => (total += size) - size);
   const calls = new Float64Array(total);
@@ -50,11 +50,16 @@ export function partitionHistory(
     ends[part] = at + 1;
     calls[at] = place;
     returns[at] = link < nothing ? Infinity : link;
+    if (link > nothing) exchanges.move(place, link, at, total);
   }
   const parts = [...pairs.keys].map(([key, number]) => {
     const end = ends[number] as number;
     const start = end - (sizes[number] as number);
-    return buildPartition(pairs, key, calls.subarray(start, end), returns.subarray(start, end));
+    return buildPartition(pairs, key, {
+      calls: calls.subarray(start, end),
+      returns: returns.subarray(start, end),
+      exchanges: exchanges.noted(start),
+    });
   });
   const firstCall = ({ operations }: Partition): number => operations.calls[0] as number;
   return parts
@@ -63,13 +68,10 @@ export function partitionHistory(
 }
 
 function buildPartition(
-  pairs: Pairs,
+  { events, crashes }: Pairs,
   key: string | null,
-  calls: Float64Array,
-  returns: Float64Array,
+  { calls, returns, exchanges }: Pick<Operations, 'calls' | 'returns' | 'exchanges'>,
 ): Partition {
-  const { events, crashes } = pairs;
-  const exchanges = pairs.exchanges.noted(calls, returns);
   const eventAt = (place: number | undefined): OpEvent | undefined =>
     place === undefined ? undefined : (events.at(place) as OpEvent | undefined);
   const operation = (at: number): ModelOperation =>

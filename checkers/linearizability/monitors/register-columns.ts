@@ -33,12 +33,6 @@ export function buildRegisterColumns(model: Model, operations: Operations): Regi
   const numbers = new Map<number, number>([[initial, 0]]);
   const observed = new Int32Array(operations.length);
   const produced = new Int32Array(operations.length);
-  // The exchanges of one key are scattered in memory. In a separate loop, the cache misses overlap.
-  for (let at = 0; at < operations.length; at++) {
-    if (!exchange.goTo(at)) return null;
-    observed[at] = exchange.found;
-    produced[at] = exchange.left;
-  }
   // Each operation has at most two values.
   const producers = new Int32Array(2 * operations.length + 1).fill(-1);
   const isObserved = new Uint8Array(producers.length);
@@ -50,6 +44,9 @@ export function buildRegisterColumns(model: Model, operations: Operations): Regi
     return number;
   };
   for (let at = 0; at < operations.length; at++) {
+    if (!exchange.goTo(at)) return null;
+    observed[at] = exchange.found;
+    produced[at] = exchange.left;
     if (observed[at] !== nothing) {
       const value = numberOf(observed[at] as number);
       if (isAmbiguous[value] === 1) return null;
