@@ -403,7 +403,8 @@ async function inject(
   // An update may last only milliseconds, so nothing slow may come between it and the injection.
   const earlyCounts = updates && (await countAffectedMessages(cluster));
   if (updates !== undefined) {
-    await updates.waitForUpdate(fault.targets, signal);
+    const needsRival = nemesis.selection?.interruptsUpdates === 'suspends';
+    await updates.waitForUpdate(fault.targets, needsRival, signal);
     if (isOver(signal)) return 'must wait';
   }
   loop.begun.set(planned.kind, begun + 1);

@@ -5,7 +5,7 @@ import { isError } from '../../core/reason.ts';
 import { isUpdate } from '../clients/operation-kinds.ts';
 
 export interface UpdateOptions {
-  readonly clock: Clock;
+  readonly clock: Pick<Clock, 'sleep'>;
   /** The run's clock. */
   readonly nowNs: () => number;
   readonly reads: ReadonlySet<string>;
@@ -30,6 +30,8 @@ export class UpdatesInFlight {
   #interrupted: OpEvent | undefined;
   /** The nodes that served their last update. Undefined stands for a client that chooses nodes. */
   readonly #writers = new Set<NodeId | undefined>();
+  /** For each key, whether it has had more than one operation. */
+  readonly #isShared = new Map<OpEvent['key'], boolean>();
 
   constructor(options: UpdateOptions) {
     this.#options = options;
@@ -37,6 +39,7 @@ export class UpdatesInFlight {
 
   add(event: OpEvent): void {
     if (event.phase === 'invoke') {
+      this.#isShared.set(event.key, this.#isShared.has(event.key));
       if (isUpdate(event, this.#options.reads)) this.#open.set(event.process, event);
       return;
     }
@@ -58,10 +61,16 @@ export class UpdatesInFlight {
 
   /**
    * Waits briefly until an update is midway on one of the targets. If they serve no updates
-   * themselves, as a database or a follower, an update through any node will do.
+   * themselves, as a database or a follower, an update through any node will do. One that
+   * `needsRival` must not be on a key that is written once, as evidence.
    */
-  async waitForUpdate(targets: readonly NodeId[], signal: AbortSignal): Promise<void> {
+  async waitForUpdate(
+    targets: readonly NodeId[],
+    needsRival: boolean,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { clock, nowNs } = this.#options;
+    const acceptsAnyKey = !needsRival || !this.#isShared.values().some(Boolean);
     const own = targets.filter((node) => this.#writers.has(node));
     const nodes = new Set(own.length > 0 ? own : this.#writers);
     // Slower updates have also waited for a lock or for a fault.
@@ -79,7 +88,9 @@ export class UpdatesInFlight {
     while (nodes.size > 0 && !signal.aborted && nowNs() - startNs < maxWaitNs) {
       // Later updates of a key may only be waiting for the first.
       const byKey = Map.groupBy(this.#open.values(), ({ key }) => key);
-      const oldest = [...byKey.values()].flatMap((updates) => updates.slice(0, 1));
+      const oldest = [...byKey].flatMap(([key, updates]) =>
+        acceptsAnyKey || this.#isShared.get(key) ? updates.slice(0, 1) : [],
+      );
       this.#interrupted = oldest.find((update) => nodes.has(update.node) && isMidway(update));
       if (this.#interrupted !== undefined) return;
       await clock.sleep(pollMs, signal);
