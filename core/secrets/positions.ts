@@ -12,9 +12,9 @@ export interface SecretPosition {
 }
 
 const secretName =
-  /(?:token|secret|(?<!by|com)pass|passw(?:or)?d|passphrase|pwd|(?:api|access|private|secret|master|encryption)[_-]?key|auth|authorization|credentials?|signature|cookie|session(?:[_-]?id)?|jwt)$/i;
+  /(?:token|secret|(?<!by|com)pass|passw(?:or)?d|passphrase|pwd|(?:api|access|private|secret|master|encryption)[_-]?key|auth|authorization|credentials?|signature|cookie|session(?:[_-]?id)?|jwt)\d?$/i;
 
-/** Whether a flag, field, variable or setting has a name such as `password` or `API_KEY`. */
+/** Whether a flag, field, variable or setting has a name such as `API_KEY`, or `password2` in a form. */
 export function isSecretName(name: string): boolean {
   return secretName.test(name);
 }
