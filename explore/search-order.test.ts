@@ -192,7 +192,8 @@ describe('the essential interleavings', () => {
   });
 
   it('of a pair leave out reads of other rows, and reads after the last write', async () => {
-    expect(await listResults(['xxaxxAaa', 'xxaxxAaa'], 'same')).toHaveLength(3);
+    const request = ['xx', 'a', 'xx', 'A', 'aa'].join('');
+    expect(await listResults([request, request], 'same')).toHaveLength(3);
   });
 
   it('leave out mirror images, and statements that commute', async () => {

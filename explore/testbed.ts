@@ -35,6 +35,8 @@ export interface TestbedRole {
 
 /** A start with data may take longer than the first one, and giving up would leave a failure unconfirmed. */
 const defaultRestartTimeoutMs = 180_000;
+/** How long a worker may need to send its first statement, and from then to take jobs. */
+const workerStartMs = { load: 15_000, subscribe: 2000 };
 
 /** The running system, which all cases share. It restarts the application's processes, never a database. */
 export class Testbed implements AsyncDisposable {
@@ -57,6 +59,8 @@ export class Testbed implements AsyncDisposable {
   readonly #topology: readonly Role[];
   readonly #names: ReadonlyMap<string, string>;
   readonly #restarts = new Set<Promise<void>>();
+  /** For each node, when its current process was first seen to send a statement. */
+  readonly #loadedMs = new Map<string, number>();
   #interceptor: StatementInterceptor = {};
 
   constructor(declarations: Declarations, cluster: Cluster, startupLogs: Logs) {
@@ -96,7 +100,10 @@ export class Testbed implements AsyncDisposable {
   intercept(interceptor: StatementInterceptor): void {
     this.#interceptor = interceptor;
     this.proxies.intercept({
-      before: (statement) => this.#interceptor.before?.(statement),
+      before: (statement) => {
+        this.#noteLoaded(statement.caller);
+        return this.#interceptor.before?.(statement);
+      },
       after: (statement, reply) => this.#interceptor.after?.(statement, reply),
       onLost: (statement) => this.#interceptor.onLost?.(statement),
     });
@@ -122,6 +129,18 @@ export class Testbed implements AsyncDisposable {
 
   async waitForRestarts(): Promise<void> {
     await Promise.allSettled(this.#restarts);
+  }
+
+  /** A node without a port counts as ready before it has loaded, so its first jobs are late. */
+  async waitForWorkers(signal: AbortSignal | undefined): Promise<void> {
+    const endMs = performance.now() + workerStartMs.load;
+    for (const { caller } of this.proxies.listBusyConnections()) this.#noteLoaded(caller);
+    for (const id of this.#topology.flatMap((role) => (role.listens === false ? role.nodes : []))) {
+      while (performance.now() < (this.#loadedMs.get(id) ?? Infinity) + workerStartMs.subscribe) {
+        if (performance.now() > endMs) this.#noteLoaded(id);
+        await sleep(50, undefined, { signal });
+      }
+    }
   }
 
   /** Ends every process of the application, and the transactions that were left open. */
@@ -164,8 +183,13 @@ export class Testbed implements AsyncDisposable {
     await Promise.race([Promise.allSettled(closed), sleep(1000, undefined, { ref: false })]);
   }
 
+  #noteLoaded(id: string): void {
+    if (!this.#loadedMs.has(id)) this.#loadedMs.set(id, performance.now());
+  }
+
   async #start(nodes: readonly Node[]): Promise<void> {
     if (nodes.length === 0) return;
+    for (const { id } of nodes) this.#loadedMs.delete(id);
     await Promise.all(nodes.map((node) => node.start()));
     // Other nodes may be down: they start later, or their exit is reported separately.
     const awaited: Node[] = [];

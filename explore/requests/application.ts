@@ -58,7 +58,7 @@ export class Application implements AsyncDisposable {
 
   /** Runs the preparation, takes the snapshot, and learns what each request does alone. */
   async prepare(names: readonly string[]): Promise<void> {
-    const { testbed, idle, onProgress } = this.#options;
+    const { testbed, idle, onProgress, signal } = this.#options;
     onProgress('preparing');
     // What the preparation opens must last for all cases.
     const defer = (cleanUp: () => unknown): void =>
@@ -71,6 +71,7 @@ export class Application implements AsyncDisposable {
         this.#list.prepare?.(Object.assign({}, context, { defer })),
       );
     });
+    await testbed.waitForWorkers(signal);
     if (prepared.steps.length > 0) await sleep(lagsMs.poll);
     onProgress('copying the prepared state');
     this.#snapshot = this.#resources.use(await takeSnapshot(testbed, this.#ignored));
@@ -117,6 +118,7 @@ export class Application implements AsyncDisposable {
   /** Reads what the last scenario has left behind. */
   async observe(): Promise<Outcome> {
     const responses = this.#responses;
+    await this.#options.testbed.waitForWorkers(this.#options.signal);
     await sleep(Math.max(0, ...responses.map(({ request }) => this.#lagsMs.get(request) ?? 0)));
     return { responses, changes: (await this.#snapshot?.listChanges()) ?? [] };
   }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { expectFits } from '../../cli/shared/ci/testing/schemas.ts';
 import type { Exploration, ScenarioResult } from '../../reports/exploration/exploration.ts';
+import { defineSystem } from '../../systems/custom/definition.ts';
 import { openDatabase } from '../../systems/databases/database-client.ts';
 import { mysql, postgres } from '../../systems/databases/roles.ts';
 import { type ExploreOptions, explore } from '../explore.ts';
@@ -144,11 +145,38 @@ it('a table that a request creates is named as not compared', async () => {
   await expect(explored).rejects.toThrow(/UNKNOWN[^]*late is written but not compared/);
 });
 
+it('the rows of a worker are compared although it loads slowly', async () => {
+  await using admin = openDatabase('postgres', urls.postgres);
+  await admin.query(
+    'CREATE TABLE letters (sent boolean DEFAULT false, created timestamptz DEFAULT now())',
+  );
+  const system = defineSystem({
+    name: 'mail',
+    roles: {
+      db: postgres({ url: urls.postgres, disposable: true }),
+      worker: {
+        nodes: 1,
+        clients: false,
+        listens: false,
+        command: [process.execPath, join(import.meta.dirname, '../testing/mail-worker.ts')],
+        env: ({ roles: { db } }) => ({ DATABASE_URL: db?.url }),
+      },
+    },
+  });
+  const write: RequestList<'db'>['requests'][string] = async ({ db }) => {
+    await using client = openDatabase('postgres', db.url);
+    if (((await client.query('SELECT FROM letters')) as object[]).length > 0) return false;
+    return await client.query('INSERT INTO letters DEFAULT VALUES');
+  };
+  const explored = explore(system, { requests: { write } }, { store, faults: 'none' });
+  await expect(explored).rejects.toThrow(/INVALID[^]*extra +insert letters: sent=t/);
+});
+
 it('rows that a retry does not repair are a warning, and a failure if the request is atomic', async () => {
   const { comparison } = await run('autocommit', buy, { faults: 'default' });
   const { pin = '', finding } =
     comparison?.findings.find((each) => each.finding?.kind === 'retry') ?? {};
-  expect(finding).toMatchObject({ id: '[buy] sales', level: 'warning' });
+  expect(finding).toMatchObject({ id: '[buy] sales, shows.sold, shows.version', level: 'warning' });
   expect((await run('autocommit', { ...buy, atomic: ['buy'] }, { pin })).valid).toBe('invalid');
 });
 

@@ -87,7 +87,6 @@ async function searchParts(
         ...options,
         endMs,
         share,
-
         ...(requests.length > 1
           ? { faults: [], pair, reveal: revealAccess(application, requests) }
           : { faults }),
