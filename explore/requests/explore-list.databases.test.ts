@@ -148,7 +148,7 @@ it('a table that a request creates is named as not compared', async () => {
 it('the rows of a worker are compared although it loads slowly', async () => {
   await using admin = openDatabase('postgres', urls.postgres);
   await admin.query(
-    'CREATE TABLE letters (sent boolean DEFAULT false, created timestamptz DEFAULT now())',
+    'CREATE TABLE letters (sent boolean DEFAULT false, created timestamp DEFAULT now())',
   );
   const system = defineSystem({
     name: 'mail',

@@ -70,7 +70,7 @@ export class UpdatesInFlight {
     signal: AbortSignal,
   ): Promise<void> {
     const { clock, nowNs } = this.#options;
-    const acceptsAnyKey = !needsRival || !this.#isShared.values().some(Boolean);
+    const acceptsAnyKey = !needsRival || ![...this.#isShared.values()].includes(true);
     const own = targets.filter((node) => this.#writers.has(node));
     const nodes = new Set(own.length > 0 ? own : this.#writers);
     // Slower updates have also waited for a lock or for a fault.
