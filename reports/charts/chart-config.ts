@@ -122,7 +122,7 @@ function buildDataset(series: Series, at: number, theme: Theme): ChartDataset<'s
   const mark: Mark = theme.marks[series.mark];
   const pointCount = series.drawn === 'line' ? series.x.length * 12 : series.x.length;
   const radius = (theme.fontSize / 13) * (pointCount > 4000 ? 1.5 : pointCount > 800 ? 2 : 3);
-  const emphasis = mark.shape === 'circle' && series.low === undefined ? 1 : 1.5;
+  const size = radius * (mark.shape === 'circle' && series.low === undefined ? 1 : 1.5);
   const fill = series.drawn === 'line' || pointCount < 800 ? mark.color : `${mark.color}99`;
   return {
     label: series.label,
@@ -134,12 +134,11 @@ function buildDataset(series: Series, at: number, theme: Theme): ChartDataset<'s
     borderWidth: series.drawn === 'line' ? mark.width : mark.shape === 'circle' ? 0 : mark.width,
     borderDash: [...mark.dash],
     pointStyle: mark.shape === 'dash' ? 'line' : mark.shape,
-    pointBackgroundColor: (context: { readonly dataIndex: number }) =>
-      series.limited?.[context.dataIndex] === true ? theme.background : fill,
+    // With a function or a list, Chart.js resolves all options again for each point.
+    pointBackgroundColor: series.limited?.map((each) => (each ? theme.background : fill)) ?? fill,
     pointBorderWidth: mark.shape === 'circle' && series.limited === undefined ? 0 : mark.width,
-    pointRadius: (context) =>
-      series.drawn === 'line' && series.y[context.dataIndex] === 0 ? 0 : radius * emphasis,
-    pointHoverRadius: radius * emphasis + 3,
+    pointRadius: series.drawn === 'line' ? series.y.map((y) => (y === 0 ? 0 : size)) : size,
+    pointHoverRadius: size + 3,
     pointHitRadius: 4,
     order: -at,
   };
