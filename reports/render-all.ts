@@ -9,15 +9,15 @@ export interface Rendering {
 
 /** Renders a run with each reporter. A reporter that throws does not affect the others. */
 export async function renderAll(run: Run, reporters: Iterable<Reporter>): Promise<Rendering> {
-  const artifacts: Artifact[] = [];
   const failures: { reporter: string; error: unknown }[] = [];
   const named = withNodeNames(run);
-  for (const reporter of reporters) {
+  const rendered = Array.from(reporters, async (reporter) => {
     try {
-      artifacts.push(...(await reporter.render(named)));
+      return await reporter.render(named);
     } catch (error) {
       failures.push({ reporter: reporter.name, error });
+      return [];
     }
-  }
-  return { artifacts, failures };
+  });
+  return { artifacts: (await Promise.all(rendered)).flat(), failures };
 }

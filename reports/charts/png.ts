@@ -37,20 +37,30 @@ export function renderPng(definition: ChartDefinition, size = pictureSize): Uint
   return getRenderer(size).renderToBufferSync(buildPictureConfig(definition, size));
 }
 
+/** Like `renderPng`, but compresses the picture on another thread. */
+export function renderPngAsync(definition: ChartDefinition): Promise<Uint8Array> {
+  const canvas = loadCanvas().createCanvas(pictureSize.width, pictureSize.height);
+  const chart = draw(canvas.getContext('2d'), definition, pictureSize);
+  return canvas.encode('png').finally(() => chart.destroy());
+}
+
 /** Renders a chart as an SVG. Its text becomes paths, so that a reader does not need the font. */
 export function renderSvg(definition: ChartDefinition, size: PictureSize): Uint8Array {
   const { createCanvas, SvgExportFlag } = loadCanvas();
   const canvas = createCanvas(size.width, size.height, SvgExportFlag.ConvertTextToPaths);
-  // The renderer cannot create such a canvas, but it has loaded chart.js.
-  const { _chartJs: chartJs } = getRenderer(size) as unknown as { _chartJs: typeof ChartJs };
-  const context = canvas.getContext('2d') as unknown as CanvasRenderingContext2D;
-  const chart = new chartJs.Chart(context, buildPictureConfig(definition, { ...size, scale: 1 }));
+  const chart = draw(canvas.getContext('2d'), definition, { ...size, scale: 1 });
   const content = canvas.getContent();
   chart.destroy();
   return content;
 }
 
-function getRenderer(size: PictureSize): ChartJSNodeCanvas {
+/** The renderer hides its canvas, but it has loaded chart.js. */
+function draw(context: unknown, definition: ChartDefinition, size: PictureSize): ChartJs.Chart {
+  const { _chartJs: chartJs } = getRenderer() as unknown as { _chartJs: typeof ChartJs };
+  return new chartJs.Chart(context as ChartJs.ChartItem, buildPictureConfig(definition, size));
+}
+
+function getRenderer(size = pictureSize): ChartJSNodeCanvas {
   const renderer = renderersBySize.get(size) ?? new ChartJSNodeCanvas(size);
   renderersBySize.set(size, renderer);
   return renderer;
