@@ -58,10 +58,14 @@ export async function readKeysOnEveryNode(
   let thorough = new Set(workers.nodes.slice(0, Math.max(maxNodes, plan.concurrency)));
   for (let round = 1; ; round++) {
     const wantsAllKeys = (node: NodeId): boolean => thorough.has(node) && !isLate();
+    const { progressNs } = reading;
     for (let turn = 0; turn < turns; turn++) {
       if (turn > 0) await workers.rotate();
       const source = reading.createSource(wantsAllKeys, isOver);
       await workers.work(source, options.into ?? recorder, options.stage);
+      // A node that hangs must not use up the time in which the others could be asked again.
+      if (options.retry && (round === 1 || reading.progressNs > progressNs))
+        reading.progressNs = clock.nowNs();
     }
     const lagging = [...thorough].filter((node) => reading.hasPending(node));
     if (lagging.length === 0 && reading.unread().length === 0) break;
@@ -83,7 +87,7 @@ export async function readKeysOnEveryNode(
 
 /** The state of one pass over all keys. */
 class Reading {
-  /** The time of the last result for a key that had none. */
+  /** When a key last got its first result, or the round in which it did ended. */
   progressNs: number;
   readonly reads: readonly KeyRead[];
   /** The nodes that have served a read of this pass. */

@@ -48,6 +48,19 @@ describe('after healing', () => {
     expect(run.execution.recovery?.details).toMatchObject({ partlyReadOn: ['n1', 'n2', 'n3'] });
   });
 
+  it('a refused read is repeated although another node hangs until the deadline', async () => {
+    const data = new Map<unknown, Json>();
+    const busy = new Set(['n1', 'n2']);
+    const respond: Script['respond'] = (node, op, { heals }) =>
+      node === 'n3' || (heals > 0 && op.key === 1 && busy.delete(node))
+        ? rejected
+        : apply(data, op);
+    const latencyMs = (node: string) => (node === 'n3' ? 11_000 : 20);
+    const run = await runScript({ respond, latencyMs }, { ...partition, timeout: '20s' });
+    expect(busy.size).toBe(0);
+    expect(run.valid, run.reason).toBe('valid');
+  });
+
   it('a key that no node returns makes the run unknown', async () => {
     const data = new Map<unknown, Json>();
     const respond: Script['respond'] = (_, op, { heals }) =>
