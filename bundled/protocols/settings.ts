@@ -25,6 +25,20 @@ export const storeSettings = [
   }),
 ] as const;
 
+/** Settings of a node that asks others until they answer. */
+export const resendSettings = [
+  integerSetting('requestTimeoutMs', {
+    summary: 'Request timeout in milliseconds.',
+    default: 2000,
+    swarm: [500, 2000, 10_000],
+  }),
+  integerSetting('resendMs', {
+    summary: 'Milliseconds before an unanswered request is resent.',
+    default: 100,
+    swarm: [20, 500],
+  }),
+] as const;
+
 export const maxReadsOptions = {
   summary: 'Number of pending reads at which new reads are rejected.',
   extremes: [1, 3],

@@ -1,6 +1,6 @@
 import { oneOf, integerSetting } from '../../../core/setting-kinds.ts';
 import type { ValuesOf } from '../../../core/settings.ts';
-import { storeSettings } from '../settings.ts';
+import { resendSettings, storeSettings } from '../settings.ts';
 import { policies } from './pool.ts';
 
 /** User-configurable settings of the balancer. */
@@ -28,16 +28,7 @@ export const balancerSettings = [
     default: 2,
     swarm: [1, 2],
   }),
-  integerSetting('requestTimeoutMs', {
-    summary: 'Request timeout in milliseconds.',
-    default: 2000,
-    swarm: [500, 2000, 10_000],
-  }),
-  integerSetting('resendMs', {
-    summary: 'Milliseconds before an unanswered request is resent.',
-    default: 100,
-    swarm: [20, 500],
-  }),
+  ...resendSettings,
   ...storeSettings,
 ] as const;
 

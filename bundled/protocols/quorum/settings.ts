@@ -1,6 +1,5 @@
-import { integerSetting } from '../../../core/setting-kinds.ts';
 import { type SettingSpec, type Settings, readSettings } from '../../../core/settings.ts';
-import { storeSettings } from '../settings.ts';
+import { resendSettings, storeSettings } from '../settings.ts';
 
 /** Defines a setting for the size of a quorum. */
 function quorumSize<const Name extends string>(
@@ -29,16 +28,7 @@ export const quorumSettings = [
     'writeQuorum',
     'Nodes that must store a value. Reads may be stale unless the two quorums add up to more than the cluster size.',
   ),
-  integerSetting('requestTimeoutMs', {
-    summary: 'Request timeout in milliseconds.',
-    default: 2000,
-    swarm: [500, 2000, 10_000],
-  }),
-  integerSetting('resendMs', {
-    summary: 'Milliseconds before an unanswered request is resent.',
-    default: 100,
-    swarm: [20, 500],
-  }),
+  ...resendSettings,
   ...storeSettings,
 ] as const;
 
