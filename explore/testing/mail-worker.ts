@@ -6,7 +6,7 @@ await sleep(3000);
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
 for (;;) {
   await pool.query(
-    "UPDATE letters SET sent = true WHERE NOT sent AND created < now() - interval '0.2 s'",
+    "UPDATE letters SET sent = true WHERE NOT sent AND created < now() - interval '0.6 s'",
   );
   await sleep(100);
 }
