@@ -43,6 +43,8 @@ export class Testbed implements AsyncDisposable {
   readonly roles: readonly TestbedRole[];
   /** The nodes that are not databases. */
   readonly programs: readonly Node[];
+  /** The roles without a port. */
+  readonly workers: readonly Role[];
   readonly proxies: StatementProxies;
   /** Whether a process has started since the scenario last ran without faults. */
   isCold = true;
@@ -77,6 +79,7 @@ export class Testbed implements AsyncDisposable {
     this.#system = { ...system, traits: { ...system.traits, startTimeoutMs } };
     this.#cluster = cluster;
     this.#topology = roles;
+    this.workers = roles.filter(({ listens }) => listens === false);
     this.#names = mapNodeNames({ nodes: cluster.nodes.length, roles });
     this.programs = cluster.nodes.filter(
       ({ id }) => !databases.some(({ server }) => server === id),
@@ -135,7 +138,7 @@ export class Testbed implements AsyncDisposable {
   async waitForWorkers(signal: AbortSignal | undefined): Promise<void> {
     const endMs = performance.now() + workerStartMs.load;
     for (const { caller } of this.proxies.listBusyConnections()) this.#noteLoaded(caller);
-    for (const id of this.#topology.flatMap((role) => (role.listens === false ? role.nodes : []))) {
+    for (const id of this.workers.flatMap(({ nodes }) => nodes)) {
       while (performance.now() < (this.#loadedMs.get(id) ?? Infinity) + workerStartMs.subscribe) {
         if (performance.now() > endMs) this.#noteLoaded(id);
         await sleep(50, undefined, { signal });

@@ -25,7 +25,7 @@ export const storeSettings = [
   }),
 ] as const;
 
-/** Settings of a node that asks others until they answer. */
+/** The timeout and the retry interval of requests between nodes. */
 export const resendSettings = [
   integerSetting('requestTimeoutMs', {
     summary: 'Request timeout in milliseconds.',

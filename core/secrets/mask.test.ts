@@ -19,7 +19,7 @@ it.each([
   ['{"apiKey": "a\\"b", "key": "3"}', '{"apiKey": "***", "key": "3"}'],
   ['{"echo":"{\\"password\\":\\"abc\\"}"}', '{"echo":"{\\"password\\":\\"***\\"}"}'],
   ["rejected {'client_secret': 'abc'}", "rejected {'client_secret': '***'}"],
-  ['line1=a&password1=abc&password2=abc', 'line1=a&password1=***&password2=***'],
+  ['oauth2=on&password1=abc&password2=abc', 'oauth2=on&password1=***&password2=***'],
   ['401 for Bearer eyJhbGciOi.x-y', '401 for Bearer ***'],
   ['POST /release?token=17 {"token": 17}', 'POST /release?token=17 {"token": 17}'],
   [

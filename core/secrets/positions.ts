@@ -12,7 +12,7 @@ export interface SecretPosition {
 }
 
 const secretName =
-  /(?:token|secret|(?<!by|com)pass|passw(?:or)?d|passphrase|pwd|(?:api|access|private|secret|master|encryption)[_-]?key|auth|authorization|credentials?|signature|cookie|session(?:[_-]?id)?|jwt)\d?$/i;
+  /(?:token|secret|(?<!by|com)pass|passw(?:or)?d\d?|passphrase|pwd|(?:api|access|private|secret|master|encryption)[_-]?key|auth|authorization|credentials?|signature|cookie|session(?:[_-]?id)?|jwt)$/i;
 
 /** Whether a flag, field, variable or setting has a name such as `API_KEY`, or `password2` in a form. */
 export function isSecretName(name: string): boolean {

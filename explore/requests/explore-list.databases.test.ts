@@ -170,6 +170,7 @@ it('the rows of a worker are compared although it loads slowly', async () => {
   };
   const explored = explore(system, { requests: { write } }, { store, faults: 'none' });
   await expect(explored).rejects.toThrow(/INVALID[^]*extra +insert letters: sent=t/);
+  await expect(explored).rejects.toThrow('rows that worker writes more than a second after');
 });
 
 it('rows that a retry does not repair are a warning, and a failure if the request is atomic', async () => {

@@ -104,6 +104,10 @@ export function summarizeParts(
       ...new Set([
         ...gaps,
         ...describeUnknownTables(application),
+        ...circumstances.testbed.workers.map(
+          (role) =>
+            `rows that ${role.name} writes more than a second after a response may not be compared; check them in a scenario with \`eventually\``,
+        ),
         ...parts.flatMap(({ search }) => search?.warnings ?? []),
       ]),
     ],

@@ -134,7 +134,7 @@ function buildDataset(series: Series, at: number, theme: Theme): ChartDataset<'s
     borderWidth: series.drawn === 'line' ? mark.width : mark.shape === 'circle' ? 0 : mark.width,
     borderDash: [...mark.dash],
     pointStyle: mark.shape === 'dash' ? 'line' : mark.shape,
-    // With a function or a list, Chart.js resolves all options again for each point.
+    // Use constants where possible: otherwise Chart.js resolves all options for each point.
     pointBackgroundColor: series.limited?.map((each) => (each ? theme.background : fill)) ?? fill,
     pointBorderWidth: mark.shape === 'circle' && series.limited === undefined ? 0 : mark.width,
     pointRadius: series.drawn === 'line' ? series.y.map((y) => (y === 0 ? 0 : size)) : size,

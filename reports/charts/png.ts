@@ -54,13 +54,14 @@ export function renderSvg(definition: ChartDefinition, size: PictureSize): Uint8
   return content;
 }
 
-/** The renderer hides its canvas, but it has loaded chart.js. */
+/** Draws on the caller's canvas, with the chart.js that a renderer of any size has loaded. */
 function draw(context: unknown, definition: ChartDefinition, size: PictureSize): ChartJs.Chart {
-  const { _chartJs: chartJs } = getRenderer() as unknown as { _chartJs: typeof ChartJs };
+  const [renderer = getRenderer(size)] = renderersBySize.values();
+  const { _chartJs: chartJs } = renderer as unknown as { _chartJs: typeof ChartJs };
   return new chartJs.Chart(context as ChartJs.ChartItem, buildPictureConfig(definition, size));
 }
 
-function getRenderer(size = pictureSize): ChartJSNodeCanvas {
+function getRenderer(size: PictureSize): ChartJSNodeCanvas {
   const renderer = renderersBySize.get(size) ?? new ChartJSNodeCanvas(size);
   renderersBySize.set(size, renderer);
   return renderer;

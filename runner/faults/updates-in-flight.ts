@@ -61,8 +61,8 @@ export class UpdatesInFlight {
 
   /**
    * Waits briefly until an update is midway on one of the targets. If they serve no updates
-   * themselves, as a database or a follower, an update through any node will do. One that
-   * `needsRival` must not be on a key that is written once, as evidence.
+   * themselves, as a database or a follower, an update through any node will do. With
+   * `needsRival`, it skips write-once keys, because no other update can conflict with those.
    */
   async waitForUpdate(
     targets: readonly NodeId[],

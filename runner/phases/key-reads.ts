@@ -87,7 +87,7 @@ export async function readKeysOnEveryNode(
 
 /** The state of one pass over all keys. */
 class Reading {
-  /** When a key last got its first result, or the round in which it did ended. */
+  /** The time of the last progress, from which the deadline for unread keys counts. */
   progressNs: number;
   readonly reads: readonly KeyRead[];
   /** The nodes that have served a read of this pass. */

@@ -65,7 +65,7 @@ function splitCommand(request: Buffer): readonly Buffer[] {
 function maskCredentials(name: string, words: readonly string[]): readonly string[] {
   if (!configuration.has(name)) return words;
   // The rules of a user, which follow its name, contain its passwords.
-  const last = name === 'ACL' ? 1 : words.findIndex(isSecretName);
+  const last = name === 'ACL' ? 1 : words.findIndex((word) => isSecretName(word.replace(/2$/, '')));
   return words.map((word, index) => (last >= 0 && index > last ? mask : word));
 }
 
