@@ -24,3 +24,18 @@ export function exitAfterHealing(exitCode: number, { force = false } = {}): void
   });
   void Promise.all(heals).then(() => process.exit(exitCode));
 }
+
+/**
+ * Lets the process end by itself, unless something such as an open socket keeps it alive. `process.exit` can
+ * deadlock with a compiler thread that is still busy (https://github.com/nodejs/node/issues/54918).
+ */
+export function exitWhenIdle(exitCode: number): void {
+  if (isHealing || openClusters.size > 0) {
+    exitAfterHealing(exitCode);
+    return;
+  }
+  // The result is final, whatever a leftover callback of the user's code does.
+  process.removeAllListeners('beforeExit').removeAllListeners('uncaughtException');
+  process.on('uncaughtException', () => undefined).on('exit', () => (process.exitCode = exitCode));
+  setTimeout(() => process.exit(exitCode), 100).unref();
+}

@@ -5,7 +5,7 @@ import { escapeOutput } from '../reports/markup/terminal.ts';
 import { exitCodeAfterFailedWrite, exitCodes } from '../core/exit-codes.ts';
 import { NotText } from '../results/lines.ts';
 import { formatParseError } from './shared/parse-errors.ts';
-import { exitAfterHealing } from '../api/exit-after-healing.ts';
+import { exitAfterHealing, exitWhenIdle } from '../api/exit-after-healing.ts';
 import { UsageError, messageOf } from '../core/failure.ts';
 import { checkWithoutFlags, isCheckWithoutFlags } from './check/without-flags.ts';
 
@@ -32,8 +32,7 @@ export async function main(args: readonly string[]): Promise<void> {
     process.stderr.write(`dtest: standard output could not be written: ${outputError.message}\n`);
     process.exitCode = exitCodeAfterFailedWrite(Number(process.exitCode ?? 0));
   }
-  // An open socket must not delay the exit.
-  exitAfterHealing(Number(process.exitCode ?? 0));
+  exitWhenIdle(Number(process.exitCode ?? 0));
 }
 
 /** Runs a command line and sets `process.exitCode`, without exiting. */

@@ -28,3 +28,15 @@ it.for([bin, join(import.meta.dirname, '../index.ts')])(
     );
   },
 );
+
+it.for([
+  ['without process.exit, which can deadlock', 'process.exit = () => process.abort()'],
+  ['despite a timer that stays active', 'setInterval(() => {}, 1000)'],
+  [
+    'despite an error after the result',
+    "setInterval(() => { if (process.listenerCount('beforeExit') === 0 && process.exitCode) throw (process.exitCode = 7); })",
+  ],
+] as const)('dtest ends with its exit code %s', async ([, code]) => {
+  const args = ['--import', `data:text/javascript,${code}`, bin, 'check', 'missing.edn'];
+  expect(await execa(process.execPath, args, { reject: false })).toMatchObject({ exitCode: 254 });
+});
