@@ -24,14 +24,16 @@ it.each([
   [['valid.json'], 0],
   [['valid.json', 'invalid.json'], 1],
   [['missing.json'], 254],
+  [['valid.json', '--json', 'invalid.json'], 1],
+  [['--json', 'missing.json'], 254],
 ])('checks %j as the parser of flags does', async (files, exitCode) => {
   const run = async (...args: readonly string[]) => {
     const output = await inProcess(directory, ['check', ...args]);
-    return { ...output, stdout: output.stdout.replaceAll(/[\d,]+ ms$/gm, 'TIME') };
+    return { ...output, stdout: output.stdout.replaceAll(/[\d,]+ ms$|"tookMs": \d+/gm, 'TIME') };
   };
   const output = await run(...files);
   expect(output.exitCode).toBe(exitCode);
-  expect(output).toEqual(await run('--', ...files));
+  expect(output).toEqual(await run(...files, '--'));
 });
 
 it('does not suggest one initial value for keys that started with different ones', async () => {

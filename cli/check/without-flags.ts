@@ -5,25 +5,32 @@ import { validateOptions } from '../../api/options/accept.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
 import { escapeOutput } from '../../reports/markup/terminal.ts';
 import { wantsColor } from '../shared/color.ts';
+import { formatJson } from '../shared/outcome.ts';
 
-/** Whether a command line is `check` and file names. */
+/** Whether a command line is `check` and file names, with no flag but `--json`. */
 export function isCheckWithoutFlags([command, ...args]: readonly string[]): boolean {
-  return command === 'check' && args.length > 0 && args.every((word) => /^[^-]/.test(word));
+  const files = args.filter((word) => word !== '--json');
+  return command === 'check' && files.length > 0 && files.every((word) => /^[^-]/.test(word));
 }
 
-/** Runs `dtest check` with the default of every flag, and sets `process.exitCode`. */
-export async function checkWithoutFlags(files: readonly string[]): Promise<void> {
+/** Runs `dtest check` with the default of every other flag, and sets `process.exitCode`. */
+export async function checkWithoutFlags(args: readonly string[]): Promise<void> {
+  const files = args.filter((word) => word !== '--json');
+  const json = files.length < args.length;
   const { checkFiles } = await import('./check-files.ts');
   delayJitOptimization(smallCheckFlags);
-  const { text, exitCode } = await checkFiles(files, {
+  const outcome = await checkFiles(files, {
     ...validateOptions(checkOptions, {}),
     checkers: [],
     model: undefined,
     options: {},
     quiet: false,
-    json: false,
-    command: ['dtest', 'check', ...files.map(shellQuote)].join(' '),
+    json,
+    command: ['dtest', 'check', ...args.map(shellQuote)].join(' '),
   });
-  process.stdout.write(`${escapeOutput(text, { keepColors: wantsColor() })}\n`);
-  process.exitCode = exitCode;
+  const output = json
+    ? formatJson(outcome.json)
+    : escapeOutput(outcome.text, { keepColors: wantsColor() });
+  process.stdout.write(`${output}\n`);
+  process.exitCode = outcome.exitCode;
 }

@@ -1,11 +1,11 @@
 import { Command, ux } from '@oclif/core';
 import { shellQuote } from '../../core/shell-quote.ts';
-import { escapeJson, escapeOutput } from '../../reports/markup/terminal.ts';
+import { escapeOutput } from '../../reports/markup/terminal.ts';
 import { exitCodeAfterFailedWrite } from '../../core/exit-codes.ts';
-import { maskData, maskSecrets } from '../../core/secrets/mask.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
 import { wantsColor } from './color.ts';
 import { repeatListFlags } from './list-flags.ts';
-import type { CommandOutcome } from './outcome.ts';
+import { type CommandOutcome, formatJson } from './outcome.ts';
 
 /**
  * The base class of all commands. With `--json`, standard output has only the result of `run`.
@@ -28,7 +28,7 @@ export abstract class BaseCommand extends Command {
   }
 
   protected override logJson(json: unknown): void {
-    ux.stdout(escapeJson(JSON.stringify(maskData(json), null, 2)));
+    ux.stdout(formatJson(json));
   }
 
   /** Prints text, except with `--json`. */

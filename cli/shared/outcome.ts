@@ -1,3 +1,6 @@
+import { maskData } from '../../core/secrets/mask.ts';
+import { escapeJson } from '../../reports/markup/terminal.ts';
+
 /** A command's text output, JSON output and exit code. */
 export interface CommandOutcome {
   readonly text: string;
@@ -8,4 +11,9 @@ export interface CommandOutcome {
    * error.
    */
   readonly unwritten?: readonly string[];
+}
+
+/** Formats the result that `--json` prints. */
+export function formatJson(json: unknown): string {
+  return escapeJson(JSON.stringify(maskData(json), null, 2));
 }
