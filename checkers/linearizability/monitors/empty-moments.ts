@@ -1,5 +1,5 @@
 import type { Lifetimes } from './collection.ts';
-import { argsort } from './argsort.ts';
+import { sortIndexes } from '../../../core/sort-indexes.ts';
 import { upperBound } from './points.ts';
 import { type NextEmpty, countPresent, createNextEmptyLookup } from './presence.ts';
 
@@ -48,8 +48,8 @@ export function createEmptyTimeFinder(
 }
 
 /** Returns the values without a known removal, most recently enqueued first. */
-function openRows({ size, insertedTo, removedFrom }: Lifetimes): Uint32Array {
-  const byEnd = argsort(insertedTo.subarray(0, size));
+function openRows({ size, insertedTo, removedFrom }: Lifetimes): Int32Array {
+  const byEnd = sortIndexes(insertedTo.subarray(0, size));
   return byEnd.filter((row) => removedFrom[row] === Infinity).reverse();
 }
 

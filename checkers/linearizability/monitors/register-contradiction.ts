@@ -82,7 +82,7 @@ interface CompletedOperations {
 function indexCompleted(
   exchange: ExchangeCursor,
   operations: Operations,
-  order: Uint32Array,
+  order: Int32Array,
 ): CompletedOperations {
   const returns = new Float64Array(order.length);
   const latest = new Float64Array(order.length);

@@ -56,7 +56,7 @@ function classifyOperations(model: Model, operations: Operations): ElementUses |
 function countPeakOpenChanges(
   { length, calls, returns }: Operations,
   { isChange }: ElementUses,
-  order: Uint32Array,
+  order: Int32Array,
 ): number {
   let open = 0;
   let peak = 0;

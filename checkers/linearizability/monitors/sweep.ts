@@ -1,5 +1,5 @@
 import type { Operations } from '../operations.ts';
-import { argsort } from './argsort.ts';
+import { sortIndexes } from '../../../core/sort-indexes.ts';
 
 /** Visits the calls and returns of a history. */
 export interface Visitor {
@@ -26,7 +26,7 @@ export interface Sweep {
 export function createSweep(
   operations: Operations,
   visitor: Visitor,
-  returns: Uint32Array = sortByReturn(operations),
+  returns: Int32Array = sortByReturn(operations),
 ): Sweep {
   let passed = 0;
   let called = 0;
@@ -51,7 +51,7 @@ export function createSweep(
 export function sweepUntilViolation(
   operations: Operations,
   visitor: Visitor,
-  returns: Uint32Array = sortByReturn(operations),
+  returns: Int32Array = sortByReturn(operations),
 ): number | null {
   const sweep = createSweep(operations, visitor, returns);
   for (;;) {
@@ -61,9 +61,9 @@ export function sweepUntilViolation(
 }
 
 /** Returns the completed operations in return order, breaking ties by call order. */
-export function sortByReturn(operations: Operations): Uint32Array {
+export function sortByReturn(operations: Operations): Int32Array {
   const { returns } = operations;
-  const order = argsort(returns);
+  const order = sortIndexes(returns);
   // Operations that never returned come last.
   let count = order.length;
   while (count > 0 && returns[order[count - 1] as number] === Infinity) count--;

@@ -4,7 +4,7 @@ import { viewAs } from '../../models/view-as.ts';
 import type { Decider } from '../decider.ts';
 import type { Operations } from '../operations.ts';
 import type { Collection, Lifetimes } from './collection.ts';
-import { argsort } from './argsort.ts';
+import { sortIndexes } from '../../../core/sort-indexes.ts';
 import { sortCallTimes, upperBound, lowerBound } from './points.ts';
 import { countPresent, createNextEmptyLookup, findInvalidEmpties } from './presence.ts';
 import { createCollectionMonitor } from './takers.ts';
@@ -49,17 +49,17 @@ export function createUniquePriorityQueue(model: Model, operations: Operations):
 }
 
 /** The rows in the order of their numbers, the smallest first. */
-function sortByPriority(model: Model, { size, insertions, operations }: Collection): Uint32Array {
+function sortByPriority(model: Model, { size, insertions, operations }: Collection): Int32Array {
   const priorities = new Float64Array(size);
   for (let row = 0; row < size; row++) {
     const operation = operations.operation(insertions[row] ?? 0);
     const view = viewAs(model, 'priority-queue', operation);
     priorities[row] = view?.kind === 'insert' ? Number(view.value) : 0;
   }
-  return argsort(priorities);
+  return sortIndexes(priorities);
 }
 
-function findViolation(queue: Collection, lifetimes: Lifetimes, order: Uint32Array): number | null {
+function findViolation(queue: Collection, lifetimes: Lifetimes, order: Int32Array): number | null {
   const { insertedTo, removedFrom, removedTo } = lifetimes;
   const calls = sortCallTimes(queue.operations);
   const free = createFreePoints(calls.length);

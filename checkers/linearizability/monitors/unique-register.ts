@@ -58,7 +58,8 @@ function findViolation(columns: RegisterColumns): number | null {
   const links = buildLinks(columns, happened);
   if (typeof links === 'number') return links;
 
-  const zones = createZones(operations);
+  // Each chain begins with a different value.
+  const zones = createZones(operations, values);
   let changesLeft = links.changes;
   for (let value = 0; value < values; value++) {
     const producer = producers[value] ?? -1;

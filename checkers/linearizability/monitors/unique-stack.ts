@@ -5,7 +5,7 @@ import type { Operations } from '../operations.ts';
 import type { Collection, Lifetimes } from './collection.ts';
 import { createCoverTree } from './cover-tree.ts';
 import { createRangeMax } from './range-max.ts';
-import { argsort } from './argsort.ts';
+import { sortIndexes } from '../../../core/sort-indexes.ts';
 import { sortCallTimes, upperBound, lowerBound } from './points.ts';
 import { countPresent, createNextEmptyLookup, findInvalidEmpties } from './presence.ts';
 import { createCollectionMonitor } from './takers.ts';
@@ -67,7 +67,7 @@ function removeBottomValues(
   const { insertedFrom, removedFrom, removedTo } = lifetimes;
   const rows = rowsByEnd(lifetimes);
   const ends = Float64Array.from(rows, (row) => lifetimes.insertedTo[row] ?? 0);
-  const byCall = argsort(Float64Array.from(rows, (row) => insertedFrom[row] ?? 0));
+  const byCall = sortIndexes(Float64Array.from(rows, (row) => insertedFrom[row] ?? 0));
   const cover = createCoverTree(counts);
   const latest = createRangeMax(rows.length);
   const isGone = new Uint8Array(rows.length);
@@ -101,8 +101,8 @@ function removeBottomValues(
 }
 
 /** The values that are definitely present at some moment, in the order of the ends of their pushes. */
-function rowsByEnd({ size, insertedTo, removedFrom }: Lifetimes): Uint32Array {
-  return argsort(insertedTo.subarray(0, size)).filter(
+function rowsByEnd({ size, insertedTo, removedFrom }: Lifetimes): Int32Array {
+  return sortIndexes(insertedTo.subarray(0, size)).filter(
     (row) => (insertedTo[row] ?? 0) < (removedFrom[row] ?? 0),
   );
 }

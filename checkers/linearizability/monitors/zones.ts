@@ -1,5 +1,5 @@
 import type { Operations } from '../operations.ts';
-import { argsort } from './argsort.ts';
+import { sortIndexes } from '../../../core/sort-indexes.ts';
 import { lowerBound } from './points.ts';
 
 /** The zones of the chains of a register (see `unique-register.ts`), built one after the other. */
@@ -25,9 +25,7 @@ export interface Zones {
  * Creates a builder of a register's zones: for each write and the operations that depend on its
  * value, the interval between their first return and last call (see `unique-register.ts`).
  */
-export function createZones({ length, calls, returns }: Operations): Zones {
-  // Every zone except the initial value's has at least one operation.
-  const maxZones = length + 1;
+export function createZones({ calls, returns }: Operations, maxZones: number): Zones {
   const firstReturns = new Float64Array(maxZones);
   const lastCalls = new Float64Array(maxZones);
   const ends = new Float64Array(maxZones);
@@ -69,16 +67,19 @@ export function createZones({ length, calls, returns }: Operations): Zones {
 export function findZoneConflict(zones: Zones): number | null {
   const { firstReturns, lastCalls, ends } = zones;
   const count = zones.count();
-  const byReturn = argsort(firstReturns.subarray(0, count));
+  const byReturn = sortIndexes(firstReturns.subarray(0, count));
   const isForward = (zone: number): boolean => (firstReturns[zone] ?? 0) < (lastCalls[zone] ?? 0);
-  const forward = byReturn.filter(isForward);
-  for (let place = 1; place < forward.length; place++) {
-    const before = forward[place - 1] ?? 0;
-    const zone = forward[place] ?? 0;
-    if ((firstReturns[zone] ?? 0) < (lastCalls[before] ?? 0)) return endOf(before, zone);
+  const forward = new Int32Array(count);
+  const starts = new Float64Array(count).fill(Infinity);
+  for (let place = 0, found = 0; place < count; place++) {
+    const zone = byReturn[place] ?? 0;
+    if (!isForward(zone)) continue;
+    const before = forward[Math.max(found - 1, 0)] ?? 0;
+    const start = firstReturns[zone] ?? 0;
+    if (found > 0 && start < (lastCalls[before] ?? 0)) return endOf(before, zone);
+    starts[found] = start;
+    forward[found++] = zone;
   }
-  const starts = new Float64Array(forward.length);
-  for (let at = 0; at < forward.length; at++) starts[at] = firstReturns[forward[at] ?? 0] ?? 0;
   for (let zone = 0; zone < count; zone++) {
     if (isForward(zone)) continue;
     // The last forward zone that begins before the last moment at which the backward zone can

@@ -1,5 +1,5 @@
 import { encodeExchange } from '../exchanges.ts';
-import { argsort } from '../monitors/argsort.ts';
+import { sortIndexes } from '../../../core/sort-indexes.ts';
 import type { Operations } from '../operations.ts';
 import type { OperationClasses } from './operation-classes.ts';
 
@@ -16,7 +16,7 @@ export interface Timeline {
   /** For each operation, its slot while it is open; -1 if it never returned. */
   readonly slotOf: Int32Array;
   /** For each level, the operation that returns. */
-  readonly returning: Uint32Array;
+  readonly returning: Int32Array;
   /** For each level, the number of operations that were called before the return. */
   readonly calledBefore: Int32Array;
   /** Returns an operation's index in the original partition. */
@@ -40,7 +40,7 @@ export function buildTimeline(operations: Operations, classes: OperationClasses)
     byCall === null
       ? operations.returns
       : Float64Array.from(byCall, (place) => operations.returns[place] as number);
-  const byReturn = argsort(returnOf);
+  const byReturn = sortIndexes(returnOf);
   const calledBefore = new Int32Array(count);
   const free: number[] = [];
   let slots = 0;

@@ -1,5 +1,5 @@
 import { freeArray } from '../free-array.ts';
-import { sortIndexes } from './sort-indexes.ts';
+import { listIndexes, sortIndexes } from '../../../core/sort-indexes.ts';
 
 /** Undefined if the file does not name clients. */
 export type Client = string | number | boolean | undefined;
@@ -29,8 +29,8 @@ export function orderIntervals(
   onTie: (isExact: boolean) => void,
 ): Int32Array {
   const { startsNs, endsNs } = intervals;
-  const byEnd = sortIndexes(listInFileOrder(intervals), endsNs);
-  const starts = sortIndexes(byEnd.slice(), startsNs);
+  const byEnd = sortIndexes(endsNs);
+  const starts = sortIndexes(startsNs, byEnd.slice());
   const ends = byEnd.subarray(0, byEnd.findLastIndex((each) => endsNs[each] !== Infinity) + 1);
   // Only ties within one client need this, and most files have none.
   let sequential: ((client: Client) => boolean) | undefined;
@@ -92,13 +92,6 @@ function listSimultaneous(sorted: Int32Array, from: number, times: Float64Array)
   return operations;
 }
 
-function listInFileOrder({ startsNs }: Intervals): Int32Array {
-  const operations = new Int32Array(startsNs.length);
-  for (let operation = 0; operation < operations.length; operation++)
-    operations[operation] = operation;
-  return operations;
-}
-
 /**
  * Takes the operations that start or end at one time, and selects the sequential clients with several
  * of them whose order can be kept. Keys are checked separately, so only clients that share one conflict.
@@ -136,7 +129,7 @@ function findSequentialClients(
   const getEndNs = (operation: number): number => intervals.endsNs[operation] as number;
   const unordered = findClients(
     intervals,
-    listInFileOrder(intervals),
+    listIndexes(intervals.startsNs),
     (previous, next) => getStartNs(next) < getStartNs(previous),
   );
   const concurrent = findClients(intervals, byStart, (previous, next) => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { rngOf } from '../../../core/rng.ts';
+import { rngOf } from './rng.ts';
 import { sortIndexes } from './sort-indexes.ts';
 
 it.each([0, 1, 31, 33, 64, 100, 1_000])(
@@ -12,7 +12,7 @@ it.each([0, 1, 31, 33, 64, 100, 1_000])(
       );
       const indexes = [...keys.keys()];
       const expected = indexes.toSorted((one, other) => keys[one]! - keys[other]! || 0);
-      expect([...sortIndexes(Int32Array.from(indexes), keys)]).toEqual(expected);
+      expect([...sortIndexes(keys)]).toEqual(expected);
     }
   },
 );

@@ -1,29 +1,40 @@
-import { freeArray } from '../free-array.ts';
-
-/** Runs of this length are sorted by insertion before they are merged. */
+/** Runs up to this length are sorted by insertion before they are merged. */
 const runLength = 32;
 
 /**
  * Sorts indexes by their keys, in place and stably. This merge sort moves only the items that are out of
  * order, so it takes linear time on a log that is almost sorted. The built-in sort of typed arrays does not.
  */
-export function sortIndexes(indexes: Int32Array, keys: Float64Array): Int32Array {
-  const { length } = indexes;
-  for (let from = 0; from < length; from += runLength) {
-    sortByInsertion(indexes, keys, from, Math.min(from + runLength, length));
-  }
-  const spare = new Int32Array(length);
-  for (let width = runLength; width < length; width *= 2) {
-    for (let middle = width; middle < length; middle += 2 * width) {
-      const runs = { from: middle - width, middle, to: Math.min(middle + width, length) };
-      merge(indexes, keys, runs, spare);
-    }
-  }
-  freeArray(spare);
+export function sortIndexes(keys: Float64Array, indexes = listIndexes(keys)): Int32Array {
+  sortRange({ indexes, keys, spare: new Int32Array(indexes.length >> 1) }, 0, indexes.length);
   return indexes;
 }
 
-function sortByInsertion(indexes: Int32Array, keys: Float64Array, from: number, to: number): void {
+/** Returns 0, 1, 2 and so on, one for each item. */
+export function listIndexes({ length }: ArrayLike<unknown>): Int32Array {
+  const indexes = new Int32Array(length);
+  for (let index = 0; index < length; index++) indexes[index] = index;
+  return indexes;
+}
+
+interface Arrays {
+  readonly indexes: Int32Array;
+  readonly keys: Float64Array;
+  readonly spare: Int32Array;
+}
+
+function sortRange(arrays: Arrays, from: number, to: number): void {
+  if (to - from <= runLength) {
+    sortByInsertion(arrays, from, to);
+    return;
+  }
+  const middle = from + ((to - from) >> 1);
+  sortRange(arrays, from, middle);
+  sortRange(arrays, middle, to);
+  merge(arrays, from, middle, to);
+}
+
+function sortByInsertion({ indexes, keys }: Arrays, from: number, to: number): void {
   for (let next = from + 1; next < to; next++) {
     const index = indexes[next] as number;
     const key = keys[index] as number;
@@ -35,19 +46,8 @@ function sortByInsertion(indexes: Int32Array, keys: Float64Array, from: number, 
   }
 }
 
-/** Two sorted runs, of which the second starts at `middle`. */
-interface Runs {
-  readonly from: number;
-  readonly middle: number;
-  readonly to: number;
-}
-
-function merge(
-  indexes: Int32Array,
-  keys: Float64Array,
-  { from, middle, to }: Runs,
-  spare: Int32Array,
-): void {
+/** Merges two sorted runs, of which the second starts at `middle`. */
+function merge({ indexes, keys, spare }: Arrays, from: number, middle: number, to: number): void {
   const smallestOfSecond = getKey(indexes, keys, middle);
   let place = middle;
   // The end of the first run moves to `spare` in reverse order.
