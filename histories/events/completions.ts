@@ -55,13 +55,15 @@ export function* interpretCompletions(
   const hasFalseInput = new Set<number>();
   let refused = 0;
   const interpretBatch = (batch: readonly HistoryEvent[]): readonly HistoryEvent[] => {
-    const interpreted = batch.map((recorded) => {
-      if (isFaultEvent(recorded)) return recorded;
+    const interpreted = batch.slice();
+    for (let index = 0; index < batch.length; index++) {
+      const recorded = batch[index] as HistoryEvent;
+      if (isFaultEvent(recorded)) continue;
       const converted = results === null ? recorded : results.convert(recorded);
       const event = interpretRefusal(converted, hasFalseInput);
       if (event !== converted) refused++;
-      return event;
-    });
+      if (event !== recorded) interpreted[index] = event;
+    }
     if (withoutInput.size === 0) return interpreted;
     const ready: HistoryEvent[] = [];
     for (const event of interpreted) {

@@ -31,7 +31,7 @@ const maxExamined = 100;
 /** The successful operations at the beginning of a history. */
 export class ResultSample {
   private readonly replies: Reply[] = [];
-  private readonly written: readonly string[];
+  private readonly events: readonly OpEvent[];
   /** What plain writes return, such as `true` or 0. It says no more after any other update. */
   private readonly acknowledgements: ReadonlySet<Json>;
 
@@ -42,9 +42,7 @@ export class ResultSample {
       if (phase === 'ok')
         this.replies.push({ op, input: inputs.get(process) ?? null, output: value });
     }
-    this.written = events
-      .filter(({ phase, value }) => phase === 'invoke' && !isBlank(value))
-      .map(({ op, value }) => formatValue(op === 'cas' ? [value].flat().at(-1) : value));
+    this.events = events;
     const writes = [...this.select('put'), ...this.select('write')];
     const results = writes
       .filter(({ input, output }) => input !== output)
@@ -79,8 +77,11 @@ export class ResultSample {
       .filter((reply) => this.isInformative(reply))
       .slice(0, maxExamined);
     if (results.length === 0 || !this.isCheckable(op)) return undefined;
+    const written = this.events
+      .filter(({ phase, value }) => phase === 'invoke' && !isBlank(value))
+      .map((call) => formatValue(call.op === 'cas' ? [call.value].flat().at(-1) : call.value));
     const wasWritten = ({ output }: Reply): boolean =>
-      this.written.some((text) => formatValue(output).endsWith(text));
+      written.some((text) => formatValue(output).endsWith(text));
     return checkableMeanings.get(op)?.find((meaning) => {
       const fitting = results.filter(
         (reply) => fitsMeaning(reply, meaning) && (meaning !== 'previous' || wasWritten(reply)),

@@ -22,7 +22,8 @@ export function createKeySplitter(
   beginning: readonly HistoryEvent[],
   keyed: Keyed,
 ): EventTransform | null {
-  if (keyed === 'no') return null;
+  const hasKey = (event: HistoryEvent): boolean => !isFaultEvent(event) && event.key !== undefined;
+  if (keyed === 'no' || (keyed === 'auto' && beginning.some(hasKey))) return null;
   const isBare = haveBareResults(beginning) ? isResult : () => false;
   if (keyed === 'auto' && !looksKeyed(beginning, isBare)) return null;
   const invokedKey = new Map<number, Key>();
@@ -78,9 +79,7 @@ function looksKeyed(events: readonly HistoryEvent[], isBare: (event: OpEvent) =>
   const keys = new Map<number, Key>();
   let passedKeyAlone = false;
   for (const event of events) {
-    if (isFaultEvent(event)) continue;
-    if (event.key !== undefined) return false;
-    if (isBare(event)) continue;
+    if (isFaultEvent(event) || isBare(event)) continue;
     const pair = splitEventValue(event);
     if (event.phase === 'invoke') {
       if (pair === null) return false;

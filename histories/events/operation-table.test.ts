@@ -1,11 +1,12 @@
 import { expect, it } from 'vitest';
-import { OperationTable, type WholeOperation } from './operation-table.ts';
+import type { DecodedOutcome } from '../mapping/outcome.ts';
+import { OperationTable } from './operation-table.ts';
 
 it('returns the operations that were added, across several blocks', () => {
-  const operations = Array.from({ length: 9_000 }, (_, index): WholeOperation => ({
+  const operations = Array.from({ length: 9_000 }, (_, index) => ({
     process: [1, 'a', undefined, [2]][index % 4],
     op: index % 3 === 0 ? 'read' : 'write',
-    phase: index % 5 === 0 ? 'fail' : 'ok',
+    phase: index % 5 === 0 ? ('fail' as const) : ('ok' as const),
     error: index % 7 === 0 ? `error ${index}` : undefined,
     node: `n${index % 11}`,
     key: [index % 13, undefined, 'k', -1, -3][index % 5],
@@ -17,7 +18,11 @@ it('returns the operations that were added, across several blocks', () => {
     line: index + 1,
   }));
   const table = new OperationTable();
-  for (const operation of operations) table.add(operation);
+  for (const operation of operations) {
+    const { op, phase, error, line, node } = operation;
+    const outcome = { phase, error } as DecodedOutcome;
+    table.add({ ...operation, standardOp: op, outcome }, operation, line, node);
+  }
   const taken = operations.map((_, index) => {
     const [process, line] = [table.getProcess(index), table.getLine(index)];
     const [startNs, endNs] = [table.startsNs[index], table.endsNs[index]];

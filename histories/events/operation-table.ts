@@ -1,6 +1,7 @@
 import type { Key, OpEvent } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import { type ValueList, decodeValue, encodeValue } from '../../checkers/value-codes.ts';
+import type { DecodedRecord } from '../mapping/record-decoder.ts';
 import { freeArray } from './free-array.ts';
 import type { LooseEvent } from './loose-event.ts';
 import type { Client, Intervals } from './order/intervals.ts';
@@ -12,21 +13,13 @@ interface SharedFields {
   readonly phase: LooseEvent['phase'];
   readonly error: string | undefined;
   readonly node: string | undefined;
-}
-
-interface SharedEntry extends SharedFields {
   readonly client: Client;
 }
 
-/** An operation that one record describes, with its start and its end. */
-export interface WholeOperation extends SharedFields {
-  readonly key: Key | undefined;
-  readonly input: Json;
-  readonly output: Json;
+/** The times of an operation that one record describes. Without an end, it never returned. */
+export interface Interval {
   readonly startNs: number;
-  /** Infinity if the operation never returned. */
-  readonly endNs: number;
-  readonly line: number;
+  readonly endNs: number | undefined;
 }
 
 /** The places of an operation's integers in its row. `shared` is an index of shared fields. */
@@ -70,7 +63,7 @@ export class OperationTable implements Intervals {
   private starts: Float64Array = new Float64Array(rowsPerBlock);
   private ends: Float64Array = new Float64Array(rowsPerBlock);
   private readonly blocks: (Block | undefined)[] = [];
-  private readonly shared: SharedEntry[] = [];
+  private readonly shared: SharedFields[] = [];
   private readonly sharedByClient = new Map<Client, number[]>();
 
   get startsNs(): Float64Array {
@@ -81,15 +74,15 @@ export class OperationTable implements Intervals {
     return this.ends.subarray(0, this.length);
   }
 
-  add(operation: WholeOperation): void {
+  add(operation: DecodedRecord, interval: Interval, line: number, node: string | undefined): void {
     const index = this.length++;
     const row = findRow(index);
     if (row === 0) this.addBlock();
     const { rows, values } = this.findBlock(index);
-    this.starts[index] = operation.startNs;
-    this.ends[index] = operation.endNs;
-    rows[row + column.line] = operation.line;
-    rows[row + column.shared] = this.share(operation);
+    this.starts[index] = interval.startNs;
+    this.ends[index] = interval.endNs ?? Infinity;
+    rows[row + column.line] = line;
+    rows[row + column.shared] = this.share(operation, node);
     rows[row + column.key] = encodeValue(operation.key, values);
     rows[row + column.input] = encodeValue(operation.input, values);
     rows[row + column.output] = encodeValue(operation.output, values);
@@ -102,7 +95,7 @@ export class OperationTable implements Intervals {
     const row = findRow(operation);
     const { op, phase, node, error } = this.shared[
       rows[row + column.shared] as number
-    ] as SharedEntry;
+    ] as SharedFields;
     const key = decodeValue(rows[row + column.key] as number, values) as Key | undefined;
     const event = new TableEvent();
     event.index = index;
@@ -148,10 +141,10 @@ export class OperationTable implements Intervals {
     return decodeValue(rows[findRow(index) + column.key] as number, values) as Key | undefined;
   }
 
-  private findShared(index: number): SharedEntry {
+  private findShared(index: number): SharedFields {
     return this.shared[
       this.findBlock(index).rows[findRow(index) + column.shared] as number
-    ] as SharedEntry;
+    ] as SharedFields;
   }
 
   private addBlock(): void {
@@ -166,7 +159,12 @@ export class OperationTable implements Intervals {
   }
 
   /** Returns the index of an entry of `shared` with these fields, and adds one if necessary. */
-  private share({ process, op, phase, error, node }: SharedFields): number {
+  private share(
+    { process, standardOp: op, outcome }: DecodedRecord,
+    node: string | undefined,
+  ): number {
+    const phase = outcome?.phase ?? 'invoke';
+    const error = outcome?.error;
     const client = typeof process === 'object' ? JSON.stringify(process) : process;
     let candidates = this.sharedByClient.get(client);
     if (candidates === undefined) this.sharedByClient.set(client, (candidates = []));

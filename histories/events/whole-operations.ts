@@ -1,9 +1,9 @@
-import { type Batches, batchSize } from '../batches.ts';
+import type { Batches } from '../batches.ts';
 import { freeArray } from './free-array.ts';
 import { type Lane, createLanes } from './lanes.ts';
 import { quote } from '../mapping/findings.ts';
 import { nameField } from '../mapping/layout.ts';
-import { OperationTable, type WholeOperation } from './operation-table.ts';
+import { type Interval, OperationTable } from './operation-table.ts';
 import { orderIntervals } from './order/intervals.ts';
 import type { FilePass } from './file-pass.ts';
 import type { HistoryRecord } from '../record.ts';
@@ -12,6 +12,8 @@ import type { OpEvent } from '../../core/event.ts';
 
 /** Times that all lie this close together are counters, not measurements. */
 const minSpanNs = 1_000;
+/** The table's events are not literals, so the limit in `batches.ts` does not apply. */
+const batchSize = 512;
 
 /**
  * Reads records that have a start and an end, as Porcupine's operations do, and yields their events in order.
@@ -23,7 +25,8 @@ export function* readWholeOperations(
 ): Generator<readonly OpEvent[]> {
   const file = records.peek(1)[0]?.where.file ?? '';
   const operations = new OperationTable();
-  for (const batch of records.arrays()) addOperations(operations, batch, pass);
+  for (const batch of records.arrays())
+    for (const record of batch) addOperation(operations, record, pass);
   const { notes } = pass.decoder.findings;
   const order = orderIntervals(operations, (isExact) => {
     notes.add(exactTies);
@@ -44,8 +47,8 @@ export function* readWholeOperations(
     lanes.push({ lane, process: pass.numberProcess(lane.process, true, where) });
   };
   const createBatch = (from: number): readonly OpEvent[] => {
-    const events: OpEvent[] = [];
     const to = Math.min(from + batchSize, order.length);
+    const events = new Array<OpEvent>(to - from);
     for (let index = from; index < to; index++) {
       const operation = order[index] as number;
       const isStart = laneNumbers[operation] === 0;
@@ -56,7 +59,7 @@ export function* readWholeOperations(
       if (!isStart) lane.release();
       const event = operations.takeEvent(operation, isStart, index, process);
       event.timeNs = isTimed ? Math.round(event.timeNs - originNs) : index;
-      events.push(event);
+      events[index - from] = event;
     }
     return events;
   };
@@ -66,23 +69,12 @@ export function* readWholeOperations(
   operations.free();
 }
 
-function addOperations(
-  operations: OperationTable,
-  records: readonly HistoryRecord[],
-  pass: FilePass,
-): void {
-  for (const record of records) {
-    const operation = readOperation(record, pass);
-    if (operation !== null) operations.add(operation);
-  }
-}
-
 const exactTies =
   'an operation that starts when the same client ends another is taken to follow it';
 const looseTies =
   'the clock is too coarse to do that for all clients at once; some such operations count as concurrent, as in Porcupine';
 
-function readOperation(record: HistoryRecord, pass: FilePass): WholeOperation | null {
+function addOperation(operations: OperationTable, record: HistoryRecord, pass: FilePass): void {
   const { fields, where } = record;
   const { decoder } = pass;
   const { get } = decoder;
@@ -90,41 +82,30 @@ function readOperation(record: HistoryRecord, pass: FilePass): WholeOperation | 
     get.start(fields) ?? get.end(fields) ?? get.operation(fields) ?? get.input(fields);
   if ((content ?? null) === null || get.process(fields) === 'nemesis') {
     pass.skip(record);
-    return null;
+    return;
   }
   const { startNs, endNs: returnNs } = readInterval(record, pass);
   // An operation that failed had no effect, even if its end was not recorded.
   const endNs = returnNs ?? (decoder.outcomes.hasFailed(fields) ? startNs : undefined);
   const decoded = decoder.decode(record, endNs === undefined ? 'pending' : 'whole');
   const node = get.node(fields);
-  const operation: WholeOperation = {
-    startNs,
-    endNs: endNs ?? Infinity,
-    process: decoded.process,
-    op: decoded.standardOp,
-    key: decoded.key,
-    input: decoded.input,
-    output: decoded.output,
-    phase: decoded.outcome?.phase ?? 'invoke',
-    error: decoded.outcome?.error,
-    node: typeof node === 'string' ? node : undefined,
-    line: where.line,
-  };
+  const nodeName = typeof node === 'string' ? node : undefined;
+  operations.add(decoded, { startNs, endNs }, where.line, nodeName);
   if (pass.onRecord !== undefined) {
     const process = pass.numberProcess(decoded.process ?? 0, true, where);
-    const { key, input, output, phase, error } = operation;
+    const { key, input, output, outcome } = decoded;
+    const { phase = 'invoke', error } = outcome ?? {};
     const common = { process, op: decoded.op ?? 'txn', key };
     const start = { ...common, phase: 'invoke', value: input, timeNs: startNs } as const;
-    const end = { ...common, phase, value: output, timeNs: endNs, error };
+    const end = { ...common, phase, value: output, timeNs: endNs, error } as const;
     pass.onRecord(record, endNs === undefined ? [start] : [start, end]);
   }
-  return operation;
 }
 
 function readInterval(
   { fields, where: { line } }: HistoryRecord,
   { decoder: { get, findings }, times, layout }: FilePass,
-): { readonly startNs: number; readonly endNs: number | undefined } {
+): Interval {
   const start = get.start(fields);
   const end = get.end(fields);
   const duration = get.duration(fields);

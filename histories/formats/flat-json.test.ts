@@ -20,7 +20,7 @@ const flatValues = [
   ...['""', '"a,]} b"', '[]', '[1,"x",null]', '[false, -3]'],
 ];
 const otherValues = ['-0', '1.5', '1e3', '9007199254740993', '"a\\"b"', '"é"', '[[1]]', '{"a":1}'];
-const invalidValues = ['01', '-', '[1,]', '"a\tb"', 'nul', '', '1}'];
+const invalidValues = ['01', '00', 'nulls', '-', '[1,]', '"a\tb"', 'nul', '', '1}'];
 
 describe('FlatJsonParser', () => {
   it.each(flatValues)('parses the value %s as JSON.parse does', (value) => {

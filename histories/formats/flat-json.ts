@@ -2,7 +2,7 @@
 // small values. A function that is compiled for these fields takes a third of the time of `JSON.parse`.
 import type { JsonObject } from '../../core/json.ts';
 import { compileFunction, isPlainName } from '../compile-function.ts';
-import { FlatValueReader, packWord, wordBytes } from './flat-values.ts';
+import { FlatValueReader, maxDigits, packWord, wordBytes } from './flat-values.ts';
 
 /** Reads an object up to its closing brace. Returns undefined if it has other fields or is not flat. */
 type Template = (reader: FlatValueReader) => JsonObject | undefined;
@@ -55,18 +55,43 @@ function writeTemplate(names: readonly string[], gap: string): string {
   const statements = names.map((name, index) => {
     const prefix = `${index === 0 ? '{' : `,${gap}`}"${name}":${gap}`;
     return `if (!(${writeComparison(prefix)})) return;
-      const value${index} = reader.readAfter(${prefix.length});
-      if (value${index} === undefined) return;`;
+      at += ${prefix.length};
+      ${writeValueReader(`value${index}`)}`;
   });
   const properties = names.map((name, index) => `"${name}": value${index}`);
-  return `${statements.join('\n')} return { ${properties.join(', ')} };`;
+  return `const { bytes, words } = reader;
+    let at = reader.position;
+    ${statements.join('\n')}
+    reader.position = at;
+    return { ${properties.join(', ')} };`;
+}
+
+/**
+ * Each field has its own code for natural numbers and null, so that V8 specializes it: in shared code, one
+ * large time would make every number a double. A digit after a leading zero fails the next comparison.
+ */
+function writeValueReader(variable: string): string {
+  return `let ${variable} = bytes[at] ^ 0x30;
+    if (${variable} <= 9) {
+      const start = at++;
+      let number = ${variable};
+      for (let digit; (digit = bytes[at] ^ 0x30) <= 9 && number > 0; at++) number = number * 10 + digit;
+      if (at - start > ${maxDigits}) return;
+      ${variable} = number;
+    } else if (${writeComparison('null')}) {
+      ${variable} = null;
+      at += 4;
+    } else {
+      if ((${variable} = reader.readAt(at)) === undefined) return;
+      at = reader.position;
+    }`;
 }
 
 /** The last word may overlap the one before it. A prefix is never shorter than a word. */
 function writeComparison(prefix: string): string {
   const comparisons = Array.from({ length: Math.ceil(prefix.length / wordBytes) }, (_, index) => {
     const offset = Math.min(index * wordBytes, prefix.length - wordBytes);
-    return `reader.hasWord(${offset}, ${packWord(prefix, offset)})`;
+    return `words.getInt32(at + ${offset}, true) === ${packWord(prefix, offset)}`;
   });
   return comparisons.join(' && ');
 }

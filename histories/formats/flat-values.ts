@@ -11,13 +11,13 @@ const backslash = 0x5c;
 const closeBracket = 0x5d;
 
 /** Longer integers may not be exact as doubles. */
-const maxDigits = 15;
+export const maxDigits = 15;
 const stringCacheSize = 4096;
 
 /** The number of bytes that one comparison covers. */
 export const wordBytes = 4;
 
-/** Packs the ASCII characters at an offset into a number, as `FlatValueReader.hasWord` reads them. */
+/** Packs the ASCII characters at an offset into a number, as `FlatValueReader.words` has them. */
 export function packWord(text: string, offset = 0): number {
   const bytes = new TextEncoder().encode(text.slice(offset, offset + wordBytes));
   return new DataView(bytes.buffer).getInt32(0, true);
@@ -37,8 +37,8 @@ export class FlatValueReader {
   private readonly strings = new Array<string | undefined>(stringCacheSize);
   private text = '';
   /** A copy of `text`, because V8 reads bytes faster than characters. Zeros follow it and end any value. */
-  private bytes = new Uint8Array(wordBytes);
-  private words = new DataView(this.bytes.buffer);
+  bytes = new Uint8Array(wordBytes);
+  words = new DataView(this.bytes.buffer);
   private isAscii = true;
 
   /** Moves to a position in a string. Returns false if the string is not ASCII. */
@@ -50,15 +50,14 @@ export class FlatValueReader {
     return this.isAscii;
   }
 
-  /** Whether the result of `packWord` is at this distance from the position. */
-  hasWord(offset: number, word: number): boolean {
-    return this.words.getInt32(this.position + offset, true) === word;
+  /** Reads the value at a position. Returns undefined if there is no simple one. */
+  readAt(position: number): Json | undefined {
+    this.position = position;
+    return this.bytes[position] === openBracket ? this.readArray() : this.readScalar();
   }
 
-  /** Skips `count` characters and reads a value. Returns undefined if there is no simple one. */
-  readAfter(count: number): Json | undefined {
-    this.position += count;
-    return this.bytes[this.position] === openBracket ? this.readArray() : this.readScalar();
+  private hasWord(offset: number, word: number): boolean {
+    return this.words.getInt32(this.position + offset, true) === word;
   }
 
   private copy(text: string): void {

@@ -105,7 +105,8 @@ function createScan(options: FormOptions): Scan {
     classify('#', tagging);
   }
   return {
-    ...options,
+    file: options.file,
+    language: options.language,
     closers: [],
     meanings,
     outermost: null,

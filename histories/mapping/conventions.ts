@@ -7,7 +7,7 @@ import { isZero } from './layout.ts';
 /** Removes letter case and punctuation, so that `clientId`, `client_id` and `Client ID` are equal. */
 export function normalizeName(name: string): string {
   // Compiling the Unicode classes takes milliseconds, and most names do not need them.
-  if (/^[a-z\d]*$/.test(name)) return name;
+  if (/^[ -~]*$/.test(name)) return name.toLowerCase().replaceAll(/[^a-z\d]/g, '');
   return name.toLowerCase().replaceAll(/[^\p{L}\p{N}]/gu, '');
 }
 

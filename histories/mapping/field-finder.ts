@@ -23,6 +23,7 @@ export class FieldFinder {
   private readonly mapping: Mapping;
   private readonly taken: Set<string>;
   private readonly fieldCache = new Map<string | undefined, SampleFields>();
+  private invocations: readonly boolean[] | undefined;
 
   constructor(sample: readonly JsonObject[], mapping: Mapping) {
     this.sample = sample;
@@ -74,8 +75,8 @@ export class FieldFinder {
   /** Expands the shorthand in one field of the invocations or the completions. */
   expand(name: string, side: Side): void {
     const isOnSide = this.createSideTest(side);
-    this.sample = this.sample.map((each) =>
-      isOnSide(each) ? expandField(each, name, side) : each,
+    this.sample = this.sample.map((each, index) =>
+      isOnSide(each, index) ? expandField(each, name, side) : each,
     );
   }
 
@@ -109,10 +110,11 @@ export class FieldFinder {
     };
   }
 
-  private createSideTest(side: Side): (record: JsonObject) => boolean {
+  private createSideTest(side: Side): (record: JsonObject, index: number) => boolean {
     if (!this.has('type')) return () => true;
     const getType = compileGetter(this.fields.type);
-    return (record) => (parseEventType(getType(record)) === 'invoke') === (side === 'request');
+    this.invocations ??= this.sample.map((record) => parseEventType(getType(record)) === 'invoke');
+    return (_, index) => this.invocations?.[index] === (side === 'request');
   }
 
   /** Inference asks for the same fields dozens of times. */

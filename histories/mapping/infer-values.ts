@@ -138,11 +138,10 @@ const outcomeNames = [...conventionalNames.outcome, ...outcomeFlags.keys()];
 
 function inferOutcome(finder: FieldFinder, parent: string | undefined): void {
   // A word that clients write is data.
-  const written = new Set(finder.collect(finder.fields.input));
   const isWord = (value: Json): boolean =>
     typeof value === 'string' &&
     lookUpValue(statusValues, value) !== undefined &&
-    !written.has(value);
+    !finder.collect(finder.fields.input).includes(value);
   for (const field of finder.find([...outcomeNames, ...possibleOutcomeNames], parent)) {
     const name = normalizeName(field.segments.at(-1) ?? '');
     const values = finder.collect(field).filter((value) => value !== '');
@@ -189,11 +188,12 @@ function inferOutput(finder: FieldFinder, request: string | undefined): string |
 function inferResponse(finder: FieldFinder, output: Field): void {
   finder.expand(output.path, 'response');
   const outputs = finder.collect(output, finder.select('response'));
-  const inputs = finder.collect(finder.fields.input, finder.select('request'));
+  const listInputs = (): readonly Json[] =>
+    finder.collect(finder.fields.input, finder.select('request'));
   const isResponse = (value: Json): boolean => hasName(value, responseMarkers);
   const isRequest = finder.fields.operation[0]?.segments[0] === output.path;
   // If clients write such objects, they are values.
-  const isEnvelope = isRequest || (outputs.some(isResponse) && !inputs.some(isResponse));
+  const isEnvelope = isRequest || (outputs.some(isResponse) && !listInputs().some(isResponse));
   if (isEnvelope) {
     inferOutcome(finder, output.path);
     const sameAsInput = finder.fields.input.filter(({ segments }) => segments[0] === output.path);

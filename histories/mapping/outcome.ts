@@ -229,12 +229,8 @@ export class OutcomeDecoder {
     // dtest's export says why an operation failed.
     if (parseReason(record.reason) !== undefined) return;
     const { source, value, completion } = error;
-    this.readErrors.take({
-      ...completion,
-      path: source.field.path,
-      value,
-      key: this.getKey(record),
-    });
+    const { op, line } = completion;
+    this.readErrors.take({ op, line, path: source.field.path, value, key: this.getKey(record) });
   }
 
   /** A bare "no" is read in the weakest way, as indeterminate. It may say more. */
@@ -384,6 +380,7 @@ export class OutcomeDecoder {
   /** Applies the user's translation, if there is one. */
   private readGiven(observed: Observation): Statement | undefined {
     const { source, value, completion } = observed;
+    if (source.field.values === undefined) return undefined;
     // A pattern such as `*` is not meant for the words for success.
     const isKnown = lookUpValue(source.signals, value) !== undefined;
     const translated = translateValue(source.field, value, !isKnown);

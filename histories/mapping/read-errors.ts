@@ -38,6 +38,7 @@ export class ReadErrors {
 
   take(report: ErrorReport): void {
     const { op, value, key } = report;
+    if (!creatingOps.has(op) && !mayFindNothing(op)) return;
     const pattern = toErrorPattern(value, key);
     if (transportError.test(pattern) || statesIndeterminacy(pattern)) return;
     if (creatingOps.has(op) && this.ofWrites.size < maxPatterns) this.ofWrites.add(pattern);

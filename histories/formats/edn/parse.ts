@@ -37,6 +37,8 @@ export function createEdnParser(): EdnParser {
     const value = readValue(cursor, 0);
     skipBlank(cursor, 0);
     if (cursor.at < text.length) throw createSyntaxError(cursor, 'nothing more');
+    // Processes repeat, but larger numbers would fill the cache.
+    if (typeof value === 'number' && text.length <= 2) words.set(text, value);
     return value;
   };
   return (text, where) => {
