@@ -12,6 +12,8 @@ import { setFlagsFromString } from 'node:v8';
 export function delayJitOptimization(flags = lateFlags): void {
   // Another V8 version may not know these flags and would print a warning on every run.
   if (!process.versions.v8.startsWith('13.')) return;
+  // The global `performance` loads this module on first use.
+  process.getBuiltinModule('node:perf_hooks');
   for (const flag of flags) setFlagsFromString(flag);
 }
 
@@ -25,9 +27,12 @@ const lateFlags: readonly string[] = [
 
 /** For a process that reads large files, in a few loops that call many small functions for each event. */
 export const largeCheckFlags: readonly string[] = [
-  ...lateFlags,
-  '--max-inlined-bytecode-size=900',
-  '--max-inlined-bytecode-size-cumulative=2500',
+  '--invocation-count-for-maglev-osr=5000',
+  '--invocation-count-for-turbofan=20000',
+  '--invocation-count-for-osr=50000',
+  '--max-inlined-bytecode-size=1500',
+  '--max-inlined-bytecode-size-cumulative=5000',
+  '--max-inlined-bytecode-size-absolute=10000',
   '--no-turbo-loop-peeling',
   '--no-maglev-loop-peeling',
 ];
@@ -49,7 +54,8 @@ export const smallCheckFlags: readonly string[] = [
   '--invocation-count-for-osr=1000000',
   '--no-incremental-marking',
   '--no-parallel-scavenge',
-  '--semi-space-growth-factor=4',
+  '--no-allocation-site-pretenuring',
+  '--semi-space-growth-factor=8',
 ];
 
 /**

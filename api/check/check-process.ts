@@ -2,6 +2,7 @@
 // any moment, even inside a sort or a user's model, and its parent survives when it runs out of memory.
 import type { ChildProcess } from 'node:child_process';
 import { addAbortListener } from 'node:events';
+import { availableParallelism } from 'node:os';
 import { isTimeout } from '../../checkers/work.ts';
 import { entryUrl } from '../../core/entry-point.ts';
 import type { CheckSettings, CheckedFile, CheckCallbacks } from './check-source.ts';
@@ -115,8 +116,10 @@ interface Child {
 function spawnChild(): Child {
   // Most checks need no subprocess, and should not wait for this module.
   const { fork } = process.getBuiltinModule('node:child_process');
+  // On a small machine, V8's four helper threads would compete with the check.
+  const helpers = Math.max(1, Math.min(4, availableParallelism() - 1));
   const child = fork(entryUrl('api/check/apart.ts'), {
-    execArgv: [...heapFlags, ...listInheritedFlags()],
+    execArgv: [...heapFlags, `--v8-pool-size=${helpers}`, ...listInheritedFlags()],
     serialization: 'advanced',
     stdio: ['ignore', 'inherit', 'pipe', 'ipc'],
   });

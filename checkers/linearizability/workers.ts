@@ -1,4 +1,4 @@
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import { entryUrl } from '../../core/entry-point.ts';
 import type { ModelOrigin } from '../models/model.ts';
 import type { DeciderPool, Job } from './decider-pool.ts';
@@ -21,9 +21,11 @@ export type WorkerResponse =
  * workers stop immediately.
  */
 export function createDeciderThreads(origin: ModelOrigin, threads: number): DeciderPool {
+  // Most checks need no thread, and should not wait for this module.
+  const { Worker: Thread } = process.getBuiltinModule('node:worker_threads');
   const workers = Array.from(
     { length: threads },
-    () => new Worker(entryUrl('checkers/linearizability/search-thread.ts'), { workerData: origin }),
+    () => new Thread(entryUrl('checkers/linearizability/search-thread.ts'), { workerData: origin }),
   );
   const close = async (): Promise<void> => {
     await Promise.all(workers.map((worker) => worker.terminate()));
