@@ -12,7 +12,7 @@ import { setFlagsFromString } from 'node:v8';
 export function delayJitOptimization(flags = lateFlags): void {
   // Another V8 version may not know these flags and would print a warning on every run.
   if (!process.versions.v8.startsWith('13.')) return;
-  // The global `performance` loads this module on first use.
+  // The global `performance` would load this module later, without its code cache.
   process.getBuiltinModule('node:perf_hooks');
   for (const flag of flags) setFlagsFromString(flag);
 }

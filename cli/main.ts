@@ -7,7 +7,7 @@ import { NotText } from '../results/lines.ts';
 import { formatParseError } from './shared/parse-errors.ts';
 import { exitAfterHealing, exitWhenIdle } from '../api/exit-after-healing.ts';
 import { UsageError, messageOf } from '../core/failure.ts';
-import { checkWithoutFlags, isCheckWithoutFlags } from './check/without-flags.ts';
+import { checkWithoutOclif, isPlainCheck } from './check/without-oclif.ts';
 
 /** Runs one command line, then exits the process with its exit code. */
 export async function main(args: readonly string[]): Promise<void> {
@@ -39,7 +39,7 @@ export async function main(args: readonly string[]): Promise<void> {
 export async function runCommandLine(args: readonly string[]): Promise<void> {
   const argv = expandShorthands(args);
   try {
-    if (isCheckWithoutFlags(argv)) await checkWithoutFlags(argv.slice(1));
+    if (isPlainCheck(argv)) await checkWithoutOclif(argv.slice(1));
     else await (await import('./dispatch.ts')).dispatch(argv);
     await flushStdout();
   } catch (error) {

@@ -29,14 +29,31 @@ it.for([bin, join(import.meta.dirname, '../index.ts')])(
   },
 );
 
+/** Timers are postponed, so that a slow machine does not reach the fallback. */
+const forbidExit = `
+const start = setTimeout;
+globalThis.setTimeout = (callback) => start(callback, 1e9);
+process.exit = () => process.abort();`;
+
+const failAfterResult = `
+const timer = setInterval(() => {
+  if (process.listenerCount('beforeExit') > 0 || !process.exitCode) return;
+  clearInterval(timer);
+  process.exitCode = 0;
+  throw new Error('late');
+});`;
+
 it.for([
-  ['without process.exit, which can deadlock', 'process.exit = () => process.abort()'],
+  ['without process.exit, which can deadlock', forbidExit],
   ['despite a timer that stays active', 'setInterval(() => {}, 1000)'],
-  [
-    'despite an error after the result',
-    "setInterval(() => { if (process.listenerCount('beforeExit') === 0 && process.exitCode) throw (process.exitCode = 7); })",
-  ],
+  ['despite an error after the result', failAfterResult],
 ] as const)('dtest ends with its exit code %s', async ([, code]) => {
-  const args = ['--import', `data:text/javascript,${code}`, bin, 'check', 'missing.edn'];
+  const args = [
+    '--import',
+    `data:text/javascript,${encodeURIComponent(code)}`,
+    bin,
+    'check',
+    'missing.edn',
+  ];
   expect(await execa(process.execPath, args, { reject: false })).toMatchObject({ exitCode: 254 });
 });

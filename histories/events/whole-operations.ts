@@ -12,7 +12,7 @@ import type { OpEvent } from '../../core/event.ts';
 
 /** Times that all lie this close together are counters, not measurements. */
 const minSpanNs = 1_000;
-/** The table's events are not literals, so the limit in `batches.ts` does not apply. */
+/** Larger than in `batches.ts`, whose limit concerns only objects that are created by literals. */
 const batchSize = 512;
 
 /**

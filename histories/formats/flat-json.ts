@@ -69,6 +69,7 @@ function writeTemplate(names: readonly string[], gap: string): string {
 /**
  * Each field has its own code for natural numbers and null, so that V8 specializes it: in shared code, one
  * large time would make every number a double. A digit after a leading zero fails the next comparison.
+ * `byte ^ 0x30` is the value of an ASCII digit, and above 9 for any other byte.
  */
 function writeValueReader(variable: string): string {
   return `let ${variable} = bytes[at] ^ 0x30;

@@ -23,6 +23,7 @@ export class FieldFinder {
   private readonly mapping: Mapping;
   private readonly taken: Set<string>;
   private readonly fieldCache = new Map<string | undefined, SampleFields>();
+  /** Whether each record of the sample is an invocation. */
   private invocations: readonly boolean[] | undefined;
 
   constructor(sample: readonly JsonObject[], mapping: Mapping) {

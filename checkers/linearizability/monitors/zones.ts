@@ -70,6 +70,7 @@ export function findZoneConflict(zones: Zones): number | null {
   const byReturn = sortIndexes(firstReturns.subarray(0, count));
   const isForward = (zone: number): boolean => (firstReturns[zone] ?? 0) < (lastCalls[zone] ?? 0);
   const forward = new Int32Array(count);
+  // Unused places stay infinite, so the binary search never selects them.
   const starts = new Float64Array(count).fill(Infinity);
   for (let place = 0, found = 0; place < count; place++) {
     const zone = byReturn[place] ?? 0;

@@ -37,7 +37,7 @@ export function createEdnParser(): EdnParser {
     const value = readValue(cursor, 0);
     skipBlank(cursor, 0);
     if (cursor.at < text.length) throw createSyntaxError(cursor, 'nothing more');
-    // Processes repeat, but larger numbers would fill the cache.
+    // Small numbers, such as process IDs, repeat often. Times and indexes would fill the cache.
     if (typeof value === 'number' && text.length <= 2) words.set(text, value);
     return value;
   };

@@ -64,7 +64,7 @@ function splitCommand(request: Buffer): readonly Buffer[] {
 
 function maskCredentials(name: string, words: readonly string[]): readonly string[] {
   if (!configuration.has(name)) return words;
-  // The rules of a user, which follow its name, contain its passwords.
+  // The rules of a user, which follow its name, contain its passwords. MIGRATE has AUTH and AUTH2.
   const last = name === 'ACL' ? 1 : words.findIndex((word) => isSecretName(word.replace(/2$/, '')));
   return words.map((word, index) => (last >= 0 && index > last ? mask : word));
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { inProcess } from '../testing/in-process.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'dtest-without-flags-'));
+const directory = mkdtempSync(join(tmpdir(), 'dtest-without-oclif-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Writes a history that reads each key before it is written. */

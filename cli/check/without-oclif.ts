@@ -8,13 +8,13 @@ import { wantsColor } from '../shared/color.ts';
 import { formatJson } from '../shared/outcome.ts';
 
 /** Whether a command line is `check` and file names, with no flag but `--json`. */
-export function isCheckWithoutFlags([command, ...args]: readonly string[]): boolean {
+export function isPlainCheck([command, ...args]: readonly string[]): boolean {
   const files = args.filter((word) => word !== '--json');
   return command === 'check' && files.length > 0 && files.every((word) => /^[^-]/.test(word));
 }
 
 /** Runs `dtest check` with the default of every other flag, and sets `process.exitCode`. */
-export async function checkWithoutFlags(args: readonly string[]): Promise<void> {
+export async function checkWithoutOclif(args: readonly string[]): Promise<void> {
   const files = args.filter((word) => word !== '--json');
   const json = files.length < args.length;
   const { checkFiles } = await import('./check-files.ts');
