@@ -36,7 +36,7 @@ ${runAs('postgres')}`;
  */
 export function createStartScript(user: string, initdbOptions = '--locale=C'): string {
   return `
-cd "$1" || exit
+cd -P "$1" || exit
 ${asPostgres}
 # On macOS, the server exits without a valid locale. The C locale folds only ASCII letters.
 export LC_ALL=$(locale -a | grep -ixE -m 1 '(C|en_US).utf-?8' || echo C)

@@ -52,7 +52,7 @@ export function postgres(options: DatabaseOptions = {}): RoleDefinition {
 
 /** Initialization may be killed midway, so the data directory is renamed into place when complete. */
 const startMysql = `
-cd "$1" || exit
+cd -P "$1" || exit
 # MariaDB looks for its files with access(2), which otherwise ignores capabilities.
 ${runAs('mysql', '--securebits=+no_setuid_fixup')}
 PATH=$PATH:/usr/sbin

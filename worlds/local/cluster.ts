@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../../core/cluster.ts';
@@ -14,7 +13,8 @@ import { openDirectNetwork, startProxiedNetwork } from './links.ts';
 import { type NetworkMode, chooseNetworkMode } from './network-mode.ts';
 import { createNode } from './create-node.ts';
 import type { LocalNode } from './node.ts';
-import { dataDirOf, assignPorts } from './node-config.ts';
+import { assignPorts } from './node-config.ts';
+import { createNodeDirectories, listNodeDirectories } from './node-directories.ts';
 import { applyNodePorts, reservePorts } from './ports.ts';
 import { detectBypasses } from './proxy-bypass.ts';
 import { assertSupported } from './requirements.ts';
@@ -28,7 +28,6 @@ import {
 } from './storage/disk-tool.ts';
 import { removeThrottles } from './storage/throttle.ts';
 import { openData, unmountVolume } from './storage/volume.ts';
-import { createWorkingCopy, getWorkingCopy } from './working-copy.ts';
 
 /**
  * Starts each node as a local process. A failed start leaves nothing behind. A kept cluster stays
@@ -122,15 +121,6 @@ async function attemptStart(
   };
 }
 
-async function createNodeDirectories(options: WorldOptions, mark: string): Promise<void> {
-  const { copiesDirectory, cwd: source = '.' } = options.system.launch;
-  for (const directory of options.nodes.map((id) => join(options.workDir, id))) {
-    await createMarkedDirectory(directory, mark);
-    await mkdir(dataDirOf(directory));
-    if (copiesDirectory === true) await createWorkingCopy(source, getWorkingCopy(directory));
-  }
-}
-
 async function startInOrder(
   nodes: readonly LocalNode[],
   intervalMs: number,
@@ -204,15 +194,14 @@ async function openAllData(
 const proxiesDirectory = '.proxies';
 
 function createInitialRecord(options: WorldOptions, mark: string): RunRecord {
-  const { runId, owner, keep, workDir, nodes } = options;
-  const directories = [...nodes, proxiesDirectory];
+  const { runId, owner, keep, workDir } = options;
   return {
     runId,
     owner,
     keep,
     mark,
     workDir,
-    folders: directories.map((name) => join(workDir, name)),
+    folders: [...listNodeDirectories(options, mark), join(workDir, proxiesDirectory)],
     processes: {},
   };
 }

@@ -1,4 +1,4 @@
-import { lstat, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { lstat, mkdir, readFile, readlink, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { isLinux, procPath } from '../../core/platform.ts';
@@ -46,14 +46,15 @@ export async function createMarkedDirectory(path: string, mark: string): Promise
 
 /**
  * Removes the directory recursively if its marker file identifies this run, and returns whether it
- * did. It does not follow a symbolic link.
+ * did. It does not follow a symbolic link, and removes one only if its target is named after the run.
  */
 export async function removeMarkedDirectory(path: string, mark: string): Promise<boolean> {
   // A symlink in its place could point anywhere.
   const found = await lstat(path).catch(() => null);
-  if (found?.isDirectory() !== true) return false;
-  const written = await readFile(join(path, markFile), 'utf8').catch(() => null);
-  if (written !== mark) return false;
+  const isMarked = found?.isSymbolicLink()
+    ? (await readlink(path)).includes(mark)
+    : (await readFile(join(path, markFile), 'utf8').catch(() => null)) === mark;
+  if (!isMarked) return false;
   await rm(path, { recursive: true, force: true });
   return true;
 }

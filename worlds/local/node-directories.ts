@@ -1,0 +1,52 @@
+import { accessSync, constants } from 'node:fs';
+import { chmod, mkdir, symlink } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import type { NodeId } from '../../core/node-id.ts';
+import type { WorldOptions } from '../../core/world.ts';
+import { dataDirOf } from './node-config.ts';
+import { createMarkedDirectory } from './run-mark.ts';
+import { createWorkingCopy, getWorkingCopy } from './working-copy.ts';
+
+/** Lists the paths that `createNodeDirectories` creates. */
+export function listNodeDirectories(options: WorldOptions, mark: string): readonly string[] {
+  return options.nodes
+    .flatMap((id) => [join(options.workDir, id), findTemporaryPath(id, options, mark)])
+    .filter((path) => path !== undefined);
+}
+
+/** Creates each node's directory in the work directory. That of a database role is a link. */
+export async function createNodeDirectories(options: WorldOptions, mark: string): Promise<void> {
+  const { copiesDirectory, cwd: source = '.' } = options.system.launch;
+  for (const id of options.nodes) {
+    const directory = join(options.workDir, id);
+    const temporary = findTemporaryPath(id, options, mark);
+    await createMarkedDirectory(temporary ?? directory, mark);
+    if (temporary !== undefined) {
+      await chmod(temporary, 0o700);
+      await symlink(temporary, directory);
+    }
+    await mkdir(dataDirOf(directory));
+    if (copiesDirectory === true) await createWorkingCopy(source, getWorkingCopy(directory));
+  }
+}
+
+/**
+ * Returns where a database role keeps its files. Ubuntu's AppArmor profile confines mysqld to its own
+ * and the temporary directories, and PostgreSQL rejects a directory on a Windows drive in WSL.
+ */
+function findTemporaryPath(id: NodeId, { system }: WorldOptions, mark: string): string | undefined {
+  if (system.launch.databases?.some(({ server }) => server === id) !== true) return undefined;
+  return resolve(findTemporaryRoot(), `dtest-${mark}-${id}`);
+}
+
+/** Prefers /var/tmp, because /tmp may be in memory, where fsync is free. */
+function findTemporaryRoot(): string {
+  if (process.env.TMPDIR) return tmpdir();
+  try {
+    accessSync('/var/tmp', constants.W_OK);
+    return '/var/tmp';
+  } catch {
+    return tmpdir();
+  }
+}
