@@ -1,5 +1,5 @@
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { execaSync } from 'execa';
 import {
   getHostname,
   getMachineId,
@@ -61,10 +61,7 @@ function readStartTime(pid: number): string | undefined {
  * both are pinned.
  */
 export function readStartFromPs(pid: number): string {
-  const env = { ...process.env, LC_ALL: 'C', TZ: 'UTC' };
-  const started = execFileSync('ps', ['-o', 'lstart=', '-p', String(pid)], {
-    encoding: 'utf8',
-    env,
-  });
-  return started.trim().replaceAll(/[\s:]+/g, '-');
+  const env = { LC_ALL: 'C', TZ: 'UTC' };
+  const { stdout } = execaSync('ps', ['-o', 'lstart=', '-p', String(pid)], { env });
+  return stdout.trim().replaceAll(/[\s:]+/g, '-');
 }

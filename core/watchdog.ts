@@ -1,7 +1,9 @@
 // Cleans up after this process however it ends: a fatal signal runs no `exit` listener. The watchdog is
 // a shell that reads its script from a pipe, which the kernel closes when this process is gone. The
 // script only sets the shell's EXIT trap, so the watchdog is idle until then.
-import type { ChildProcess } from 'node:child_process';
+
+// `core/` is copied into the nodes' image, which does not have execa.
+import { type ChildProcess, spawn } from 'node:child_process';
 import type { Writable } from 'node:stream';
 import { shellQuote } from './shell-quote.ts';
 
@@ -42,8 +44,6 @@ function updateWatchdog(): void {
 
 /** A failure is ignored, as on Windows: the next run and `dtest clean` still remove clusters. */
 function startWatchdog(): Writable | undefined {
-  // Most checks need no subprocess, and should not wait for this module.
-  const { spawn } = process.getBuiltinModule('node:child_process');
   // In its own session, it survives Ctrl-C and a signal to this process group.
   const shell = spawn('/bin/sh', ['-s', 'dtest-watchdog'], {
     detached: true,

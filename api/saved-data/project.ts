@@ -1,6 +1,6 @@
-import { execFileSync } from 'node:child_process';
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, sep } from 'node:path';
+import { execaSync } from 'execa';
 import { containsPath } from '../../core/contains-path.ts';
 import { isFile } from '../../results/kinds.ts';
 
@@ -36,19 +36,15 @@ export function isTracked(file: string, project: string): boolean | undefined {
   if (!existsSync(join(project, '.git'))) return undefined;
   // A repository's configuration can name programs to run, for watching files and for fetching.
   const options = ['-c', 'core.fsmonitor=false', '--literal-pathspecs'];
-  const env = { ...process.env, GIT_ALLOW_PROTOCOL: '' };
+  const env = { GIT_ALLOW_PROTOCOL: '' };
   const command = ['ls-files', '--recurse-submodules', '--', relative(project, file)];
-  try {
-    const output = execFileSync('git', [...options, ...command], {
-      cwd: project,
-      env,
-      stdio: ['ignore', 'pipe', 'ignore'],
-      timeout: 30_000,
-    });
-    return output.length > 0;
-  } catch {
-    return undefined;
-  }
+  const { failed, stdout } = execaSync('git', [...options, ...command], {
+    cwd: project,
+    env,
+    timeout: 30_000,
+    reject: false,
+  });
+  return failed ? undefined : stdout !== '';
 }
 
 /** A directory and its ancestors, nearest first. */

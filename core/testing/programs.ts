@@ -1,6 +1,6 @@
-import { spawnSync } from 'node:child_process';
+import { execaSync } from 'execa';
 
 /** Whether a program is on the `PATH`. Tests that need a missing one are skipped. */
 export function isInstalled(program: string): boolean {
-  return spawnSync('which', [program]).status === 0;
+  return !execaSync('which', [program], { reject: false }).failed;
 }

@@ -1,7 +1,6 @@
-import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { execaNode } from 'execa';
+import { type Subprocess, execaNode } from 'execa';
 import { rngOf } from '../../core/rng.ts';
 import type { SoakRequest, SoakOutcome } from './harness.ts';
 import { findLeakedResources, watchDevices } from './leaks.ts';
@@ -16,11 +15,19 @@ export interface SoakResult extends SoakOutcome {
   readonly left: readonly string[];
 }
 
+const harnessOptions = {
+  ipc: true,
+  detached: true,
+  stdio: 'inherit',
+  buffer: false,
+  reject: false,
+} as const;
+
 /** Executes runs in sequence in a child process, and starts a new process after a kill. */
 export async function* runLane(orders: Iterable<SoakRequest>): AsyncGenerator<SoakResult> {
-  let harness: ChildProcess | undefined;
+  let harness: Subprocess<typeof harnessOptions> | undefined;
   for (const order of orders) {
-    harness ??= fork(join(import.meta.dirname, 'harness.ts'), { detached: true });
+    harness ??= execaNode(join(import.meta.dirname, 'harness.ts'), harnessOptions);
     const { outcome, devices } = await awaitRun(harness, order);
     const findLeaks = async (): Promise<string[]> => [
       ...(await findLeakedResources(order)),
@@ -44,7 +51,7 @@ export async function* runLane(orders: Iterable<SoakRequest>): AsyncGenerator<So
 }
 
 async function awaitRun(
-  harness: ChildProcess,
+  harness: Subprocess<typeof harnessOptions>,
   order: SoakRequest,
 ): Promise<{ outcome: SoakOutcome; devices: () => string[] }> {
   const ended = Promise.withResolvers<SoakOutcome>();

@@ -1,5 +1,4 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
+import { execa } from 'execa';
 import type { Node } from '../../core/cluster.ts';
 import { type NodeId, nodeIds } from '../../core/node-id.ts';
 import type { FaultActions, ExistingCluster } from '../../core/system.ts';
@@ -89,7 +88,6 @@ function createNodeActions(
   return Object.fromEntries(given);
 }
 
-const run = promisify(execFile);
 const deadlineMs = 60_000;
 
 /** Calls a hook with a deadline, so that one that hangs cannot prevent the cluster from being healed. */
@@ -126,5 +124,5 @@ async function runHook(hook: string, action: NodeAction, node: ExistingNode): Pr
   const [file = '', ...rest] = parseCommand(action).map((word) =>
     word.replaceAll(/\{(\w+)\}/g, (whole, name: string) => placeholders[name] ?? whole),
   );
-  await run(file, rest, { timeout: deadlineMs });
+  await execa(file, rest, { timeout: deadlineMs });
 }

@@ -1,7 +1,6 @@
-import { execFile } from 'node:child_process';
 import { readFile, readdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { promisify } from 'node:util';
+import { execa } from 'execa';
 import type {
   KubernetesDeployment,
   ManifestValues,
@@ -170,9 +169,14 @@ async function readManifestFile(path: string): Promise<string> {
 }
 
 async function runCommand([file = '', ...args]: readonly string[], cwd: string): Promise<string> {
-  const options = { cwd, timeout: commandTimeoutMs, maxBuffer: maxManifestBytes };
+  const options = {
+    cwd,
+    timeout: commandTimeoutMs,
+    maxBuffer: maxManifestBytes,
+    stripFinalNewline: false,
+  };
   try {
-    return (await promisify(execFile)(file, args, options)).stdout;
+    return (await execa(file, args, options)).stdout;
   } catch (cause) {
     const { code, stderr = '' } = cause as { readonly code?: unknown; readonly stderr?: string };
     const why = code === 'ENOENT' ? 'no such program, file or directory exists' : stderr.trim();

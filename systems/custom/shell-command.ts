@@ -1,4 +1,5 @@
-import { spawn } from 'node:child_process';
+import { addAbortListener } from 'node:events';
+import { execa } from 'execa';
 import { killAfterExit } from '../../core/watchdog.ts';
 
 /** How a shell command ended. */
@@ -15,40 +16,38 @@ const maxOutputLength = 100_000;
  * Runs a command line with Bash. It is killed with its descendants when the signal aborts or it
  * prints too much. Rejects only if Bash cannot be started.
  */
-export function runShellCommand(
+export async function runShellCommand(
   line: string,
   directory: string,
   signal: AbortSignal,
 ): Promise<ShellResult> {
-  return new Promise((resolve, reject) => {
-    const child = spawn('bash', ['-c', line], {
-      cwd: directory,
-      detached: true,
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
-    killAfterExit(child);
-    const output = { stdout: '', stderr: '' };
-    const kill = (): void => {
-      try {
-        if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
-      } catch {
-        // The group has already exited.
-      }
-      child.stdout.destroy();
-      child.stderr.destroy();
-    };
-    for (const name of ['stdout', 'stderr'] as const) {
-      child[name].setEncoding('utf8').on('data', (part: string) => {
-        output[name] += part;
-        if (output[name].length > maxOutputLength) kill();
-      });
-    }
-    signal.addEventListener('abort', kill);
-    child.on('error', reject);
-    child.on('close', (code) => {
-      signal.removeEventListener('abort', kill);
-      resolve({ code, ...output });
-    });
-    if (signal.aborted) kill();
+  const child = execa('bash', ['-c', line], {
+    cwd: directory,
+    detached: true,
+    stdin: 'ignore',
+    buffer: false,
+    reject: false,
   });
+  killAfterExit(child);
+  const output = { stdout: '', stderr: '' };
+  // execa's `cancelSignal` and `maxBuffer` would leave the descendants running.
+  const kill = (): void => {
+    try {
+      if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
+    } catch {
+      // The group has already exited.
+    }
+    child.stdout.destroy();
+    child.stderr.destroy();
+  };
+  for (const name of ['stdout', 'stderr'] as const) {
+    child[name].setEncoding('utf8').on('data', (part: string) => {
+      output[name] += part;
+      if (output[name].length > maxOutputLength) kill();
+    });
+  }
+  using _listener = addAbortListener(signal, kill);
+  const { exitCode = null, cause } = await child;
+  if (child.pid === undefined) throw cause;
+  return { code: exitCode, ...output };
 }

@@ -1,3 +1,4 @@
+// execa's messages cannot carry a socket.
 import { type ChildProcess, type SendHandle, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';

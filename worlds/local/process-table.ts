@@ -1,7 +1,6 @@
-import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { readFile, readdir } from 'node:fs/promises';
-import { promisify } from 'node:util';
+import { execa } from 'execa';
 import { isLinux, procPath } from '../../core/platform.ts';
 
 /** The current state of a live process. Zombies are excluded. */
@@ -80,11 +79,9 @@ function parseStat(stat: string, bootId: string): ProcessEntry | null {
 export function psTable(): ProcessTable {
   const runPs = async (selection: readonly string[]): Promise<ProcessEntry[]> => {
     const columns = ['-o', 'pid=,ppid=,pgid=,stat=,lstart='];
-    const env = { ...process.env, LC_ALL: 'C', TZ: 'UTC' };
-    const { stdout } = await promisify(execFile)('ps', [...columns, ...selection], { env }).catch(
-      // ps exits with code 1 if no process matches.
-      () => ({ stdout: '' }),
-    );
+    const env = { LC_ALL: 'C', TZ: 'UTC' };
+    // ps exits with code 1 if no process matches.
+    const { stdout } = await execa('ps', [...columns, ...selection], { env, reject: false });
     return present(stdout.split('\n').map(parsePsLine));
   };
   return {

@@ -1,5 +1,5 @@
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { execa } from 'execa';
 import type { JsonObject } from '../../../core/json.ts';
 import type { JsonCodec } from './json-codec.ts';
 import { formatError } from '../outcomes.ts';
@@ -32,8 +32,17 @@ export interface SubprocessOptions {
 
 /** Starts a client program that exchanges requests and replies as JSON lines. */
 export function startSubprocess({ command, directory, codec }: SubprocessOptions): Subprocess {
-  const [file = ''] = command;
-  const child = spawnDetached(command, directory);
+  const [file = '', ...args] = command;
+  const child = execa(file, args, {
+    cwd: directory,
+    // A separate process group lets dtest kill its children too, and keeps Ctrl-C from reaching it.
+    detached: true,
+    // Python buffers output that does not go to a terminal.
+    env: { PYTHONUNBUFFERED: '1' },
+    buffer: false,
+    reject: false,
+  });
+  killAfterExit(child);
   const waiting = new Map<number, (ending: RequestResult) => void>();
   let count = 0;
   const lastLines: string[] = [];
@@ -62,10 +71,12 @@ export function startSubprocess({ command, directory, codec }: SubprocessOptions
   };
   createInterface({ input: child.stdout }).on('line', onLine);
   createInterface({ input: child.stderr }).on('line', recordOutput);
-  child.stdin.on('error', () => undefined);
-  child.on('error', (error) => failPending(`${file} could not be started: ${formatError(error)}`));
-  child.on('close', (code, signal) =>
-    failPending(`${command.join(' ')} ended (${signal ?? code ?? '?'})`),
+  void child.then(({ exitCode, signal, cause }) =>
+    failPending(
+      child.pid === undefined
+        ? `${file} could not be started: ${formatError(cause)}`
+        : `${command.join(' ')} ended (${signal ?? exitCode ?? '?'})`,
+    ),
   );
 
   return {
@@ -93,22 +104,6 @@ export function startSubprocess({ command, directory, codec }: SubprocessOptions
         process.kill(-pid, 'SIGKILL');
     },
   };
-}
-
-function spawnDetached(
-  [file = '', ...words]: readonly string[],
-  directory: string,
-): ChildProcessWithoutNullStreams {
-  const child = spawn(file, words, {
-    cwd: directory,
-    stdio: 'pipe',
-    // A separate process group lets dtest kill its children too, and keeps Ctrl-C from reaching it.
-    detached: true,
-    // Python buffers output that does not go to a terminal.
-    env: { ...process.env, PYTHONUNBUFFERED: '1' },
-  });
-  killAfterExit(child);
-  return child;
 }
 
 const maxLines = 50;

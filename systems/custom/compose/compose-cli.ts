@@ -1,10 +1,12 @@
-import { spawnSync } from 'node:child_process';
 import { dirname } from 'node:path';
+import { type SyncResult, execaSync } from 'execa';
 import { type ComposeModel, mapValues } from './model.ts';
 import { normalizeService } from './normalize.ts';
 
 /** The Docker plugin, and the same program installed on its own. */
 const installations = [['docker', 'compose'], ['docker-compose']];
+
+const runOptions = { timeout: 60_000, reject: false } as const;
 
 /** What Compose made of a project. */
 export type ConfigResult =
@@ -17,13 +19,14 @@ export function runComposeConfig(paths: readonly string[]): ConfigResult {
   const compose = installations.find((command) => {
     const version = run([...command, 'version', '--short']);
     // Version 1 cannot print JSON.
-    return version.isOk && !/^v?1\./.test(version.stdout);
+    return !version.failed && !/^v?1\./.test(version.stdout);
   });
   if (compose === undefined) return { kind: 'not-installed' };
   const files = paths.flatMap((path) => ['--file', path]);
   const config = ['--profile', '*', 'config', '--format', 'json'];
-  const { isOk, stdout, stderr } = run([...compose, ...files, ...config]);
-  if (!isOk) return { kind: 'rejected', message: stderr.trim().split('\n').at(-1) ?? '' };
+  const { failed, stdout, stderr, shortMessage = '' } = run([...compose, ...files, ...config]);
+  if (failed)
+    return { kind: 'rejected', message: (stderr.trim() || shortMessage).split('\n').at(-1) ?? '' };
 
   // The output is itself a Compose file, so its dollar signs are escaped.
   const printed = JSON.parse(stdout.replaceAll('$$', '$')) as Partial<ComposeModel>;
@@ -39,16 +42,6 @@ export function runComposeConfig(paths: readonly string[]): ConfigResult {
   };
 }
 
-function run([program = '', ...args]: readonly string[]): {
-  readonly isOk: boolean;
-  readonly stdout: string;
-  readonly stderr: string;
-} {
-  const { error, status, stdout, stderr } = spawnSync(program, args, {
-    encoding: 'utf8',
-    timeout: 60_000,
-    maxBuffer: 64 << 20,
-  });
-  if (error !== undefined) return { isOk: false, stdout: '', stderr: error.message };
-  return { isOk: status === 0, stdout, stderr };
+function run([program = '', ...args]: readonly string[]): SyncResult<typeof runOptions> {
+  return execaSync(program, args, runOptions);
 }

@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { execa } from 'execa';
 import { type Shell, createSession } from '../../links/shell.ts';
 import { markedEnvironment } from '../run-mark.ts';
 import { createToolEnvironment } from './support.ts';
@@ -19,26 +19,27 @@ export async function startHolder(
   mark: string,
 ): Promise<Holder> {
   const [file, ...args] = [...prefix, 'bash', '--norc', '--noprofile'];
-  const child = spawn(file, args, {
+  const child = execa(file, args, {
     // The terminal's Ctrl-C must not reach it, because faults are healed afterwards.
     detached: true,
     cwd: '/',
     env: { ...createToolEnvironment(), ...markedEnvironment(mark) },
+    extendEnv: false,
+    buffer: { stdout: false },
+    reject: false,
   });
-  let errors = '';
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (errors += text));
-  const closed = new Promise((resolve) => child.on('close', resolve).on('error', resolve));
   const shell = createSession(child.stdin, child.stdout, name);
   const stop = async (): Promise<void> => {
     shell.close();
-    await closed;
+    await child;
   };
   try {
     return { pid: Number(await shell.run('echo $$')), shell, [Symbol.asyncDispose]: stop };
   } catch (cause) {
     child.kill('SIGKILL');
     await stop();
-    throw new Error(`expected to create ${name}, but: ${errors.trim() || 'it did not respond'}`, {
+    const { stderr } = await child;
+    throw new Error(`expected to create ${name}, but: ${stderr.trim() || 'it did not respond'}`, {
       cause,
     });
   }

@@ -1,7 +1,7 @@
 // The kernel does not announce new listeners. Instead, it holds the first packet to a port for which a node
 // has no rule (NFQUEUE), dtest updates the rules, and the packet passes through them again.
-import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { execa } from 'execa';
 import type { Shell } from '../../links/shell.ts';
 import { markedEnvironment } from '../run-mark.ts';
 import { restoreNat } from './layout.ts';
@@ -60,18 +60,19 @@ export interface HoldOptions {
 export async function startPacketHold(options: HoldOptions): Promise<AsyncDisposable | null> {
   const { enter, shell, iptables, mark, update } = options;
   const [file, ...args] = [...enter, 'perl', '-e', queueProgram];
-  const child = spawn(file, args, {
+  const child = execa(file, args, {
     detached: true,
     cwd: '/',
     env: { ...createToolEnvironment(), ...markedEnvironment(mark) },
-    stdio: ['pipe', 'pipe', 'ignore'],
+    extendEnv: false,
+    stderr: 'ignore',
+    buffer: false,
+    // Without the program, as in a kept cluster, packets bypass the queue.
+    reject: false,
   });
-  // Without the program, as in a kept cluster, packets bypass the queue.
-  child.stdin.on('error', () => undefined);
-  const closed = new Promise((resolve) => child.on('close', resolve).on('error', resolve));
   const stop = async (): Promise<void> => {
     child.stdin.end();
-    await closed;
+    await child;
   };
   const release = async (line: string): Promise<void> => {
     const [id = 0, hook] = line.split(' ').map(Number);
@@ -84,7 +85,7 @@ export async function startPacketHold(options: HoldOptions): Promise<AsyncDispos
     createInterface(child.stdout).on('line', (line) =>
       line === '' ? resolve(true) : void release(line),
     );
-    void closed.then(() => resolve(false));
+    void child.then(() => resolve(false));
   });
   const rule = `-A DTEST-HOLD -m mark ! --mark ${releasedMark} -j NFQUEUE --queue-bypass`;
   const isHolding =

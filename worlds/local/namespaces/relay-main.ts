@@ -1,3 +1,4 @@
+// A client's connection waits for each subprocess here, and execa takes longer to start one.
 import { spawn } from 'node:child_process';
 import { type Socket as UdpSocket, createSocket } from 'node:dgram';
 import { flushCompileCache } from 'node:module';

@@ -1,5 +1,5 @@
-import { spawnSync } from 'node:child_process';
 import { delimiter } from 'node:path';
+import { execaSync } from 'execa';
 import {
   getEmulatedNamespaceError,
   getGroupId,
@@ -122,18 +122,13 @@ function probeNamespaces(): NamespaceSupport {
   };
   const [file = '', ...args] = createUnshareCommand(tools);
   const script = `"$@" true || exit\n${probeScript}`;
-  const result = spawnSync(
+  const result = execaSync(
     file,
     [...args, 'bash', '-c', script, 'bash', ...createUserCommand(tools)],
-    {
-      env,
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'pipe'],
-      timeout: probeTimeoutMs,
-    },
+    { env, extendEnv: false, stdin: 'ignore', timeout: probeTimeoutMs, reject: false },
   );
-  if (result.status === 0) return { tools: { ...tools, iptables: result.stdout.trim() } };
-  const detail = result.error?.message ?? result.stderr.trim().split('\n')[0] ?? '';
+  if (!result.failed) return { tools: { ...tools, iptables: result.stdout.trim() } };
+  const detail = (result.originalMessage ?? result.stderr).trim().split('\n')[0] ?? '';
   return { problem: describeDenial(detail) };
 }
 

@@ -1,6 +1,5 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
-import { execa } from 'execa';
+import { execa, execaSync } from 'execa';
 import { messageOf } from '../../../core/message-of.ts';
 import { isLinux, isRootUser, procPath } from '../../../core/platform.ts';
 import { dataDirOf } from '../node-config.ts';
@@ -43,7 +42,7 @@ export function unmountVolume(directory: string): boolean {
   if (!isLinux() || !existsSync(directory)) return false;
   const path = dataDirOf(realpathSync(directory));
   if (!isVolume(path)) return false;
-  const { stderr } = spawnSync('umount', ['--lazy', path], { encoding: 'utf8' });
+  const { stderr } = execaSync('umount', ['--lazy', path], { reject: false });
   if (isVolume(path)) throw new Error(`expected ${path} to be unmounted, got: ${stderr}`);
   return true;
 }
