@@ -6,6 +6,7 @@ import {
   expandCombinations,
 } from './combinations.ts';
 import { type CampaignChoices, campaignPlanOptions, variedNames } from './options.ts';
+import { worldTraits } from '../core/world-traits.ts';
 
 /**
  * Creates a planner for each combination of the options of a new campaign. Systems vary slowest,
@@ -37,5 +38,5 @@ function defaultValues({
 }: CampaignChoices): Partial<Record<string, readonly string[]>> {
   const isRandomLoad = swarm?.every((value) => value === 'wide') && !mode?.includes('liveness');
   if (!isRandomLoad) return { rate: ['17'], time: ['60s'] };
-  return { time: [world === 'sim' ? '10s' : '60s'] };
+  return { time: [worldTraits[world].hasVirtualTime ? '10s' : '60s'] };
 }

@@ -8,6 +8,7 @@ import { formatArguments } from '../api/options/arguments.ts';
 import { readPackageJson } from '../api/package-root.ts';
 import { findOrigin } from '../api/saved-data/trust.ts';
 import { shellQuote } from '../core/shell-quote.ts';
+import { worldTraits } from '../core/world-traits.ts';
 import { campaignFile, createCampaignDirectory, openCampaign } from './campaign-directory.ts';
 import { type CampaignPlan, isOfThisVersion, unmaskCampaign } from './campaign-plan.ts';
 import { planCombinations } from './axes.ts';
@@ -87,7 +88,7 @@ function resolveLimits(
 ): CampaignLimits {
   return {
     // Clusters on one machine compete for CPU.
-    workers: world === 'sim' || specified.has('workers') ? workers : 1,
+    workers: worldTraits[world].hasVirtualTime || specified.has('workers') ? workers : 1,
     timeMs: timeLimit === undefined ? null : parseDuration(timeLimit, '--time-limit'),
     failures: failFast ? 1 : (maxFailures ?? null),
     save,
@@ -156,7 +157,7 @@ function createHeader(): Omit<CampaignPlan, 'command' | 'seeds' | 'combinations'
 
 function describeWorkers({ world, workers, queue }: CampaignChoices): string {
   if (queue !== undefined) return `queue ${formatQueueAddress(parseQueueUrl(queue))}`;
-  return world === 'sim' ? plural(workers, 'worker') : world;
+  return worldTraits[world].hasVirtualTime ? plural(workers, 'worker') : world;
 }
 
 async function resumeCampaign(

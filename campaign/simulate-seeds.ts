@@ -17,6 +17,7 @@ import { iterateSeeds } from './seeds.ts';
 import { shardIncludes } from './shard.ts';
 import { type SimulationJob, createSimulatorPool } from './simulator-pool.ts';
 import { summarizeCampaign } from './summarize.ts';
+import { worldTraits } from '../core/world-traits.ts';
 
 /** The progress of a campaign, reported after each run and while the last failures are saved. */
 export type CampaignStep =
@@ -44,7 +45,7 @@ export async function simulateSeeds(
 ): Promise<CampaignSummary> {
   const { limits, planners, plan, path, store, earlier } = request;
   const before = earlier.tally.done();
-  const isSimulated = planners[0]?.planFor(0).world === 'sim';
+  const isSimulated = planners.some((each) => worldTraits[each.planFor(0).world].isDeterministic);
   await using pool = isSimulated
     ? createSimulatorPool(limits.workers)
     : createClusterPool({ atOnce: limits.workers, store, campaign: path });

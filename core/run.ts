@@ -25,6 +25,8 @@ export interface Plan {
   readonly systemFile?: SourceFile;
   readonly settings: Settings;
   readonly world: WorldName;
+  /** The simulator runs this system's nodes as whole programs, and cannot inspect them. */
+  readonly hasOpaqueNodes?: true;
   readonly nodes: number;
   /** The roles of the nodes. Absent if the system declares none. */
   readonly roles?: readonly Role[];

@@ -2,6 +2,7 @@ import type { FaultSpan } from '../core/fault-spans.ts';
 import type { Run } from '../core/run.ts';
 import { shellQuote } from '../core/shell-quote.ts';
 import type { Verdict } from '../core/verdict.ts';
+import { worldTraits } from '../core/world-traits.ts';
 import { findCounterexample } from './evidence/witness.ts';
 
 /** Lists the ways in which a violation may come from the test's setup rather than from a bug. */
@@ -48,5 +49,5 @@ function findPart({ results }: Run, name: string): Verdict | undefined {
 /** Returns the command that finds out which faults a violation needs, or null if there is nothing to find out. */
 export function formatShrinkCommand(run: Run): string | null {
   if (!findCounterexample(run)?.witness.faults.length || 'shrunkFrom' in run.facts) return null;
-  return `dtest shrink ${shellQuote(run.path)}${run.plan.world === 'sim' ? '' : ' --rerun'}`;
+  return `dtest shrink ${shellQuote(run.path)}${worldTraits[run.plan.world].isDeterministic ? '' : ' --rerun'}`;
 }

@@ -11,6 +11,7 @@ import type { RunStats } from '../core/run.ts';
 import type { Verdict } from '../core/verdict.ts';
 import { collectFaultNeeds, isStreamFault } from '../core/fault-needs.ts';
 import { hasStorage } from '../core/real-node.ts';
+import { worldTraits } from '../core/world-traits.ts';
 import { onSingleObject } from '../workloads/single-object.ts';
 import { assertFaultsSupported, runPreflight } from './faults/check-faults.ts';
 import { withAdministration } from './faults/administrator.ts';
@@ -55,7 +56,6 @@ import {
   noPhaseFinished,
   unfinished,
 } from './phases/outcomes.ts';
-import { worldTraits } from './world-traits.ts';
 
 /** Everything that a test recorded, before it is checked. */
 export interface Execution extends Monitoring {
@@ -135,7 +135,7 @@ export async function executeTest(
 
   const starting = checkStart(test, cluster, { listener, stopConditions, meter });
   let checked = test;
-  if (cluster.world !== 'sim') {
+  if (worldTraits[cluster.world].hasRealProcesses) {
     // Also after a failed start, which the preparation for a fault may have caused.
     await Promise.allSettled([starting]);
     if (listener.signal?.aborted !== true) checked = await runPreflight(test, cluster, listener);

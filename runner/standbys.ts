@@ -4,6 +4,7 @@ import type { StatusSample } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { type Role, type Topology, listRoles } from '../core/roles.ts';
 import type { SystemTraits } from '../core/system.ts';
+import { worldTraits } from '../core/world-traits.ts';
 import type { Observer } from './observer.ts';
 
 export interface StandbyContext {
@@ -28,7 +29,8 @@ function listStandbyRoles(
   plan: Topology & { readonly world: WorldName },
   samples: readonly StatusSample[],
 ): readonly Role[] {
-  const mayInfer = plan.world !== 'sim' && plan.world !== 'there';
+  const { hasRealProcesses, startsNodes } = worldTraits[plan.world];
+  const mayInfer = hasRealProcesses && startsNodes;
   const hasOneReady = (role: Role): boolean =>
     samples.every((sample) => listReadyNodes(role, sample).length <= 1) &&
     samples.some((sample) => listReadyNodes(role, sample).length === 1);

@@ -4,6 +4,7 @@ import { getRoleInfo } from '../../core/protocol.ts';
 import type { Run } from '../../core/run.ts';
 import { defaultOf } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
+import { getNodeTraits } from '../../core/world-traits.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import type { Explanation } from '../../reports/explanation/explanation.ts';
 import { describeRole } from '../../reports/explanation/roles.ts';
@@ -34,15 +35,15 @@ export async function explainRun(
   const { plan, path } = run;
   const scene = createScene(run);
   if (scene === null) return null;
-  const isSimulated = plan.world === 'sim';
+  const { hasVisibleState } = getNodeTraits(plan);
   // A user's system file is code, which is not loaded only to list its settings.
-  const mayLoad = canSimulate && (isSimulated || plan.systemFile === undefined);
+  const mayLoad = canSimulate && (hasVisibleState || plan.systemFile === undefined);
   const parts = mayLoad ? await loadParts(plan).catch(() => null) : null;
   const records = {
     ...run,
     settings: parts === null ? [] : listChangedSettings(run, parts.system),
   };
-  if (!isSimulated)
+  if (!hasVisibleState)
     return explain({ ...records, logs: [...readNodeLogs(join(path, historyFile))] });
   if (parts === null) return explain(records);
   const trace = await traceSimulation(run, parts, scene);

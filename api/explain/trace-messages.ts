@@ -3,6 +3,7 @@ import type { History } from '../../core/history.ts';
 import type { Run } from '../../core/run.ts';
 import { sameData } from '../../core/same-data.ts';
 import { nodeIds } from '../../core/node-id.ts';
+import { getNodeTraits } from '../../core/world-traits.ts';
 import type { MessageRecord } from '../../reports/messages/message-record.ts';
 import { type MessageCollector, createMessageCollector } from '../../reports/messages/collect.ts';
 import { findEvidenceRegions } from '../../reports/operations/evidence-regions.ts';
@@ -19,7 +20,7 @@ const maxWindows = 3;
  */
 export async function traceViolationMessages(run: Run): Promise<MessageRecord | null> {
   const { plan, results } = run;
-  if (plan.world !== 'sim' || results.valid !== 'invalid') return null;
+  if (!getNodeTraits(plan).hasVisibleState || results.valid !== 'invalid') return null;
   const suspicions = findEvidenceRegions(run).slice(0, maxWindows);
   if (suspicions.length === 0) return null;
   const collector = createMessageCollector(suspicions, nodeIds(plan.nodes));

@@ -10,6 +10,7 @@ import {
 } from '../../runner/faults/fault-plan.ts';
 import { usesNamespaces } from '../../worlds/local/network-mode.ts';
 import { UsageError } from '../../core/failure.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import { type Parts, getNemeses } from '../registry/parts.ts';
 import { whyTooFewNodes, whyFaultUnsupported } from '../worlds/compatibility.ts';
 import { chooseUpgrade } from './choose-upgrade.ts';
@@ -85,7 +86,7 @@ export function draftFaults(options: FaultOptions, context: FaultPlanContext): F
   // Maelstrom's exercises assume that nodes never crash.
   const usesTopology =
     nemesis === undefined &&
-    context.world !== 'sim' &&
+    !worldTraits[context.world].hasVirtualTime &&
     parts.system.driver.dialect !== 'maelstrom' &&
     !hasOwnFaults(parts);
   // A campaign generates its own schedule.
@@ -166,7 +167,8 @@ function toPlanOptions(
   kinds: readonly NemesisChoice[],
   { parts, world, timeMs, intervalMs, seed }: FaultPlanContext,
 ): FaultPlanOptions {
-  const leaderFirst = world !== 'sim' && parts.system.traits?.targetsLeaderFirst === true;
+  const leaderFirst =
+    !worldTraits[world].hasVirtualTime && parts.system.traits?.targetsLeaderFirst === true;
   return { kinds, timeMs, intervalMs, leaderFirst, rng: rngOf(seed, 'faults') };
 }
 

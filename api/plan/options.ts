@@ -11,6 +11,7 @@ import { formatDuration } from '../durations.ts';
 import { validateOptions } from '../options/accept.ts';
 import { kubernetesOptions } from '../options/kubernetes.ts';
 import type { Completed, Given } from '../../core/option.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import { storeOption } from '../options/store.ts';
 import { runCheckerOptions } from './checker-options.ts';
 import {
@@ -29,7 +30,12 @@ const defaultTime = '30s';
 /** A simulation takes little time, and thresholds need undisturbed measurements of the whole run. */
 export function mayStopEarly({ world, timeMs, ops, thresholds, failFast }: Plan): boolean {
   const hasDefaultLength = formatDuration(timeMs) === defaultTime && ops === 0;
-  return hasDefaultLength && world !== 'sim' && thresholds.length === 0 && failFast !== true;
+  return (
+    hasDefaultLength &&
+    !worldTraits[world].hasVirtualTime &&
+    thresholds.length === 0 &&
+    failFast !== true
+  );
 }
 
 /** The options of a run. Their order is that of a campaign's combinations and of the `reproduce` line. */

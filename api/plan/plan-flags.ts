@@ -2,7 +2,7 @@ import { relative } from 'node:path';
 import type { Plan } from '../../core/run.ts';
 import { defaultOf } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
-import { worldTraits } from '../../runner/world-traits.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import { formatDuration } from '../durations.ts';
 import type { FlagValue } from './run-option.ts';
 import { getDistanceDefaults } from './settings.ts';

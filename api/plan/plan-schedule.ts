@@ -4,6 +4,7 @@ import type { NodeId } from '../../core/node-id.ts';
 import type { Rng } from '../../core/rng.ts';
 import { mapNodeNames, mapNodeReferences } from '../../core/roles.ts';
 import type { PlannedFault } from '../../core/run.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import { type NemesisChoice, planFaults } from '../../runner/faults/fault-plan.ts';
 import { formatDuration, parseDuration } from '../durations.ts';
 import { type FaultSchedule, type ScheduledFault, nameEntry } from './fault-schedule.ts';
@@ -45,15 +46,16 @@ function planOne(scheduled: ScheduledFault, context: ScheduleContext): PlannedFa
     throw new Error('expected no "afterElections": the system has no leader');
   }
   const choices = restrictToTargets(parseNemesis(scheduled.fault, scope), nodes, context);
+  const { hasRealProcesses, startsNodes } = worldTraits[scope.world];
   if (
     file !== undefined &&
-    (scope.world === 'sim' || choices.some(({ nemesis }) => nemesis.name !== 'corrupt'))
+    (!hasRealProcesses || choices.some(({ nemesis }) => nemesis.name !== 'corrupt'))
   ) {
     throw new Error('expected "file" only with the fault "corrupt", in --world local or docker');
   }
   if (scheduled.at === 'end') {
     const isPlain = scheduled.fault === 'kill:all' && Object.keys(scheduled).length === 2;
-    if (isPlain && scope.world !== 'sim' && scope.world !== 'there') return [];
+    if (isPlain && hasRealProcesses && startsNodes) return [];
     throw new Error('expected "end" only with "kill:all" alone, on real nodes that dtest starts');
   }
   const startMs = parseTime(scheduled.at ?? '0s', 'at');

@@ -7,7 +7,6 @@ import { type System, getDefaultNodes } from '../../core/system.ts';
 import type { Workload } from '../../core/workload.ts';
 import { progressBoundMs } from '../../runner/verdict/liveness.ts';
 import { parseThreshold } from '../../runner/verdict/thresholds.ts';
-import { worldTraits } from '../../runner/world-traits.ts';
 import { randomConditions, steadyConditions } from '../../worlds/simulator/conditions.ts';
 import { findBug } from './bug.ts';
 import { createChecker, planCheckerOptions } from './checker-options.ts';
@@ -15,6 +14,7 @@ import { type FaultOptions, chooseFaults } from './choose-faults.ts';
 import { parseDuration } from '../durations.ts';
 import { toClientName } from '../../systems/custom/clients/client-call.ts';
 import { UsageError, blameInput } from '../../core/failure.ts';
+import { getNodeTraits, worldTraits } from '../../core/world-traits.ts';
 import { assertLoadBalancerSupported } from '../../worlds/load-balancer/compatibility.ts';
 import { hasSameDialect, listMissingOperations } from '../registry/workload-support.ts';
 import { type Parts, listSupportedWorkloads } from '../registry/parts.ts';
@@ -62,11 +62,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
       ? worldTraits[world].faultIntervalMs
       : 3 * progressBoundMs({ settings, timeoutMs });
   const nemesisIntervalMs = parseInterval(options) ?? pace?.intervalMs(timeMs) ?? defaultIntervalMs;
-  if (world === 'sim' && system.simulation?.canExit && options.expectedExit?.length) {
-    throw new UsageError(
-      'expected --expected-exit with real processes; a simulated node may exit only on a disk error, so leave it out',
-    );
-  }
+  if (options.expectedExit?.length) assertExitsExcusable(system, world);
   const { faults, ...named } = chooseFaults(options, {
     parts: { workload, system },
     world,
@@ -85,7 +81,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     system: system.name,
     ...(system.file === undefined ? {} : { systemFile: system.file }),
     settings,
-    world,
+    ...planNodes(system, world),
     nodes,
     ...(system.traits?.roles === undefined ? {} : { roles: system.traits.roles }),
     ...(geography && { geography }),
@@ -105,10 +101,10 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     faults,
     thresholds: options.threshold ?? [],
     ...(options.expectedExit?.length ? { expectedExits: options.expectedExit } : {}),
-    ...planLogViolations(world, options.logViolation),
+    ...planLogViolations(system, world, options.logViolation),
     failFast: options.failFast,
     ...(options.invariants === 'off' ? { invariants: 'off' } : {}),
-    ...(world === 'sim' ? planSimulation(seed, mode) : {}),
+    ...(worldTraits[world].hasVirtualTime ? planSimulation(seed, mode) : {}),
   };
   const isFull = options.fullRun || (options.time ?? options.ops) !== undefined;
   const plan = {
@@ -120,6 +116,15 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
   return plan;
 }
 
+/** Returns the fields of a plan that determine what dtest can see of the nodes. */
+function planNodes(
+  { simulation }: System,
+  world: WorldName,
+): Pick<Plan, 'world' | 'hasOpaqueNodes'> {
+  const hasOpaqueNodes = simulation !== undefined && simulation.createProtocol === undefined;
+  return { world, ...(hasOpaqueNodes && { hasOpaqueNodes }) };
+}
+
 /** Large clusters are chosen only in the simulator, where nodes need no processes. */
 function chooseSwarm(
   options: Choices & { readonly seed: number },
@@ -128,10 +133,11 @@ function chooseSwarm(
 ): Swarm | null {
   const { swarm = 'off', ancestors = [], seed } = options;
   if (swarm === 'off') return null;
-  const defaultNodes = Math.min(getDefaultNodes(system), world === 'sim' ? Infinity : 5);
-  const hints = world === 'sim' ? system.simulation?.campaign : undefined;
+  const { hasVisibleState } = getNodeTraits(planNodes(system, world));
+  const defaultNodes = Math.min(getDefaultNodes(system), hasVisibleState ? Infinity : 5);
+  const hints = hasVisibleState ? system.simulation?.campaign : undefined;
   const isWide = swarm === 'wide';
-  const mayFocus = isWide && world === 'sim' && options.mode !== 'liveness';
+  const mayFocus = isWide && hasVisibleState && options.mode !== 'liveness';
   // Custom code, and the faults and settings that a user names, may need other nodes.
   const maySingleNodeRun =
     system.file === undefined && options.nemesis?.trim() === 'all' && !options.set?.length;
@@ -182,7 +188,7 @@ function planSimulation(seed: number, mode: Mode): Pick<Plan, 'mode' | 'conditio
 /** In real time, a slow machine cannot be distinguished from a system that makes no progress. */
 function parseMode({ mode }: Choices, world: WorldName): Mode {
   if (mode !== 'liveness') return 'safety';
-  if (world === 'sim') return mode;
+  if (worldTraits[world].hasVirtualTime) return mode;
   throw new UsageError(
     `--mode liveness needs the virtual time of --world sim, got ${formatWorld(world)}`,
   );
@@ -213,6 +219,13 @@ function assertWorkloadSupported(
   );
 }
 
+function assertExitsExcusable({ simulation }: System, world: WorldName): void {
+  if (worldTraits[world].hasRealProcesses || simulation?.canExit !== true) return;
+  throw new UsageError(
+    'expected --expected-exit with real processes; a simulated node may exit only on a disk error, so leave it out',
+  );
+}
+
 function assertFailFastSupported(plan: Plan, checker: Checker): void {
   if (plan.failFast !== true || checker.stream || checker.isIrrevocable) return;
   throw new UsageError(
@@ -228,7 +241,7 @@ function assertNodeCount(
   nodes: number,
   world: WorldName,
 ): void {
-  if (world !== 'sim' && nodes > maxRealNodes) {
+  if (worldTraits[world].hasRealProcesses && nodes > maxRealNodes) {
     throw new UsageError(
       `expected at most ${maxRealNodes} nodes in --world ${formatWorld(world)}, got --nodes ${nodes}; --world sim can have more`,
     );
@@ -275,10 +288,11 @@ function planSettings(
 }
 
 function planLogViolations(
+  system: System,
   world: WorldName,
   sources: readonly string[] = [],
 ): Pick<Plan, 'logViolations'> {
-  if (sources.length > 0 && (world === 'sim' || world === 'there')) {
+  if (sources.length > 0 && !getNodeTraits(planNodes(system, world)).hasLogs) {
     throw new UsageError(
       `expected --log-violation only where dtest starts real processes, got --world ${formatWorld(world)}`,
     );

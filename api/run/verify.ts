@@ -7,7 +7,9 @@ import {
   runTwice,
 } from '../../worlds/simulator/run-twice.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import { simulate } from '../plan/simulate.ts';
+import { isWorldName } from '../worlds/worlds.ts';
 
 /**
  * Checks determinism: simulates a plan twice and compares every step. A run that aborts must do so
@@ -25,7 +27,7 @@ export function verifyPlan(plan: Plan): Promise<DeterminismResult> {
 
 /** Throws `UsageError` unless the world is the simulator, which `--verify` requires. */
 export function assertVerifiable(world: string): void {
-  if (world === 'sim') return;
+  if (isWorldName(world) && worldTraits[world].isDeterministic) return;
   throw new UsageError(
     `expected --world sim for --verify, got ${formatWorld(world)}; only the simulator is deterministic`,
   );

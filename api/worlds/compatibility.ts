@@ -7,6 +7,7 @@ import type { System } from '../../core/system.ts';
 import { explainUnsupportedFault } from '../../worlds/existing/fault-actions.ts';
 import { adviseOnProblem, findNamespaceSupport } from '../../worlds/local/network-mode.ts';
 import { UsageError } from '../../core/failure.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 
 /** Why a system cannot run in a world, as a clause; null if it can. */
 export function whyWorldUnsupported(system: System, world: WorldName): string | null {
@@ -112,7 +113,11 @@ export function whyFaultUnsupported(
   if (fault === 'duplicate' && system.launch.mayBypassProxies !== true) {
     return 'its nodes do not serve HTTP';
   }
-  if (fault === 'clock' && world !== 'sim' && system.launch.usesServerClockAndDisk !== true) {
+  if (
+    fault === 'clock' &&
+    !worldTraits[world].hasVirtualTime &&
+    system.launch.usesServerClockAndDisk !== true
+  ) {
     return 'only the bundled server has a monotonic clock that dtest can set; use wall-clock';
   }
   if (system.traits?.hasNoLeader === true && fault === 'transfer')

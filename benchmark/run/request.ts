@@ -12,6 +12,7 @@ import { parseDuration } from '../../api/durations.ts';
 import { parseGeography } from '../../api/plan/geography.ts';
 import { UsageError } from '../../core/failure.ts';
 import { lookUp } from '../../core/lookup.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import { assertValidSettings, assertWorldSupported } from '../../api/worlds/compatibility.ts';
 import { type FaultChoice, parseFaultChoices } from './fault-choices.ts';
 import { isNullSystem } from './null-systems.ts';
@@ -94,7 +95,7 @@ function parseGeographies(options: ResolvedBenchOptions, world: WorldName): Axes
 }
 
 function assertRealTime(world: WorldName): void {
-  if (world !== 'sim') return;
+  if (!worldTraits[world].hasVirtualTime) return;
   throw new UsageError(
     'expected --world docker or local, got sim: the simulator uses virtual time, ' +
       'so there is nothing to measure; use dtest run --world sim for correctness tests',

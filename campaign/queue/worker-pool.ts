@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mutex } from '../../core/concurrent/mutex.ts';
 import type { Plan } from '../../core/run.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import { chooseWorld } from '../../api/worlds/worlds.ts';
 import { runOnCluster } from '../cluster-pool.ts';
 import { createSimulatorPool } from '../simulator-pool.ts';
@@ -24,7 +25,7 @@ export function createWorkerPool(threads: number): WorkerPool {
   const exclusively = mutex();
   return {
     async run(plans) {
-      if (plans.some(({ world }) => world !== 'sim'))
+      if (plans.some(({ world }) => !worldTraits[world].hasVirtualTime))
         return exclusively(() => runOnClusters(plans));
       const results: QueuedRunResult[] = [];
       const jobs = plans.map((plan, at) => ({ at, plan }));

@@ -8,6 +8,7 @@ import { exitCodes } from '../../core/exit-codes.ts';
 import { resultsFile, writeJson } from '../../results/run-directory.ts';
 import { rejectHistoryFileOptions } from '../../api/check/settings.ts';
 import { UsageError } from '../../core/failure.ts';
+import { getNodeTraits } from '../../core/world-traits.ts';
 import { isHistoryFile } from '../../api/run/history-file.ts';
 import { reportBench } from './bench-report.ts';
 import { type HistoryReportRequest, reportHistory } from './history-report.ts';
@@ -71,7 +72,10 @@ async function reportRun(
   const run = await withRecords(sampled, saved.directory, { canSimulate });
   const problems = await renderReports(run, saved.directory);
   const lacksTrace =
-    !canSimulate && run.plan.world === 'sim' && results.valid === 'invalid' && !('messages' in run);
+    !canSimulate &&
+    getNodeTraits(run.plan).hasVisibleState &&
+    results.valid === 'invalid' &&
+    !('messages' in run);
   const notes = lacksTrace ? [`the simulation was not repeated: ${refusal}`] : [];
   // After a failure, the page may still be the one that arrived with the run.
   if (open && problems.length === 0) await openInBrowser(join(saved.directory.path, 'report.html'));

@@ -7,6 +7,7 @@ import type { Nemesis } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { listFailoverRoles, listRoles } from '../../core/roles.ts';
 import type { PlannedFault } from '../../core/run.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import {
   type FailoverContext,
   type Takeover,
@@ -17,7 +18,6 @@ import {
 import { type ActiveFault, chooseFault } from './fault-choice.ts';
 import { listFailedStarts, restartCrashedTargets, sustainFault } from './sustain.ts';
 import { countElections, isSettled } from '../observer.ts';
-import { worldTraits } from '../world-traits.ts';
 import { observeStandbyRoles, sampleWithoutStandbys } from '../standbys.ts';
 import { areLinksUsed } from './link-use.ts';
 import type { Pace } from './pace.ts';

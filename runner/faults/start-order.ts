@@ -1,8 +1,8 @@
 import type { Nemesis } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { listStartStages } from '../../core/roles.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import type { RunContext } from '../run-context.ts';
-import { worldTraits } from '../world-traits.ts';
 import { sampleWithoutStandbys } from '../standbys.ts';
 
 const pollMs = 100;

@@ -3,9 +3,9 @@ import type { Node } from '../../core/cluster.ts';
 import { isMonitored } from '../../core/incarnation.ts';
 import type { Fault, Nemesis } from '../../core/nemesis.ts';
 import type { Tally } from '../../core/real-node.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import { type StandbyContext, sampleWithoutStandbys } from '../standbys.ts';
 import { minUptimeMs } from '../verdict/crashes.ts';
-import { worldTraits } from '../world-traits.ts';
 
 interface SustainContext extends StandbyContext {
   readonly clock: Clock;

@@ -6,6 +6,7 @@ import { listClientNodes } from '../../core/roles.ts';
 import { type SmokeTest, readDeadlineMs, writeDeadlineMs } from '../../core/smoke-test.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Probe } from '../../core/workload.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import { getSmokeTest } from '../../workloads/smoke-tests.ts';
 import {
   BaselineProbes,
@@ -58,10 +59,10 @@ export async function runBaseline(
   };
   // A database beside the nodes keeps the keys of earlier runs, so these depend on the run's id.
   // A simulated run must depend only on its seed.
-  const firstKey = rngOf(plan.seed, plan.world === 'sim' ? 'baseline' : test.cluster.runId).int(
-    firstKeys.min,
-    firstKeys.max,
-  );
+  const firstKey = rngOf(
+    plan.seed,
+    worldTraits[plan.world].isDeterministic ? 'baseline' : test.cluster.runId,
+  ).int(firstKeys.min, firstKeys.max);
   if (workload.probe === undefined)
     return runSmokeBaseline(test, { ...clients, firstKey }, listener);
 

@@ -4,6 +4,7 @@ import { messageOf } from '../../core/message-of.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { NodeStatus } from '../../core/node-status.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import { type Observer, isSettled, isSettledByMajority, observe } from '../observer.ts';
 import { listViolatedAssumptions } from '../faults/violated-assumptions.ts';
 import type { RunContext } from '../run-context.ts';
@@ -15,7 +16,6 @@ import {
 } from '../standbys.ts';
 import { isSharded } from '../shards.ts';
 import type { Test, RunListener } from '../test.ts';
-import { worldTraits } from '../world-traits.ts';
 
 const defaultStartTimeoutMs = 60_000;
 const pollIntervalMs = 50;

@@ -1,13 +1,13 @@
 import type { Cluster } from '../../core/cluster.ts';
 import type { OpEvent } from '../../core/event.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import type { RunContext } from '../run-context.ts';
 import { createNotReadyVerdict, runBaseline } from './baseline.ts';
 import { prepareCluster } from './prepare-cluster.ts';
 import { NotReady, SeveralLeaders } from './readiness.ts';
 import { monitorStart } from './start-monitor.ts';
 import { type Test, mayHaveOneObject } from '../test.ts';
-import { worldTraits } from '../world-traits.ts';
 
 export interface StartResult {
   /** Why clients cannot begin, or null if they can. */

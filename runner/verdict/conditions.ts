@@ -11,6 +11,7 @@ import {
 import { labelInvariant } from '../../core/display-labels.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import { getNodeTraits, worldTraits } from '../../core/world-traits.ts';
 import { detectBlindReads } from './blind-reads.ts';
 import { findMostCommonError } from './most-common-error.ts';
 import type { Execution } from '../execute.ts';
@@ -73,9 +74,9 @@ export const runConditions: readonly RunCondition[] = [
   // Before the history, because a crash, and dtest's restart after it, can be the cause of an anomaly.
   noNodeCrashed,
   defineCheck('history-is-correct', checkHistory),
-  // No client of the simulator reports a loss.
+  // No client of a simulated protocol reports a loss.
   defineCheck('no-data-was-lost', ({ plan, execution, reads }) =>
-    plan.world === 'sim' ? null : checkDataLoss(execution.history, reads),
+    getNodeTraits(plan).hasVisibleState ? null : checkDataLoss(execution.history, reads),
   ),
   defineCheck('one-leader-remained', ({ execution }) => execution.splitBrain ?? null),
   defineCheck('no-protocol-threw', ({ plan, execution: { thrown = [], outside } }) =>
@@ -112,8 +113,8 @@ export const runConditions: readonly RunCondition[] = [
 ];
 
 /** An exception in a user's code is the likely cause of any anomaly, so it is reported first. */
-function countsExceptionsAsCrashes({ world, systemFile }: Plan): boolean {
-  return world === 'sim' && systemFile !== undefined;
+function countsExceptionsAsCrashes(plan: Plan): boolean {
+  return getNodeTraits(plan).hasVisibleState && plan.systemFile !== undefined;
 }
 
 /** Returns the run's verdict, and the ID of the condition that provides its summary unless it is valid. */
@@ -151,7 +152,7 @@ function summarizeEvidence(
 
 /** In the simulator a slow machine cannot be the cause, so `cluster-made-progress` reports the problem. */
 function unlessSimulated({ world }: Plan, outcome: PhaseOutcome): string[] {
-  return world === 'sim' ? [] : listFailure(outcome);
+  return worldTraits[world].hasVirtualTime ? [] : listFailure(outcome);
 }
 
 /** Replicas that still lagged when the user interrupted the wait may yet have converged. */

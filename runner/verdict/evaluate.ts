@@ -7,6 +7,7 @@ import { listExitWarnings } from './crashes.ts';
 import type { Execution } from '../execute.ts';
 import { type ExercisedOptions, summarizeExercised } from './exercised.ts';
 import { exitCodeOf } from '../../core/exit-codes.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import { computeRunStats } from './stats.ts';
 import { checkThreshold, parseThreshold } from './thresholds.ts';
 import { assessFaults } from './fault-effects.ts';
@@ -40,7 +41,7 @@ export async function evaluateRun(
   const reads = workload?.reads;
   const stats = computeStats(execution);
   const kinds = new Set(plan.nemesis.map((name) => name.split(':')[0] ?? name));
-  const isSimulated = plan.world === 'sim';
+  const isSimulated = worldTraits[plan.world].hasVirtualTime;
   const assessment = assessFaults(execution, { kinds: [...kinds], isSimulated, reads });
   const { faults } = assessment;
   const historyVerdict = await checker.check(history, context);

@@ -1,4 +1,5 @@
 import type { FaultEffect, Plan } from '../../core/run.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import type { Execution } from '../execute.ts';
 import { isOptionalKind } from '../faults/fault-plan.ts';
 import { idleLinks } from '../faults/link-use.ts';
@@ -45,7 +46,7 @@ export function summarizeEffectiveFaults(plan: Plan, faults: readonly FaultEffec
  * In the simulator, where a campaign runs thousands of seeds, one effective kind is enough.
  */
 function findIneffectiveFaults(plan: Plan, faults: readonly FaultEffect[]): FaultEffect[] {
-  if (plan.world === 'sim' && faults.some(({ bit }) => bit > 0)) return [];
+  if (worldTraits[plan.world].hasVirtualTime && faults.some(({ bit }) => bit > 0)) return [];
   const required = faults.filter(
     (effect) => wasScheduled(plan, effect) && !isOptionalKind(plan, effect.fault),
   );

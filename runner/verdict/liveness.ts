@@ -3,6 +3,7 @@ import { describeFault } from '../../core/fault-spans.ts';
 import type { History } from '../../core/history.ts';
 import type { Plan } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import type { Execution } from '../execute.ts';
 import { findLeader } from '../observer.ts';
 import { listFailure } from '../phases/outcomes.ts';
@@ -14,7 +15,7 @@ import { listFailure } from '../phases/outcomes.ts';
  * unchanged faults, operations must continue and the leader must be stable.
  */
 export function checkLiveness(plan: Plan, execution: Execution): Verdict | null {
-  if (plan.world !== 'sim') return null;
+  if (!worldTraits[plan.world].hasVirtualTime) return null;
   const { phases, outside } = execution;
   const wrong = [
     ...listFailure(phases.healing),

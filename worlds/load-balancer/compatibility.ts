@@ -1,13 +1,15 @@
 import type { WorldName } from '../../core/cluster.ts';
 import type { System } from '../../core/system.ts';
 import { UsageError } from '../../core/failure.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 
 /**
  * Returns the reason, as a clause, why a load balancer cannot be used with this system and world
  * (the environment that runs the nodes), or null if it can.
  */
 export function whyNoLoadBalancer(system: System, world: WorldName): string | null {
-  if (world === 'sim') return 'the simulator has no sockets; use --world local or docker';
+  if (!worldTraits[world].hasRealProcesses)
+    return 'the simulator has no sockets; use --world local or docker';
   if (world === 'there')
     return 'it is an existing cluster, and its clients connect to its `addresses`';
   if (system.launch.exchange !== undefined)
@@ -19,6 +21,8 @@ export function whyNoLoadBalancer(system: System, world: WorldName): string | nu
 export function assertLoadBalancerSupported(system: System, world: WorldName): void {
   const reason = whyNoLoadBalancer(system, world);
   if (reason === null) return;
-  const subject = world === 'sim' ? '--world sim' : `the system "${system.name}"`;
+  const subject = worldTraits[world].hasRealProcesses
+    ? `the system "${system.name}"`
+    : `--world ${world}`;
   throw new UsageError(`--via-balancer cannot be used with ${subject}: ${reason}`);
 }
