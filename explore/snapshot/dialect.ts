@@ -1,3 +1,5 @@
+import { isUtf8 } from 'node:buffer';
+
 /** The values of a row as text, by column. */
 export type Row = Readonly<Record<string, string | null>>;
 
@@ -48,4 +50,9 @@ export const lockTimeoutSeconds = 20;
 /** Removes the schema and the case, in which a statement and the catalog may differ. */
 export function getBareName(table: string): string {
   return table.slice(table.indexOf('.') + 1).toLowerCase();
+}
+
+/** Returns text as it is, and other bytes in hexadecimal. */
+export function decodeBytes(bytes: Buffer): string {
+  return isUtf8(bytes) ? bytes.toString() : `\\x${bytes.toString('hex')}`;
 }

@@ -1,10 +1,11 @@
-// cspell:ignore bytea dbsize flushall hgetall hset plpgsql
+// cspell:ignore bytea dbsize flushall hgetall hset plpgsql rpush sadd xadd zadd
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { rngOf } from '../../core/rng.ts';
+import { eventually } from '../../core/testing/eventually.ts';
 import { type DatabaseClient, openDatabase } from '../../systems/databases/database-client.ts';
 import { mysql, postgres, redis } from '../../systems/databases/roles.ts';
 import { startServer } from '../testing/ticket-system.ts';
-import { takeRedisSnapshot } from './redis.ts';
+import { RedisSnapshot } from './redis.ts';
 import { SqlSnapshot } from './sql.ts';
 
 const resources = new AsyncDisposableStack();
@@ -111,10 +112,10 @@ it.each([true, false])(
     const other = resources.use(openDatabase('redis', `${url}/3`));
     await client.query('HSET cart seats 2');
     await client.query('EVAL', [String.raw`redis.call('SET', '\255', '\254\0', 'EX', 9000)`, 0]);
-    const restore = await takeRedisSnapshot(client, isOwn);
+    const snapshot = await RedisSnapshot.take(client, { role: 'kv', isOwn, ignored: [] });
     for (const command of ['FLUSHALL', 'HSET cart tip 1', 'SET new 1']) await client.query(command);
     await other.query('SET new 1');
-    await restore();
+    await snapshot.restore();
     expect(await client.query('HGETALL cart')).toEqual(['seats', '2']);
     expect(
       await client.query('EVAL', [
@@ -125,3 +126,49 @@ it.each([true, false])(
     expect([await client.query('DBSIZE'), await other.query('DBSIZE')]).toEqual([2, isOwn ? 0 : 1]);
   },
 );
+
+describe('the changes of Redis', () => {
+  let client: DatabaseClient;
+  const send = async (script: string): Promise<void> => {
+    for (const command of script.split('; ')) await client.query(command);
+  };
+  const take = () =>
+    RedisSnapshot.take(client, { role: 'kv', isOwn: true, ignored: ['kv:seen:?'] });
+
+  beforeAll(async () => {
+    client = resources.use(openDatabase('redis', await startServer(redis(), resources)));
+  });
+
+  it.each([
+    ['INCR hits', [['kv:hits', '4', '5']]],
+    ['DEL hits', [['kv:hits', '4', undefined]]],
+    ['HSET cart:7 a 3', [['kv:cart:?', '{"a":"1","b":"2"}', '{"a":"3","b":"2"}']]],
+    ['RPUSH jobs y x', [['kv:jobs', undefined, '["y","x"]']]],
+    ['SADD tags y x', [['kv:tags', undefined, '["x","y"]']]],
+    ['ZADD ranks 2 ann', [['kv:ranks', undefined, '{"ann":"2"}']]],
+    ['XADD mail * to ann', [['kv:mail', undefined, '[{"to":"ann"}]']]],
+    ['EXPIRE plan 90000', [['kv:plan', 'gold', 'gold']]],
+    ['PERSIST plan', [['kv:plan', 'gold', 'gold']]],
+    ['EXPIRE hits 9000', [['kv:hits', '4', '4']]],
+    ['EXPIRE plan 9000', []],
+    ['DEL cart:7; HSET cart:7 b 2 a 1', []],
+    ['SET seen:12 yes', []],
+  ])('after %s are %j, and a restore undoes them', async (script, expected) => {
+    await send('FLUSHALL; SET hits 4; HSET cart:7 a 1 b 2; SET plan gold EX 9000');
+    const snapshot = await take();
+    await send(script);
+    const changes = await snapshot.listChanges();
+    expect(
+      changes.map(({ table, before, after }) => [table.name, before?.value, after?.value]),
+    ).toEqual(expected);
+    await snapshot.restore();
+    expect(await snapshot.listChanges()).toEqual([]);
+  });
+
+  it('do not include a key that has expired by itself', async () => {
+    await send('FLUSHALL; SET lease held PX 300');
+    const snapshot = await take();
+    await eventually('the expiry', async () => (await client.query('GET lease')) === null);
+    expect(await snapshot.listChanges()).toEqual([]);
+  });
+});

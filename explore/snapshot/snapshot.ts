@@ -3,13 +3,15 @@ import { UsageError, messageOf } from '../../core/failure.ts';
 import { openDatabase } from '../../systems/databases/database-client.ts';
 import type { Testbed } from '../testbed.ts';
 import type { Table } from './dialect.ts';
-import { takeRedisSnapshot } from './redis.ts';
+import { RedisSnapshot } from './redis.ts';
 import { type RowChange, SqlSnapshot } from './sql.ts';
 
 /** The state of all databases of a system, from which each case starts. Disposal restores it too. */
 export interface Snapshot extends AsyncDisposable {
   readonly tables: readonly Table[];
   listChanges(): Promise<readonly RowChange[]>;
+  /** Lists the changed keys of Redis, as rows of tables with names such as `cache:cart:?`. */
+  listKeyChanges(): Promise<readonly RowChange[]>;
   restore(): Promise<void>;
 }
 
@@ -35,13 +37,13 @@ export async function takeSnapshot(
 ): Promise<Snapshot> {
   await using undo = new AsyncDisposableStack();
   const copies: SqlSnapshot[] = [];
-  const restorers: (() => Promise<void>)[] = [];
+  const keyCopies: RedisSnapshot[] = [];
   for (const { name, database } of testbed.roles) {
     if (database === undefined) continue;
     const { protocol, url, isOwn } = database;
     const client = undo.use(openDatabase(protocol, url));
     if (protocol === 'redis') {
-      restorers.push(await takeRedisSnapshot(client, isOwn));
+      keyCopies.push(await RedisSnapshot.take(client, { role: name, isOwn, ignored }));
       continue;
     }
     const copy = await SqlSnapshot.take(protocol, client, ignored).catch((cause: unknown) => {
@@ -54,10 +56,9 @@ export async function takeSnapshot(
     });
     if (!isOwn) undo.defer(() => copy.remove());
     copies.push(copy);
-    restorers.push(() => copy.restore());
   }
   const restore = async (): Promise<void> => {
-    for (const each of restorers) await each();
+    for (const each of [...copies, ...keyCopies]) await each.restore();
   };
   const resources = undo.move();
   resources.defer(restore);
@@ -66,6 +67,8 @@ export async function takeSnapshot(
   return {
     tables: copies.flatMap(({ tables }) => tables),
     listChanges: async () => (await Promise.all(copies.map((each) => each.listChanges()))).flat(),
+    listKeyChanges: async () =>
+      (await Promise.all(keyCopies.map((each) => each.listChanges()))).flat(),
     restore,
     [Symbol.asyncDispose]: () => resources.disposeAsync(),
   };

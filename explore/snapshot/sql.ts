@@ -3,12 +3,11 @@
  * is converted. Triggers then record which tables change, also through other triggers and cascades,
  * and only those are read and restored. Sequences keep running, as they do after a rollback.
  */
-import { isUtf8 } from 'node:buffer';
 import { subtract } from '../../core/arrays.ts';
 import { UsageError } from '../../core/failure.ts';
 import { count } from '../../reports/format.ts';
 import type { DatabaseClient } from '../../systems/databases/database-client.ts';
-import type { Dialect, Query, Row, Table } from './dialect.ts';
+import { type Dialect, type Query, type Row, type Table, decodeBytes } from './dialect.ts';
 import { openMysql } from './mysql.ts';
 import { openPostgres } from './postgres.ts';
 
@@ -144,8 +143,7 @@ export class SqlSnapshot {
 }
 
 function decode(value: Buffer | string | null = null): string | null {
-  if (!Buffer.isBuffer(value)) return value;
-  return isUtf8(value) ? value.toString() : `\\x${value.toString('hex')}`;
+  return Buffer.isBuffer(value) ? decodeBytes(value) : value;
 }
 
 function compareRows(
