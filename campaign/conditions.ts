@@ -1,8 +1,9 @@
-import { type Condition, met, notEstablished, violated } from '../core/decision.ts';
+import { type Condition, adaptCondition, met, notEstablished, violated } from '../core/decision.ts';
 import { labelFailureKind } from '../core/display-labels.ts';
 import type { CampaignSummary } from '../reports/campaign/campaign-summary.ts';
 import { describeCombination } from '../reports/campaign/tables.ts';
 import { count, plural } from '../reports/format.ts';
+import { workFinished } from '../runner/verdict/shared-conditions.ts';
 import type { Gap } from './digest.ts';
 
 export interface CampaignFacts extends Pick<
@@ -34,13 +35,15 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
   forbidGap('no-run-hung', 'hang', 'did not end'),
   forbidGap('no-harness-error', 'harness-error', 'ended with an error instead of a verdict'),
   forbidGap('every-run-was-complete', 'incomplete-run', 'could not be checked completely'),
-  {
-    id: 'every-seed-ran',
-    assess: ({ done, total, reachedTimeLimit }) =>
-      done === total || reachedTimeLimit === true
-        ? met
-        : notEstablished(`only ${count(done)} of ${plural(total, 'run')} finished`),
-  },
+  adaptCondition(
+    workFinished,
+    ({ done, total, reachedTimeLimit }) => ({
+      unit: 'run',
+      done,
+      planned: reachedTimeLimit === true ? undefined : total,
+    }),
+    'every-seed-ran',
+  ),
   {
     id: 'every-combination-passed',
     assess({ combinations, unknowns, done }) {

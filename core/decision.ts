@@ -44,6 +44,15 @@ export function requireEvidence<Facts>(
   };
 }
 
+/** Applies a shared condition to the facts of one command, which may give it another ID. */
+export function adaptCondition<Facts, Shared, Result extends Assessment>(
+  condition: Condition<Shared, Result>,
+  select: (facts: Facts) => Shared,
+  id: string = condition.id,
+): Condition<Facts, Result> {
+  return { id, assess: (facts) => condition.assess(select(facts)) };
+}
+
 export interface Decision<Result extends Assessment = Assessment> {
   readonly valid: Validity;
   /** One for each condition, in the order of the list. */

@@ -1,13 +1,21 @@
 import {
   type Condition,
+  adaptCondition,
   met,
   notEstablished,
   requireEvidence,
   violated,
 } from '../core/decision.ts';
+import type { Verdict } from '../core/verdict.ts';
 import type { Problem, ScenarioResult } from '../reports/exploration/exploration.ts';
 import { countCases } from '../reports/exploration/steps.ts';
 import { plural } from '../reports/format.ts';
+import {
+  logsShowNoBug,
+  logsWereRead,
+  noNodeCrashed,
+  workFinished,
+} from '../runner/verdict/shared-conditions.ts';
 import type { BaselineFacts } from './baseline.ts';
 import type { LogFindings } from './node-watch.ts';
 import { maxSteps } from './trace.ts';
@@ -59,12 +67,15 @@ export type SearchFacts = Pick<
   'cases' | 'failures' | 'isInterrupted' | 'harnessError'
 >;
 
-export const searchFinished: Condition<SearchFacts> = requireEvidence(
+export const searchFinished: Condition<SearchFacts> = adaptCondition(
+  workFinished,
+  ({ cases, isInterrupted, harnessError }) => ({
+    unit: 'case',
+    done: cases.length,
+    isInterrupted,
+    harnessError,
+  }),
   'search-finished',
-  (facts) => {
-    if (facts.isInterrupted) return [`interrupted after ${formatCases(facts)}`];
-    return facts.harnessError === undefined ? [] : [`aborted: ${facts.harnessError}`];
-  },
 );
 
 export const noCaseFailed: Condition<SearchFacts> = {
@@ -86,11 +97,8 @@ export const noCaseFailed: Condition<SearchFacts> = {
 export const scenarioConditions: readonly Condition<ScenarioFacts>[] = [
   searchFinished,
   noCaseFailed,
-  { id: 'no-node-crashed', assess: ({ crash }) => (crash ? violated(crash.message) : met) },
-  {
-    id: 'logs-show-no-bug',
-    assess: ({ logs: { problem } }) => (problem ? violated(problem.message) : met),
-  },
+  adaptCondition(noNodeCrashed, ({ crash }) => (crash ? toVerdict(crash) : null)),
+  adaptCondition(logsShowNoBug, ({ logs: { problem } }) => (problem ? [toVerdict(problem)] : [])),
   ...baselineConditions,
   requireEvidence('data-was-written', ({ writeRequest, hasWritten, isPinned }) =>
     writeRequest === undefined || hasWritten || isPinned
@@ -125,8 +133,12 @@ export const scenarioConditions: readonly Condition<ScenarioFacts>[] = [
       ? [`the scenario passes without faults, but no other case ran${why}`]
       : [`no fault was injected in ${formatCases(facts)}${why}`];
   }),
-  requireEvidence('logs-were-read', ({ logs }) => logs.gaps),
+  adaptCondition(logsWereRead, ({ logs }) => logs.gaps),
 ];
+
+function toVerdict({ kind, message }: Problem): Verdict {
+  return { checker: kind, valid: 'invalid', summary: message };
+}
 
 function formatCases({ cases }: SearchFacts): string {
   return plural(cases.length, 'case');

@@ -1,3 +1,5 @@
+import type { Completion } from '../verdict/shared-conditions.ts';
+
 /**
  * How a phase ended. Passing is a value that only the phase itself produces, never the absence of a
  * complaint, so a phase that did not run cannot be mistaken for one that passed.
@@ -47,14 +49,13 @@ export function listFailure(outcome: PhaseOutcome): string[] {
 }
 
 /**
- * Names the first phase that did not finish. Returns nothing if a phase failed, because that keeps
+ * Names the first phase that did not finish. It names none if a phase failed, because that keeps
  * the run from being valid and explains why others were skipped.
  */
-export function describeUnfinishedPhases(outcomes: PhaseOutcomes): string[] {
+export function measureCompletion(outcomes: PhaseOutcomes): Completion {
   const phases = Object.keys(phaseNames) as RecoveryPhase[];
-  if (phases.some((phase) => outcomes[phase].status === 'failed')) return [];
-  const first = phases.find((phase) => outcomes[phase].status === 'unfinished');
-  return first === undefined
-    ? []
-    : [`the ${phaseNames[first]} phase is not known to have finished`];
+  const hasFailed = phases.some((phase) => outcomes[phase].status === 'failed');
+  const left = phases.filter((phase) => outcomes[phase].status === 'unfinished');
+  const next = hasFailed || left[0] === undefined ? undefined : phaseNames[left[0]];
+  return { unit: 'phase', done: phases.length - left.length, next };
 }

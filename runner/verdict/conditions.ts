@@ -1,12 +1,9 @@
 import {
-  type Assessment,
   type Condition,
   type Decision,
+  adaptCondition,
   decide,
-  met,
-  notEstablished,
   requireEvidence,
-  violated,
 } from '../../core/decision.ts';
 import { labelInvariant } from '../../core/display-labels.ts';
 import type { Plan, Results } from '../../core/run.ts';
@@ -15,13 +12,21 @@ import { getNodeTraits, worldTraits } from '../../core/world-traits.ts';
 import { detectBlindReads } from './blind-reads.ts';
 import { findMostCommonError } from './most-common-error.ts';
 import type { Execution } from '../execute.ts';
-import { type PhaseOutcome, describeUnfinishedPhases, listFailure } from '../phases/outcomes.ts';
+import { type PhaseOutcome, listFailure, measureCompletion } from '../phases/outcomes.ts';
 import { describeUnprovenStandbys } from '../standbys.ts';
 import { checkCrashes } from './crashes.ts';
 import { checkDataLoss } from './data-loss.ts';
 import { checkExceptions } from './exceptions.ts';
 import { explainIneffectiveFaults, summarizeEffectiveFaults } from './ineffective-faults.ts';
 import { checkLiveness } from './liveness.ts';
+import {
+  type CheckAssessment,
+  defineCheck,
+  logsShowNoBug,
+  logsWereRead,
+  noNodeCrashed,
+  workFinished,
+} from './shared-conditions.ts';
 
 // A run is valid if it meets every condition below. docs/reference/verdicts.md has a row for each
 // `id`, and a test keeps the two in agreement.
@@ -39,31 +44,14 @@ export interface RunFacts extends Pick<Results, 'faults' | 'stats'> {
 }
 
 /** A condition with `parts` appears in the results with these verdicts; any other, in `vacuity`. */
-type RunCondition = Condition<RunFacts, Assessment & { readonly parts?: readonly Verdict[] }>;
+type RunCondition = Condition<RunFacts, CheckAssessment>;
 
-/** A condition that checkers decide. `check` returns null if there is nothing to report. */
-function defineCheck(
-  id: string,
-  check: (facts: RunFacts) => Verdict | readonly Verdict[] | null,
-): RunCondition {
-  return {
-    id,
-    assess(facts) {
-      const parts = [check(facts) ?? []].flat();
-      const invalid = parts.find(({ valid }) => valid === 'invalid');
-      if (invalid !== undefined) return { ...violated(invalid.summary), parts };
-      const unknown = parts.find(({ valid }) => valid !== 'valid');
-      return { ...(unknown === undefined ? met : notEstablished(unknown.summary)), parts };
-    },
-  };
-}
-
-const noNodeCrashed = defineCheck(
-  'no-node-crashed',
+const noNodeOfRunCrashed: RunCondition = adaptCondition(
+  noNodeCrashed,
   ({ plan, execution: { crashes = [], thrown = [], outside } }) =>
     countsExceptionsAsCrashes(plan) ? checkExceptions(thrown, outside) : checkCrashes(crashes),
 );
-const baselinePassed = defineCheck(
+const baselinePassed: RunCondition = defineCheck(
   'baseline-passed',
   ({ execution }) => execution.baseline ?? null,
 );
@@ -72,7 +60,7 @@ const baselinePassed = defineCheck(
 export const runConditions: readonly RunCondition[] = [
   defineCheck('invariants-hold', checkInvariants),
   // Before the history, because a crash, and dtest's restart after it, can be the cause of an anomaly.
-  noNodeCrashed,
+  noNodeOfRunCrashed,
   defineCheck('history-is-correct', checkHistory),
   // No client of a simulated protocol reports a loss.
   defineCheck('no-data-was-lost', ({ plan, execution, reads }) =>
@@ -82,12 +70,14 @@ export const runConditions: readonly RunCondition[] = [
   defineCheck('no-protocol-threw', ({ plan, execution: { thrown = [], outside } }) =>
     countsExceptionsAsCrashes(plan) ? null : checkExceptions(thrown, outside),
   ),
-  defineCheck('logs-show-no-bug', ({ logVerdicts }) => logVerdicts),
+  adaptCondition(logsShowNoBug, ({ logVerdicts }) => logVerdicts),
   defineCheck('cluster-made-progress', ({ plan, execution }) => checkLiveness(plan, execution)),
   defineCheck('operations-succeeded-again', ({ execution }) => execution.recovery ?? null),
   baselinePassed,
-  requireEvidence('every-phase-finished', ({ execution }) =>
-    describeUnfinishedPhases(execution.phases),
+  adaptCondition(
+    workFinished,
+    ({ execution }) => measureCompletion(execution.phases),
+    'every-phase-finished',
   ),
   requireEvidence('cluster-recovered', ({ plan, execution }) =>
     unlessSimulated(plan, execution.phases.healing),
@@ -109,7 +99,7 @@ export const runConditions: readonly RunCondition[] = [
   requireEvidence('written-keys-were-read', ({ plan, execution }) =>
     unlessSimulated(plan, execution.phases.finalReads),
   ),
-  requireEvidence('logs-were-read', ({ execution }) => execution.logs?.gaps ?? []),
+  adaptCondition(logsWereRead, ({ execution }) => execution.logs?.gaps ?? []),
 ];
 
 /** An exception in a user's code is the likely cause of any anomaly, so it is reported first. */
@@ -124,7 +114,7 @@ export function decideRun(facts: RunFacts): {
 } {
   // After a failed baseline the workload never starts, and only a crash can make the run invalid.
   const hasStarted = facts.execution.baseline?.valid !== 'unknown';
-  const conditions = hasStarted ? runConditions : [noNodeCrashed, baselinePassed];
+  const conditions = hasStarted ? runConditions : [noNodeOfRunCrashed, baselinePassed];
   const { valid, assessments, unmet } = decide(conditions, facts);
   const parts = assessments.flatMap((each) => each.parts ?? []);
   const gaps = unmet.filter((each) => !('parts' in each));
