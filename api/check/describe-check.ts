@@ -2,8 +2,8 @@ import { plural } from '../../reports/format.ts';
 import type { CheckedFile } from './check-source.ts';
 
 /**
- * Describes a check in one line: `linearizable as cas-register (guessed), 1,234 operations,
- * jepsen-edn`.
+ * Describes a check in one line: `checker linearizable, model cas-register (guessed), 1,234 operations,
+ * jepsen-edn`. It must not read as a verdict.
  */
 export function describeCheck({
   checkers,
@@ -12,10 +12,10 @@ export function describeCheck({
   operations,
   format,
 }: CheckedFile): string {
-  const names = checkers.join(' and ');
-  const as = model === null ? names : `${names} as ${model}`;
+  const names = `${checkers.length === 1 ? 'checker' : 'checkers'} ${checkers.join(' and ')}`;
+  const method = model === null ? names : `${names}, model ${model}`;
   return [
-    ...(checkers.length === 0 ? [] : [`${as}${guessed ? ' (guessed)' : ''}`]),
+    ...(checkers.length === 0 ? [] : [`${method}${guessed ? ' (guessed)' : ''}`]),
     plural(operations, 'operation'),
     format,
   ].join(', ');

@@ -91,7 +91,7 @@ describe('a fault schedule', () => {
     const faults = [{ fault: 'kill' }];
     const module = fileWith(`export default ${JSON.stringify(faults)};`, 'faults.ts');
     expect(await readFaultSchedule(module)).toEqual({ path: module, faults });
-    const marked = fileWith(`\uFEFF${JSON.stringify(faults)}`);
+    const marked = fileWith(`\uFEFF${JSON.stringify(faults)}`, 'Faults.Json');
     expect(await readFaultSchedule(marked)).toEqual({ path: marked, faults });
   });
 

@@ -93,7 +93,7 @@ export function nameEntry(path: string | undefined, at: number): string {
 }
 
 async function readContent(path: string): Promise<unknown> {
-  const extension = extname(path);
+  const extension = extname(path).toLowerCase();
   if (['.ts', '.mts', '.js', '.mjs'].includes(extension)) return importFile(path);
   if (extension !== '.json') {
     throw new UsageError(`expected --nemesis-file to end in .json, .ts or .js, got ${path}`);

@@ -20,6 +20,7 @@ function parseFile(changes: object) {
 
 it.each([
   [{}, [30, 1]],
+  [matrix('[[1,20.25],[20.75,0]]'), [20.5, 1]],
   [{ nodes: ['b', 'b', 'a'] }, [0, 30]],
 ])('nodes take their regions in turn (%j)', (changes, expected) => {
   const all = listRoundTrips(parseFile(changes), ['n1', 'n2', 'n3']);
@@ -29,7 +30,7 @@ it.each([
 it.each([
   [matrix('[[0,30]]'), '2 rows, one per region'],
   [matrix('[[0,30],[30]]'), '2 round trips in the row of b, got [30]'],
-  [matrix('[[0,30],[31,0]]'), 'from b to a to be 30, as in the other direction, got 31'],
+  [matrix('[[0,30],[0,0]]'), 'from b to a to be about 30, as in the other direction, got 0'],
   [matrix('[[0,-1],[-1,0]]'), 'from a to b to be a number of milliseconds from 0 to 900, got -1'],
   [matrix('[[0,"30ms"],[30,0]]'), 'got "30ms"'],
   [{ rttMs: undefined }, 'got none'],

@@ -96,7 +96,11 @@ function validateRegions({
       reject(`"${field}" to be a list of regions (${regions.join(', ')})`, names);
   }
   assertMatrix(rttMs, regions);
-  return { name: String(path), regions, rttMs, ...places };
+  // A round trip has no direction, but its measurements from both ends differ.
+  const meanRttMs = rttMs.map((values, row) =>
+    values.map((value, column) => (value + (rttMs[column]?.[row] ?? value)) / 2),
+  );
+  return { name: String(path), regions, rttMs: meanRttMs, ...places };
 }
 
 function assertMatrix(matrix: unknown, regions: readonly string[]): asserts matrix is number[][] {
@@ -111,11 +115,16 @@ function assertMatrix(matrix: unknown, regions: readonly string[]): asserts matr
       const subject = `the round trip from ${from} to ${to}`;
       if (typeof value !== 'number' || value < 0 || value > maxRttMs)
         reject(`${subject} to be a number of milliseconds from 0 to ${maxRttMs}`, value);
-      const reverse = column < row ? (matrix[column] as number[])[row] : value;
-      if (value !== reverse)
-        reject(`${subject} to be ${reverse}, as in the other direction`, value);
+      const reverse = column < row ? Number((matrix[column] as number[])[row]) : value;
+      if (!isSameRoundTrip(value, reverse))
+        reject(`${subject} to be about ${reverse}, as in the other direction`, value);
     }
   }
+}
+
+/** A larger difference is a typing error, or a matrix that is only half filled. */
+function isSameRoundTrip(oneMs: number, otherMs: number): boolean {
+  return Math.abs(oneMs - otherMs) <= Math.max(0.5, Math.min(oneMs, otherMs));
 }
 
 function isNameList(value: unknown): value is string[] {

@@ -40,6 +40,7 @@ export function benchToSide(bench: Bench, { label, path, subject, named }: Bench
           (bench.failures ?? []).filter((each) => each.cell === cell.id),
         ),
         isGeneratorLimited: findLimit(own) !== null,
+        isDelayLimited: own.some(({ network }) => network?.limitedBy != null),
       };
     }),
   };

@@ -1,7 +1,7 @@
 import { mergeValidity } from '../../core/verdict.ts';
 import type { Comparison, GateOutcome } from '../../reports/comparison/comparison.ts';
 import { listFindings } from '../../reports/comparison/findings.ts';
-import { formatRoundsNeeded } from '../../reports/comparison/format.ts';
+import { adviseOnLimit, formatRoundsNeeded } from '../../reports/comparison/format.ts';
 import { plural } from '../../reports/format.ts';
 import { exitCodes } from '../../core/exit-codes.ts';
 import { type Basis, pairCells, compareOverall, compareSides } from './compare-sides.ts';
@@ -76,12 +76,16 @@ export function buildComparison(request: ComparisonRequest): Comparison {
   const [finding] = listFindings(comparison);
   return {
     ...comparison,
-    reason: summarizeGates(outcomes, kind) ?? finding?.sentence ?? 'no metric was measured in both',
+    reason:
+      summarizeGates(outcomes, comparison) ?? finding?.sentence ?? 'no metric was measured in both',
     exitCode: chooseExitCode(candidates, outcomes, request),
   };
 }
 
-function summarizeGates(gates: readonly GateOutcome[], kind: Comparison['kind']): string | null {
+function summarizeGates(
+  gates: readonly GateOutcome[],
+  { kind, rows }: Pick<Comparison, 'kind' | 'rows'>,
+): string | null {
   if (gates.length === 0) return null;
   const describe = (some: readonly GateOutcome[], what: string): string =>
     `${plural(some.length, 'gate')} ${what}: ${some.map(({ text }) => text).join(', ')}`;
@@ -92,7 +96,7 @@ function summarizeGates(gates: readonly GateOutcome[], kind: Comparison['kind'])
   const open = gates.filter(({ isInconclusive }) => isInconclusive);
   if (open.length === 0) return describe(gates, 'met');
   if (open.some(({ isGeneratorLimited }) => isGeneratorLimited)) {
-    return `${describe(open, 'inconclusive')}; dtest itself was the bottleneck, so use more --threads or cores, or less load`;
+    return `${describe(open, 'inconclusive')}; dtest itself was the bottleneck; ${adviseOnLimit(rows)}`;
   }
   const needed = open.map(({ roundsNeeded }) => roundsNeeded);
   return `${describe(open, 'inconclusive')}; ${formatRoundsNeeded(needed, kind)}`;

@@ -184,6 +184,7 @@ function prepareRow({ before, after, figure, side }: RowRequest, basis: Basis): 
         candidate: average(candidate),
         rounds: { baseline: baseline.length, candidate: candidate.length },
         ...(isLimited && { isGeneratorLimited: true }),
+        ...([before, after].some((cell) => cell.isDelayLimited) && { isDelayLimited: true }),
       },
       spec,
       measured: {

@@ -16,6 +16,8 @@ export interface Cell {
   readonly caveats: readonly string[];
   /** Whether the load generator or the delay mechanism limited some round. */
   readonly isGeneratorLimited?: boolean;
+  /** Whether the delay mechanism did. */
+  readonly isDelayLimited?: boolean;
 }
 
 /** The baseline or a candidate of a comparison. */

@@ -124,7 +124,7 @@ function formatUnknown(value: unknown): string {
  */
 function describeExchange({ op, input, output, phase }: ModelOperation): string {
   const call = input === null ? op : `${op} ${formatValue(input)}`;
-  if (phase === 'fail') return `${call}, which failed`;
+  if (phase === 'fail') return `${call} (failed)`;
   if (phase === 'info') return `${call} → unknown`;
   const repeats = JSON.stringify(input) === JSON.stringify(output);
   return repeats ? call : `${call} → ${formatValue(output)}`;

@@ -238,5 +238,5 @@ function describeOperation(operation: ModelOperation): string {
     return `${op} ${formatValue(input)} → ${formatValue(output)}`;
   if (op !== 'cas') return `${op} ${formatValue(input)}`;
   const [from, to] = parseCasInput(operation);
-  return `cas ${formatValue(from)} → ${formatValue(to)}${phase === 'fail' ? ', which failed' : ''}`;
+  return `cas ${formatValue(from)} → ${formatValue(to)}${phase === 'fail' ? ' (failed)' : ''}`;
 }

@@ -141,6 +141,6 @@ function describeOperation(operation: ModelOperation): string {
   }
   if (operation.op === 'write') return `write ${formatValue(operation.input)}`;
   const [from, to] = parseCasInput(operation);
-  const failed = operation.phase === 'fail' ? ', which failed' : '';
+  const failed = operation.phase === 'fail' ? ' (failed)' : '';
   return `cas ${formatValue(from)} → ${formatValue(to)}${failed}`;
 }

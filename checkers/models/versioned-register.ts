@@ -104,6 +104,6 @@ function describeOperation(operation: ModelOperation): string {
   const result = version === null ? '' : ` → version ${version}`;
   if (op !== 'cas') return `${op} ${formatValue(input)}${result}`;
   const [expected, value] = parseCondition(operation);
-  const failed = phase === 'fail' ? ', which failed' : '';
+  const failed = phase === 'fail' ? ' (failed)' : '';
   return `cas ${formatValue(value)} at version ${expected}${result}${failed}`;
 }

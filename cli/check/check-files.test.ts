@@ -259,7 +259,9 @@ describe('choice of checker', () => {
       ['stats', 'valid'],
       ['linearizable', 'invalid'],
     ]);
-    expect(outcome.text).toContain('stats and linearizable as register (guessed), 2 operations');
+    expect(outcome.text).toContain(
+      'checkers stats and linearizable, model register (guessed), 2 operations',
+    );
     expect(outcome.text).toContain('cannot be linearized');
   });
 

@@ -43,7 +43,9 @@ describe('a history from another tool', () => {
   it('gets a report from dtest check --html, with the given checker options', async () => {
     const line = 'check history.edn --model register --html pages/own.html';
     expect((await dtest(line)).exitCode).toBe(1);
-    expect(read('pages/own.html')).toContain('linearizable as register, 7 operations, jepsen-edn');
+    expect(read('pages/own.html')).toContain(
+      'checker linearizable, model register, 7 operations, jepsen-edn',
+    );
     const { exitCode, stderr } = await dtest(line, 'history.edn');
     expect([exitCode, stderr]).toEqual([254, expect.stringContaining('one history to draw')]);
   });

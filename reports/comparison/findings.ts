@@ -3,7 +3,13 @@ import type { Validity } from '../../core/verdict.ts';
 import { joinWithAnd, plural } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import type { ComparedMetric, Comparison, MetricOutcome } from './comparison.ts';
-import { formatEstimate, formatFactor, formatRoundsNeeded, formatTimes } from './format.ts';
+import {
+  adviseOnLimit,
+  formatEstimate,
+  formatFactor,
+  formatRoundsNeeded,
+  formatTimes,
+} from './format.ts';
 
 /** What a comparison says about one metric of one candidate, over all cells. */
 export interface Finding {
@@ -71,7 +77,7 @@ function summarizeCells(rows: readonly ComparedMetric[], comparison: Compared): 
   // A limit of dtest says nothing about the system.
   const usable = rows.filter(({ isGeneratorLimited }) => isGeneratorLimited !== true);
   if (usable.length === 0) {
-    const sentence = `inconclusive: dtest itself limited the ${pair}; use more --threads or cores, or less load`;
+    const sentence = `inconclusive: dtest itself limited the ${pair}; ${adviseOnLimit(rows)}`;
     return { outcome: 'inconclusive', sentence };
   }
   const limited = rows.length - usable.length;

@@ -140,3 +140,10 @@ export function describeConfidence({ confidence, rows }: Comparison): string {
   if (primary.size === 0) return `The intervals of each metric hold together with ${level}.`;
   return `The intervals of ${[...primary].join(' and ')} hold together with ${level}; those of each other metric, and those over all cells, do so separately.`;
 }
+
+/** Says how to remove the limit that dtest put on these rows. More threads only burden the delay mechanism. */
+export function adviseOnLimit(rows: readonly ComparedMetric[]): string {
+  return rows.some(({ isDelayLimited }) => isDelayLimited)
+    ? 'the links missed their delays, so use less load, more cores or longer round trips'
+    : 'use more --threads or cores, or less load';
+}

@@ -68,8 +68,8 @@ function describeOperation(
     fail: `reported as failed ${lasted}${error}`,
     info: `indeterminate ${lasted}${error}`,
   }[complete?.phase ?? 'invoke'];
-  // The outcome is stated separately.
-  const action = label.replace(/, which failed$/u, '');
+  // The outcome is stated separately. Older results have the second form.
+  const action = label.replace(/(?: \(failed\)|, which failed)$/u, '');
   const isRedirected = invoke.node !== undefined && node !== invoke.node;
   return {
     kind: 'operation',

@@ -123,7 +123,7 @@ function findRepeatedWrite({ culprit, previous, observed, name }: MissCase): Dia
   const mayLag = culprit.isRead && !seen.some(precedesOnNode);
   return {
     anomaly: mayLag ? 'not linearizable' : 'duplicate',
-    title: `${mayLag ? 'stale read, ' : ''}write applied twice, or a later one lost,`,
+    title: `${mayLag ? 'stale read, ' : ''}write applied twice or a later one lost`,
     proof: `the ${hasTimedOut ? 'timed-out' : 'indeterminate'} ${name(previous)} had already taken effect once`,
     related: [{ operation: previous, note: 'its value came back after it was overwritten' }],
   };
