@@ -22,6 +22,7 @@ import { type Origin, findOrigin } from '../saved-data/trust.ts';
 import { admitPlan } from '../saved-data/saved-paths.ts';
 import type { SavedTest } from './saved-run.ts';
 import { UsageError, blameInput, messageOf, throwUsageError } from '../../core/failure.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import { findResult } from '../../results/kinds.ts';
 
 /** A saved run. It has no results if dtest was killed before the verdict. */
@@ -120,8 +121,9 @@ export function toRun({ directory, test, history }: SavedRun, results: Results):
 
 function validateSavedTest(value: unknown, directory: RunDirectory): SavedTest {
   const test = value as Partial<SavedTest> | null;
-  const { system, workload } = test?.plan ?? {};
-  const isPlanned = typeof system === 'string' && typeof workload === 'string';
+  const { system, workload, world = '' } = test?.plan ?? {};
+  const isPlanned =
+    typeof system === 'string' && typeof workload === 'string' && Object.hasOwn(worldTraits, world);
   if (test?.schema === 1 && isPlanned && typeof test.command === 'string') return test as SavedTest;
   throw new UsageError(
     `expected a ${planFile} of schema 1 in ${directory.path}, got something else; was it written by a newer dtest?`,
