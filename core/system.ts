@@ -137,8 +137,6 @@ export interface SystemTraits {
   readonly needsBaseline?: boolean;
   /** What to do if the baseline fails. Default: advice on the fields of a system file. */
   readonly baselineAdvice?: string;
-  /** @internal Set during a run that began although only one node of some role responded. */
-  readonly presumesStandbys?: boolean;
   /** False if the default faults must not restart all nodes at once. */
   readonly fullRestart?: boolean;
   /** Exits that are part of the system's design and do not make a run invalid. */

@@ -39,7 +39,7 @@ export interface Monitor extends Disposable {
   finish(): Promise<Monitoring>;
 }
 
-type MonitorContext = Pick<RunContext, 'test' | 'cluster' | 'recorder'>;
+type MonitorContext = Pick<RunContext, 'test' | 'cluster' | 'recorder' | 'start'>;
 
 /**
  * Starts monitoring the processes and links of a ready cluster. `finish` returns the link samples,
@@ -51,7 +51,7 @@ export function monitorCluster(
   startupLogs: Logs,
   finalLogs: FinalLogs,
 ): Monitor {
-  const { test, cluster, recorder } = context;
+  const { test, cluster, recorder, start } = context;
   const { nodes } = cluster;
   const sampler = sampleLinks(cluster.network, test, recorder.nowNs);
   return {
@@ -71,7 +71,7 @@ export function monitorCluster(
         logs: final,
         wentDown,
       };
-      const crashes = findCrashes(seen, { ...test, windows });
+      const crashes = findCrashes(seen, { ...test, nemeses: start.nemeses, windows });
       const logs = {
         gaps: startupLogs.isWhole ? final.gaps : startupLogs.gaps,
         warnings: final.warnings,
@@ -131,11 +131,11 @@ export async function unlessCrashed<Result>(
 /** Whether a node has exited in a way that makes the run invalid, whatever it does from now on. */
 export async function hasCrashed(
   node: NodeId,
-  { test, cluster, recorder }: MonitorContext,
+  { test, cluster, recorder, start }: MonitorContext,
 ): Promise<boolean> {
   const lifetimes = await listLifetimes(cluster.nodes, recorder.nowNs);
   const windows = listFaultWindows(recorder.history());
-  return listExits(lifetimes, { ...test, windows }).some(
+  return listExits(lifetimes, { ...test, nemeses: start.nemeses, windows }).some(
     (crash) =>
       crash.node === node && crash.excuse === undefined && crash.failedAfterHealing !== true,
   );

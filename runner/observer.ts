@@ -10,6 +10,8 @@ import { isSharded, listShardSeries, splitByShard } from './shards.ts';
 export interface Observer extends AsyncDisposable {
   /** All samples so far. One is added only if a role, term, leader or availability changed. */
   readonly statusSamples: readonly StatusSample[];
+  /** Whether a node that does not respond may be a standby that the system did not declare. */
+  readonly presumesStandbys?: boolean;
   /** Returns the leaders in the latest sample: at most one, unless the cluster has shards. */
   leaders(): readonly NodeId[];
   /** Counts the shards on which these nodes have reported so far. */
@@ -25,7 +27,7 @@ export interface Observer extends AsyncDisposable {
   look(): Promise<StatusSample>;
 }
 
-export interface ObserverOptions {
+export interface ObserverOptions extends Pick<Observer, 'presumesStandbys'> {
   readonly cluster: Cluster;
   readonly system: System;
   readonly clock: Clock;
@@ -95,6 +97,7 @@ export function observe(options: ObserverOptions): Observer {
 
   return {
     statusSamples,
+    presumesStandbys: options.presumesStandbys ?? false,
     leaders: () => (latest === undefined ? [] : listLeaders(latest)),
     countShards: (nodes) => new Set(nodes.flatMap((node) => shardsByNode.get(node) ?? [])).size,
     members: () => (latest === undefined ? undefined : findMembers(latest)),

@@ -1,6 +1,7 @@
 import type { Cluster } from '../core/cluster.ts';
 import type { OpGenerator } from '../core/generator.ts';
 import { rngOf } from '../core/rng.ts';
+import type { Workload } from '../core/workload.ts';
 import type { StopConditions } from './stop-conditions.ts';
 import type { Observer } from './observer.ts';
 import { type OpSource, createOpSource } from './clients/op-source.ts';
@@ -8,19 +9,43 @@ import type { ProgressMeter } from './progress.ts';
 import type { Recorder } from './recorder.ts';
 import { type Test, type RunListener, mayHaveOneObject } from './test.ts';
 import type { Workers } from './clients/workers.ts';
+import { onSingleObject } from '../workloads/single-object.ts';
 
-/** The context that all phases of a run share. */
-export interface RunContext {
+/** What exists once the nodes have been started. */
+export interface ClusterContext {
   readonly listener: RunListener;
   readonly test: Test;
   readonly cluster: Cluster;
+  readonly meter: ProgressMeter;
+  readonly stopConditions: StopConditions;
+}
+
+/** What the start of a run has learned about the system and the machine. */
+export interface StartFindings {
+  /** The test's nemeses. An optional one that does not work here fails each injection. */
+  readonly nemeses: Test['nemeses'];
+  /** Whether the client ignores keys, so that all operations reach one object. */
+  readonly ignoresKeys: boolean;
+  /** Whether nodes that never responded were presumed to be standbys. */
+  readonly presumesStandbys: boolean;
+}
+
+/** What exists while operations are recorded. A phase picks the parts that it uses. */
+export interface RunContext extends ClusterContext {
+  readonly start: StartFindings;
   readonly recorder: Recorder;
   readonly observer: Observer;
   readonly workers: Workers;
-  readonly meter: ProgressMeter;
-  readonly stopConditions: StopConditions;
   /** Whether a user-defined system is known to answer a read of a key that was never written. */
   readonly readsAbsentKeys: boolean;
+}
+
+/** Returns the workload's generators, restricted to one key if the client ignores keys. */
+export function getGenerators({
+  test,
+  start,
+}: Pick<RunContext, 'test' | 'start'>): Pick<Workload, 'generator' | 'finalGenerator'> {
+  return start.ignoresKeys ? onSingleObject(test.workload) : test.workload;
 }
 
 /**
@@ -28,7 +53,7 @@ export interface RunContext {
  * run. `label` selects its random stream.
  */
 export function createPhaseSource(
-  { test, recorder }: RunContext,
+  { test, recorder }: Pick<RunContext, 'test' | 'recorder'>,
   label: string,
   generator: OpGenerator,
   { maxOps = 0, createSource = createOpSource } = {},

@@ -49,7 +49,7 @@ export function observeStandbyRoles({
   const topology = { world, nodes: nodes.length, roles: traits?.roles };
   return listStandbyRoles(
     topology,
-    traits?.presumesStandbys === true ? observer.statusSamples : [],
+    observer.presumesStandbys === true ? observer.statusSamples : [],
   );
 }
 

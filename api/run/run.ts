@@ -8,7 +8,8 @@ import { validateOptions } from '../options/accept.ts';
 import { findSystem } from '../registry/find-system.ts';
 import { resolveParts } from '../registry/parts.ts';
 import type { ProgressOptions } from '../progress-options.ts';
-import { chooseWorld, guessWorld } from '../worlds/worlds.ts';
+import { type ChosenWorld, chooseWorld, guessWorld, isWorldName } from '../worlds/worlds.ts';
+import { assertWorldSupported } from '../worlds/compatibility.ts';
 import { type ScheduledFault, findFaultSchedule } from '../plan/fault-schedule.ts';
 import { type RunResult, cleanAndRun } from './run-result.ts';
 import { type RunFlags, runOptions } from '../plan/options.ts';
@@ -50,11 +51,14 @@ export async function createRunRequest(
   const schedule = await findFaultSchedule(accepted);
   const options = { ...accepted, schedule };
   const parts = resolveParts(workload, await findSystem(wanted ?? options.system));
-  // Validate the options before any slow work.
-  const draft = createPlan(parts, guessWorld(options.world, parts.system), options);
-  blameInput(`the workload "${draft.workload}"`, () => assertGeneratorsWork(parts.workload, draft));
-  const { world, why } = await chooseWorld(options.world, parts.system, options);
-  const plan = createPlan(parts, world.name, { ...options, seed: draft.seed });
+  const expected = guessWorld(options.world, parts.system);
+  assertWorldSupported(parts.system, expected);
+  // A requested world is contacted only after the options have been found valid.
+  const choose = (): Promise<ChosenWorld> => chooseWorld(options.world, parts.system, options);
+  const automatic = isWorldName(options.world) ? undefined : await choose();
+  const plan = createPlan(parts, automatic?.world.name ?? expected, options);
+  blameInput(`the workload "${plan.workload}"`, () => assertGeneratorsWork(parts.workload, plan));
+  const { world, why } = automatic ?? (await choose());
   const { bug = 'none' } = plan.settings;
   const planted = bug === 'none' ? '' : ` with ${bug}`;
   onNote?.(

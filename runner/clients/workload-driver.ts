@@ -5,7 +5,7 @@ import { recorded } from '../../workloads/generators/recorded.ts';
 import type { FaultLoop } from '../faults/fault-loop.ts';
 import { type OpSource, createOpSource } from './op-source.ts';
 import { createPacedSource } from './paced-source.ts';
-import { type RunContext, createPhaseSource } from '../run-context.ts';
+import { type RunContext, createPhaseSource, getGenerators } from '../run-context.ts';
 import type { Test } from '../test.ts';
 
 export type ResumeStage = NonNullable<PlannedOperation['stage']>;
@@ -41,7 +41,7 @@ export function createWorkloadDriver(context: RunContext, faults: FaultProgress)
   const endNs = (): number => resumedUntilNs ?? findMainEndNs(test, faults);
   const isRealTime = test.world.time === undefined;
   const operations =
-    listPlanned(plan) ?? pace(plan, test.workload.generator({ ...plan, isRealTime }), 0);
+    listPlanned(plan) ?? pace(plan, getGenerators(context).generator({ ...plan, isRealTime }), 0);
   // In the simulator, the order of the draws is part of what a seed reproduces.
   const isPaced = plan.rate > 0 && plan.operations === undefined && isRealTime;
   const createSource = isPaced ? createPacedSource : createOpSource;

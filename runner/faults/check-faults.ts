@@ -15,13 +15,13 @@ export function assertFaultsSupported({ plan, nemeses }: Test, cluster: Cluster)
 
 /**
  * Tries the mechanisms of the planned faults on the nodes that they may target, and rejects if one
- * does not work. If that fault is optional, the returned test records it as failed instead.
+ * does not work. If that fault is optional, its returned nemesis records it as failed instead.
  */
 export async function runPreflight(
   test: Test,
   cluster: Cluster,
   { onNote }: RunListener,
-): Promise<Test> {
+): Promise<Test['nemeses']> {
   const { plan, system } = test;
   const targets = listFaultableNodes({ nodes: plan.nodes, roles: system.traits?.roles });
   const faultable = { ...cluster, nodes: cluster.nodes.filter(({ id }) => targets.includes(id)) };
@@ -36,7 +36,7 @@ export async function runPreflight(
       nemeses.set(kind, disable(nemesis, error));
     }
   }
-  return { ...test, nemeses };
+  return nemeses;
 }
 
 function assertSupported(nemesis: Nemesis, cluster: Cluster): void {

@@ -11,7 +11,7 @@ import type { Test } from '../test.ts';
  */
 export async function verifyHealing(
   { network, nodes }: Cluster,
-  { plan, nemeses }: Test,
+  { plan, nemeses }: Pick<Test, 'plan' | 'nemeses'>,
 ): Promise<{ readonly healing: string }> {
   const needs = collectFaultNeeds(plan.faults.map(({ kind }) => nemeses.get(kind)));
   const disks = nodes.filter(hasStorage);

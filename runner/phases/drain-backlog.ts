@@ -15,7 +15,7 @@ export async function drainBacklog({
   test,
   observer,
   stopConditions,
-}: RunContext): Promise<number> {
+}: Pick<RunContext, 'test' | 'observer' | 'stopConditions'>): Promise<number> {
   if (!mustServeEverything(test)) return 0;
   const { clock } = test;
   const countApplied = async (): Promise<number> => {
@@ -41,7 +41,7 @@ export async function drainBacklog({
  * together could rebuild the backlog before the first response.
  */
 export function chooseActiveWorkers(
-  { test, workers }: RunContext,
+  { test, workers }: Pick<RunContext, 'test' | 'workers'>,
   overloadedTurns: number,
 ): (worker: number) => boolean {
   if (overloadedTurns === 0 || !mustServeEverything(test)) return () => true;

@@ -36,7 +36,8 @@ export interface MainPhase {
  */
 export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   const { test, cluster, recorder, observer, workers, meter, stopConditions, listener } = context;
-  const { plan, clock, nemeses } = test;
+  const { plan, clock } = test;
+  const { nemeses } = context.start;
   const formerLeader = plan.faults[0]?.leader;
   if (formerLeader !== undefined) {
     // The clients of the former leader must be on the same side of a fault as before.

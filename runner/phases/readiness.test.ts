@@ -29,7 +29,7 @@ async function problem(
 ): Promise<unknown> {
   const client = http({ read: 'GET /say/500?broken -> value' });
   const system = await createSystemFromDefinition({ name: 'odd', client, ...told });
-  const cluster = { nodes: [node, { ...node, id: 'n2' }] } as unknown as Cluster;
+  const cluster = { world: 'local', nodes: [node, { ...node, id: 'n2' }] } as unknown as Cluster;
   return waitForReadiness({ system, clock: hastyClock() }, cluster, {}).catch(
     (error: unknown) => error,
   );
@@ -66,7 +66,7 @@ it('a system without a leader is not told to follow one, whatever roles it repor
   const chord = getBundledSystem('chord');
   const inspect = ({ id }: Node) => Promise.resolve({ id, role: 'candidate', term: 0 } as const);
   const system = { ...chord, driver: { ...chord.driver, inspect } };
-  const cluster = { nodes: [nodeAt(1)] } as unknown as Cluster;
+  const cluster = { world: 'local', nodes: [nodeAt(1)] } as unknown as Cluster;
   await expect(waitForReadiness({ system, clock: hastyClock() }, cluster, {})).rejects.toThrow(
     'expected every node to be ready within 60 s of the start, got: n1: not ready',
   );

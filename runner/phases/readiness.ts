@@ -63,8 +63,15 @@ export async function waitForReadiness(
   const timeoutMs = system.traits?.startTimeoutMs ?? defaultStartTimeoutMs;
   const startNs = clock.nowNs();
   const nowNs = (): number => clock.nowNs() - startNs;
-  await using observer = observe({ cluster, system, clock, nowNs, intervalMs: pollIntervalMs });
-  const traits = { ...system.traits, presumesStandbys: system.traits?.needsBaseline === true };
+  const { traits = {} } = system;
+  await using observer = observe({
+    cluster,
+    system,
+    clock,
+    nowNs,
+    intervalMs: pollIntervalMs,
+    presumesStandbys: traits.needsBaseline === true,
+  });
   let primaryReadyNs: number | undefined;
   for (;;) {
     const statusSample = await observer.look();
@@ -135,7 +142,12 @@ interface Supervision {
  * as long as the longest partition.
  */
 export async function waitForRecovery(
-  { test, cluster, recorder, observer }: RunContext,
+  {
+    test,
+    cluster,
+    recorder,
+    observer,
+  }: Pick<RunContext, 'test' | 'cluster' | 'recorder' | 'observer'>,
   supervision?: Supervision,
 ): Promise<string | null> {
   const { clock } = test;

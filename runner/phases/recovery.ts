@@ -114,7 +114,10 @@ export async function readBack(
 }
 
 /** Nodes that keep their data in memory are expected to lose it if all of them stop. */
-export async function shouldRestart({ test, cluster }: RunContext): Promise<boolean> {
+export async function shouldRestart({
+  test,
+  cluster,
+}: Pick<RunContext, 'test' | 'cluster'>): Promise<boolean> {
   if (test.plan.fullRestart !== true) return false;
   for (const node of cluster.nodes.filter(hasDataDirectory)) {
     if (await node.storesData()) return true;
@@ -187,7 +190,8 @@ async function restartReplicas(context: RunContext): Promise<void> {
 /** Creates a loop that kills all nodes, or the given ones, and starts them again. */
 function createRestart(context: RunContext, targets: Pick<PlannedFault, 'nodes'> = {}): FaultLoop {
   const { test, cluster, recorder, observer, stopConditions } = context;
-  const { plan, clock, nemeses } = test;
+  const { plan, clock } = test;
+  const { nemeses } = context.start;
   return createFaultLoop({
     faults: [
       { kind: 'kill', variant: 'all', atMs: 0, durationMs: restartDowntimeMs, draw: 0, ...targets },
@@ -204,7 +208,7 @@ function createRestart(context: RunContext, targets: Pick<PlannedFault, 'nodes'>
 }
 
 /** Returns the time of the last fault event, and the highest ID of a fault. */
-export function findLastFault({ recorder }: RunContext): {
+export function findLastFault({ recorder }: Pick<RunContext, 'recorder'>): {
   readonly timeNs: number;
   readonly maxId: number;
 } {
@@ -230,7 +234,7 @@ interface Findings {
   readonly settling: Settling | undefined;
 }
 
-function createVerdict({ test }: RunContext, findings: Findings): Verdict {
+function createVerdict({ test }: Pick<RunContext, 'test'>, findings: Findings): Verdict {
   const { resumed, reads, restarted, settling } = findings;
   const { plan, world, system } = test;
   const namesNodes = system.traits?.asksAllNodes !== true;

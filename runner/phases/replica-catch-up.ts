@@ -1,8 +1,10 @@
 import { type Cluster, hasQuiescence } from '../../core/cluster.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
-import { type Observer, findLeader } from '../observer.ts';
+import { findLeader } from '../observer.ts';
 import { listViolatedAssumptions } from '../faults/violated-assumptions.ts';
 import type { Test } from '../test.ts';
+import type { RunContext } from '../run-context.ts';
+import { type PhaseOutcome, finishPhase, unfinished } from './outcomes.ts';
 
 const restDeadlineMs = 20_000;
 const pollIntervalMs = 50;
@@ -18,14 +20,16 @@ export function stabilizeNetwork({ clock }: Test, cluster: Cluster): void {
 
 /**
  * In the simulator, waits until all members have applied what the leader has committed, and then
- * compares their states. Resolves with null, or with the nodes that lag at the deadline.
+ * compares their states. The phase fails with the nodes that lag at the deadline.
  */
-export async function waitForReplicas(
-  test: Test,
-  cluster: Cluster,
-  observer: Observer,
-): Promise<string | null> {
-  if (!hasQuiescence(cluster)) return null;
+export async function waitForReplicas({
+  test,
+  cluster,
+  observer,
+  stopConditions,
+}: Pick<RunContext, 'test' | 'cluster' | 'observer' | 'stopConditions'>): Promise<PhaseOutcome> {
+  if (stopConditions.violated()) return unfinished;
+  if (!hasQuiescence(cluster)) return finishPhase(null);
   const { clock } = test;
   // A node with a damaged disk may never catch up.
   const needsAll = listViolatedAssumptions(test).length === 0;
@@ -37,12 +41,14 @@ export async function waitForReplicas(
     const lag = measureLag(statusSample);
     if (lag < minLag) [minLag, deadlineNs] = [lag, clock.nowNs() + restDeadlineMs * 1e6];
     if (clock.nowNs() > deadlineNs) {
-      return `${restDeadlineMs / 1000} s after the last operation replicas had not caught up: ${behind.join('; ')}`;
+      return finishPhase(
+        `${restDeadlineMs / 1000} s after the last operation replicas had not caught up: ${behind.join('; ')}`,
+      );
     }
     await clock.sleep(pollIntervalMs);
   }
   cluster.atRest();
-  return null;
+  return finishPhase(null);
 }
 
 /** Counts the entries that all nodes together have yet to apply. */

@@ -118,7 +118,7 @@ function listNodesThatMustServe({
   cluster,
   observer,
   workers,
-}: RunContext): readonly NodeId[] {
+}: Pick<RunContext, 'test' | 'cluster' | 'observer' | 'workers'>): readonly NodeId[] {
   if (test.world.time !== undefined || listViolatedAssumptions(test).length > 0) return [];
   const roles = observeStandbyRoles({ cluster, observer, traits: test.system.traits });
   return workers.nodes.filter((node) => !roles.some(({ nodes }) => nodes.includes(node)));

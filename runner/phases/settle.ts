@@ -6,7 +6,7 @@ import { defaultSettleMs } from '../../checkers/final-reads.ts';
 import type { OpSource } from '../clients/op-source.ts';
 import { maxStepsPerCheck } from '../live-check.ts';
 import { type Recorder, createRecorder, noSink } from '../recorder.ts';
-import { type RunContext, createPhaseSource } from '../run-context.ts';
+import { type RunContext, createPhaseSource, getGenerators } from '../run-context.ts';
 import { drainBacklog } from './drain-backlog.ts';
 import { type KeyReadResult, readKeysOnEveryNode } from './key-reads.ts';
 
@@ -70,7 +70,10 @@ export async function readWithoutDeadline(
 }
 
 /** Only later reads show whether the nodes lag, which a weaker guarantee allows, or have lost an update. */
-async function mayOnlyLag({ test: { plan, workload }, recorder }: RunContext): Promise<boolean> {
+async function mayOnlyLag({
+  test: { plan, workload },
+  recorder,
+}: Pick<RunContext, 'test' | 'recorder'>): Promise<boolean> {
   const { name = '', extraOptions = [] } = workload.checkerSpec ?? {};
   if (name !== 'linearizable' && name !== 'set-full') return false;
   const history = recorder.history();
@@ -195,7 +198,11 @@ async function pollOnce(context: RunContext, retry: boolean): Promise<Poll> {
 
 /** Checks the history as if this poll were the last. Resolves with null if waiting may help. */
 async function assess(
-  { test: { plan, workload }, recorder, stopConditions }: RunContext,
+  {
+    test: { plan, workload },
+    recorder,
+    stopConditions,
+  }: Pick<RunContext, 'test' | 'recorder' | 'stopConditions'>,
   { events, results }: Poll,
 ): Promise<Settling['outcome'] | null> {
   const checker = workload.checker({
@@ -226,13 +233,13 @@ const finalOperationsDeadlineMs = 30_000;
  */
 async function runFinalOperations(context: RunContext, retry: boolean): Promise<void> {
   const { test, recorder, workers, stopConditions } = context;
-  const { clock, plan, workload } = test;
+  const { clock, plan } = test;
   const before = { ...recorder.counts };
   const hasOnlyFailed = ({ ok, fail, info }: Recorder['counts']): boolean =>
     ok === before.ok && fail + info > before.fail + before.info;
   let endNs = clock.nowNs() + finalOperationsDeadlineMs * 1e6;
   for (;;) {
-    const generator = workload.finalGenerator?.(plan, recorder.history());
+    const generator = getGenerators(context).finalGenerator?.(plan, recorder.history());
     if (generator === undefined) return;
     const source = createPhaseSource(context, 'final', generator);
     const cancel = clock.after((endNs - clock.nowNs()) / 1e6, () => source.stop());
@@ -249,7 +256,10 @@ async function runFinalOperations(context: RunContext, retry: boolean): Promise<
  * Runs the workers on the scheduled operations, repeating until a pass completes none. Repeating
  * lets workers that have finished pick up operations that others left.
  */
-async function exhaustSource(source: OpSource, { workers, recorder }: RunContext): Promise<void> {
+async function exhaustSource(
+  source: OpSource,
+  { workers, recorder }: Pick<RunContext, 'workers' | 'recorder'>,
+): Promise<void> {
   const completed = (): number => recorder.counts.ok + recorder.counts.fail + recorder.counts.info;
   for (let before = -1; completed() > before;) {
     before = completed();

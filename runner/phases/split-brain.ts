@@ -26,7 +26,9 @@ interface Rivals {
  * Watches a healed cluster that did not become ready. Resolves with a violation if several nodes
  * still claim to lead one election at the `--settle` deadline, and with nothing as soon as they do not.
  */
-export async function detectSplitBrain(context: RunContext): Promise<Verdict | undefined> {
+export async function detectSplitBrain(
+  context: Pick<RunContext, 'test' | 'recorder' | 'observer' | 'meter' | 'stopConditions'>,
+): Promise<Verdict | undefined> {
   const { test, observer, meter, stopConditions } = context;
   const { system, plan, clock } = test;
   const mustElectOne =

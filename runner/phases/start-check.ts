@@ -2,20 +2,61 @@ import type { Cluster } from '../../core/cluster.ts';
 import type { OpEvent } from '../../core/event.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { worldTraits } from '../../core/world-traits.ts';
-import type { RunContext } from '../run-context.ts';
+import { hasStorage } from '../../core/real-node.ts';
+import type { ClusterContext, StartFindings } from '../run-context.ts';
 import { createNotReadyVerdict, runBaseline } from './baseline.ts';
 import { prepareCluster } from './prepare-cluster.ts';
 import { NotReady, SeveralLeaders } from './readiness.ts';
 import { monitorStart } from './start-monitor.ts';
-import { type Test, mayHaveOneObject } from '../test.ts';
+import { mayHaveOneObject } from '../test.ts';
+import { findExits } from '../monitor.ts';
+import { placeNodes } from '../distances.ts';
+import type { Crash } from '../verdict/crashes.ts';
+import { runPreflight } from '../faults/check-faults.ts';
 
-export interface StartResult {
+/** A start after which clients can begin. */
+export interface Start extends StartFindings {
+  readonly baseline: Verdict | undefined;
+  /** The operations of the baseline that the history must begin with. */
+  readonly baselineEvents: readonly OpEvent[];
+  /** The measured round trips, if the plan places the nodes at a distance. */
+  readonly distances: Cluster['facts'] | undefined;
+}
+
+/** A start that ends the run with a verdict, before clients begin. */
+export interface FailedStart {
+  readonly notReady: string;
+  readonly baseline: Verdict | undefined;
+  readonly crashes: readonly Crash[];
+}
+
+/** Checks that the cluster serves and that the faults work, and prepares it for the workload. */
+export async function checkStart(context: ClusterContext): Promise<Start | FailedStart> {
+  const { test, cluster, listener } = context;
+  const { plan, system, workload } = test;
+  const checking = checkReadiness(context);
+  let { nemeses } = test;
+  if (worldTraits[cluster.world].hasRealProcesses) {
+    // Also after a failed start, which the preparation for a fault may have caused.
+    await Promise.allSettled([checking]);
+    if (listener.signal?.aborted !== true) nemeses = await runPreflight(test, cluster, listener);
+  }
+  const { notReady, baseline, baselineEvents = [], presumesStandbys = false } = await checking;
+  if (notReady !== null)
+    return { notReady, baseline, crashes: await findExits(test, cluster.nodes) };
+
+  // A power failure should hit what clients wrote, not the installation.
+  for (const { storage } of cluster.nodes.filter(hasStorage)) await storage.sync();
+  const distances = plan.geography && (await placeNodes(cluster, plan.geography, listener));
+  const ignoresKeys = system.driver.ignoresKeys?.(workload.operations) === true;
+  return { nemeses, ignoresKeys, presumesStandbys, baseline, baselineEvents, distances };
+}
+
+interface Readiness {
   /** Why clients cannot begin, or null if they can. */
   readonly notReady: string | null;
-  /** Whether nodes that never responded were presumed to be standbys. */
   readonly presumesStandbys?: boolean;
   readonly baseline?: Verdict | undefined;
-  /** The operations of the baseline that the history must begin with. */
   readonly baselineEvents?: readonly OpEvent[] | undefined;
 }
 
@@ -24,11 +65,8 @@ export interface StartResult {
  * and not errors: a simulated cluster that violates an invariant, throws or keeps several leaders, and a
  * user-defined cluster that runs but never forms.
  */
-export async function checkStart(
-  test: Test,
-  cluster: Cluster,
-  { listener, stopConditions, meter }: Pick<RunContext, 'listener' | 'stopConditions' | 'meter'>,
-): Promise<StartResult> {
+async function checkReadiness(context: ClusterContext): Promise<Readiness> {
+  const { test, cluster, listener, stopConditions, meter } = context;
   const { plan, system } = test;
   using monitor = monitorStart(
     cluster.nodes,

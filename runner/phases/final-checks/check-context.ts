@@ -20,7 +20,10 @@ const maxProbedNodes = 7;
 export const pollIntervalMs = 50;
 
 /** Lists the nodes that are members according to the leader, or to any node if there is none. */
-export function listMembers({ cluster }: RunContext, sample: StatusSample): readonly Node[] {
+export function listMembers(
+  { cluster }: Pick<RunContext, 'cluster'>,
+  sample: StatusSample,
+): readonly Node[] {
   const [anyStatus] = Object.values(sample.statuses);
   const members = findMembers(sample) ?? anyStatus?.members;
   return cluster.nodes.filter(({ id }) => members?.includes(id) ?? true);
@@ -33,7 +36,11 @@ export function chooseProbedNodes(nodes: readonly Node[], rng: Rng): readonly No
 
 /** Polls the nodes until the condition holds or the deadline passes. Resolves with the last sample. */
 export async function pollStatuses(
-  { test: { clock }, observer, stopConditions }: RunContext,
+  {
+    test: { clock },
+    observer,
+    stopConditions,
+  }: Pick<RunContext, 'test' | 'observer' | 'stopConditions'>,
   isDone: (sample: StatusSample) => boolean,
 ): Promise<StatusSample> {
   const endNs = clock.nowNs() + deadlineMs * 1e6;

@@ -10,6 +10,14 @@ import { checkForLostRequests } from './lost-requests.ts';
 import { createProber } from './probes.ts';
 import { retryFailedOperations } from './retry-failures.ts';
 import { findServiceFailure } from './serving.ts';
+import { mustServeEverything } from './applicability.ts';
+import {
+  type PhaseOutcome,
+  type PhaseOutcomes,
+  finishPhase,
+  inapplicable,
+  unfinished,
+} from '../outcomes.ts';
 
 /** A check that disturbs the cluster, so it runs only after faults of a similar kind. */
 interface Disturbance {
@@ -33,12 +41,33 @@ const disturbances: readonly Disturbance[] = [
 /** The checks poll the nodes themselves whenever they need to. */
 const idleInspectIntervalMs = 60_000;
 
+export interface FinalChecks {
+  readonly outcome: PhaseOutcome;
+  /** The violation, if a check failed. */
+  readonly stuck?: Verdict;
+}
+
+/** Runs the final checks, if the system has them and the earlier phases passed. */
+export async function runFinalChecks(
+  context: RunContext,
+  { resume, finalReads, catchUp }: Omit<PhaseOutcomes, 'finalChecks'>,
+): Promise<FinalChecks> {
+  if (!mustServeEverything(context.test) || resume === inapplicable) {
+    return { outcome: inapplicable };
+  }
+  const isHealthy = [resume, finalReads, catchUp].every(({ status }) => status === 'passed');
+  if (!isHealthy) return { outcome: unfinished };
+  const stuck = await findHiddenFailure(context);
+  if (stuck !== null) return { outcome: finishPhase(stuck.summary), stuck };
+  return { outcome: context.stopConditions.signal.aborted ? unfinished : finishPhase(null) };
+}
+
 /**
  * Looks for failures that faults hide, on the healed cluster of a bundled system in the simulator.
  * Resolves with an invalid verdict, or with null. The requests are not recorded and the last fault
  * is not healed, so the cluster must not be used afterwards.
  */
-export async function runFinalChecks(run: RunContext): Promise<Verdict | null> {
+async function findHiddenFailure(run: RunContext): Promise<Verdict | null> {
   const { test, cluster, recorder } = run;
   const { system, clock } = test;
   // The run's own observer would add the elections of these checks to the report.
@@ -75,6 +104,6 @@ async function findProbeFailure(run: RunContext): Promise<string | null> {
   return disturbance.findFailure({ ...run, members, prober, rng });
 }
 
-function hasPlanned({ test }: RunContext, kinds: readonly string[]): boolean {
+function hasPlanned({ test }: Pick<RunContext, 'test'>, kinds: readonly string[]): boolean {
   return test.plan.faults.some(({ kind }) => kinds.includes(kind));
 }

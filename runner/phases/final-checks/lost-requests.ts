@@ -76,7 +76,11 @@ function listOpsIfAnyFailed(history: History): readonly Op[] {
   return hasErrors ? ops : [];
 }
 
-async function send({ test, workers }: RunContext, worker: number, op: Op): Promise<Attempt> {
+async function send(
+  { test, workers }: Pick<RunContext, 'test' | 'workers'>,
+  worker: number,
+  op: Op,
+): Promise<Attempt> {
   const startNs = test.clock.nowNs();
   const outcome = await workers.send(worker, op);
   const elapsedMs = (test.clock.nowNs() - startNs) / 1e6;

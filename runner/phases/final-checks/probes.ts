@@ -33,7 +33,7 @@ export const minTimeoutMs = 400;
 export const minTimeoutRatio = 4;
 
 /** Creates a prober for a bundled system. Each request has a new client and a new key. */
-export function createProber({ test: { system, clock } }: RunContext): Prober {
+export function createProber({ test: { system, clock } }: Pick<RunContext, 'test'>): Prober {
   const { driver } = system;
   const has = (op: string): boolean => driver.operations.includes(op);
   const ops = {

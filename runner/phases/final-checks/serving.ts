@@ -29,7 +29,7 @@ export async function findServiceFailure(
 }
 
 async function probeUntilServed(
-  { test: { clock, plan }, stopConditions }: RunContext,
+  { test: { clock, plan }, stopConditions }: Pick<RunContext, 'test' | 'stopConditions'>,
   prober: Prober,
   { nodes, kind, isOneEnough = false }: Service & { readonly kind: ProbeKind },
 ): Promise<string | null> {

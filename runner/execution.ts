@@ -1,0 +1,180 @@
+import type { Address, Cluster, Thrown } from '../core/cluster.ts';
+import { type History, historyOf } from '../core/history.ts';
+import type { Json } from '../core/json.ts';
+import type { StatusSample } from '../core/nemesis.ts';
+import type { NodeId } from '../core/node-id.ts';
+import type { InvariantViolation } from '../core/invariant.ts';
+import type { Role } from '../core/roles.ts';
+import type { Verdict } from '../core/verdict.ts';
+import type { StopConditions } from './stop-conditions.ts';
+import type { Monitoring } from './monitor.ts';
+import { listViolatedAssumptions } from './faults/violated-assumptions.ts';
+import type { Settling } from './phases/settle.ts';
+import type { ClusterContext } from './run-context.ts';
+import { observeStandbyRoles } from './standbys.ts';
+import type { FailedStart, Start } from './phases/start-check.ts';
+import type { Test } from './test.ts';
+import type { FinalChecks } from './phases/final-checks/final-checks.ts';
+import type { MainPhase } from './phases/main-phase.ts';
+import {
+  type PhaseOutcome,
+  type PhaseOutcomes,
+  finishPhase,
+  noPhaseFinished,
+} from './phases/outcomes.ts';
+import type { Aftermath } from './phases/after-faults.ts';
+import type { Measurements, Recording } from './phases/recording.ts';
+
+/** Everything that a test recorded, before it is checked. */
+export interface Execution extends Measurements {
+  readonly history: History;
+  readonly statusSamples: readonly StatusSample[];
+  /** When the main phase ended, in nanoseconds of the run's clock. */
+  readonly mainEndNs: number;
+  /** Operations of an open loop that were due but never sent. */
+  readonly unissued: number;
+  /** How often Kubernetes restarted a container of a node. */
+  readonly kubeletRestarts?: number | undefined;
+  readonly facts: Readonly<Record<string, Json>>;
+  /** How each phase after the workload ended. A valid run has none that is unfinished. */
+  readonly phases: PhaseOutcomes;
+  /** The result of the baseline, if the system has one. */
+  readonly baseline?: Verdict | undefined;
+  /** Whether every kind of operation succeeded again after the faults. */
+  readonly recovery?: Verdict | undefined;
+  /** How the wait for an eventual guarantee ended, if there was one. */
+  readonly settling?: Settling | undefined;
+  /** Present if several nodes kept leading after all faults were healed. */
+  readonly splitBrain?: Verdict | undefined;
+  /** The assumptions of the system that the faults violated. */
+  readonly outside: readonly string[];
+  /** The roles that were declared or presumed to consist of a primary and standbys. */
+  readonly standbyRoles?: readonly Role[];
+  /** Set if a fault waited in vain for the system to serve. */
+  readonly stall?: string | undefined;
+  /** Why the main phase ended early, or null if it did not. */
+  readonly cutShort: string | null;
+  /** The invariant violations that the world reported. */
+  readonly invariantViolations: readonly InvariantViolation[];
+  readonly thrown?: readonly Thrown[] | undefined;
+}
+
+interface PhaseResults {
+  readonly main: MainPhase;
+  readonly aftermath: Aftermath;
+  readonly catchUp: PhaseOutcome;
+  readonly measurements: Measurements;
+  readonly finalChecks: FinalChecks;
+}
+
+/** Combines the results of all phases. */
+export function collectExecution(
+  { test, cluster, start, recorder, observer, stopConditions }: Recording,
+  { main, aftermath, catchUp, measurements, finalChecks }: PhaseResults,
+): Execution {
+  const lostControl = stopConditions.explainLostControl();
+  return {
+    ...measurements,
+    history: recorder.history(),
+    statusSamples: observer.statusSamples,
+    mainEndNs: main.mainEndNs,
+    unissued: main.unissued,
+    stall: main.stall,
+    facts: { ...collectFacts(test, cluster), ...aftermath.facts, ...start.distances },
+    phases: {
+      ...aftermath.phases,
+      ...(lostControl === null ? {} : { healing: finishPhase(lostControl) }),
+      catchUp,
+      finalChecks: finalChecks.outcome,
+    },
+    baseline: start.baseline,
+    recovery: finalChecks.stuck ?? aftermath.recovery,
+    settling: aftermath.settling,
+    splitBrain: aftermath.splitBrain,
+    kubeletRestarts: cluster.listKubeletRestarts?.().length,
+    outside: listViolatedAssumptions(test),
+    standbyRoles: observeStandbyRoles({ cluster, observer, traits: test.system.traits }),
+    cutShort: main.isDecided
+      ? 'ended at a violation (--full-run would continue)'
+      : stopConditions.why(),
+    invariantViolations: stopConditions.invariantViolations,
+    thrown: cluster.thrown,
+  };
+}
+
+/** Returns the execution of a run that ended before clients began. */
+export function collectFailedStart(
+  { cluster, stopConditions }: ClusterContext,
+  { notReady, baseline, crashes, distances }: FailedStart & Partial<Pick<Start, 'distances'>>,
+): Execution {
+  const empty = createEmptyExecution(cluster, stopConditions, notReady);
+  return { ...empty, baseline, crashes, facts: { ...empty.facts, ...distances } };
+}
+
+/** Returns what was recorded before the harness failed, which may already prove a violation. */
+export async function collectAfterError({
+  test,
+  cluster,
+  recorder,
+  observer,
+  stopConditions,
+  monitor,
+}: Recording): Promise<Execution> {
+  // Rejects if the disk is full, for which no node is to blame.
+  await recorder.flush();
+  const monitoring = await monitor.finish().catch((): Monitoring => ({}));
+  const isEventual = test.workload.guarantee?.(test.plan).mayHoldLater !== undefined;
+  return {
+    ...createEmptyExecution(cluster, stopConditions, ''),
+    ...monitoring,
+    // The faults may not have been healed.
+    crashes: (monitoring.crashes ?? []).map((crash) =>
+      crash.failedAfterHealing ? { ...crash, excuse: 'refusing to start' } : crash,
+    ),
+    history: recorder.history(),
+    statusSamples: observer.statusSamples,
+    mainEndNs: Math.min(recorder.nowNs(), test.plan.timeMs * 1e6),
+    outside: listViolatedAssumptions(test),
+    phases: noPhaseFinished,
+    settling: isEventual ? { outcome: 'interrupted', afterMs: 0, polls: 0 } : undefined,
+    cutShort: 'ended by an error of the harness',
+  };
+}
+
+function createEmptyExecution(
+  { facts, thrown }: Cluster,
+  { invariantViolations }: StopConditions,
+  why: string,
+): Execution {
+  return {
+    history: historyOf([]),
+    statusSamples: [],
+    mainEndNs: 0,
+    unissued: 0,
+    outside: [],
+    facts,
+    phases: { ...noPhaseFinished, healing: finishPhase(why) },
+    cutShort: 'ended before clients began',
+    invariantViolations,
+    thrown,
+  };
+}
+
+function collectFacts(test: Test, cluster: Cluster): Execution['facts'] {
+  const kubeletRestarts = cluster.listKubeletRestarts?.();
+  return {
+    ...cluster.facts,
+    ...(kubeletRestarts === undefined ? {} : { kubeletRestarts: [...kubeletRestarts] }),
+    ...(test.cluster.keep ? { kept: cluster.facts.kept ?? listAddresses(cluster) } : {}),
+  };
+}
+
+/** Returns the addresses of a kept cluster, for use after the run. */
+function listAddresses({ nodes }: Cluster): Record<NodeId, Record<string, string>> {
+  const text = ({ host, port }: Address): string => `${host}:${port}`;
+  const named = nodes.map(({ id, addresses }) => {
+    const texts = Object.entries(addresses).map(([name, address]) => [name, text(address)]);
+    return [id, Object.fromEntries(texts) as Record<string, string>] as const;
+  });
+  return Object.fromEntries(named);
+}

@@ -1,0 +1,72 @@
+import type { Cluster } from '../../core/cluster.ts';
+import type { Verdict } from '../../core/verdict.ts';
+import { worldTraits } from '../../core/world-traits.ts';
+import { verifyHealing } from '../faults/healing.ts';
+import { type Recovery, checkRecovery, readBack, shouldRestart } from './recovery.ts';
+import { detectSplitBrain } from './split-brain.ts';
+import { recoverWithRestarts } from '../faults/restarts.ts';
+import type { RunContext } from '../run-context.ts';
+import type { MainPhase } from './main-phase.ts';
+
+/** The state of the cluster after the faults. */
+export interface Aftermath extends Recovery {
+  /** What the probes of the healed links found. */
+  readonly facts: Cluster['facts'];
+  /** Present if several nodes kept leading after all faults were healed. */
+  readonly splitBrain?: Verdict | undefined;
+}
+
+/**
+ * Verifies that the faults are gone, waits for the nodes, and checks that they serve again. If a
+ * violation ended the main phase, it only reads the keys back.
+ */
+export async function recoverFromFaults(
+  context: RunContext,
+  { driver, mainEndNs, unhealed, isDecided }: MainPhase,
+): Promise<Aftermath> {
+  const { test, workers, stopConditions } = context;
+  const isHealed = (): boolean => unhealed === null && stopConditions.explainLostControl() === null;
+  const facts = await verifyHealingIfPossible(context, unhealed);
+  const notRecovered = await waitUntilHealthy(context, unhealed);
+  await workers.awaitLateResponses(stopConditions.signal);
+  if (isDecided) {
+    const recovery = await readBack(context, notRecovered);
+    const storesNoData = isHealed() && test.plan.fullRestart && !(await shouldRestart(context));
+    return { ...recovery, facts: { ...facts, ...(storesNoData && { storesNoData }) } };
+  }
+  const recovery = await checkRecovery(context, { driver, mainEndNs, notRecovered });
+  if (!isHealed() || recovery.phases.healing.status !== 'failed') return { ...recovery, facts };
+  return { ...recovery, facts, splitBrain: await detectSplitBrain(context) };
+}
+
+async function verifyHealingIfPossible(
+  {
+    test,
+    cluster,
+    start,
+    stopConditions,
+  }: Pick<RunContext, 'test' | 'cluster' | 'start' | 'stopConditions'>,
+  unhealed: string | null,
+): Promise<Cluster['facts']> {
+  const { world, faults } = test.plan;
+  if (!worldTraits[world].canProbeLinks || faults.length === 0 || unhealed !== null) return {};
+  return verifyHealing(cluster, { plan: test.plan, nemeses: start.nemeses }).catch(
+    (error: unknown) => {
+      if (stopConditions.explainLostControl() === null) throw error;
+      return {};
+    },
+  );
+}
+
+/**
+ * Resolves with why the cluster did not become ready, or with null. After a violation it does not
+ * wait.
+ */
+async function waitUntilHealthy(
+  context: RunContext,
+  unhealed: string | null,
+): Promise<string | null> {
+  const { stopConditions } = context;
+  if (stopConditions.violated()) return null;
+  return unhealed ?? stopConditions.explainLostControl() ?? recoverWithRestarts(context);
+}

@@ -1,0 +1,55 @@
+import type { LoadBalancer } from '../../core/load-balancer.ts';
+import { listClientNodes } from '../../core/roles.ts';
+import { createKeyGuard } from '../clients/key-guard.ts';
+import { type Logs, readLogs } from '../logs/read.ts';
+import { unlessCrashed } from '../monitor.ts';
+import type { ClusterContext, RunContext } from '../run-context.ts';
+import type { FailedStart } from './start-check.ts';
+import { findUnusedKeys } from '../clients/unused-keys.ts';
+import { createWorkers } from '../clients/workers.ts';
+
+/** Clients that are ready to send the workload. */
+export interface Clients extends Pick<RunContext, 'workers' | 'readsAbsentKeys'> {
+  readonly balancer: LoadBalancer | undefined;
+  /** What the nodes logged before the workload. */
+  readonly startupLogs: Logs;
+}
+
+/** Connects the clients to keys that are not in use. Disposing of `cleanup` disconnects them. */
+export async function connectClients(
+  { test, cluster, meter }: Pick<ClusterContext, 'test' | 'cluster' | 'meter'>,
+  cleanup: AsyncDisposableStack,
+): Promise<Clients | Omit<FailedStart, 'baseline'>> {
+  const { plan, system, clock } = test;
+  const balancer = cleanup.use(
+    await test.openLoadBalancer?.(listClientNodes(system, cluster.nodes)),
+  );
+  const entry = balancer?.node ?? (await cluster.openEntry?.());
+  const reachable = entry === undefined ? cluster : { ...cluster, nodes: [entry] };
+  const { timeoutMs, settings, concurrency } = plan;
+  const clientOptions = { cluster: reachable, system, clock, timeoutMs, settings };
+
+  const search = findUnusedKeys({
+    ...clientOptions,
+    workload: test.workload,
+    concurrency,
+    onProgress: (message) => meter.say(message),
+  });
+  const keys = await unlessCrashed(search, test, cluster);
+  if ('crashes' in keys) return { notReady: 'a node crashed', ...keys };
+  const { firstKey, readsAbsentKeys, isUnused } = keys;
+  const guarded = readsAbsentKeys ? createKeyGuard(firstKey, isUnused) : undefined;
+  const workers = createWorkers({
+    ...clientOptions,
+    concurrency,
+    firstKey,
+    guarded,
+    workload: test.workload,
+  });
+  cleanup.use(workers);
+  // In real time, some clients take seconds to start, which must not count as the system's latency.
+  if (test.world.time === undefined) await workers.connect();
+  // Must finish before the workload, or a crash in its first operations would count as part of startup.
+  const startupLogs = await readLogs(cluster.nodes, test);
+  return { workers, readsAbsentKeys, balancer, startupLogs };
+}

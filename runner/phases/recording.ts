@@ -1,0 +1,94 @@
+import type { NodeId } from '../../core/node-id.ts';
+import type { RunStats } from '../../core/run.ts';
+import { type Observer, observe } from '../observer.ts';
+import { areLinksUsed } from '../faults/link-use.ts';
+import { type Monitor, type Monitoring, monitorCluster } from '../monitor.ts';
+import { createRecorder } from '../recorder.ts';
+import { countInDoubt } from '../in-doubt.ts';
+import type { RunContext } from '../run-context.ts';
+import type { Start } from './start-check.ts';
+import type { EventSink } from '../test.ts';
+import type { Clients } from './connect-clients.ts';
+import type { StartedCluster } from './start-cluster.ts';
+
+/** A run whose operations, node statuses, processes and links are being recorded. */
+export interface Recording extends RunContext, Clients {
+  readonly start: Start;
+  readonly monitor: Monitor;
+}
+
+/** What was counted and monitored until the end of the recovery check. */
+export interface Measurements extends Monitoring {
+  /** The number of messages between nodes, if the world counts them. */
+  readonly messages?: number | undefined;
+  /** The number of requests that each node served, if they are counted. */
+  readonly shares?: RunStats['shares'] | undefined;
+  readonly inDoubt?: RunStats['inDoubt'] | undefined;
+  /**
+   * Whether nothing was ever delivered over the links that faults can cut. False if that is
+   * unknown.
+   */
+  readonly areLinksIdle?: boolean;
+}
+
+const inspectIntervalMs = 150;
+
+/** Starts the run's clock, its history, and the observation of the cluster. */
+export function startRecording(
+  ready: StartedCluster & Clients & { readonly start: Start },
+  sink: EventSink,
+  cleanup: AsyncDisposableStack,
+): Recording {
+  const { test, cluster, start, listener, stopConditions } = ready;
+  const { system, clock } = test;
+  const recorder = createRecorder(sink, clock, stopConditions.see);
+  // The run's clock starts after the baseline.
+  for (const event of start.baselineEvents) recorder.append({ ...event, timeNs: 0 });
+  const observer = observe({
+    cluster,
+    system,
+    clock,
+    nowNs: recorder.nowNs,
+    intervalMs: inspectIntervalMs,
+    presumesStandbys: start.presumesStandbys,
+    onSample: listener.onSample,
+  });
+  cleanup.use(observer);
+  const monitor = monitorCluster({ test, cluster, recorder, start }, ready.startupLogs, ready.logs);
+  cleanup.use(monitor);
+  return { ...ready, recorder, observer, monitor };
+}
+
+/** Saves the history and reads the counters, before the final checks disturb the cluster. */
+export async function finishRecording({
+  cluster,
+  recorder,
+  observer,
+  balancer,
+  monitor,
+}: Recording): Promise<Measurements> {
+  await recorder.flush();
+  const shares = await (balancer?.shares() ?? countRequestsByNode(observer));
+  const inDoubt = await countInDoubt(observer);
+  const messages = await cluster.network.messages?.();
+  const areLinksIdle = !(await areLinksUsed(cluster.network));
+  const monitoring = await monitor.finish();
+  return { shares, inDoubt, messages, areLinksIdle, ...monitoring };
+}
+
+/**
+ * Returns the number of requests that each node served; undefined if the nodes do not count them.
+ */
+async function countRequestsByNode(
+  observer: Pick<Observer, 'statusSamples' | 'look'>,
+): Promise<Readonly<Record<NodeId, number>> | undefined> {
+  const counted = (statuses: Observer['statusSamples'][number]['statuses']): [NodeId, number][] =>
+    Object.entries(statuses).flatMap(([id, status]) => {
+      const own = status?.counters?.carriedOut;
+      return own === undefined ? [] : [[id, own]];
+    });
+  // Other systems are not polled again.
+  if (!observer.statusSamples.some(({ statuses }) => counted(statuses).length > 0))
+    return undefined;
+  return Object.fromEntries(counted((await observer.look()).statuses));
+}

@@ -1,0 +1,70 @@
+import type { Cluster } from '../../core/cluster.ts';
+import { nodeIds } from '../../core/node-id.ts';
+import { collectFaultNeeds, isStreamFault } from '../../core/fault-needs.ts';
+import { assertFaultsSupported } from '../faults/check-faults.ts';
+import { withAdministration } from '../faults/administrator.ts';
+import { createStopConditions } from '../stop-conditions.ts';
+import { type FinalLogs, saveLogsOnDispose } from '../logs/read.ts';
+import { createProgressMeter } from '../progress.ts';
+import { explainInterruption } from './readiness.ts';
+import type { ClusterContext } from '../run-context.ts';
+import type { RunListener, Test } from '../test.ts';
+
+/** A cluster whose nodes have been started, but may not be ready. */
+export interface StartedCluster extends ClusterContext {
+  readonly logs: FinalLogs;
+}
+
+/** Starts the nodes. Disposing of `cleanup` saves their logs and stops them. */
+export async function startCluster(
+  test: Test,
+  listener: RunListener,
+  cleanup: AsyncDisposableStack,
+): Promise<StartedCluster> {
+  const { system, clock } = test;
+  const stopConditions = createStopConditions(test, listener);
+  const meter = cleanup.use(createProgressMeter(test, listener));
+  meter.enter('starting');
+  const starting = startNodes(test, { meter, stopConditions, listener });
+  const started = cleanup.use(await explainInterruption(starting, listener));
+  const cluster = withAdministration(started, system, clock);
+  const logs = cleanup.use(saveLogsOnDispose(cluster, test, listener.onLog));
+  assertFaultsSupported(test, cluster);
+  cleanup.defer(async () => system.driver.close?.());
+  return { test, cluster, listener, meter, stopConditions, logs };
+}
+
+function startNodes(
+  { plan, system, world, cluster, nemeses }: Test,
+  {
+    meter,
+    stopConditions,
+    listener,
+  }: Pick<ClusterContext, 'meter' | 'stopConditions' | 'listener'>,
+): Promise<Cluster> {
+  // A world refuses to start if it cannot meet a need, which an optional fault must not cause.
+  const needed = plan.faults.filter(({ isOptional }) => isOptional !== true);
+  const planned = needed.map(({ kind }) => nemeses.get(kind));
+  // Statement proxies work on every machine, but end with the run.
+  const hasOptionalProxies =
+    !cluster.keep && collectFaultNeeds(plan.faults.map(({ kind }) => nemeses.get(kind))).statements;
+  return world.start({
+    ...cluster,
+    nodes: nodeIds(plan.nodes),
+    system,
+    settings: plan.settings,
+    seed: plan.seed,
+    ...(plan.conditions === undefined ? {} : { conditions: plan.conditions }),
+    ...collectFaultNeeds(planned),
+    ...(plan.geography && { linkFaults: true, linkImpairments: true, hasDistances: true }),
+    ...(hasOptionalProxies && { statements: true }),
+    needsStreams: plan.faults.some(isStreamFault),
+    ...(plan.upgrade && { upgrade: plan.upgrade }),
+    onProgress: (message) => meter.say(message),
+    signal: listener.signal,
+    onLog: listener.onLog,
+    onWarning: (message) => listener.onNote?.(`warning: ${message}`),
+    onControlLost: stopConditions.onControlLost,
+    onInvariantViolation: stopConditions.onInvariantViolation,
+  });
+}
