@@ -47,7 +47,7 @@ the valid runs when the mitigation replaces the last arguments of the command. E
 \`dtest list findings\` lists the same findings.
 
 Every run has a new cluster and a new seed, in the \`local\` world unless the command names another. _Time_ is the median time from the start of the
-cluster to the verdict. A dash means that there are no measurements. [Validation and performance](../concepts/validation.md#database-findings) describes the machine.
+cluster to the verdict. A dash means that there are no measurements. [Validation](../concepts/validation.md#database-findings) describes the machine.
 
 The counts are for the versions in [Testing databases](../guides/databases.md#versions). The public images have other releases, in which a finding may not occur.
 
