@@ -1,3 +1,4 @@
+import type { StoreName } from '../bundled/protocols/index.ts';
 import type { System } from '../core/system.ts';
 import { balancer } from './bundled/balancer.ts';
 import { chain } from './bundled/chain.ts';
@@ -27,7 +28,7 @@ export const bundledSystems: Readonly<Record<string, System>> = {
   ring,
   chord,
   kademlia,
-};
+} satisfies Record<StoreName, System>;
 
 /** All built-in systems by name. */
 export const systems: Readonly<Record<string, System>> = {

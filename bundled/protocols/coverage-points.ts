@@ -22,9 +22,7 @@ function withReplicaPoints<Inner>(
 }
 
 /** The coverage points that a campaign should reach, by store. */
-export const storeCoveragePoints: Partial<
-  Readonly<Record<StoreName, readonly CoveragePoint<never>[]>>
-> = {
+export const storeCoveragePoints: Readonly<Record<StoreName, readonly CoveragePoint<never>[]>> = {
   raft: withReplicaPoints(raftCoveragePoints),
   paxos: withReplicaPoints(paxosCoveragePoints),
   quorum: quorumCoveragePoints,
@@ -32,4 +30,7 @@ export const storeCoveragePoints: Partial<
   shards: shardsCoveragePoints,
   ring: ringCoveragePoints,
   chain: withReplicaPoints(chainCoveragePoints),
+  balancer: [],
+  chord: [],
+  kademlia: [],
 };

@@ -10,7 +10,7 @@ import { ringStore } from './ring/store.ts';
 import { shardsStore } from './shards/store.ts';
 import type { Store } from './store.ts';
 
-/** The bundled stores, by name. */
+/** The bundled stores, by name. Every other table of stores has all these keys, so the compiler names what a new one lacks. */
 export const stores = {
   raft: raftStore,
   paxos: paxosStore,

@@ -81,7 +81,7 @@ export function createBundledSystem(options: BundledOptions): System {
       hasImmutableMessages: true,
       invariants: storeInvariants[name],
       behaviorInvariants: storeBehaviorInvariants[name],
-      coveragePoints: storeCoveragePoints[name] ?? [],
+      coveragePoints: storeCoveragePoints[name],
       summarizeState: summarizeStoreState[name],
       readKey: readStoreKey[name],
       campaign: options.campaign,

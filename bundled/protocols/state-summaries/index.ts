@@ -20,7 +20,7 @@ import { summarizePaxosState, summarizeRaftState, summarizeViewState } from './l
  * Per-store summaries of a node's state, shown in explanations. Other stores show the raw state
  * fields.
  */
-export const summarizeStoreState: Partial<Readonly<Record<StoreName, SummarizeState>>> = {
+export const summarizeStoreState: Readonly<Record<StoreName, SummarizeState>> = {
   raft: summarizeReplica(summarizeRaftState),
   paxos: summarizeReplica(summarizePaxosState),
   'primary-backup': summarizeReplica(summarizeViewState),
