@@ -6,31 +6,30 @@ import { type Json, tryParseJson } from '../core/json.ts';
 import { discoverInHeaders, discoverSecrets } from '../core/secrets/discover.ts';
 import { findSecretPositions } from '../core/secrets/positions.ts';
 import { type Exchange, sendRequest } from '../systems/custom/clients/http-exchange.ts';
+import { CookieJar } from './cookie-jar.ts';
 import type { ScenarioResponse, ScenarioRole, ScenarioSession } from './scenario.ts';
 
-/** Adds headers and cookies to each request. It has one host, and sends every cookie to every path. */
+/** Adds headers and cookies to each request. */
 export function createSession(
   send: ScenarioRole['request'],
   common: Readonly<ScenarioSession['headers']> = {},
 ): ScenarioSession {
   const headers = { ...common };
-  const cookies = new Map<string, string>();
+  const jar = new CookieJar();
   const request: ScenarioRole['request'] = async (text, options = {}) => {
-    const cookie = [...cookies].map((pair) => pair.join('=')).join('; ');
-    const all = { ...(cookie !== '' && { cookie }), ...headers, ...options.headers };
+    const [path = ''] = parseRequest(text, {}).path.split('?');
+    const entries = [...Object.entries(headers), ...Object.entries(options.headers ?? {})];
+    const { cookies = [], others = [] } = Object.groupBy(entries, ([name]) =>
+      name.toLowerCase() === 'cookie' ? 'cookies' : 'others',
+    );
+    const given = cookies.at(-1)?.[1].toString();
+    const cookie = given === '' ? '' : jar.formatHeader(path, given);
+    const all = { ...Object.fromEntries(others), ...(cookie !== '' && { cookie }) };
     const response = await send(text, { ...options, headers: all });
-    for (const line of response.headers['set-cookie'] ?? []) {
-      // RFC 6265, 5.2 and 5.3.
-      const [, name = '', value = ''] = /^([^=;]+?)\s*=\s*([^;]*)/.exec(line) ?? [];
-      const maxAge = /;\s*max-age=(-?\d+)/i.exec(line)?.[1];
-      const expiresMs = Date.parse(/;\s*expires=([^;]*)/i.exec(line)?.[1] ?? '');
-      const hasExpired = maxAge === undefined ? expiresMs <= Date.now() : Number(maxAge) <= 0;
-      if (hasExpired || name === '') cookies.delete(name);
-      else cookies.set(name, value.trim());
-    }
+    jar.store(response.headers['set-cookie'] ?? [], path);
     return response;
   };
-  return { headers, cookies, request };
+  return { headers, cookies: jar.values, request };
 }
 
 /** Learns the credentials in a request, so that they are also masked in the statements that it causes. */
@@ -63,8 +62,14 @@ export function parseRequest(
     path,
     body: body === '' ? undefined : body,
     headers: Object.fromEntries(Object.entries(headers).map(([name, each]) => [name, `${each}`])),
-    ...(typeof parseBody(body) === 'string' && { contentType: null }),
+    ...(typeof parseBody(body) === 'string' && {
+      contentType: isForm(body) ? 'application/x-www-form-urlencoded' : null,
+    }),
   };
+}
+
+function isForm(body: string): boolean {
+  return /^[^\s="<{]+=/.test(body);
 }
 
 function parseBody(text: string): Json {
