@@ -24,7 +24,7 @@ export type Query = <Result>(sql: string) => Promise<Result[]>;
 
 /** What differs between SQL servers. */
 export interface Dialect {
-  /** The quoted name of the schema with the copies, and with the table `written`. */
+  /** The quoted name of the schema with the copies, and with the marks. */
   readonly schema: string;
   readonly tables: readonly Table[];
   readonly quote: (name: string) => string;
@@ -34,12 +34,20 @@ export interface Dialect {
   readonly formatSource: (table: Table) => string;
   /** Lets an INSERT set identity columns. */
   readonly insertOption: string;
-  /** Creates triggers that add a table's index to `written` when it changes. */
+  /** The command that creates a copy. */
+  readonly createTable: string;
+  /** Returns an integer expression that depends on the values of these quoted columns. */
+  readonly formatHash: (columns: readonly string[]) => string;
+  /** Returns the path of the table that receives this table's index when it changes. */
+  readonly getMarks: (table: Table) => string;
+  /** Creates the tables of marks, and the triggers that fill them. */
   watch(): Promise<void>;
   /** Whether a table may have changed without its trigger since the last call. */
   hasMissedChanges?(): Promise<boolean>;
-  /** Runs a script as one transaction, without triggers and foreign keys. */
-  runUnchecked(script: string): Promise<unknown>;
+  /** Names the data outside of tables that has changed since `watch`. It cannot be restored. */
+  listOtherChanges?(): Promise<readonly string[]>;
+  /** Runs a script that writes these tables as one transaction, without triggers and foreign keys. */
+  runUnchecked(script: string, tables: readonly Table[]): Promise<unknown>;
   /** Drops the triggers and the schema, if they exist. */
   remove(): Promise<unknown>;
 }

@@ -1,3 +1,4 @@
+// cspell:ignore gtids isam
 import {
   type Dialect,
   type ForeignKey,
@@ -5,9 +6,18 @@ import {
   type Table,
   lockTimeoutSeconds,
 } from './dialect.ts';
+import {
+  guard,
+  guardTriggers,
+  quote,
+  resetTriggers,
+  restoring,
+  triggerPrefix,
+} from './mysql-triggers.ts';
 
 const listColumns = `
-SELECT table_name AS owner, column_name AS name, column_key = 'PRI' AS isKey FROM information_schema.columns
+SELECT table_name AS owner, column_name AS name, column_key = 'PRI' AS isKey, data_type AS type
+FROM information_schema.columns
 WHERE table_schema = DATABASE() AND COALESCE(generation_expression, '') = '' AND table_name IN (
   SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE() AND table_type NOT IN ('VIEW', 'SEQUENCE'))
 ORDER BY table_name, ordinal_position`;
@@ -18,23 +28,25 @@ SELECT k.table_name AS owner, column_name AS \`column\`, k.referenced_table_name
 FROM information_schema.key_column_usage k JOIN information_schema.referential_constraints r USING (constraint_name, table_name)
 WHERE k.table_schema = DATABASE() AND r.constraint_schema = DATABASE() AND referenced_column_name IS NOT NULL`;
 
-const listTriggers = `SELECT trigger_name AS name FROM information_schema.triggers
-WHERE trigger_schema = DATABASE() ORDER BY action_order`;
+const listNonTransactional = `
+SELECT table_name AS name FROM information_schema.tables JOIN information_schema.engines USING (engine)
+WHERE table_schema = DATABASE() AND transactions = 'NO'`;
 
 type Reference = ForeignKey & { readonly owner: string; readonly cascades: number };
 
-const triggerPrefix = 'dtest_mark_';
-/** MySQL cannot disable triggers, so each one checks this variable. */
-const restoring = '@dtest_restoring';
-
-const quote = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
-const guard = (body: string): string =>
-  `FOR EACH ROW IF ${restoring} IS NULL THEN ${body}\n; END IF`;
+/** This mode accepts whatever a table can hold, such as a zero date. */
+const settings = `SET lock_wait_timeout = ${lockTimeoutSeconds}, collation_connection = 'utf8mb4_general_ci',
+  sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'`;
 
 export async function openMysql(query: Query): Promise<Dialect> {
   const [database] = await query<{ name: string }>('SELECT DATABASE() AS name');
   const schema = quote(`dtest_snapshot_${database?.name}`);
-  const columns = await query<{ owner: string; name: string; isKey: number }>(listColumns);
+  const columns = await query<{
+    owner: string;
+    name: string;
+    isKey: number;
+    type: Buffer | string;
+  }>(listColumns);
   const references = await query<Reference>(listForeignKeys);
   const tables = Array.from(
     Map.groupBy(columns, ({ owner }) => owner),
@@ -46,7 +58,19 @@ export async function openMysql(query: Query): Promise<Dialect> {
       foreignKeys: references.filter(({ owner }) => owner === name),
     }),
   );
-  const run = (script: string) => query(`SET lock_wait_timeout = ${lockTimeoutSeconds}; ${script}`);
+  // CONCAT turns a type such as MariaDB's UUID into text, but rejects a vector.
+  const vectors = new Set(
+    columns.flatMap(({ name, type }) => (String(type) === 'vector' ? quote(name) : [])),
+  );
+  const toText = (column: string): string =>
+    `CAST(${vectors.has(column) ? column : `CONCAT(${column})`} AS BINARY)`;
+  const run: Query = (script) => query(`${settings}; ${script}`);
+  // No rollback may remove the mark of a write that stays. With GTIDs, no transaction may even write both kinds of tables.
+  const nonTransactional = new Set(
+    (await query<{ name: string }>(listNonTransactional)).map(({ name }) => name),
+  );
+  const getEngine = ({ name }: Table): string => (nonTransactional.has(name) ? 'MyISAM' : 'InnoDB');
+  const getMarks = (table: Table): string => `${schema}.written_${getEngine(table)}`;
   const countTruncates = async () =>
     JSON.stringify(await query("SHOW GLOBAL STATUS LIKE 'Com_truncate'"));
   let truncates = await countTruncates();
@@ -54,23 +78,20 @@ export async function openMysql(query: Query): Promise<Dialect> {
     schema,
     tables,
     quote,
-    toText: (column) => `CAST(CONCAT(${column}) AS BINARY)`,
+    toText,
     formatSource: ({ path }) => path,
     insertOption: '',
+    createTable: 'CREATE TABLE',
+    formatHash: (names) =>
+      `CRC32(CONCAT_WS(',', ${names.map((name) => `COALESCE(CRC32(${toText(name)}), -1)`).join()}))`,
+    getMarks,
     async watch() {
-      for (const { name } of await query<{ name: string }>(listTriggers)) {
-        const [trigger = {}] = await query<Record<string, string>>(
-          `SHOW CREATE TRIGGER ${quote(name)}`,
-        );
-        const { sql_mode: mode, 'SQL Original Statement': text = '' } = trigger;
-        if (text.includes(restoring)) continue;
-        const guarded = text.replace(/FOR\s+EACH\s+ROW(.*)/is, (_, body: string) => guard(body));
-        await run(
-          `DROP TRIGGER ${quote(name)}; SET sql_mode = '${mode}'; ${guarded}; SET sql_mode = DEFAULT`,
-        );
-      }
+      await guardTriggers(run);
+      for (const engine of new Set(tables.map(getEngine)))
+        await run(`CREATE TABLE ${schema}.written_${engine} (id int) ENGINE = ${engine}`);
       const cascades = references.filter((each) => each.cascades === 1);
-      for (const table of tables) await run(createTriggers(table, tables, cascades, schema));
+      for (const table of tables)
+        await run(createTriggers(table, tables, cascades, getMarks(table)));
     },
     async hasMissedChanges() {
       const earlier = truncates;
@@ -79,13 +100,15 @@ export async function openMysql(query: Query): Promise<Dialect> {
     },
     // The connection is dtest's own, so the settings can stay.
     runUnchecked: (script) =>
-      run(
-        `SET ${restoring} = 1, foreign_key_checks = 0, sql_mode = 'NO_AUTO_VALUE_ON_ZERO'; BEGIN; ${script}; COMMIT`,
+      run(`SET ${restoring} = 1, foreign_key_checks = 0; BEGIN; ${script}; COMMIT`).catch(
+        async (error: unknown) => {
+          // The next BEGIN or DDL would commit the part that has run.
+          await query('ROLLBACK');
+          throw error;
+        },
       ),
     async remove() {
-      for (const { name } of await query<{ name: string }>(listTriggers)) {
-        if (name.startsWith(triggerPrefix)) await run(`DROP TRIGGER ${quote(name)}`);
-      }
+      await resetTriggers(run);
       await run(`DROP SCHEMA IF EXISTS ${schema}`);
     },
   };
@@ -96,7 +119,7 @@ function createTriggers(
   table: Table,
   tables: readonly Table[],
   cascades: readonly Reference[],
-  schema: string,
+  marks: string,
 ): string {
   const reached = new Set([table.name]);
   for (const name of reached) {
@@ -104,8 +127,8 @@ function createTriggers(
   }
   const index = tables.indexOf(table);
   const indexes = tables.flatMap(({ name }, at) => (reached.has(name) ? `(${at})` : []));
-  const markOwn = `INSERT INTO ${schema}.written VALUES (${index})`;
-  const markReached = `INSERT INTO ${schema}.written VALUES ${indexes.join()}`;
+  const markOwn = `INSERT INTO ${marks} VALUES (${index})`;
+  const markReached = `INSERT INTO ${marks} VALUES ${indexes.join()}`;
   const unchanged = cascades
     .filter(({ parent }) => parent === table.name)
     .map(({ parentColumn }) => `OLD.${quote(parentColumn)} <=> NEW.${quote(parentColumn)}`);
@@ -117,7 +140,7 @@ function createTriggers(
   return Object.entries(bodies)
     .map(
       ([event, body]) =>
-        `CREATE TRIGGER ${triggerPrefix}${event}_${index} AFTER ${event} ON ${table.path} ${guard(body)}`,
+        `CREATE TRIGGER ${triggerPrefix}${event}_${index} AFTER ${event} ON ${table.path} FOR EACH ROW ${guard(body)}`,
     )
     .join(';');
 }

@@ -13,6 +13,8 @@ export interface Snapshot extends AsyncDisposable {
   /** Lists the changed keys of Redis, as rows of tables with names such as `cache:cart:?`. */
   listKeyChanges(): Promise<readonly RowChange[]>;
   restore(): Promise<void>;
+  /** Restores the tables, compares all of them with their copies, and names those that differ. */
+  verify(): Promise<readonly string[]>;
 }
 
 /** Call it before the system starts, since `setup` already writes. */
@@ -48,9 +50,8 @@ export async function takeSnapshot(
     }
     const copy = await SqlSnapshot.take(protocol, client, ignored).catch((cause: unknown) => {
       if (cause instanceof UsageError) throw cause;
-      const needs = 'which needs a superuser and no open transaction';
       throw new Error(
-        `expected to copy the tables of ${name}, ${needs}, but: ${messageOf(cause)}`,
+        `expected to copy the tables of ${name}, but: ${messageOf(cause)}${suggestRemedy(cause)}`,
         { cause },
       );
     });
@@ -70,6 +71,19 @@ export async function takeSnapshot(
     listKeyChanges: async () =>
       (await Promise.all(keyCopies.map((each) => each.listChanges()))).flat(),
     restore,
+    verify: async () => (await Promise.all(copies.map((each) => each.verify()))).flat(),
     [Symbol.asyncDispose]: () => resources.disposeAsync(),
   };
+}
+
+/** Goes by the SQLSTATE of PostgreSQL, or the error number of MySQL. */
+function suggestRemedy(error: unknown): string {
+  const { code, errno = 0 } = error as NodeJS.ErrnoException;
+  const superuser = "; put a superuser into the role's `url`";
+  if (code === '42501') return superuser;
+  if ([1044, 1142, 1227, 1419].includes(errno))
+    return `${superuser}, as getConnectionUri(true) of Testcontainers does`;
+  return code === '55P03' || errno === 1205
+    ? '; end the transactions that are open after `prepare`'
+    : '';
 }

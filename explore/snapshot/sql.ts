@@ -31,6 +31,8 @@ export class SqlSnapshot {
   readonly #dialect: Dialect;
   readonly #ignored: readonly string[];
   readonly #copiedRows = new Map<Table, readonly Row[]>();
+  /** Of each table that has a copy and is not ignored. */
+  readonly #checksums = new Map<Table, string>();
   /** Since the last restore. */
   readonly #written = new Set<Table>();
 
@@ -43,7 +45,13 @@ export class SqlSnapshot {
     const query = client.query.bind(client) as Query;
     const dialect = await (protocol === 'mysql' ? openMysql(query) : openPostgres(query));
     const snapshot = new SqlSnapshot(query, dialect, ignored);
-    await snapshot.#copy();
+    try {
+      await snapshot.#copy();
+    } catch (error) {
+      // If this fails too, the next snapshot removes what is left.
+      await Promise.allSettled([snapshot.remove()]);
+      throw error;
+    }
     return snapshot;
   }
 
@@ -71,47 +79,85 @@ export class SqlSnapshot {
     return changes;
   }
 
-  async restore(attempt = 1): Promise<void> {
-    const { schema, formatSource, insertOption, quote } = this.#dialect;
-    const written = await this.#listWritten();
-    if (written.length === 0) return;
-    const indexes = written.map((table) => this.tables.indexOf(table));
-    const statements = [`DELETE FROM ${schema}.written WHERE id IN (${indexes.join()})`];
-    for (const table of written.filter((each) => !this.#large.has(each))) {
-      statements.push(
-        `DELETE FROM ${formatSource(table)}`,
-        `INSERT INTO ${table.path} (${table.columns.map(quote).join()}) ${insertOption} SELECT * FROM ${this.#getCopy(table)}`,
-      );
-    }
-    await this.#dialect.runUnchecked(statements.join(';')).catch((error: unknown) => {
-      if (attempt === maxAttempts) throw error;
-      return this.restore(attempt + 1);
-    });
+  async restore(): Promise<void> {
+    for (const [marks, tables] of Map.groupBy(await this.#listWritten(), this.#dialect.getMarks))
+      await this.#restoreTables(tables, marks);
     this.#written.clear();
+  }
+
+  /**
+   * Restores the rows, and compares every table with its copy. Returns the names of those that differ,
+   * because a write fired no trigger or the restore had side effects. The next restore includes them.
+   */
+  async verify(): Promise<readonly string[]> {
+    await this.restore();
+    const differing: Table[] = [];
+    for (const [table, checksum] of this.#checksums) {
+      if ((await this.#readChecksum(table, this.#dialect.formatSource(table))) !== checksum)
+        differing.push(table);
+    }
+    // Background work may have written since the restore.
+    const written = await this.#listWritten();
+    const missed = differing.filter((table) => !written.includes(table));
+    for (const table of missed) this.#written.add(table);
+    return [
+      ...missed.map(({ name }) => name),
+      ...((await this.#dialect.listOtherChanges?.()) ?? []),
+    ];
   }
 
   async remove(): Promise<void> {
     await this.#dialect.remove();
   }
 
+  async #restoreTables(written: readonly Table[], marks: string, attempt = 1): Promise<void> {
+    const { formatSource, insertOption, quote } = this.#dialect;
+    const indexes = written.map((table) => this.tables.indexOf(table));
+    const statements = [`DELETE FROM ${marks} WHERE id IN (${indexes.join()})`];
+    for (const table of written.filter((each) => !this.#large.has(each))) {
+      statements.push(
+        `DELETE FROM ${formatSource(table)}`,
+        `INSERT INTO ${table.path} (${table.columns.map(quote).join()}) ${insertOption} SELECT * FROM ${this.#getCopy(table)}`,
+      );
+    }
+    await this.#dialect.runUnchecked(statements.join(';'), written).catch((error: unknown) => {
+      if (attempt === maxAttempts) throw error;
+      return this.#restoreTables(written, marks, attempt + 1);
+    });
+  }
+
   async #copy(): Promise<void> {
-    const { schema, formatSource, quote } = this.#dialect;
+    const { schema, createTable, formatSource, quote } = this.#dialect;
     if (this.tables.length > maxTables) {
       throw new UsageError(
         `expected at most ${count(maxTables)} tables, got ${count(this.tables.length)}; write a scenario with assertions`,
       );
     }
     // A missing privilege must show before any request has changed a row.
-    await this.#dialect.runUnchecked('SELECT 1');
+    await this.#dialect.runUnchecked('SELECT 1', []);
     await this.remove();
-    await this.#query(`CREATE SCHEMA ${schema}; CREATE TABLE ${schema}.written (id int)`);
+    await this.#query(`CREATE SCHEMA ${schema}`);
     await this.#dialect.watch();
     for (const table of this.tables) {
       const select = `SELECT ${table.columns.map(quote).join()} FROM ${formatSource(table)}`;
-      if ((await this.#query(`${select} LIMIT 1 OFFSET ${maxRows}`)).length > 0)
+      if ((await this.#query(`${select} LIMIT 1 OFFSET ${maxRows}`)).length > 0) {
         this.#large.add(table);
-      else await this.#query(`CREATE TABLE ${this.#getCopy(table)} AS ${select}`);
+        continue;
+      }
+      const copy = this.#getCopy(table);
+      await this.#query(`${createTable} ${copy} AS ${select}`);
+      if (!this.#ignored.includes(table.name))
+        this.#checksums.set(table, await this.#readChecksum(table, copy));
     }
+  }
+
+  async #readChecksum({ columns }: Table, source: string): Promise<string> {
+    const { formatHash, quote } = this.#dialect;
+    return JSON.stringify(
+      await this.#query(
+        `SELECT count(*) AS size, sum(${formatHash(columns.map(quote))}) AS hash FROM ${source}`,
+      ),
+    );
   }
 
   #getCopy(table: Table): string {
@@ -119,9 +165,9 @@ export class SqlSnapshot {
   }
 
   async #listWritten(): Promise<readonly Table[]> {
-    const marks = await this.#query<{ id: number }>(
-      `SELECT DISTINCT id FROM ${this.#dialect.schema}.written`,
-    );
+    const marks: { id: number }[] = [];
+    for (const path of new Set(this.tables.map(this.#dialect.getMarks)))
+      marks.push(...(await this.#query<{ id: number }>(`SELECT DISTINCT id FROM ${path}`)));
     const hasMissed = (await this.#dialect.hasMissedChanges?.()) === true;
     for (const [index, table] of this.tables.entries()) {
       if (marks.some(({ id }) => id === index) || (hasMissed && !this.#large.has(table)))
