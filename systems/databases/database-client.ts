@@ -41,11 +41,29 @@ function openPostgresPool(url: string): DatabaseClient {
   };
 }
 
+/** By default, MySQL needs TLS for the first login of each user with a password. */
+const loginNeedsTls = ['PUBLIC_KEY_RETRIEVAL_NOT_ALLOWED', 'ER_SECURE_TRANSPORT_REQUIRED'];
+
 function openMysqlPool(uri: string): DatabaseClient {
   const options = { uri, connectTimeout: connectTimeoutMs, multipleStatements: true };
-  const opened = import('mysql2/promise').then(({ createPool }) => createPool(options));
+  const open = async (extra = {}) =>
+    (await import('mysql2/promise')).createPool({ ...options, ...extra });
+  const plain = open();
+  let encrypted: typeof plain | undefined;
+  const send = async (statement: string, parameters: unknown[]) => {
+    try {
+      return await (await (encrypted ?? plain)).query(statement, parameters);
+    } catch (error) {
+      if (!loginNeedsTls.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+      // As the `mysql` program does by default, it accepts the certificate that a server generates.
+      encrypted ??= open({ ssl: { rejectUnauthorized: false } });
+      return (await encrypted).query(statement, parameters).catch((cause: unknown) => {
+        throw (cause as NodeJS.ErrnoException).code === 'HANDSHAKE_NO_SSL_SUPPORT' ? error : cause;
+      });
+    }
+  };
   const query = async (statement: string, parameters: readonly unknown[] = []) => {
-    const [result, fields] = await (await opened).query(statement, [...parameters]);
+    const [result, fields] = await send(statement, [...parameters]);
     // A script has one result for each statement, and one list of fields or none.
     const rows = [fields].flat()[0]?.name === undefined ? [result].flat().at(-1) : result;
     return (Array.isArray(rows) ? rows : []) as Record<string, unknown>[];
@@ -60,7 +78,9 @@ function openMysqlPool(uri: string): DatabaseClient {
       if (waiting.test(String(engine?.Status))) return true;
       return (await query(sql, [id, '^(User|Waiting for .*) lock$'])).length > 0;
     },
-    [Symbol.asyncDispose]: async () => (await opened).end(),
+    async [Symbol.asyncDispose]() {
+      for (const pool of [plain, encrypted]) await (await pool)?.end();
+    },
   };
 }
 

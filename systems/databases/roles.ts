@@ -8,6 +8,7 @@ import { assertKnown } from '../../core/nearest.ts';
 import type { DatabaseEngine, RoleDefinition } from '../custom/definition.ts';
 import { toRoleEndpoint } from '../custom/database-role.ts';
 import type { RoleEndpoint } from '../custom/peer.ts';
+import { splitMysqlScript } from './mysql-script.ts';
 import { accessRules, createStartScript, listServerArguments, runAs } from './postgresql-server.ts';
 import { createRedisCommand } from './redis/command.ts';
 
@@ -127,10 +128,10 @@ function createRole(options: DatabaseOptions, product: Product): RoleDefinition 
   );
   const { url, setup, image = product.defaultImage } = options;
   const address = url === undefined ? undefined : parseServerAddress(url, product);
-  const run = async (at: string, statement: string): Promise<void> => {
+  const run = async (at: string, ...statements: readonly string[]): Promise<void> => {
     const { openDatabase } = await import('./database-client.ts');
     await using client = openDatabase(protocol, at);
-    await client.query(statement);
+    for (const statement of statements) await client.query(statement);
   };
   const database: DatabaseEngine = {
     protocol,
@@ -148,7 +149,8 @@ function createRole(options: DatabaseOptions, product: Product): RoleDefinition 
       const text = await readFile(resolve(directory, setup), 'utf8');
       // pg_dump frames its output with these commands of psql.
       const script = text.replaceAll(/^\uFEFF|^\\(?:un)?restrict \w+\r?$/gm, '');
-      if (protocol !== 'postgres' || !(await runPsql(at, script, setup))) await run(at, script);
+      if (protocol === 'mysql') await run(at, ...splitMysqlScript(script));
+      else if (!(await runPsql(at, script, setup))) await run(at, script);
     },
   };
   const common = { kind: 'server', clients: false, database } as const;
