@@ -43,6 +43,8 @@ export interface Statement extends StatementRoute {
    * `POST /orders/?`. In a key or a path, each segment that contains a digit counts as a literal.
    */
   readonly shape: string;
+  /** The shape of an SQL query with its aliases numbered: `SELECT _1.name FROM users _1`. */
+  readonly canonicalShape?: string;
   /** The values that the text does not show: the bound parameters of a query, or an HTTP body. */
   readonly parameters: readonly (string | null)[];
   readonly access: StatementAccess;
@@ -70,6 +72,11 @@ export interface StatementAccess {
   /** COMMIT and EXEC have those of their transaction, which they make visible. */
   readonly writes: readonly string[];
   readonly locks: readonly string[];
+}
+
+/** Returns a text that is equal for statements that differ only in their values and aliases. */
+export function getCanonicalShape({ shape, canonicalShape = shape }: Statement): string {
+  return canonicalShape;
 }
 
 type Accessor = Pick<Statement, 'callee' | 'access'>;

@@ -1,5 +1,10 @@
 // Which statements of concurrent requests depend on their order.
-import { type Statement, clientCaller, isConflicting } from '../core/statement.ts';
+import {
+  type Statement,
+  clientCaller,
+  getCanonicalShape,
+  isConflicting,
+} from '../core/statement.ts';
 import { removeIdentifiers } from '../worlds/statements/text.ts';
 import type { CaseRun } from './run-case.ts';
 import { type Alternative, isOwnRequest } from './scheduler.ts';
@@ -63,7 +68,8 @@ export class Footprints {
     const end = alone.findIndex((site, at) => {
       const { statement, reply } = site;
       // At repeatable read, the first query of a transaction fixes what all later ones see.
-      if (site.mayTakeSnapshot || statement.shape !== resumed[at]?.statement.shape) return true;
+      if (site.mayTakeSnapshot || resumed[at] === undefined) return true;
+      if (getCanonicalShape(statement) !== getCanonicalShape(resumed[at].statement)) return true;
       return (
         this.isConflict({ statement, request }) &&
         !(isRead(site) && (reply?.checksum ?? NaN) === resumed[at].reply?.checksum)

@@ -1,5 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Statement, type StatementConnection, clientCaller } from '../core/statement.ts';
+import {
+  type Statement,
+  type StatementConnection,
+  clientCaller,
+  getCanonicalShape,
+} from '../core/statement.ts';
 import { type Position, Positions, mentionsId } from './positions.ts';
 import type { CaseRun } from './run-case.ts';
 import type { Testbed } from './testbed.ts';
@@ -43,7 +48,9 @@ export class IdleBehavior {
       site.isBackground = this.labels.has(site.label);
       site.step.isBackground = site.isBackground;
     }
-    const shapes = new Map(sites.map(({ statement }) => [statement.connection, statement.shape]));
+    const shapes = new Map(
+      sites.map(({ statement }) => [statement.connection, getCanonicalShape(statement)]),
+    );
     this.#open = testbed
       .listTransactions()
       .filter((each) => silent.has(each.id))
@@ -61,7 +68,8 @@ export class IdleBehavior {
     if (this.#open === undefined) return caller !== clientCaller;
     const usual = this.#open.filter(({ role }) => role === this.#testbed.getRole(caller));
     const current = this.#testbed.listTransactions().filter((each) => each.caller === caller);
-    return current.length <= usual.length || usual.some(({ shape }) => shape === last?.shape);
+    const lastShape = last && getCanonicalShape(last);
+    return current.length <= usual.length || usual.some(({ shape }) => shape === lastShape);
   }
 }
 

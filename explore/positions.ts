@@ -7,7 +7,12 @@
  * case's ID, that they return rows, or for COMMIT, the statement that it commits.
  */
 import { createHash } from 'node:crypto';
-import type { Statement, StatementMoment, StatementReply } from '../core/statement.ts';
+import {
+  type Statement,
+  type StatementMoment,
+  type StatementReply,
+  getCanonicalShape,
+} from '../core/statement.ts';
 
 export interface Position {
   readonly label: string;
@@ -18,6 +23,8 @@ export interface Position {
 }
 
 const idMark = ' for id';
+/** What can follow a shape in a pin. */
+const shapeEnd = /^(?:$| for id| with rows| #| \+)/;
 
 /** Whether a label is that of a statement that mentions the ID of its case. */
 export function mentionsId(label: string): boolean {
@@ -36,11 +43,13 @@ export function addIdMark(position: string, labels: ReadonlySet<string>): string
 export class Positions {
   readonly #id: number;
   readonly #getRole: (node: string) => string;
+  readonly #pin: string;
   readonly #counts = new Map<string, number>();
   /** By connection, the last statement with rows in its open transaction. */
   readonly #lastEffects = new Map<number, string>();
 
-  constructor(id: number, getRole: (node: string) => string) {
+  constructor(id: number, getRole: (node: string) => string, pin = '') {
+    this.#pin = pin;
     this.#id = id;
     this.#getRole = getRole;
   }
@@ -54,7 +63,7 @@ export class Positions {
   countAfter(statement: Statement, reply: StatementReply): Position {
     const hasRows = (reply.rows ?? 0) > 0;
     const label = this.getLabel(statement);
-    if (hasRows) this.#lastEffects.set(statement.connection, statement.shape);
+    if (hasRows) this.#lastEffects.set(statement.connection, this.#formatShape(statement));
     const isDistinct = hasRows && !this.#mentionsId(statement);
     return this.#count('after', isDistinct ? `${label} with rows` : label);
   }
@@ -62,10 +71,20 @@ export class Positions {
   getLabel(statement: Statement): string {
     const { caller, callee, shape, connection } = statement;
     if (statement.transaction === 'idle') this.#lastEffects.delete(connection);
-    const label = `${this.#getRole(caller)}>${this.#getRole(callee)} ${abbreviate(shape)}`;
+    const label = `${this.#getRole(caller)}>${this.#getRole(callee)} ${this.#formatShape(statement)}`;
     if (this.#mentionsId(statement)) return label + idMark;
     const effect = shape.includes(' ') ? undefined : this.#lastEffects.get(connection);
-    return effect === undefined ? label : `${label} of ${abbreviate(effect)}`;
+    return effect === undefined ? label : `${label} of ${effect}`;
+  }
+
+  /** A pin may also have the aliases as the application wrote them. */
+  #formatShape(statement: Statement): string {
+    const written = abbreviate(statement.shape);
+    const isPinned = this.#pin
+      .split(` ${written}`)
+      .slice(1)
+      .some((rest) => shapeEnd.test(rest));
+    return isPinned ? written : abbreviate(getCanonicalShape(statement));
   }
 
   #mentionsId({ text, parameters }: Statement): boolean {

@@ -9,7 +9,7 @@ import { runWithOwner } from '../systems/custom/stray-errors.ts';
 import { formatDuration } from '../api/durations.ts';
 import { UsageError, messageOf } from '../core/failure.ts';
 import { CaseClock } from './case-clock.ts';
-import type { Case } from './cases.ts';
+import { type Case, formatPin } from './cases.ts';
 import { type ContextOptions, TimeoutError, callScenario, isAssertion } from './context.ts';
 import { type Position, Positions } from './positions.ts';
 import type { Scenario } from './scenario.ts';
@@ -106,7 +106,7 @@ class Execution implements Disposable {
       faults: plan.faults,
       background,
       delayMs,
-      positions: new Positions(id, testbed.getRole),
+      positions: new Positions(id, testbed.getRole, formatPin(plan)),
       scheduler: this.#scheduler,
       onFaultWork: (work) => this.#track(work),
       onStatement: (position) => this.#noteProgress(position),

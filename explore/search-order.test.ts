@@ -209,6 +209,17 @@ describe('the essential interleavings', () => {
 describe('a position', () => {
   const create = () => new Positions(1002, (node) => node);
 
+  it.each([
+    ['', 'web>db DELETE FROM jobs _1'],
+    ['reset after web>db DELETE FROM jobs j #2', 'web>db DELETE FROM jobs j'],
+    ['reset after web>db DELETE FROM jobs j WHERE done', 'web>db DELETE FROM jobs _1'],
+  ])('has numbered aliases, unless the pin "%s" has the written ones', (pin, label) => {
+    const statement = createStatement('DELETE FROM jobs j', {
+      canonicalShape: 'DELETE FROM jobs _1',
+    });
+    expect(new Positions(1002, (node) => node, pin).getLabel(statement)).toBe(label);
+  });
+
   it.for([0, 1, 7])('is the same after %i empty polls', (polls) => {
     const positions = create();
     const poll = (rows: number): readonly string[] => [

@@ -49,6 +49,8 @@ export abstract class Codec {
   refuseTls?(request: Buffer): string | undefined;
   /** If these bytes offer encryption, removes the offer in place. */
   hideTls?(reply: Buffer): void;
+  /** If the caller has closed the connection because of the proxy, returns why, as a clause. */
+  explainClose?(): string | undefined;
 
   protected giveUp(reason: string, data: Buffer): number {
     this.opaqueReason = reason;
@@ -58,7 +60,7 @@ export abstract class Codec {
 
 export interface RequestDescription extends Pick<
   Statement,
-  'text' | 'shape' | 'parameters' | 'access' | 'canDuplicate'
+  'text' | 'shape' | 'canonicalShape' | 'parameters' | 'access' | 'canDuplicate'
 > {
   readonly failures: Readonly<Record<StatementMoment, Failures>>;
 }

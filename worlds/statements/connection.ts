@@ -152,7 +152,10 @@ export class Connection {
   #onSocketClosed(): void {
     if (!this.#caller.closed || !this.#server.closed) return;
     this.#end();
-    this.#options.host.onClosed(this);
+    const { host, route } = this.#options;
+    const reason = this.#codec.explainClose?.();
+    if (reason !== undefined) host.onOpaque(route, reason);
+    host.onClosed(this);
   }
 
   #receiveRequests(data: Buffer): boolean {

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { importInstalled } from '../../cli/testing/installation.ts';
 import type { Exploration, Scenario } from '../../index.ts';
+import { oraclePython } from '../../systems/databases/testing/oracle.ts';
 import { type ProxiedCluster, startProxiedCluster } from './testing/cluster.ts';
 
 const dtest = await importInstalled();
@@ -49,6 +50,7 @@ describe.each([
   ['psycopg', 'postgres', '/usr/bin/python3', 'service.py'],
   ['mysql2', 'mysql', process.execPath, 'service.ts'],
   ['PyMySQL', 'mysql', '/usr/bin/python3', 'service.py'],
+  ["Oracle's client library", 'mysql', oraclePython, 'service.py'],
   ['DBD::MariaDB', 'mysql', 'perl', 'service.pl'],
 ] as const)('a service with %s', (_, server, program, file) => {
   async function explore(MODE: string, ISOLATION: string) {

@@ -1,4 +1,5 @@
 // Follows https://dev.mysql.com/doc/dev/mysql-server/latest/PAGE_PROTOCOL.html and MariaDB's extensions.
+// cspell:ignore libmysqlclient
 import { everything } from '../../../core/statement.ts';
 import {
   Codec,
@@ -36,6 +37,12 @@ type ReplyReader = Generator<undefined, void, Buffer>;
 const failover = { lastReply: encodePacket(1, '\xFF\x1D\x04#08S01Server shutdown in progress') };
 const deadlock = 'Deadlock found when trying to get lock; try restarting transaction';
 
+/** With this packet, `caching_sha2_password` asks for a password that is not in its cache. */
+const fullAuthentication = Buffer.from([1, 4]);
+const loginNeedsTls =
+  "the first login of a MySQL user needs TLS, which dtest turns off (error 2061); use the user of the role's `url`, " +
+  "log in once in `setup`, or let the driver request the server's public key";
+
 /** Whether these bytes are exactly the packet with which a server begins. */
 export function isGreeting(data: Buffer): boolean {
   return data.length > 40 && data.readUInt32LE() === data.length - 4 && data[4] === 10;
@@ -49,7 +56,11 @@ export class MysqlCodec extends Codec {
   readonly #readers: ReplyReader[] = [];
   /** What the caller sends next. */
   #phase: 'login' | 'commands' | 'file' = 'login';
+  #offered = 0;
+  /** Those of both sides. libmysqlclient also announces some that the server has not offered. */
   #capabilities = 0;
+  #hasHiddenTls = false;
+  #awaitsPassword = false;
   #status = 0;
   #executed: { text: string; parameters: readonly (string | null)[] } | null = null;
   #reply: ReplySummary = { summary: 'OK' };
@@ -62,7 +73,12 @@ export class MysqlCodec extends Codec {
   override hideTls(reply: Buffer): void {
     if (this.backendPid !== undefined || !isGreeting(reply)) return;
     const at = reply.indexOf(0, 4) + 15;
+    this.#hasHiddenTls = ((reply[at] ?? 0) & (capability.tls >> 8)) !== 0;
     reply[at] = (reply[at] ?? 0) & ~(capability.tls >> 8);
+  }
+
+  override explainClose(): string | undefined {
+    return this.#hasHiddenTls && this.#awaitsPassword ? loginNeedsTls : undefined;
   }
 
   beginsRequest(): boolean {
@@ -74,10 +90,11 @@ export class MysqlCodec extends Codec {
     const { payload } = this.#requests;
     this.requestProgress = payload === null ? 'partial' : 'complete';
     if (payload === null) return end;
+    this.#awaitsPassword = false;
     const reader = new PayloadReader(payload);
     if (this.#phase === 'commands') this.#readCommand(reader);
     else if (this.#phase === 'file' && payload.length === 0) this.#phase = 'commands';
-    else this.#capabilities ||= reader.readInteger(4);
+    else this.#capabilities ||= reader.readInteger(4) & (this.#offered | capability.tls);
     if (this.#capabilities & capability.compression) this.opaqueReason = 'it is compressed';
     if (this.#capabilities & capability.tls) this.opaqueReason = encrypted;
     return end;
@@ -142,10 +159,18 @@ export class MysqlCodec extends Codec {
     this.#phase = 'login';
     this.transaction = 'idle';
     for (let packet = yield; packet[0] !== marker.ok; packet = yield) {
-      // In the greeting, it follows the server's version.
-      this.backendPid ??= new PayloadReader(packet, packet.indexOf(0) + 1).readInteger(4);
+      if (this.backendPid === undefined) this.#readGreeting(packet);
+      this.#awaitsPassword = packet.equals(fullAuthentication);
     }
     this.#phase = 'commands';
+  }
+
+  #readGreeting(packet: Buffer): void {
+    const afterVersion = packet.indexOf(0) + 1;
+    const read = (offset: number, size: number): number =>
+      new PayloadReader(packet, afterVersion + offset).readInteger(size);
+    this.backendPid = read(0, 4);
+    this.#offered = read(13, 2) | (read(18, 2) << 16);
   }
 
   *#readPrepared(request: PayloadReader): ReplyReader {
@@ -228,7 +253,9 @@ export class MysqlCodec extends Codec {
   }
 
   describeReply(summary = this.#reply): ReplyDescription {
-    return this.#session.describeReply(summary, this.transaction);
+    const description = this.#session.describeReply(summary, this.transaction);
+    this.opaqueReason ??= this.#session.opaqueReason;
+    return description;
   }
 }
 

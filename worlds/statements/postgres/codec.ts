@@ -291,6 +291,8 @@ export class PostgresCodec extends Codec {
     // Until the Sync, even a pipeline without BEGIN is a transaction.
     if (this.#needsSync && this.transaction === 'idle') this.transaction = 'open';
     if (!this.#session.commands.every(usesTables)) this.#isolation = null;
-    return this.#session.describeReply(this.#reply, this.transaction);
+    const description = this.#session.describeReply(this.#reply, this.transaction);
+    this.opaqueReason ??= this.#session.opaqueReason;
+    return description;
   }
 }

@@ -3,8 +3,9 @@
  * dialects differ most and where the parsers that know both reject what ORMs send. The test compares
  * it with PostgreSQL's own parser.
  */
-// cspell:ignore hashtext hashtextextended currval lastval nextval
+// cspell:ignore hashtext hashtextextended currval lastval nextval ifnull
 import { everything } from '../../../core/statement.ts';
+import { type Names, declaresAlias } from './aliases.ts';
 import { type Dialect, type Token, unquote } from './tokens.ts';
 
 export interface Command {
@@ -16,6 +17,7 @@ export interface Command {
   readonly reads: string[];
   readonly writes: string[];
   readonly locks: string[];
+  readonly names: Names;
   /** Whether it may have an effect although its reply counts no rows. */
   hasUncountedEffect: boolean;
 }
@@ -30,19 +32,33 @@ const queryVerbs = changeVerbs.union(toSet('SELECT VALUES TABLE'));
 const knownVerbs = queryVerbs
   .union(toSet('BEGIN START COMMIT END ROLLBACK ABORT SAVEPOINT RELEASE LOCK UNLOCK'))
   .union(toSet('SET RESET SHOW USE DISCARD DEALLOCATE LISTEN UNLISTEN NOTIFY FETCH MOVE CLOSE'));
+/** The first words of all commands of PostgreSQL, MySQL and MariaDB. */
+const allVerbs = knownVerbs
+  .union(
+    toSet('ALTER ANALYZE BACKUP BINLOG CACHE CALL CASE CHANGE CHECK CHECKPOINT CHECKSUM CLONE'),
+  )
+  .union(
+    toSet('CLUSTER COMMENT COPY CREATE DECLARE DESC DESCRIBE DO DROP EXECUTE EXPLAIN FLUSH FOR'),
+  )
+  .union(toSet('GET GRANT HANDLER HELP IF IMPORT INSTALL KILL LOAD LOOP OPTIMIZE PREPARE PURGE'))
+  .union(toSet('REASSIGN REFRESH REINDEX RENAME REPAIR REPEAT RESTART REVOKE SECURITY SHUTDOWN'))
+  .union(toSet('SIGNAL STOP TRUNCATE UNINSTALL VACUUM WHILE WITH XA'));
 const modifiers: Readonly<Record<Dialect, ReadonlySet<string>>> = {
   postgres: toSet('INTO ONLY LATERAL TABLE'),
   mysql: toSet('INTO LATERAL TABLE IGNORE LOW_PRIORITY HIGH_PRIORITY DELAYED'),
 };
 const clauses = toSet('SELECT SET VALUES WHERE GROUP HAVING WINDOW ORDER LIMIT OFFSET FETCH').union(
-  toSet('FOR RETURNING UNION INTERSECT EXCEPT'),
+  toSet('RETURNING UNION INTERSECT EXCEPT'),
 );
+const lockingClause = /^(?:FOR (?:UPDATE|NO|SHARE|KEY)|LOCK IN)$/;
 
 /** The syntax and the functions without effects that drivers and ORMs use outside of tables. */
 const builtIn = toSet('SELECT FROM AS AND OR NOT IN ANY EXISTS CAST COALESCE COUNT ARRAY VALUES')
   .union(toSet('NOW VERSION DATABASE CURRENT_DATABASE CURRENT_SCHEMA CURRENT_SETTING SET_CONFIG'))
   .union(toSet('LAST_INSERT_ID ROW_COUNT FOUND_ROWS NEXTVAL CURRVAL LASTVAL CONVERT_TZ SLEEP'))
-  .union(toSet('UNNEST GENERATE_SERIES HASHTEXT HASHTEXTEXTENDED'));
+  .union(
+    toSet('UNNEST GENERATE_SERIES HASHTEXT HASHTEXTEXTENDED CONCAT CONCAT_WS REPLACE IF IFNULL'),
+  );
 
 /** Reads nested tokens. A command that is not understood writes everything. */
 export function readCommand(tokens: readonly Token[], shape: string, dialect: Dialect): Command {
@@ -54,6 +70,7 @@ export function readCommand(tokens: readonly Token[], shape: string, dialect: Di
     reads: [],
     writes: [],
     locks: [],
+    names: { tables: [], aliases: [] },
     hasUncountedEffect: verb === 'NOTIFY',
   };
   const calls: string[] = [];
@@ -61,10 +78,16 @@ export function readCommand(tokens: readonly Token[], shape: string, dialect: Di
   if (knownVerbs.has(verb) && !/^(?:\w+ PREPARED|SET STATEMENT)\b/.test(shape))
     readGroup({ command, dialect, tokens, calls }, tokens, []);
   else writes.push(everything);
-  const isOnlyCalls = verb === 'SELECT' && reads.length + writes.length === 0;
+  const isOnlyCalls =
+    ['SELECT', 'VALUES', 'SET'].includes(verb) && reads.length + writes.length === 0;
   for (const name of calls) readCall(name, isOnlyCalls, command);
   if (writes.includes(everything)) command.hasUncountedEffect = true;
   return command;
+}
+
+/** Whether it begins as a command of SQL does, even one whose tables are unknown. */
+export function isRecognized({ shape }: Command): boolean {
+  return allVerbs.has(/\w+/.exec(shape)?.[0] ?? '');
 }
 
 interface Scope {
@@ -83,13 +106,14 @@ function readGroup(
   outer?: string[],
 ): void {
   const { command, dialect, calls, tokens } = scope;
-  const { verb, reads, writes, locks } = command;
+  const { verb, reads, writes, locks, names } = command;
   const head = findVerb(group);
   const isQuery = queryVerbs.has(head?.keyword ?? '');
   const firstRead = reads.length;
   const aliases = [...inherited];
   let list = isQuery && group[0]?.text !== '(' ? undefined : outer;
   let expectsTable = list !== undefined;
+  let tableEnd = -1;
   for (const [at, token] of group.entries()) {
     const { keyword } = token;
     const previous = group[at - 1]?.keyword;
@@ -101,13 +125,18 @@ function readGroup(
       const isDefinition = previous === 'AS' || previous === 'MATERIALIZED';
       const visible = isDefinition ? aliases.slice(0, -1) : aliases;
       readGroup(scope, token.children, visible, expectsTable ? list : undefined);
+      if (expectsTable || at === tableEnd) tableEnd = at + 1;
       expectsTable = false;
     } else if (group[0]?.keyword === 'WITH' && at < group.indexOf(head ?? token)) {
-      if (['WITH', 'RECURSIVE', ','].includes(previous ?? '')) aliases.push(name);
+      if (keyword === 'RECURSIVE' || !['WITH', 'RECURSIVE', ','].includes(previous ?? '')) continue;
+      aliases.push(name);
+      names.aliases.push(token);
     } else if (expectsTable) {
       if (keyword === 'TABLES' && verb === 'LOCK') continue;
       if (modifiers[dialect].has(keyword) || keyword === '.' || next === '.') continue;
       expectsTable = false;
+      tableEnd = at + 1;
+      if (!names.aliases.some(({ text }) => text === token.text)) names.tables.push(token);
       if (token.kind !== 'name') writes.push(everything);
       else if (list !== reads) list?.push(name);
       else if (next === '(') readCall(name, true, command);
@@ -125,7 +154,7 @@ function readGroup(
       list = head?.keyword === 'DELETE' ? writes : reads;
       expectsTable = true;
     } else if (keyword === ',' || keyword === 'JOIN' || keyword === 'STRAIGHT_JOIN') {
-      expectsTable = list !== undefined;
+      expectsTable = list !== undefined && previous !== 'FOR';
     } else if (keyword === 'INTO' && next !== '@') {
       writes.push(everything);
     } else if (beginsClause(group, at)) {
@@ -134,11 +163,16 @@ function readGroup(
         const end = group.findIndex((_, index) => index > at && beginsClause(group, index));
         command.condition = group.slice(at + 1, end < 0 ? undefined : end);
       }
-      if (/^(?:FOR (?:UPDATE|NO|SHARE|KEY)|LOCK IN)$/.test(`${keyword} ${next}`)) {
+      if (lockingClause.test(`${keyword} ${next}`)) {
         const mode = next === 'UPDATE' || next === 'NO' ? 'UPDATE' : 'SHARE';
         if (verb === 'SELECT') command.verb = `SELECT FOR ${mode}`;
         locks.push(...reads.slice(firstRead));
       }
+    } else if (
+      (isQuery || outer) &&
+      declaresAlias(group, at, at === tableEnd && list !== undefined)
+    ) {
+      names.aliases.push(token);
     } else if (token.kind === 'name' && next === '(') {
       calls.push(name);
     }
@@ -158,7 +192,10 @@ function findVerb(group: readonly Token[]): Token | undefined {
 
 function beginsClause(group: readonly Token[], at: number): boolean {
   const [first = '', second] = group.slice(at, at + 2).map(({ keyword }) => keyword);
-  return clauses.has(first) || ['LOCK IN', 'DUPLICATE KEY'].includes(`${first} ${second}`);
+  // `USE INDEX FOR ORDER BY` belongs to a table, as `FOR SYSTEM_TIME` does.
+  if (second === 'BY' && group[at - 1]?.keyword === 'FOR') return false;
+  const words = `${first} ${second}`;
+  return clauses.has(first) || lockingClause.test(words) || words === 'DUPLICATE KEY';
 }
 
 /** `IS DISTINCT FROM` and `JOIN … USING (…)` do not. */

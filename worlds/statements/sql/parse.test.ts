@@ -29,6 +29,7 @@ const grammar: Readonly<Record<string, readonly string[]>> = {
     'count(*) FILTER (WHERE <value>)',
     'substring(y FROM 1 FOR 2)',
     'y /* JOIN z */',
+    "y /* a /* b */ isn't FROM z */",
   ],
   source: [
     '<table>',
@@ -114,6 +115,15 @@ it.each<[Dialect, string, string]>([
   ['mysql', 'UPDATE a JOIN b USING (y) SET a.y = 1, b.y = 2', 'UPDATE |  | a,b | '],
   ['mysql', 'DELETE x FROM a x WHERE y IN (SELECT y FROM b)', 'DELETE | b | a | '],
   ['mysql', '/*!50000 DELETE FROM a */', 'DELETE |  | a | '],
+  [
+    'mysql',
+    'SELECT 1 FROM a USE INDEX FOR GROUP BY (i) JOIN b USE KEY FOR JOIN (j), c',
+    'SELECT | a,b,c |  | ',
+  ],
+  ['mysql', 'SELECT 1 FROM a FOR SYSTEM_TIME AS OF NOW() JOIN b', 'SELECT | a,b |  | '],
+  ['mysql', 'SET @paid = pay(7)', 'SET |  | * | '],
+  ['mysql', "SET sql_mode = CONCAT(@@sql_mode, ',ANSI')", 'SET |  |  | '],
+  ['postgres', 'VALUES (pay(7))', 'VALUES |  | * | '],
   ['mysql', 'LOCK TABLES a WRITE, b READ', 'LOCK |  |  | a,b'],
 ])('finds the verb, reads, writes and locks in %s, case %#', (dialect, text, expected) => {
   const { verb, reads, writes, locks } = describeSql(text, dialect).access;
@@ -158,4 +168,34 @@ it('a shape has no generated cursor name', () => {
   expect(
     describeSql('DECLARE "c_17" CURSOR FOR TABLE a; FETCH 9 FROM "c_17"; CLOSE c_17').shape,
   ).toBe('DECLARE ? CURSOR FOR TABLE a; FETCH ? FROM ?; CLOSE ?');
+});
+
+it.each<[Dialect, string]>([
+  ['postgres', 'UPDATE a AS _1 SET y = _1.y FROM b _2 WHERE _2.z'],
+  ['postgres', 'SELECT a.y AS y, a.z _1, max(y) AS _2 FROM a ORDER BY _1, a.y DESC, _2'],
+  [
+    'postgres',
+    'WITH RECURSIVE _1 (y) AS (TABLE _1) SELECT CAST(y AS text) FROM _1 LEFT JOIN b ON y',
+  ],
+  [
+    'postgres',
+    'SELECT _2._1 FROM (SELECT y AS _1 FROM a) _2, unnest(z) _3 (y), (a _4 JOIN b ON y)',
+  ],
+  ['postgres', 'INSERT INTO a AS _1 (y) VALUES (z) ON CONFLICT (y) DO UPDATE SET y = _1.y'],
+  ['mysql', 'DELETE _1 FROM a _1 JOIN b AS b USING (y)'],
+])('a canonical shape numbers the aliases in %s: %s', (dialect, shape) => {
+  for (const alias of ['other$1', dialect === 'mysql' ? '`$1 x`' : '"$1 x"']) {
+    expect(describeSql(shape.replaceAll(/_(\d)/g, alias), dialect).canonicalShape).toBe(shape);
+  }
+});
+
+it.each([
+  ['INTO a VALUES (1)', {}, true],
+  ['INTO a VALUES (1)', { error: '42000' }, false],
+  ['CALL pay()', {}, false],
+])('whether %s with the reply %j makes a connection opaque is %s', (text, reply, expected) => {
+  const session = new SqlSession();
+  session.describeRequest([{ sql: parseSql(text, 'mysql'), parameters: [] }], 'idle');
+  session.describeReply({ summary: '', ...reply }, 'idle');
+  expect(session.opaqueReason !== null).toBe(expected);
 });

@@ -1,6 +1,7 @@
 import { mask } from '../../../core/secrets/mask.ts';
 import { isSecretName } from '../../../core/secrets/positions.ts';
 import { everything } from '../../../core/statement.ts';
+import { numberAliases } from './aliases.ts';
 import { type Command, readCommand } from './command.ts';
 import { type Dialect, type Token, nest, splitAt, tokenize, unquote } from './tokens.ts';
 
@@ -9,6 +10,8 @@ export interface Sql {
   readonly pieces: readonly string[];
   /** The text without comments, literals and parameters. */
   readonly shape: string;
+  /** The shape with a number in place of each alias. */
+  readonly canonicalShape: string;
   readonly commands: readonly Readonly<Command>[];
   /** The literals and parameters that belong to a name such as `password`. */
   readonly secrets: ReadonlySet<Token>;
@@ -40,7 +43,7 @@ function readSql(source: string, dialect: Dialect): Sql {
   const significant = tokens.filter(({ kind }) => kind !== 'space');
   const parts = splitAt(';', significant).filter((part) => part.length > 0);
   const trees = parts.map(nest);
-  const shapes = parts.map(toShape);
+  const shapes = parts.map((part) => toShape(part));
   const commands = shapes.map((each, at) =>
     readCommand(trees[at] ?? [], each.toUpperCase(), dialect),
   );
@@ -51,16 +54,27 @@ function readSql(source: string, dialect: Dialect): Sql {
     if (token.kind === 'parameter') pieces.push(token.text, '');
     else pieces.push(`${pieces.pop()}${secrets.has(token) ? `'${mask}'` : token.text}`);
   }
-  return { pieces, shape: shapes.join('; '), commands, secrets };
+  const canonical = commands.map(({ names }, at) => {
+    const part = parts[at] ?? [];
+    return toShape(part, numberAliases(part, names));
+  });
+  return {
+    pieces,
+    shape: shapes.join('; '),
+    canonicalShape: canonical.join('; '),
+    commands,
+    secrets,
+  };
 }
 
 /** Libraries generate the names of savepoints, cursors and prepared statements. */
 const generatedName =
   /^(DECLARE) \S+|^((?:SAVEPOINT|RELEASE|ROLLBACK (?:\w+ )?TO|FETCH|MOVE|CLOSE|DEALLOCATE)\b.*) \S+$/i;
 
-function toShape(tokens: readonly Token[]): string {
+function toShape(tokens: readonly Token[], replacements?: ReadonlyMap<Token, string>): string {
   const words = tokens.map(
-    (each) => (each.isSpaced ? ' ' : '') + (isValue(each) ? '?' : each.text),
+    (each) =>
+      (each.isSpaced ? ' ' : '') + (isValue(each) ? '?' : (replacements?.get(each) ?? each.text)),
   );
   return words.join('').trim().replace(generatedName, '$1$2 ?');
 }

@@ -2,7 +2,7 @@ import { mask, maskExternalText } from '../../../core/secrets/mask.ts';
 import { type TransactionState, everything } from '../../../core/statement.ts';
 import type { ReplyDescription, ReplySummary, RequestDescription } from '../codec.ts';
 import { formatText, maxLabelLength, maxValues, toLine } from '../text.ts';
-import type { Command } from './command.ts';
+import { type Command, isRecognized } from './command.ts';
 import type { Sql } from './parse.ts';
 import { type Token, unquote } from './tokens.ts';
 
@@ -28,10 +28,16 @@ export function mayWait({ verb, shape, writes, locks }: Command): boolean {
   return writes.length > 0 || (locks.length > 0 && !isExempt);
 }
 
+const notUnderstood =
+  'the server accepts statements that dtest does not understand as SQL; try another driver or version, and report this one';
+
 /** Describes the statements of one SQL connection, and follows what its transaction has changed. */
 export class SqlSession {
   /** The commands of the current statement. */
   commands: readonly Command[] = [];
+  /** Set if the server has executed what is not SQL to dtest, before anything that is. */
+  opaqueReason: string | null = null;
+  #hasRecognized = false;
   readonly #uncommitted = new Set<Command>();
   #wasFailed = false;
   #hasSecrets = false;
@@ -63,6 +69,7 @@ export class SqlSession {
     return {
       text: toLine(texts.join('; ')),
       shape: formatText(queries.map(({ sql }) => sql.shape).join('; ')),
+      canonicalShape: formatText(queries.map(({ sql }) => sql.canonicalShape).join('; ')),
       parameters: queries.flatMap(({ parameters }) => parameters).slice(0, maxValues),
       canDuplicate: false,
       access: {
@@ -80,6 +87,8 @@ export class SqlSession {
   /** `reply.rows` is the sum for all commands, so each of them may have changed those rows. */
   describeReply(reply: ReplySummary, transaction: TransactionState): ReplyDescription {
     const hasRun = reply.error === undefined || (this.commands.length > 1 && Boolean(reply.rows));
+    this.#hasRecognized ||= this.commands.some(isRecognized);
+    if (hasRun && !this.#hasRecognized) this.opaqueReason = notUnderstood;
     let hasChanged = false;
     let isCommitPoint = false;
     for (const command of hasRun ? this.commands : []) {

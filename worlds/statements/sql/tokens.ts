@@ -23,7 +23,7 @@ const word = String.raw`[\p{L}_][\p{L}\w$]*`;
 /** A string may be truncated, so every token also ends with it. */
 const patterns: Readonly<Record<Dialect, RegExp>> = {
   postgres: combine(
-    String.raw`(?<space>\s+|--[^\n]*|/\*[^]*?(?:\*/|$))`,
+    String.raw`(?<space>\s+|--[^\n]*|(?<nesting>/\*))`,
     String.raw`(?<literal>[eE]'(?:[^'\\]|\\[^]|'')*'?|[bBxXnN]?'(?:[^']|'')*'?`,
     String.raw`(?<tag>\$(?:[\p{L}_][\p{L}\w]*)?\$)[^]*?(?:\k<tag>|$)|${number})`,
     String.raw`(?<parameter>\$\d+)`,
@@ -45,7 +45,12 @@ function combine(...alternatives: readonly string[]): RegExp {
 export function tokenize(source: string, dialect: Dialect): readonly Token[] {
   const tokens: Token[] = [];
   let index = -1;
-  for (const { 0: text, groups = {} } of source.matchAll(patterns[dialect])) {
+  const pattern = patterns[dialect];
+  pattern.lastIndex = 0;
+  for (let match = pattern.exec(source); match !== null; match = pattern.exec(source)) {
+    const { groups = {} } = match;
+    if (groups.nesting !== undefined) pattern.lastIndex = findCommentEnd(source, match.index);
+    const text = source.slice(match.index, pattern.lastIndex);
     const kind = kinds.find((each) => groups[each] !== undefined) ?? 'symbol';
     const previous = tokens.at(-1);
     if (kind === 'parameter') index = text === '?' ? index + 1 : Number(text.slice(1)) - 1;
@@ -53,6 +58,16 @@ export function tokenize(source: string, dialect: Dialect): readonly Token[] {
     tokens.push({ kind, text, keyword, isSpaced: previous?.kind === 'space', index, children: [] });
   }
   return tokens;
+}
+
+/** The comments of PostgreSQL nest. */
+function findCommentEnd(source: string, start: number): number {
+  let depth = 0;
+  for (const { 0: mark, index } of source.slice(start).matchAll(/\/\*|\*\//g)) {
+    depth += mark === '/*' ? 1 : -1;
+    if (depth === 0) return start + index + mark.length;
+  }
+  return source.length;
 }
 
 const maxDepth = 500;

@@ -1,4 +1,4 @@
-# As service.ts, with psycopg or PyMySQL.
+# As service.ts, with psycopg, PyMySQL or mysqlclient.
 import os
 import uuid
 from contextlib import closing
@@ -11,11 +11,15 @@ lock = " FOR UPDATE" if (mode, isolation) == ("correct", "READ COMMITTED") else 
 hides_conflicts = (mode, isolation) == ("broken", "SERIALIZABLE")
 
 if url.scheme == "mysql":
-    import pymysql as driver
+    try:
+        import pymysql as driver
+    except ImportError:
+        import MySQLdb as driver
 
     def connect():
         command = f"SET SESSION TRANSACTION ISOLATION LEVEL {isolation}"
-        return driver.connect(host=url.hostname, port=url.port, user="root", database="app", init_command=command)
+        login = {"user": url.username, "password": url.password or ""}
+        return driver.connect(host=url.hostname, port=url.port, **login, database="app", init_command=command)
 
     def is_conflict(error):
         return error.args[0] == 1213
