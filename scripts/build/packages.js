@@ -1,5 +1,6 @@
 // Bundles each imported package into one file under dist/node_modules/, so that users get neither
 // unused files nor install scripts.
+// cspell:ignore tldts
 import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'rolldown';
@@ -43,6 +44,9 @@ const useGlobalThis = {
 
 /** oclif needs the result only for its version string, and loading the package slows every command. */
 const skipWslDetection = replaceModule('wsl-utils', 'export const isWsl = false;');
+
+/** Only the jar of tough-cookie needs the list of public suffixes, and dtest does not use that jar. */
+const skipPublicSuffixes = replaceModule('tldts', 'export const getDomain = undefined;');
 
 const skipUnusedImports = neverCalled.map((name) => replaceModule(name, ''));
 
@@ -144,6 +148,7 @@ async function bundle(name, { specifiers, from, to, installed }) {
       ...skipUnusedImports,
       useGlobalThis,
       skipWslDetection,
+      skipPublicSuffixes,
       requireChartJsByPath,
     ],
     // A package that hides `require` from bundlers gets the one from the banner.

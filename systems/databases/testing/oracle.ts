@@ -1,4 +1,5 @@
 // Oracle's MySQL and its client library, as `.ci/conda` installs them.
+// cspell:ignore mysqlclient
 import { existsSync } from 'node:fs';
 import type { RoleDefinition } from '../../custom/definition.ts';
 import { mysql } from '../roles.ts';
