@@ -113,8 +113,9 @@ describe.concurrent.each(protocols)('a proxy for %s', (protocol) => {
   });
 });
 
+/** Of the upper flags, it offers only to leave out EOF packets. */
 const greet = (flags: string): Buffer =>
-  encodePacket(0, `\n9.0\0\x07\0\0\0${'s'.repeat(8)}\0${flags}${'\0'.repeat(30)}`);
+  encodePacket(0, `\n9.0\0\x07\0\0\0${'s'.repeat(8)}\0${flags}\0\0\0\0\x01${'\0'.repeat(25)}`);
 
 it.each([1, 3, 7])('a proxy for mysql finds statements in pieces of %d bytes', async (size) => {
   await using pair = await openProxiedPair('mysql');
@@ -127,7 +128,8 @@ it.each([1, 3, 7])('a proxy for mysql finds statements in pieces of %d bytes', a
     encodePacket(0, '\x03TABLE a'),
     reply('\x01', '\x03def', '\0', '\x01x', '\xFE\0\0\x01\0\0\0'),
   );
-  const login = toTurn(encodePacket(1, '\0\x02\0\x01'), encodePacket(2, '\0'.repeat(7)));
+  // It also announces query attributes, which the server has not offered.
+  const login = toTurn(encodePacket(1, '\0\x02\0\x09'), encodePacket(2, '\0'.repeat(7)));
   await play(pair, [toTurn('', greet('\xFF\xFF')), login, query, query], [size]);
   expect(lines).toEqual(['TABLE a |  | 2 rows | open', 'TABLE a |  | 2 rows | open']);
 });
