@@ -124,6 +124,11 @@ export interface Nemesis {
    * replaces that of the fault in reports.
    */
   heal(fault: Fault, cluster: FaultCluster): Promise<JsonObject>;
+  /**
+   * Combines faults whose injections replace each other into one, so that a schedule can overlap them.
+   * It gets the faults of all nemeses that have this same function, and returns null if they conflict.
+   */
+  readonly merge?: (faults: readonly Fault[]) => Fault | null;
 }
 
 /** The rules by which a plan selects a fault and its variants. */
@@ -164,7 +169,7 @@ export interface FaultRequirements {
   readonly unavailableVariants?: Partial<Readonly<Record<WorldName, UnavailableVariants>>>;
   /** It changes the links between nodes. */
   readonly cutsLinks?: boolean;
-  /** It calls `network.apply`, which replaces all cuts, so two such faults never overlap. */
+  /** It calls `network.apply`, which replaces all cuts, so two such faults overlap only with `merge`. */
   readonly setsCuts?: boolean;
   /** It degrades those links without cutting them. */
   readonly impairsLinks?: boolean;
@@ -184,11 +189,21 @@ export interface FaultEffects {
   readonly mayCrashNodes?: boolean;
   /** The cluster must agree to heal it, which may have to wait until other faults are over. */
   readonly needsQuorumToHeal?: boolean;
+  /**
+   * The state in which it keeps the process of each target, if it does nothing else. Such faults can
+   * share a target: `inject` and `heal` then get only the targets whose state must change.
+   */
+  readonly holdsProcess?: 'down' | 'paused';
 }
 
 /** Whether a variant targets the leader. */
 export function targetsLeader({ selection }: Nemesis, variant: string): boolean {
   return variant === 'leader' || variant === selection?.leaderVariant;
+}
+
+/** Whether the targets of a variant depend on which node leads. */
+export function isRelativeToLeader(variant: string): boolean {
+  return /leader|follower/.test(variant);
 }
 
 /** Lists the worlds that support a fault; undefined if all do. */

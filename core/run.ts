@@ -6,8 +6,9 @@ import type { Upgrade } from './fault-needs.ts';
 import type { Geography } from './geography.ts';
 import type { History } from './history.ts';
 import type { Json, JsonObject } from './json.ts';
-import type { Fault, Intensity } from './nemesis.ts';
+import type { Intensity } from './nemesis.ts';
 import type { NodeId } from './node-id.ts';
+import type { FaultAim, FaultOrigin, FaultTrigger } from './planned-fault.ts';
 import type { Role } from './roles.ts';
 import type { Settings } from './settings.ts';
 import type { SourceFile } from './system.ts';
@@ -67,6 +68,8 @@ export interface Plan {
   readonly upgrade?: Upgrade;
   readonly seed: number;
   readonly faults: readonly PlannedFault[];
+  /** The node that stands for the leader in a schedule. If another node leads, the clients move with it. */
+  readonly clientLeader?: NodeId;
   /** After the main phase, all nodes are killed and restarted if they store data. */
   readonly fullRestart?: true;
   /** Has no effect. Some plans of dtest 0.1.0 have it. */
@@ -115,42 +118,8 @@ export interface PlannedOperation extends Op {
   readonly stage?: 'resume' | 'restart';
 }
 
-/**
- * The kind and time of a fault. Its targets are chosen when it begins, from `draw` and the current
- * leader, unless the plan fixes them.
- */
-export interface PlannedFault {
-  readonly atMs: number;
-  readonly durationMs: number;
-  readonly kind: string;
-  readonly variant: string;
-  /** The seed for the choice of targets. */
-  readonly draw: number;
-  /** Fixed targets, which may be a majority. */
-  readonly nodes?: readonly NodeId[];
-  /** The leader when the targets were chosen. If another node leads, they move with it. */
-  readonly leader?: NodeId;
-  /** The role among whose nodes it chooses targets. Default: any role that allows faults. */
-  readonly role?: string;
-  /** The role at the other end of the links that it affects. Default: all nodes. */
-  readonly peerRole?: string;
-  /** It begins only after the previous such fault is healed and the nodes have recovered. */
-  readonly isSerial?: true;
-  /** The user did not ask for it, so the run may be valid if it cannot be injected or has no effect. */
-  readonly isOptional?: true;
-  /** The fault waits until this many elections have been observed since the run began. */
-  readonly afterElections?: number;
-  /**
-   * The fault isolates or kills the node that accepts writes until another node takes over. `durationMs` is
-   * then the upper limit, and other faults do not overlap it.
-   */
-  readonly until?: 'failover';
-  readonly intensity?: Intensity;
-  /** The file that `corrupt` damages. */
-  readonly file?: string;
-  /** The fault as it was injected in the run that this plan replays. */
-  readonly fault?: Fault;
-}
+/** A fault of a plan, as it is saved. It is exact (see `isExact`), or its targets are chosen when it begins. */
+export interface PlannedFault extends FaultAim, FaultTrigger, FaultOrigin {}
 
 /** The effect that one kind of fault had on the run. */
 export interface FaultEffect {

@@ -31,6 +31,9 @@ export async function replayExploration(
 ): Promise<Exploration> {
   const { world = 'local', set = [], times, store } = options;
   rejectHistoryOptions(options);
+  if (options.nemesisFile !== undefined) {
+    throw new UsageError('expected --nemesis-file only with a run or a history; leave it out');
+  }
   const saved = await openExploration(path);
   const { inputs } = saved;
   if (world !== 'local')

@@ -6,6 +6,7 @@ import {
   createImpairmentFault,
   healImpairments,
   injectImpairments,
+  mergeImpairments,
   impairmentMechanisms,
   explainNotImpairable,
   tryImpairments,
@@ -50,6 +51,7 @@ export const congestion: Nemesis = {
   },
   inject: injectImpairments,
   heal: healImpairments,
+  merge: mergeImpairments,
 };
 
 type ChooseImpairments = (

@@ -4,6 +4,7 @@ import { chooseAmount } from './intensity.ts';
 import {
   healImpairments,
   injectImpairments,
+  mergeImpairments,
   impairmentMechanisms,
   explainNotImpairable,
   tryImpairments,
@@ -55,6 +56,7 @@ export const flaky: Nemesis = {
   },
   inject: injectImpairments,
   heal: healImpairments,
+  merge: mergeImpairments,
 };
 
 function chooseLag(context: FaultContext): Fault | null {

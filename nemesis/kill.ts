@@ -22,6 +22,7 @@ export const kill: Nemesis = {
       there: 'your `kill` and `start` hooks',
     },
   },
+  effects: { holdsProcess: 'down' },
   unsupportedReason: ({ restartObstacle }) => restartObstacle ?? null,
   choose: (variant, context) =>
     chooseProcessFault({ kind: 'kill', variant, done: 'killed' }, context),

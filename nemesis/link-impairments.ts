@@ -4,7 +4,13 @@ import type { JsonObject } from '../core/json.ts';
 import type { Fault, FaultContext, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
 import type { Rng } from '../core/rng.ts';
-import { chooseNodes, formatNodes, listLinkedNodes } from './targets.ts';
+import {
+  chooseNodes,
+  formatNodes,
+  listDistinctLinks,
+  listLinkedNodes,
+  mergeFaults,
+} from './targets.ts';
 
 const packetMechanism =
   "netem on outgoing packets, or a dtest helper in the node's network namespace";
@@ -62,6 +68,12 @@ export async function healImpairments(
 ): Promise<JsonObject> {
   const evidence = await network.impair?.([]);
   return { links: 0, ...evidence };
+}
+
+/** Combines the impairments of several faults, unless two of them impair the same link. */
+export function mergeImpairments(faults: readonly Fault[]): Fault | null {
+  const links = faults.flatMap(({ data }) => data.links as readonly (Link & JsonObject)[]);
+  return listDistinctLinks(links).length === links.length ? mergeFaults(faults, { links }) : null;
 }
 
 /** The target nodes and their links in one or both directions. */

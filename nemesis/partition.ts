@@ -2,7 +2,13 @@ import type { Link } from '../core/cluster.ts';
 import type { Fault, FaultContext, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
 import { chooseAmount } from './intensity.ts';
-import { chooseNodes, listLinkedNodes, linksBetween } from './targets.ts';
+import {
+  chooseNodes,
+  linksBetween,
+  listDistinctLinks,
+  listLinkedNodes,
+  mergeFaults,
+} from './targets.ts';
 
 /** Partitions the network in topologies that are known to break distributed systems. */
 export const partition: Nemesis = {
@@ -53,6 +59,11 @@ export const partition: Nemesis = {
     return { ...(await cluster.network.apply({ cut })) };
   },
   heal: async (_fault, cluster) => ({ ...(await cluster.network.apply({ cut: [] })) }),
+  merge(faults) {
+    const links = faults.flatMap(({ data }) => data.cut as unknown as readonly Link[]);
+    const cut = listDistinctLinks(links).map(({ from, to }) => ({ from, to }));
+    return mergeFaults(faults, { cut });
+  },
 };
 
 type ChoosePartition = (context: FaultContext) => Fault | null;

@@ -28,6 +28,7 @@ export const pause: Nemesis = {
       there: 'your `pause` and `resume` hooks',
     },
   },
+  effects: { holdsProcess: 'paused' },
   unsupportedReason: (cluster) =>
     allNodesHave(cluster, 'pause') ? null : `the ${cluster.world} world cannot pause nodes`,
   preflight: (_cluster, _variant, { tryMechanism }) => tryMechanism('pause'),

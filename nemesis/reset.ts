@@ -4,6 +4,7 @@ import {
   createImpairmentFault,
   healImpairments,
   injectImpairments,
+  mergeImpairments,
   impairmentMechanisms,
   explainNotImpairable,
   tryImpairments,
@@ -50,4 +51,5 @@ export const reset: Nemesis = {
   },
   inject: injectImpairments,
   heal: healImpairments,
+  merge: mergeImpairments,
 };

@@ -29,6 +29,7 @@ export const stop: Nemesis = {
       kubernetes: 'a graceful deletion, and a new pod that waits until the fault is healed',
     },
   },
+  effects: { holdsProcess: 'down' },
   unsupportedReason: (cluster) =>
     allNodesHave(cluster, 'stop')
       ? (cluster.restartObstacle ?? null)

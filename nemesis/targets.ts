@@ -77,6 +77,18 @@ export function linksBetween(left: readonly NodeId[], right: readonly NodeId[]):
   );
 }
 
+/** Lists each directed link once. */
+export function listDistinctLinks(links: readonly Link[]): Link[] {
+  return [...new Map(links.map((link) => [`${link.from} ${link.to}`, link])).values()];
+}
+
+/** Returns one fault with the targets of all, and these parameters. */
+export function mergeFaults(faults: readonly Fault[], data: Fault['data']): Fault | null {
+  const [first] = faults;
+  const targets = [...new Set(faults.flatMap((fault) => fault.targets))];
+  return first === undefined ? null : { ...first, targets, data };
+}
+
 /** Returns the nodes that can be at the other end of a target's link, in any role. */
 export function listLinkedNodes({
   nodes,

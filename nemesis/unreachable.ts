@@ -1,5 +1,5 @@
 import type { Nemesis } from '../core/nemesis.ts';
-import { chooseNodes, formatNodes, nodeVariants } from './targets.ts';
+import { chooseNodes, formatNodes, mergeFaults, nodeVariants } from './targets.ts';
 
 /** Cuts clients off from nodes that their peers can still reach. */
 export const unreachable: Nemesis = {
@@ -32,4 +32,5 @@ export const unreachable: Nemesis = {
     return { ...(await network.cutClients(targets)) };
   },
   heal: async (_fault, { network }) => ({ ...(await network.cutClients?.([])) }),
+  merge: (faults) => mergeFaults(faults, {}),
 };

@@ -104,6 +104,13 @@ export function locateResult(
   return undefined;
 }
 
+/** Whether an argument is a file or a directory that is no saved result, and so may be a history. */
+export function isForeignHistory(store: string, argument: string): boolean {
+  return (
+    argument !== 'latest' && existsSync(argument) && locateResult(store, argument) === undefined
+  );
+}
+
 function listNewestFirst(directory: string): readonly string[] {
   try {
     const timestamps = readdirSync(directory).sort().reverse();

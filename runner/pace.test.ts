@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Outcome } from '../core/event.ts';
 import { listRoles } from '../core/roles.ts';
-import { createExplicitPlan } from './explicit-plan.ts';
+import { createExplicitPlan } from './schedule/explicit-plan.ts';
 import { listFaultWindows } from './faults/fault-windows.ts';
 import { type Script, createStore, rejected, runScript } from './testing/scripted-cluster.ts';
 
@@ -30,7 +30,7 @@ describe('a system that recovers slowly', () => {
       const fromNs = windows[at - 1]?.healNs ?? 0;
       expect(writes.some(({ timeNs }) => timeNs > fromNs && timeNs <= beginNs)).toBe(true);
     }
-    const replay = createExplicitPlan({ plan, ...execution });
+    const replay = createExplicitPlan({ plan, ...execution }).plan;
     expect(replay.faults.filter(({ atMs }) => atMs < replay.timeMs)).toHaveLength(windows.length);
   });
 

@@ -43,7 +43,7 @@ export interface FaultPlanContext extends Pick<Plan, 'world' | 'settings' | 'nod
 
 type FaultDraft = Pick<
   Plan,
-  'nemesis' | 'nemesisFile' | 'nemesisSchedule' | 'faults' | 'fullRestart'
+  'nemesis' | 'nemesisFile' | 'nemesisSchedule' | 'faults' | 'fullRestart' | 'clientLeader'
 > &
   Partial<Pick<Plan, 'nemesisIntervalMs'>>;
 
@@ -63,8 +63,24 @@ export function chooseFaults(
   return { ...draft, ...upgrade, nemesisIntensity: intensity, faults };
 }
 
+/** Returns a plan with the faults of a schedule in place of its own. */
+export function replaceFaults(plan: Plan, schedule: FaultSchedule, parts: Parts): Plan {
+  const {
+    upgrade,
+    nemesisFile: _file,
+    nemesisSchedule: _schedule,
+    fullRestart: _restart,
+    clientLeader: _leader,
+    ...rest
+  } = plan;
+  const options = schedule.faults.length === 0 ? { nemesis: 'none' } : { schedule };
+  const context = { ...plan, parts, intervalMs: plan.nemesisIntervalMs, swarm: null };
+  const draft = draftFaults(options, { ...context, mode: plan.mode ?? 'safety' });
+  return { ...rest, ...draft, ...(upgrade && draft.nemesis.includes('upgrade') && { upgrade }) };
+}
+
 /** The faults of a run: the user's schedule, the requested kinds, or the defaults. */
-export function draftFaults(options: FaultOptions, context: FaultPlanContext): FaultDraft {
+function draftFaults(options: FaultOptions, context: FaultPlanContext): FaultDraft {
   const { schedule } = options;
   const { parts, timeMs, seed, swarm } = context;
   const scope = createScope(context);
@@ -80,7 +96,14 @@ export function draftFaults(options: FaultOptions, context: FaultPlanContext): F
       path === undefined
         ? { nemesisSchedule: JSON.stringify(schedule.faults) }
         : { nemesisFile: path };
-    return { nemesis: [...kinds].sort(), ...source, faults, ...(fullRestart && { fullRestart }) };
+    const clientLeader = faults[0]?.leader;
+    return {
+      nemesis: [...kinds].sort(),
+      ...source,
+      faults,
+      ...(clientLeader && { clientLeader }),
+      ...(fullRestart && { fullRestart }),
+    };
   }
   const nemesis = options.nemesis?.trim() === 'default' ? undefined : options.nemesis;
   // Maelstrom's exercises assume that nodes never crash.

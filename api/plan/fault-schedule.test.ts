@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { type FaultEvent, isFaultEvent } from '../../core/event.ts';
 import type { Plan } from '../../core/run.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
-import { createExplicitPlan } from '../../runner/explicit-plan.ts';
+import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
 import { type PlanChoices, planBundled } from '../testing/plans.ts';
 import { readFaultSchedule } from './fault-schedule.ts';
 import { simulate } from './simulate.ts';
@@ -64,7 +64,7 @@ describe('a fault schedule', () => {
       'kill',
       'pause',
     ]);
-    const again = createExplicitPlan({ ...execution, plan }).faults.find(
+    const again = createExplicitPlan({ ...execution, plan }).plan.faults.find(
       ({ kind }) => kind === 'pause',
     );
     expect(again).toMatchObject({ atMs: begun[2]!.timeNs / 1e6 });

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { extname, resolve } from 'node:path';
 import { isObject } from '../../core/json.ts';
 import { assertKnown } from '../../core/nearest.ts';
-import { type Intensity, intensities } from '../../core/nemesis.ts';
+import { type Fault, type Intensity, intensities } from '../../core/nemesis.ts';
 import { UsageError, blameInput, messageOf } from '../../core/failure.ts';
 import { importFile } from '../import-file.ts';
 import type { RunChoices } from './options.ts';
@@ -40,6 +40,11 @@ export interface ScheduledFault {
   readonly intensity?: Intensity;
   /** For `corrupt`: a path in the node's data directory. `*` is a wildcard. */
   readonly file?: string;
+  /**
+   * The exact fault, as `replay` and `shrink` write it if `nodes` cannot express it. Remove it to let
+   * the other fields choose the targets and parameters.
+   */
+  readonly recorded?: Pick<Fault, 'targets' | 'summary' | 'data'>;
 }
 
 export interface FaultSchedule {
@@ -69,9 +74,14 @@ export async function findFaultSchedule(
 }
 
 /** Reads and validates the fault schedule in a file. */
-export async function readFaultSchedule(given: string): Promise<FaultSchedule> {
+export async function readFaultSchedule(
+  given: string,
+  { mayBeEmpty = false }: { readonly mayBeEmpty?: boolean } = {},
+): Promise<FaultSchedule> {
   const path = resolve(given);
-  return { path, faults: parseSchedule(await readContent(path), path) };
+  const content = await readContent(path);
+  const isEmpty = Array.isArray(content) && content.length === 0;
+  return { path, faults: mayBeEmpty && isEmpty ? [] : parseSchedule(content, path) };
 }
 
 /** How messages refer to a schedule that has no file. */
@@ -112,6 +122,8 @@ function parseJson(text: string, path: string): unknown {
 }
 
 const stringFields = ['fault', 'at', 'for', 'every', 'until'];
+/** The fields that a recorded fault has already decided. */
+const choiceFields = ['nodes', 'intensity', 'file', 'every', 'afterElections'];
 
 function parseEntry(value: unknown): ScheduledFault {
   if (!isObject(value)) {
@@ -120,7 +132,7 @@ function parseEntry(value: unknown): ScheduledFault {
   const entries = Object.entries(value).filter(([, each]) => each !== undefined);
   assertKnown(
     entries.map(([name]) => name),
-    [...stringFields, 'nodes', 'leader', 'seed', 'afterElections', 'intensity', 'file'],
+    [...stringFields, 'nodes', 'leader', 'seed', 'afterElections', 'intensity', 'file', 'recorded'],
     'a field',
   );
   for (const [name, each] of entries) validateField(name, each);
@@ -131,6 +143,10 @@ function parseEntry(value: unknown): ScheduledFault {
   }
   if (fault.every !== undefined && fault.afterElections !== undefined) {
     throw new Error('expected "every" or "afterElections", got both');
+  }
+  const rival = choiceFields.find((name) => name in fault);
+  if (fault.recorded !== undefined && rival !== undefined) {
+    throw new Error(`expected "recorded" or "${rival}", got both; remove one of them`);
   }
   return { ...fault, fault: fault.fault };
 }
@@ -150,11 +166,22 @@ function validateField(name: string, value: unknown): void {
     if (typeof value !== 'string') reject('a node, such as "n1"');
   } else if (name === 'intensity') {
     if (!intensities.some((each) => each === value)) reject(`one of ${intensities.join(', ')}`);
+  } else if (name === 'recorded') {
+    if (!isRecordedFault(value)) reject('an object with "targets", "summary" and "data"');
   } else if (name === 'file') {
     if (typeof value !== 'string' || value === '') reject('a path, such as "wal/*"');
   } else if (typeof value !== 'string') {
     reject(name === 'fault' ? 'a string, such as "kill"' : 'a string with a unit, such as "5s"');
   }
+}
+
+function isRecordedFault(value: unknown): boolean {
+  if (!isObject(value)) return false;
+  const { targets, summary, data, ...others } = value;
+  const hasTargets = Array.isArray(targets) && targets.every((each) => typeof each === 'string');
+  return (
+    hasTargets && typeof summary === 'string' && isObject(data) && Object.keys(others).length === 0
+  );
 }
 
 function describeValue(value: unknown): string {

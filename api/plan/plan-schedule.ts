@@ -1,10 +1,14 @@
+import type { Link } from '../../core/cluster.ts';
 import { blameInput } from '../../core/failure.ts';
+import { isObject } from '../../core/json.ts';
 import { assertKnown } from '../../core/nearest.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import type { Fault } from '../../core/nemesis.ts';
+import { type NodeId, nodeIds } from '../../core/node-id.ts';
 import type { Rng } from '../../core/rng.ts';
 import { mapNodeNames, mapNodeReferences } from '../../core/roles.ts';
 import type { PlannedFault } from '../../core/run.ts';
 import { worldTraits } from '../../core/world-traits.ts';
+import { listNamedNodes } from '../../runner/faults/fault-nodes.ts';
 import { type NemesisChoice, planFaults } from '../../runner/faults/fault-plan.ts';
 import { formatDuration, parseDuration } from '../durations.ts';
 import { type FaultSchedule, type ScheduledFault, nameEntry } from './fault-schedule.ts';
@@ -100,8 +104,29 @@ function planOne(scheduled: ScheduledFault, context: ScheduleContext): PlannedFa
       draw,
       ...aim,
       ...common,
+      ...(scheduled.recorded && { fault: resolveRecorded(scheduled.recorded, choices, scope) }),
+      isScheduled: true,
     },
   ];
+}
+
+function resolveRecorded(
+  recorded: NonNullable<ScheduledFault['recorded']>,
+  choices: readonly NemesisChoice[],
+  { topology }: NemesisScope,
+): Fault {
+  const [only, ...others] = choices.flatMap(({ nemesis, variants }) =>
+    variants.map((variant) => ({ kind: nemesis.name, variant })),
+  );
+  if (only === undefined || others.length > 0) {
+    throw new Error('expected one variant with "recorded", such as "partition:ring", got several');
+  }
+  const links = Object.values(recorded.data).flat().filter(isObject) as readonly Partial<Link>[];
+  const ends = links.flatMap(({ from, to }) =>
+    from === undefined || to === undefined ? [] : [from, to],
+  );
+  assertKnown([...listNamedNodes(recorded), ...ends], nodeIds(topology.nodes), 'a node');
+  return { ...only, ...recorded };
 }
 
 /** Returns the IDs of nodes that are given by their IDs, their names or their roles. */

@@ -117,7 +117,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
 }
 
 /** Returns the fields of a plan that determine what dtest can see of the nodes. */
-function planNodes(
+export function planNodes(
   { simulation }: System,
   world: WorldName,
 ): Pick<Plan, 'world' | 'hasOpaqueNodes'> {

@@ -11,9 +11,13 @@ import {
   whyTooFewNodes,
 } from '../worlds/compatibility.ts';
 import { withFaults } from '../../runner/shrink/plan-parts.ts';
+import { worldTraits } from '../../core/world-traits.ts';
+import type { Repetition } from '../../runner/schedule/explicit-plan.ts';
+import { type LostFault, releaseTargets } from '../../runner/schedule/schedule.ts';
+import { planNodes } from '../plan/plan.ts';
 import { supportsGeography } from '../plan/geography.ts';
 
-/** Reports something that a replay cannot reproduce. */
+/** Reports a setting or a condition that a replay cannot reproduce. Unlike a lost fault, it is only a note. */
 export type Drop = (what: string) => void;
 
 /** Converts a plan for another world, keeping the times of its operations and faults. */
@@ -23,16 +27,17 @@ export function moveToWorld(plan: Plan, world: WorldName, system: System, drop: 
     drop('the distances between the nodes');
     return moveToWorld({ ...plan, geography: undefined }, world, system, drop);
   }
-  const { conditions, ...rest } = dropUnsupportedFaults({ ...plan, world }, system, drop);
+  const { conditions, hasOpaqueNodes: _, ...rest } = plan;
   const settings = { ...plan.settings };
   for (const spec of listIneffectiveSettings(system, plan.settings, world)) {
     drop(`the setting ${spec.name}=${settings[spec.name]}`);
     settings[spec.name] = defaultOf(spec, plan.settings);
   }
   if (conditions !== undefined) drop('the simulated network, disks and clocks');
-  if (world !== 'sim') return { ...rest, settings };
+  const moved = { ...rest, ...planNodes(system, world), settings };
+  if (worldTraits[world].hasRealProcesses) return moved;
   drop('network and disk delays and clock errors: the simulation has almost none');
-  return { ...rest, settings, conditions: defaultConditions };
+  return { ...moved, conditions: defaultConditions };
 }
 
 /** Returns the size of a system's cluster that is closest to the wanted one. */
@@ -43,36 +48,58 @@ export function chooseNodeCount(system: System, wanted: number): number {
 }
 
 /** Converts a plan for another system. Recorded targets mean nothing among other nodes. */
-export function moveToSystem(saved: Plan, system: System, drop: Drop): Plan {
-  const { roles: savedRoles, fullRestart, upgrade: _, ...rest } = saved;
+export function moveToSystem(repetition: Repetition, system: System): Repetition {
+  const saved = repetition.plan;
+  const { roles: savedRoles, upgrade: _upgrade, hasOpaqueNodes: _opaque, ...rest } = saved;
   const roles = system.traits?.roles;
   const nodes = chooseNodeCount(system, saved.nodes);
-  const mayRestart = system.existing === undefined && system.traits?.fullRestart !== false;
-  if (fullRestart && !mayRestart) drop('the restart of all nodes');
-  const kept = fullRestart && mayRestart ? { ...rest, fullRestart } : rest;
-  const plan = dropUnsupportedFaults({ ...kept, nodes, ...(roles && { roles }) }, system, drop);
-  if (nodes === saved.nodes && JSON.stringify(roles) === JSON.stringify(savedRoles)) return plan;
-  drop(`the nodes and the targets of faults, because ${system.name} has other nodes`);
-  const faults = plan.faults.map(
-    ({ fault: _f, nodes: _n, leader: _l, role: _r, peerRole: _p, ...timing }) => timing,
-  );
-  return { ...plan, faults, nemesis: [...new Set(faults.map(({ kind }) => kind))] };
+  const moved = { ...rest, ...planNodes(system, saved.world), nodes, ...(roles && { roles }) };
+  const supported = removeUnsupportedFaults({ ...repetition, plan: moved }, system);
+  if (nodes === saved.nodes && JSON.stringify(roles) === JSON.stringify(savedRoles))
+    return supported;
+
+  const { clientLeader: _leader, ...plan } = supported.plan;
+  const why = `${system.name} has other nodes, so new targets were chosen`;
+  const faults = plan.faults
+    .map(releaseTargets)
+    .map(({ nodes: _nodes, role: _role, peerRole: _peerRole, ...timing }) => timing);
+  return {
+    plan: { ...plan, faults, nemesis: [...new Set(faults.map(({ kind }) => kind))] },
+    losses: [...supported.losses, ...plan.faults.map((fault) => toLostFault(fault, why))],
+  };
 }
 
-/** Removes the faults that the plan's world cannot inject into the system. */
-export function dropUnsupportedFaults(plan: Plan, system: System, drop: Drop): Plan {
+/** Moves the faults that the plan's world cannot inject into the system to the losses. */
+export function removeUnsupportedFaults(repetition: Repetition, system: System): Repetition {
+  const { plan } = repetition;
+  const losses = [...repetition.losses];
   const faults = plan.faults.filter((fault) => {
-    const reason = whyImpossible(fault, plan, system);
-    if (reason !== null) drop(`${fault.kind}:${fault.variant} faults, because ${reason}`);
-    return reason === null;
+    const why = whyImpossible(fault, plan, system);
+    if (why !== null) losses.push(toLostFault(fault, why));
+    return why === null;
   });
-  return faults.length === plan.faults.length ? plan : withFaults(plan, faults);
+  const kept = faults.length === plan.faults.length ? plan : withFaults(plan, faults);
+  const { fullRestart, ...withoutRestart } = kept;
+  const { hasRealProcesses, startsNodes } = worldTraits[plan.world];
+  const mayRestart = hasRealProcesses && startsNodes && system.traits?.fullRestart !== false;
+  if (fullRestart !== true || mayRestart) return { ...repetition, plan: kept, losses };
+  const why = `${system.name} has no final restart in ${formatWorld(plan.world)}`;
+  if (repetition.hasRestarted === true) losses.push({ fault: 'kill:all', why });
+  return { plan: withoutRestart, losses };
+}
+
+function toLostFault(
+  { kind, variant, atMs, durationMs, fault }: PlannedFault,
+  why: string,
+): LostFault {
+  const nodes = fault?.targets ?? [];
+  return { fault: `${kind}:${variant}`, atMs, durationMs, ...(nodes.length > 0 && { nodes }), why };
 }
 
 function whyImpossible({ kind, variant }: PlannedFault, plan: Plan, system: System): string | null {
   const { world, nodes, upgrade } = plan;
   const nemesis = getNemeses(system)[kind];
-  if (!nemesis || (kind === 'upgrade' && !upgrade)) return 'they belong to the saved system';
-  if (!isAvailableIn(world, nemesis, variant)) return `${formatWorld(world)} cannot inject them`;
+  if (!nemesis || (kind === 'upgrade' && !upgrade)) return `it is not defined for ${system.name}`;
+  if (!isAvailableIn(world, nemesis, variant)) return `${formatWorld(world)} cannot inject it`;
   return whyFaultUnsupported(system, kind, world) ?? whyTooFewNodes(kind, nodes);
 }

@@ -1,71 +1,117 @@
-import type { Link } from '../../core/cluster.ts';
-import { type FaultEvent, type HistoryEvent, isFaultEvent } from '../../core/event.ts';
-import { type Json, isObject } from '../../core/json.ts';
-import type { PlannedFault } from '../../core/run.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
+import { collectFaultSpans, readFaultField } from '../../core/fault-spans.ts';
+import type { Fault } from '../../core/nemesis.ts';
+import { type NodeId, nodeIds } from '../../core/node-id.ts';
+import { type Topology, mapNodeReferences } from '../../core/roles.ts';
+import { listNamedNodes } from '../../runner/faults/fault-nodes.ts';
+import { readSpan } from '../../runner/schedule/run-faults.ts';
+import type { RecordedFault } from '../../runner/schedule/schedule.ts';
+import { type JepsenFault, readJepsenFaults } from './jepsen-faults.ts';
 
-/** A fault with the node names of its history. It has no nodes if its kind or targets are unclear. */
-interface RecordedFault extends Pick<PlannedFault, 'kind' | 'atMs' | 'durationMs'> {
-  readonly nodes: readonly string[];
-  readonly cut: readonly Link[];
+/** The node of the cluster that stands for each name in a history. */
+export type NodeMatch = ReadonlyMap<string, NodeId>;
+
+/** The faults of a history file, before the cluster is known. */
+export interface HistoryFaults {
+  /** The names of the nodes that they affect. */
+  readonly names: readonly string[];
+  /** A partition names every node. */
+  readonly hasPartition: boolean;
+  record(match: NodeMatch, topology: Topology): RecordedFault[];
 }
 
-/** Reads the faults of a history. Each lasts until it is healed or the next of its kind begins. */
-export function readFaults(events: readonly HistoryEvent[], endNs: number): RecordedFault[] {
+/** Reads the faults that begin before `endNs`, whether dtest or Jepsen recorded them. */
+export function readHistoryFaults(
+  events: readonly HistoryEvent[],
+  contacted: readonly string[],
+  endNs: number,
+): HistoryFaults {
   const all = events.filter(isFaultEvent);
-  return all.flatMap(({ phase, fault, timeNs, value }, at) => {
-    if (phase !== 'begin' || timeNs >= endNs) return [];
-    const [active, next] = all.slice(at + 1).filter((each) => each.fault === fault);
-    const durationMs = ((next?.timeNs ?? endNs) - timeNs) / 1e6;
-    return { atMs: timeNs / 1e6, durationMs, ...readTargets(fault, value, active) };
-  });
-}
-
-/** dtest records the targets when a fault begins, and Jepsen when it is active. */
-function readTargets(kind: string, begun: Json, active: FaultEvent | undefined) {
-  if (active?.phase !== 'active') return { kind, nodes: [], cut: [] };
-  const own = isObject(begun) ? begun : {};
-  const ownLinks = kind === 'partition' && isObject(own.data) ? [own.data.cut].flat() : [];
-  const cut = [...ownLinks, ...readGrudge(active.value)].filter(isLink);
-  if (cut.length > 0)
-    return { kind: 'partition', nodes: cut.flatMap(({ from, to }) => [from, to]), cut };
-  // Jepsen maps each node to its result. A key without a number is rather a field, such as `error`.
-  const nodes = [own.targets ?? Object.keys(isObject(active.value) ? active.value : {})]
-    .flat()
-    .map(String);
-  const isClear = (kind === 'kill' || kind === 'pause') && nodes.every((node) => /\d/.test(node));
-  return { kind, nodes: isClear ? nodes : [], cut };
-}
-
-function isLink(value: unknown): value is Link {
-  return isObject(value) && typeof value.from === 'string' && typeof value.to === 'string';
-}
-
-/** A grudge maps each node to those whose packets it drops. Older versions of Jepsen print it as text. */
-function readGrudge(value: Json): unknown[] {
-  if (typeof value === 'string' && value.startsWith('Cut off ')) {
-    const entries = [...value.matchAll(/[:"]([\w.-]+)"? #?[[{(]([^\]})]*)/g)];
-    return entries.flatMap(
-      ([, to, all = '']) => all.match(/[\w.-]+/g)?.map((from) => ({ from, to })) ?? [],
-    );
+  const isOwn = all.some((event) => readFaultField(event, 'variant') !== undefined);
+  if (!isOwn) {
+    const faults = readJepsenFaults(all, contacted, endNs);
+    return {
+      names: faults.flatMap(({ nodes }) => nodes),
+      hasPartition: faults.some(({ cut }) => cut.length > 0),
+      record: (match, topology) => faults.map((fault) => recordJepsenFault(fault, match, topology)),
+    };
   }
-  if (!Array.isArray(value) || value[0] !== 'isolated' || !isObject(value[1])) return [];
-  return Object.entries(value[1]).flatMap(([to, all]) =>
-    [all].flat().map((from) => ({ from, to })),
-  );
+  const faults = collectFaultSpans(all)
+    .map((span) => readSpan(span, endNs))
+    .filter(({ beginNs }) => beginNs < endNs);
+  const listNames = ({ fault }: RecordedFault): string[] =>
+    'why' in fault ? [] : listNamedNodes(fault);
+  return {
+    names: faults.flatMap(listNames),
+    hasPartition: faults.some(({ kind }) => kind === 'partition'),
+    record: (match) =>
+      faults.map((each) => {
+        const missing = listNames(each).filter((name) => match.get(name) !== name);
+        return missing.length === 0 ? each : { ...each, fault: explainMissingNodes(missing) };
+      }),
+  };
 }
 
-/** Plans a fault on the nodes n1, n2, …, which stand for `names`. */
-export function planFault(recorded: RecordedFault, names: readonly string[]): PlannedFault {
-  const { kind, atMs, durationMs } = recorded;
-  const toId = (name: string): string => `n${names.indexOf(name) + 1}`;
-  const nodes = [...new Set(recorded.nodes.map(toId))].sort();
-  if (kind !== 'partition') return { kind, variant: 'minority', atMs, durationMs, draw: 0, nodes };
-  const cut = recorded.cut.map(({ from, to }) => ({ from: toId(from), to: toId(to) }));
+/**
+ * Nodes keep their names if the cluster has them all. Otherwise they are assigned in their natural
+ * order, unless the cluster is too small or its roles make its nodes differ.
+ */
+export function matchNodes(names: readonly string[], topology: Topology): NodeMatch {
+  const references = mapNodeReferences(topology);
+  const known = names.flatMap((name) => {
+    const [node, ...others] = references.get(name) ?? [];
+    return node === undefined || others.length > 0 ? [] : [[name, node] as const];
+  });
+  const areAlike = (topology.roles?.length ?? 1) === 1;
+  if (known.length === names.length || !areAlike || names.length > topology.nodes)
+    return new Map(known);
+  const ids = nodeIds(topology.nodes);
+  const sorted = names.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  return new Map(sorted.map((name, at) => [name, ids[at] ?? name]));
+}
+
+function recordJepsenFault(
+  found: JepsenFault,
+  match: NodeMatch,
+  topology: Topology,
+): RecordedFault {
+  const { kind, beginNs, healNs, nodes } = found;
+  const span = { kind, beginNs, activeNs: beginNs, healNs };
+  if (nodes.length === 0)
+    return { ...span, fault: { why: 'dtest cannot tell what it did to which nodes' } };
+  const missing = nodes.filter((name) => !match.has(name));
+  if (missing.length > 0)
+    return { ...span, origin: { nodes }, fault: explainMissingNodes(missing) };
+  const fault = createFault(found, (name) => match.get(name) ?? name, topology);
+  return { ...span, origin: { nodes: fault.targets }, fault };
+}
+
+function createFault(
+  found: JepsenFault,
+  toId: (name: string) => NodeId,
+  topology: Topology,
+): Fault {
+  const { kind } = found;
+  const nodes = found.nodes.map(toId).sort();
+  if (found.cut.length === 0) {
+    const summary = `${nodes.join(', ')} ${kind === 'kill' ? 'killed' : 'paused'}`;
+    return {
+      kind,
+      variant: nodes.length === 1 ? 'one' : 'minority',
+      targets: nodes,
+      summary,
+      data: {},
+    };
+  }
+  const cut = found.cut.map(({ from, to }) => ({ from: toId(from), to: toId(to) }));
   // The targets are the nodes that no longer hear a majority.
   const targets = nodes.filter(
-    (node) => 2 * cut.filter(({ to }) => to === node).length >= names.length,
+    (node) => 2 * cut.filter(({ to }) => to === node).length >= topology.nodes,
   );
   const summary = `${cut.length} links cut, which isolates ${targets.join(' ') || 'no node'}`;
-  const fault = { kind, variant: 'majority', targets, summary, data: { cut } };
-  return { kind, variant: fault.variant, atMs, durationMs, draw: 0, nodes: targets, fault };
+  return { kind, variant: 'majority', targets, summary, data: { cut } };
+}
+
+function explainMissingNodes(names: readonly string[]): { readonly why: string } {
+  return { why: `no node of this cluster stands for ${names.join(', ')}` };
 }

@@ -9,16 +9,24 @@ import { workloads } from '../../workloads/index.ts';
 import { listSupportedWorkloads } from '../registry/parts.ts';
 
 /** The names that workloads have for the operations of linearizable stores and counters. */
-const workloadNames = new Map(Object.entries({ get: 'read', put: 'write', add: 'add-and-get' }));
+const workloadNames = new Map(
+  Object.entries({ get: 'read', put: 'write', add: 'add-and-get', decrement: 'add-and-get' }),
+);
 
 /** Finds the workload that has the operations of a history, and translates them. Throws `UsageError` if none does. */
 export function translateOperations(
   events: readonly OpEvent[],
   system: System,
   named: string | undefined,
+  notes: string[],
 ): { readonly workload: string; readonly translate: (op: Op) => Op } {
   const guess = guessChecker(events);
-  const checker = guess.kind === 'known' && named === undefined ? guess.checker : null;
+  const guessed = guess.kind === 'known' && named === undefined ? guess.checker : null;
+  const hasBounds = listSupportedWorkloads(system).some(
+    (each) => each.checkerSpec?.name === guessed,
+  );
+  // Without a workload for a counter's bounds, the ordinary counter takes its operations.
+  const checker = guessed === 'counter-bounds' && !hasBounds ? 'linearizable' : guessed;
   const rename = (op: string) => (checker === 'linearizable' ? (workloadNames.get(op) ?? op) : op);
   const used = [...new Set(events.map(({ op }) => rename(op)))];
   const supported = listSupportedWorkloads(system);
@@ -45,8 +53,17 @@ export function translateOperations(
   // Some of Maelstrom's workloads have no keys.
   const defaultKey = workload.dialect !== undefined && !workload.checkerSpec ? undefined : 0;
   const number = named === undefined ? createNumbering() : (value: Json) => value;
-  const translate = ({ op: name, key = defaultKey, value }: Op): Op => {
+  const isOtherAmount = ({ op, value }: Op): boolean =>
+    workload.name in workloads &&
+    rename(op) === 'add-and-get' &&
+    (op === 'decrement' || value !== 1);
+  if (events.some((event) => event.phase === 'invoke' && isOtherAmount(event))) {
+    notes.push('every change of a counter is sent as an increment of 1, which all clients support');
+  }
+  const translate = (recorded: Op): Op => {
+    const { op: name, key = defaultKey } = recorded;
     const op = rename(name);
+    const value = isOtherAmount(recorded) ? 1 : recorded.value;
     if (workload.name in workloads && !isSupportedArgument(op, value)) {
       throw new UsageError(
         `expected operations that "${workload.name}" could send, got ${name} ${JSON.stringify(value)}; translate it with --mapping`,
@@ -69,7 +86,6 @@ export function translateOperations(
 
 /** A client may reject or misread what no bundled workload sends, which would look like a violation. */
 function isSupportedArgument(op: string, value: Json): boolean {
-  if (op === 'add-and-get') return value === 1;
   if (op === 'cas') return Array.isArray(value) && value.length === 2 && value[1] !== null;
   if (op === 'txn')
     return (
@@ -99,7 +115,7 @@ function createNumbering(): (value: Json) => Json {
  */
 export function assignWorkers(
   events: readonly OpEvent[],
-  names: readonly string[],
+  names: readonly (string | undefined)[],
   translate: (op: Op) => Op,
 ): PlannedOperation[] {
   const lastIndexes = new Map(events.map(({ process }, index) => [process, index]));

@@ -10,10 +10,9 @@ const path = join(createSuiteDirectory(), 'history');
 
 async function open(lines: readonly string[], flags: object = {}) {
   writeFileSync(path, lines.join('\n'));
-  const left: string[] = [];
   const options = validateOptions(replayOptions, { system: 'raft', world: 'sim', ...flags });
-  const { plan, notes } = await openFile(path, options, (what) => left.push(what));
-  return { ...plan, notes, left };
+  const { plan, notes, losses } = await openFile(path, options);
+  return { ...plan, notes, losses };
 }
 
 function event(second: number, process: number | string, ...[type, f, value = 'nil']: string[]) {
@@ -84,7 +83,7 @@ it.each([
   expect(await open(aroundFault(start, value, stop))).toMatchObject({
     nodes: 3,
     faults: [{ kind: 'partition', atMs: 2000, durationMs: 3000, fault }],
-    left: [],
+    losses: [],
   });
 });
 
@@ -96,21 +95,65 @@ it.each([
   expect(faults).toMatchObject([{ kind, atMs: 2000, durationMs: 3000, nodes: ['n2', 'n4'] }]);
 });
 
+it('the result of `start` tells that it paused a node', async () => {
+  const { faults } = await open(aroundFault('start', '{"n3" [:paused "store"]}', 'stop'));
+  expect(faults).toMatchObject([{ kind: 'pause', atMs: 2000, durationMs: 3000, nodes: ['n3'] }]);
+});
+
+const act = (second: number, f: string, result: string) => [
+  event(second, ':nemesis', 'info', f),
+  event(second, ':nemesis', 'info', f, result),
+];
+
+it('each node of any name stays down until it is started, whatever is killed meanwhile', async () => {
+  const { faults, notes } = await open([
+    ...call(0, 'write', '7'),
+    ...act(1, 'kill', '{"oslo" "", "lima" ""}'),
+    ...act(2, 'kill', '{"rome" ""}'),
+    ...act(3, 'start', '{"lima" ""}'),
+    ...act(5, 'start', '{"oslo" "", "rome" ""}'),
+    ...call(8, 'read', 'nil', '7'),
+  ]);
+  expect(notes).toContain('in the replay, lima is n1, oslo is n2, rome is n3');
+  expect(faults).toMatchObject([
+    { nodes: ['n2'], atMs: 1000, durationMs: 4000 },
+    { nodes: ['n1'], atMs: 1000, durationMs: 2000 },
+    { nodes: ['n3'], atMs: 2000, durationMs: 3000 },
+  ]);
+});
+
+it('a fault of more nodes than the cluster has is lost', async () => {
+  const lines = aroundFault('kill', '{"n1" "", "n2" "", "n3" "", "n4" ""}', 'start');
+  expect(await open(lines, { nodes: 3 })).toMatchObject({
+    faults: [],
+    losses: [{ fault: 'kill', why: 'no node of this cluster stands for n4' }],
+  });
+});
+
+it('a counter may change by any amount', async () => {
+  const { operations, notes } = await open([
+    ...call(0, 'add', '7'),
+    ...call(1, 'read', 'nil', '7'),
+  ]);
+  expect(operations).toMatchObject([{ op: 'add-and-get', value: 1 }, { op: 'read' }]);
+  expect(notes).toContainEqual(expect.stringContaining('increment of 1'));
+});
+
 it.each([
   ['start', 'nil', 'stop'],
   ['kill', '{:error "timeout"}', 'start'],
   ['bump-clock', '{"n1" 500}', 'reset-clock'],
+  ['crash', '{"n1" :done}', 'restart'],
   ['start-wipe', '{"n1" ""}', 'stop-wipe'],
-])('%s %s is only listed, and --nemesis supplies a fault', async (start, value, stop) => {
+])('%s %s is lost, whatever --nemesis adds', async (start, value, stop) => {
   const nemesis = '[{"fault": "pause", "at": "2s"}]';
   expect(await open(aroundFault(start, value, stop), { nemesis })).toMatchObject({
     faults: [{ kind: 'pause' }],
-    left: [expect.stringContaining('at 2 s, whose kind or targets')],
+    losses: [{ atMs: 2000 }],
   });
 });
 
 it.each([
-  ['got add 7', [...call(0, 'add', '7'), ...call(1, 'read', 'nil', '7')], {}],
   ['got cas [7,null]', call(0, 'cas', '[7 nil]'), { keyed: 'no' }],
   ['lacks push', call(0, 'push', '7'), {}],
   ['expected --workload lock', call(0, 'acquire', 'nil'), {}],

@@ -6,27 +6,22 @@ import { openSource } from '../../histories/check/history-source.ts';
 import { ensureOrdered } from '../../histories/check/in-order.ts';
 import { describeUnrecognized } from '../../histories/mapping/findings.ts';
 import { duration } from '../../reports/format.ts';
+import { createSchedule } from '../../runner/schedule/schedule.ts';
 import { readingOptions } from '../check/options.ts';
 import { createSettings } from '../check/settings.ts';
 import { openUncheckedHistory } from '../check/check-source.ts';
 import { runOptions } from '../plan/options.ts';
 import { findSystem } from '../registry/find-system.ts';
 import { createRunRequest } from '../run/run.ts';
-import { type Drop, chooseNodeCount, dropUnsupportedFaults } from './convert-plan.ts';
-import { planFault, readFaults } from './history-faults.ts';
+import { chooseNodeCount, removeUnsupportedFaults } from './convert-plan.ts';
+import { matchNodes, readHistoryFaults } from './history-faults.ts';
 import { assignWorkers, translateOperations } from './history-operations.ts';
 import type { ReplayChoices } from './options.ts';
 import type { ReplaySource } from './saved-source.ts';
-
-/** A slower system may take twice the time of the history, and this much more. */
-const overtimeMs = 60_000;
+import { applySchedule } from './schedule-file.ts';
 
 /** Plans a run that sends the operations of a history file and injects its faults. */
-export async function openFile(
-  path: string,
-  options: ReplayChoices,
-  drop: Drop,
-): Promise<ReplaySource> {
+export async function openFile(path: string, options: ReplayChoices): Promise<ReplaySource> {
   if (options.system === undefined) {
     throw new UsageError(`expected --system with the history ${path}, such as --system raft`);
   }
@@ -36,24 +31,27 @@ export async function openFile(
   const calls = events.flatMap((event) => (isFaultEvent(event) ? [] : event));
   const endNs = calls.findLast(({ phase }) => phase === 'invoke')?.timeNs;
   if (endNs === undefined) throw new UsageError(`expected operations in ${path}, found none`);
-  const { workload, translate } = translateOperations(calls, system, options.workload);
+  const { workload, translate } = translateOperations(calls, system, options.workload, notes);
 
-  const recorded = options.nemesis === 'none' ? [] : readFaults(events, endNs);
-  const contacted = calls.flatMap(({ node }) => node ?? []);
-  const named = [...new Set([...contacted, ...recorded.flatMap(({ nodes }) => nodes)])];
-  // A partition names every node.
-  const minNodes = recorded.some(({ cut }) => cut.length > 0) ? 1 : getDefaultNodes(system);
-  const nodes = options.nodes ?? chooseNodeCount(system, Math.max(minNodes, named.length));
-  const names = matchNodes(named, nodeIds(nodes));
-  const hasSameNodes = system.traits?.roles === undefined && named.length <= nodes;
-  const own = recorded.flatMap((fault) => {
-    if (fault.nodes.length > 0 && hasSameNodes) return planFault(fault, names);
-    const what = `the fault "${fault.kind}" at ${duration(fault.atMs)}`;
-    drop(`${what}, whose kind or targets in this cluster are unclear; --nemesis can supply it`);
-    return [];
-  });
+  const contacted = [...new Set(calls.flatMap(({ node }) => node ?? []))];
+  const recorded = readHistoryFaults(options.nemesis === 'none' ? [] : events, contacted, endNs);
+  const names = [...new Set([...contacted, ...recorded.names])];
+  const minNodes = recorded.hasPartition ? 1 : getDefaultNodes(system);
+  const nodes = options.nodes ?? chooseNodeCount(system, Math.max(minNodes, names.length));
+  const topology = { nodes, roles: system.traits?.roles };
+  const match = matchNodes(names, topology);
+  const renamed = [...match]
+    .filter(([name, id]) => name !== id)
+    .map(([name, id]) => `${name} is ${id}`);
+  if (renamed.length > 0) notes.push(`in the replay, ${renamed.join(', ')}`);
+  const { faults: own, losses } = createSchedule(recorded.record(match, topology));
 
-  const operations = assignWorkers(calls, names, translate);
+  const namesById = new Map([...match].map(([name, id]) => [id, name]));
+  const operations = assignWorkers(
+    calls,
+    nodeIds(nodes).map((id) => namesById.get(id)),
+    translate,
+  );
   const { plan: base, parts } = await createRunRequest({
     ...pickOptions(runOptions, options),
     workload,
@@ -62,25 +60,23 @@ export async function openFile(
     time: `${Math.floor(endNs / 1e6) + 1}ms`,
     ops: operations.length,
     nemesis: options.nemesis ?? 'none',
+    nemesisFile: undefined,
   });
   const faults = [...base.faults, ...own].sort((a, b) => a.atMs - b.atMs);
   const nemesis = [...new Set([...base.nemesis, ...own.map(({ kind }) => kind)])];
-  const timeMs = 2 * base.timeMs + overtimeMs;
-  const plan = { ...base, rate: 0, timeMs, operations, faults, nemesis };
-  return { parts, notes, plan: dropUnsupportedFaults(plan, system, drop) };
-}
-
-/** Returns the history's name for each node. Names other than IDs are assigned in their natural order. */
-function matchNodes(named: readonly string[], ids: readonly string[]): readonly string[] {
-  if (named.every((name) => ids.includes(name))) return ids;
-  const sorted = named.toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
-  return ids.map((id, at) => sorted[at] ?? id);
+  const plan = { ...base, rate: 0, operations, faults, nemesis };
+  const repetition =
+    options.nemesisFile === undefined
+      ? removeUnsupportedFaults({ plan, losses }, system)
+      : await applySchedule(plan, options.nemesisFile, parts);
+  return { ...repetition, parts, notes, sent: operations.length };
 }
 
 async function readEvents(path: string, options: ReplayChoices, notes: string[]) {
   const settings = await createSettings(pickOptions(readingOptions, options));
   await using source = await openSource(path);
   const read = ensureOrdered(await openUncheckedHistory(source, settings)).events({
+    keepsUnknownFaults: true,
     onNote: (note) => notes.push(note),
     onUnrecognized: (problem) => {
       throw new UsageError(`${path}: ${describeUnrecognized(problem)}; see dtest check`);

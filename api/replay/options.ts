@@ -63,6 +63,11 @@ export const replayOptions = {
   },
   rtt: runOptions.rtt,
   regions: runOptions.regions,
+  nemesisFile: {
+    ...runOptions.nemesisFile,
+    description:
+      'Fault schedule that replaces the recorded faults. A replay that cannot inject them all writes one to edit.',
+  },
   ...historyOptions,
   trustValues: trustValuesOption,
   store: storeOption,

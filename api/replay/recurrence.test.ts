@@ -12,10 +12,10 @@ const verdicts: Record<string, string> = { F: 'invalid', p: 'valid', '?': 'unkno
 it.each([
   ['nothing is known', [], undefined, undefined],
   ['passes before a failure count', ['p', 'p p', 'F p'], undefined, { failures: 1, times: 5 }],
-  ['later passes may follow a fix', ['F F p', 'p p'], undefined, { failures: 2, times: 3 }],
+  ['later passes count too', ['F F p', 'p p'], undefined, { failures: 2, times: 5 }],
   ['a run without a verdict does not count', ['F ?'], undefined, { failures: 1, times: 1 }],
   ['a failure may never recur', ['p p'], undefined, { failures: 0, times: 2 }],
-  ['the runs of shrink count', ['F', 'p'], { failures: 4, times: 5 }, { failures: 5, times: 6 }],
+  ['the runs of shrink count', ['F', 'p'], { failures: 4, times: 5 }, { failures: 5, times: 7 }],
   ['impossible counts are ignored', [], { failures: 6, times: 5 }, undefined],
 ])('in the rate of recurrence, %s', async (name, commands, recurrence, expected) => {
   for (const [command, runs] of commands.entries()) {
@@ -38,6 +38,8 @@ it.each([
   [9, 10, 10, 'unlikely to be chance (p < 0.001)'],
   [4, 4, 4, 'unlikely to be chance (p = 0.014)'],
   [2, 10, 10, 'may be chance (p = 0.237)'],
+  [1, 10, 100, 'these counts need --times 191'],
+  [3, 3, 3, 'these counts need --times 4'],
   [5, 5, 0, 'may be chance (p = 1.000)'],
   [0, 10, 10, 'does not prove a fix'],
 ])('after %i failures in %i runs, %i passes: %s', (failures, times, passes, text) => {

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
+import type { Plan } from '../../core/run.ts';
+import type { RecordedRun } from '../../runner/schedule/run-faults.ts';
 import { defaultRunOptions } from '../plan/options.ts';
 import { getBundledParts } from '../registry/parts.ts';
-import type { SavedRun } from '../run/open-run.ts';
 import { createPlan } from '../plan/plan.ts';
 import { planRepetition } from './repetition.ts';
 
@@ -14,19 +15,19 @@ const events = [
   { ...read, timeNs: 50e9, stage: 'resume' },
 ];
 
-it.each([
-  ['after its last operation if that of the run ended early', 3000, 2],
-  ['at the planned time otherwise', 40_000, 0],
-])('the main phase of a replay ends %s', (_, durationMs, ops) => {
-  const saved = {
-    test: { plan },
-    history: { events: () => events },
-    results: { stats: { durationMs } },
-  } as unknown as SavedRun;
-  const repetition = planRepetition(saved, plan);
-  expect(repetition.operations).toHaveLength(3);
-  expect(repetition.ops).toBe(ops);
-});
+function record(own: Plan, recorded: readonly object[], mainEndMs: number): RecordedRun {
+  const history = { events: () => recorded } as RecordedRun['history'];
+  return { plan: own, history, statusSamples: [], mainEndNs: mainEndMs * 1e6 };
+}
+
+it.each([3000, 40_000])(
+  'the replay of a main phase of %i ms ends with its last operation',
+  (endMs) => {
+    const repetition = planRepetition(record(plan, events, endMs), false).plan;
+    expect(repetition.operations).toHaveLength(3);
+    expect(repetition.ops).toBe(2);
+  },
+);
 
 it.each([
   ['a run that stopped early', { stopsEarly: true }, [1, 2, 3.5, 6], 4500],
@@ -42,16 +43,17 @@ it.each([
     { phase: 'heal', fault: 'kill', faultId: 0, timeNs: 1.5e9 },
     { phase: 'begin', fault: 'kill', faultId: 1, timeNs: 2e9 },
     { phase: 'heal', fault: 'kill', faultId: 1, timeNs: 4.2e9 },
-  ].map((event) => ({ ...event, process: 'nemesis' }));
+  ].map((event) => ({
+    ...event,
+    process: 'nemesis',
+    value: { variant: 'leader', summary: '', data: {} },
+  }));
   const reads = [1e9, 2e9, 3e9, 4e9].map((timeNs) => ({ ...read, timeNs }));
-  const saved = {
-    test: { plan },
-    history: { events: () => [...recorded, ...reads].sort((a, b) => a.timeNs - b.timeNs) },
-    results: { valid: 'invalid', stats: { durationMs: 4100 } },
-  } as unknown as SavedRun;
-  const repetition = planRepetition(saved, { ...plan, ...changes, faults: [healed, active] });
+  const all = [...recorded, ...reads].sort((a, b) => a.timeNs - b.timeNs);
+  const repeat = (own: Plan): Plan => planRepetition(record(own, all, 4100), true).plan;
+  const repetition = repeat({ ...plan, ...changes, faults: [healed, active] });
   expect(repetition.operations?.map(({ atNs }) => atNs / 1e9)).toEqual(seconds);
-  expect(repetition.faults).toEqual([healed, { ...active, durationMs }]);
+  expect(repetition.faults).toMatchObject([healed, { ...active, durationMs }]);
   // The replay of a replay gets no further time.
-  expect(planRepetition(saved, repetition).operations).toEqual(repetition.operations);
+  expect(repeat(repetition).operations).toEqual(repetition.operations);
 });

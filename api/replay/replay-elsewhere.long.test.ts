@@ -28,9 +28,12 @@ it('replays a simulated run in the local world and back, and reports what was no
   const simulated = await dtest('run', 'register', ...args);
   const local = await dtest('replay', simulated.path, '--world', 'local');
   expect(local.notes).toEqual([
-    expect.stringMatching(/^not carried over: power:after-syncing faults, because local/),
+    expect.stringMatching(
+      /^not carried over: the fault "power:after-syncing" at .*, because local/,
+    ),
     expect.stringContaining('the simulated network'),
   ]);
+  expect(local.valid).toBe('unknown');
   const [run] = local.runs;
   expect([run?.valid, run?.plan.world]).toEqual(['valid', 'local']);
   expect(new Set(run?.plan.faults.map(({ kind }) => kind))).toEqual(new Set(['kill']));

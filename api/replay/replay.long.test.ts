@@ -1,5 +1,5 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { outputReplay } from '../../cli/replay/output.ts';
 import { createWorkspace } from '../../cli/testing/workspace.ts';
@@ -36,7 +36,7 @@ it('a failure whose seed now gives another run is unknown, even within one versi
 });
 
 describe('a replay with changes', () => {
-  const { dtest, json, read } = createWorkspace({ hasReports: false });
+  const { directory, dtest, json, read } = createWorkspace({ hasReports: false });
   const short = 'run register -w sim -n 3 --rate 300 --keys 1 -t 2s --nemesis none';
   let failed = '';
   beforeAll(async () => {
@@ -63,6 +63,22 @@ describe('a replay with changes', () => {
     for (const text of [fixed.stdout, read('junit.xml'), read('summary.md')])
       expect(text).toContain(`failed ${failures - 1} of 2 times before, and 0 of 3 now`);
     expect(read('junit.xml')).not.toContain('<failure');
+  });
+
+  it('is unknown if it is interrupted before its last repetition', async () => {
+    const interrupt = new AbortController();
+    const replayed = await replay({
+      run: resolve(directory, failed),
+      set: ['reads=index'],
+      times: 50,
+      store,
+      signal: interrupt.signal,
+      onProgress({ phase }) {
+        if (phase === 'stopping') interrupt.abort();
+      },
+    });
+    const { exitCode, text } = outputReplay(replayed, { verbose: false });
+    expect([exitCode, text]).toEqual([2, expect.stringContaining('interrupted after 0 of 50')]);
   });
 
   it('keeps the settings that another system has', async () => {
@@ -130,6 +146,35 @@ describe('the replay of a history file', () => {
     });
   });
 
+  it('is unknown without a fault, until the user passes back the edited schedule', async () => {
+    write('jepsen/history.txt', [...parts, nemesis('flood', 'nil'), ...end].join(''));
+    const command = 'replay jepsen -s raft -w sim --seed 1';
+    const lost = await json<{ schedulePath: string }>(command);
+    expect(lost).toMatchObject({
+      valid: 'unknown',
+      reason: expect.stringContaining(`--nemesis-file ${lost.schedulePath}`) as string,
+      lostFaults: [{ fault: 'flood' }],
+    });
+    const unedited = await dtest(command, '--nemesis-file', lost.schedulePath);
+    expect([unedited.exitCode, unedited.stderr]).toEqual([254, expect.stringContaining('fault 2')]);
+
+    const edited = write(
+      'edited.json',
+      read(lost.schedulePath).replace('"flood"', '"kill", "nodes": ["n3"]'),
+    );
+    expect(await json(command, '--nemesis-file', edited)).toMatchObject({
+      valid: 'valid',
+      runs: [
+        {
+          faults: [
+            { fault: 'kill', injected: 1 },
+            { fault: 'partition', injected: 1 },
+          ],
+        },
+      ],
+    });
+  });
+
   it('is unknown if it runs out of time before its last operation', async () => {
     // With the slow network of some seeds, one client needs more than the minute that it gets.
     const rows = Array.from({ length: 2000 }, (_, at) => `0,put,1,${at},${2 * at},${2 * at + 1}`);
@@ -137,7 +182,7 @@ describe('the replay of a history file', () => {
     const options = { run: join(directory, fast), system: 'raft', world: 'sim', nodes: 3, store };
     const replayed = await findSeed(
       (seed) => replay({ ...options, seed }),
-      ({ runs }) => runs.some(({ stats, plan }) => stats.durationMs >= plan.timeMs),
+      ({ runs }) => runs.some(({ stats, plan }) => stats.durationMs >= 2 * plan.timeMs + 60_000),
     );
     expect(replayed).toMatchObject({
       valid: 'unknown',

@@ -1,7 +1,12 @@
 import { formatWorld } from '../../core/cluster.ts';
+import { decide } from '../../core/decision.ts';
 import type { Plan } from '../../core/run.ts';
-import { type Validity, mergeValidity } from '../../core/verdict.ts';
+import type { Validity } from '../../core/verdict.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import { plural } from '../../reports/format.ts';
+import { listSentOperations } from '../../runner/schedule/explicit-plan.ts';
+import type { LostFault } from '../../runner/schedule/schedule.ts';
+import type { Recurrence } from '../../runner/verdict/rates.ts';
 import { type Interval, wilsonInterval } from '../../runner/verdict/confidence.ts';
 import { validateOptions } from '../options/accept.ts';
 import type { Given } from '../../core/option.ts';
@@ -10,24 +15,27 @@ import type { ProgressOptions } from '../progress-options.ts';
 import { assertSettingsEffective, assertValidSettings } from '../worlds/compatibility.ts';
 import { chooseWorld } from '../worlds/worlds.ts';
 import { readPackageJson } from '../package-root.ts';
-import { compareHistories } from './compare-histories.ts';
-import { isFile, locateResult } from '../../results/kinds.ts';
+import { type HistoryComparison, compareHistories } from './compare-histories.ts';
+import { everyRunIsValid, replayConditions, summarizeLosses } from './conditions.ts';
+import { isForeignHistory } from '../../results/kinds.ts';
 import { isFinished } from '../run/open-run.ts';
 import { assertValuesTrusted, queueOrigin } from '../saved-data/trust.ts';
 import { openFile } from './history-source.ts';
-import { replayOptions } from './options.ts';
-import { type Recurrence, describeStrength, findRecurrence } from './recurrence.ts';
+import { type ReplayChoices, replayOptions } from './options.ts';
+import { describeStrength, findRecurrence } from './recurrence.ts';
+import { countMainOperations } from './repetition.ts';
 import { type ReplaySource, openSaved } from './saved-source.ts';
+import { writeSchedule } from './schedule-file.ts';
 
 /** The options of `replay`: the flags of `dtest replay` in camel case, and progress callbacks. */
 export interface ReplayOptions extends Given<typeof replayOptions>, ProgressOptions {
-  /** The run's directory or name, `latest`, or a history file. Default: `latest`. */
+  /** The run's directory or name, `latest`, a history file, or a Jepsen directory. Default: `latest`. */
   readonly run?: string;
 }
 
 /** The results of replaying a saved run. */
 export interface ReplayResult {
-  /** The worst verdict of all runs, or `unknown` if this dtest cannot repeat a simulated failure. */
+  /** The worst verdict of all runs, or `unknown` if they passed but did not repeat the whole record. */
   readonly valid: Validity;
   /** Why the verdict is not that of the runs. Absent if it is. */
   readonly reason?: string;
@@ -37,6 +45,10 @@ export interface ReplayResult {
   readonly interval: Interval;
   /** How often the saved failure recurred in `shrink` and in earlier, unchanged replays. Absent if none is known. */
   readonly before?: Recurrence;
+  /** The recorded faults that could not be injected as they were. Absent if there are none. */
+  readonly lostFaults?: readonly LostFault[];
+  /** With `lostFaults`: a schedule of all recorded faults, to edit and pass as `nemesisFile`. */
+  readonly schedulePath?: string;
   /** What was changed or not carried over, whether the history was the same, and how strong a pass is. */
   readonly notes: readonly string[];
   readonly runs: readonly RunResult[];
@@ -48,93 +60,119 @@ export interface ReplayResult {
 export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
   const { run = 'latest', signal, onProgress, onNote, ...given } = call;
   const options = validateOptions(replayOptions, given);
-  const { store, times } = options;
-  const left = new Set<string>();
-  const open = isFile(run) && locateResult(store, run) === undefined ? openFile : openSaved;
-  const source = await open(run, options, (what) => left.add(what));
-  const { parts, notes, saved, isChanged = false, hasFileChanged = false } = source;
-  const { system } = parts;
-  const path = saved?.directory.path ?? run;
-  notes.push(...[...left].map((what) => `not carried over: ${what}`));
+  const dropped = new Set<string>();
+  const source = isForeignHistory(options.store, run)
+    ? await openFile(run, options)
+    : await openSaved(run, options, (what) => dropped.add(what));
+  const { saved, losses } = source;
+  const notCarriedOver = [...summarizeLosses(losses), ...dropped];
+  const notes = [...source.notes, ...notCarriedOver.map((what) => `not carried over: ${what}`)];
   const hadFailed = saved?.results?.valid === 'invalid';
-  const before = hadFailed ? await findRecurrence(saved.test, store, source.plan.world) : undefined;
+  const before = hadFailed
+    ? await findRecurrence(saved.test, options.store, source.plan.world)
+    : undefined;
+
+  const series = { ...source, notes, path: saved?.directory.path ?? run, notCarriedOver };
+  const runs = await repeat(series, options, { signal, onProgress, onNote });
+  const [first] = runs;
+  const schedulePath =
+    first && losses.length > 0 ? await writeSchedule(source, first.path) : undefined;
+  const comparison = first && compareWithSaved(source, first);
+  if (comparison !== undefined) notes.push(comparison.note);
+  const { valid, unmet } = decide(replayConditions, {
+    times: options.times,
+    repetitions: runs.map((each) => ({ ...each, unsent: countUnsent(source, each) })),
+    losses,
+    schedulePath,
+    divergedFrom: hadFailed && comparison?.isSame === false ? nameSavingVersion(source) : undefined,
+  });
+  if (hadFailed && valid === 'valid') notes.push(describeStrength(before, runs.length));
+
+  const [problem] = unmet;
+  const failures = runs.filter((each) => each.valid === 'invalid').length;
+  return {
+    valid,
+    ...(problem && problem.id !== everyRunIsValid.id && { reason: problem.reason }),
+    times: runs.length,
+    failures,
+    interval: wilsonInterval(failures, runs.length),
+    ...(before && { before }),
+    ...(losses.length > 0 && { lostFaults: losses }),
+    ...(schedulePath !== undefined && { schedulePath }),
+    notes,
+    runs,
+  };
+}
+
+interface Series extends ReplaySource {
+  readonly path: string;
+  readonly notCarriedOver: readonly string[];
+}
+
+/** Runs the repetitions, until all are done or the user interrupts them. */
+async function repeat(
+  series: Series,
+  options: ReplayChoices,
+  progress: ProgressOptions,
+): Promise<RunResult[]> {
+  const { path, parts, notes, saved, notCarriedOver, isChanged, hasFileChanged } = series;
+  const { store, times } = options;
+  const { system } = parts;
+  const isUnchanged = !isChanged && !hasFileChanged && series.losses.length === 0;
   const facts = {
     replayOf: path,
     replayStartedAt: new Date().toISOString(),
-    ...(saved && !isChanged && !hasFileChanged && { unchangedFrom: saved.test.startedAt }),
-    ...(left.size > 0 && { notCarriedOver: [...left] }),
+    ...(saved && isUnchanged && { unchangedFrom: saved.test.startedAt }),
+    ...(notCarriedOver.length > 0 && { notCarriedOver }),
   };
   const runs: RunResult[] = [];
-  let hasDiverged = false;
-  for (let turn = 1; turn <= times && signal?.aborted !== true; turn++) {
-    const plan = { ...choosePlan(source, turn), ...(system.file && { systemFile: system.file }) };
+  for (let turn = 1; turn <= times && progress.signal?.aborted !== true; turn++) {
+    const plan = { ...choosePlan(series, turn), ...(system.file && { systemFile: system.file }) };
     // A simulated world cannot be reused.
     const { world } = await chooseWorld(plan.world, system, options);
     assertValuesTrusted(plan, system, { ...options, origin: saved?.origin ?? queueOrigin });
     assertValidSettings(system, plan.settings, plan.nodes);
     if (isChanged) assertSettingsEffective(system, plan.settings, world.name);
     const heading = `replay ${turn} of ${times} · ${path} · ${describePlan(plan)}`;
-    onNote?.([heading, ...(turn === 1 ? notes : [])].join('\n'));
-    const request = { plan, parts, world, store, keep: false, facts };
-    const finished = await cleanAndRun(request, { signal, onProgress, onNote });
-    runs.push(finished);
-    const isExact = turn === 1 && source.seeded && !isChanged && saved && isFinished(saved);
-    if (!isExact) continue;
-    const { isSame, note } = compareHistories(path, finished.path);
-    hasDiverged = !isSame;
-    notes.push(note);
+    progress.onNote?.([heading, ...(turn === 1 ? notes : [])].join('\n'));
+    runs.push(await cleanAndRun({ plan, parts, world, store, keep: false, facts }, progress));
   }
-  const result = { ...summarizeReplays(runs, notes), ...(before && { before }) };
-  const isCutShort = !saved && runs.some(({ stats }) => stats.durationMs >= source.plan.timeMs);
-  if (isCutShort && result.valid === 'valid') {
-    const reason =
-      'a replay ran out of time before it had sent every operation; replay a shorter part of the history';
-    return { ...result, valid: 'unknown', reason };
-  }
-  if (!hadFailed || result.valid === 'invalid') return result;
-  return qualifyAbsentFailure(result, source, hasDiverged);
+  return runs;
 }
 
 /** Other seeds for the simulated network, disks and clocks show how much a failure depends on timing. */
 function choosePlan({ plan, seeded = plan }: ReplaySource, turn: number): Plan {
   if (turn === 1) return seeded;
-  return plan.world === 'sim' ? { ...plan, seed: plan.seed + turn - 1 } : plan;
+  return worldTraits[plan.world].isDeterministic ? { ...plan, seed: plan.seed + turn - 1 } : plan;
+}
+
+/** Compares the first repetition with the saved run, if both should have the same history. */
+function compareWithSaved(
+  { seeded, isChanged, saved }: ReplaySource,
+  first: RunResult,
+): HistoryComparison | undefined {
+  const isExact = seeded && !isChanged && saved && isFinished(saved) && !first.interrupted;
+  return isExact ? compareHistories(saved.directory.path, first.path) : undefined;
 }
 
 /**
- * A simulation that diverges is another run, which says nothing about the saved failure. The history
- * shows that whatever the version numbers are. Only a change of the user's own system is meant to diverge.
+ * A simulation that diverges is another run, which says nothing about the saved failure. Returns
+ * undefined if only the user's own system has changed, which is meant to diverge.
  */
-function qualifyAbsentFailure(
-  result: ReplayResult,
-  { saved, hasFileChanged = false }: ReplaySource,
-  hasDiverged: boolean,
-): ReplayResult {
-  const facts = saved?.test.facts ?? {};
-  const isOwnChange = hasFileChanged && facts.dtest === readPackageJson().version;
-  if (!hasDiverged || isOwnChange) {
-    const passes = result.runs.filter((run) => run.valid === 'valid' && !run.interrupted);
-    return { ...result, notes: [...result.notes, describeStrength(result.before, passes.length)] };
-  }
-  const version = typeof facts.dtest === 'string' ? ` (dtest ${facts.dtest})` : '';
-  const reason = `the saved failure did not recur, but its seed now gives another run, so this does not show a fix; replay it with the code that saved it${version}, or search for it with dtest campaign`;
-  return { ...result, valid: 'unknown', reason };
+function nameSavingVersion({ saved, hasFileChanged }: ReplaySource): string | undefined {
+  const version = saved?.test.facts.dtest;
+  if (hasFileChanged && version === readPackageJson().version) return undefined;
+  return typeof version === 'string' ? `dtest ${version}` : 'an earlier dtest';
+}
+
+function countUnsent({ sent }: ReplaySource, { run, plan, stats }: RunResult): number {
+  if (plan.operations === undefined) return 0;
+  const mainEndNs = Math.round(1e6 * stats.durationMs);
+  return Math.max(0, sent - countMainOperations(listSentOperations({ ...run, mainEndNs })));
 }
 
 function describePlan({ operations, faults, seed, world }: Plan): string {
   const amount =
     operations === undefined ? 'original workload' : plural(operations.length, 'operation');
   return `${formatWorld(world)} · ${amount} · ${plural(faults.length, 'fault')} · seed ${seed}`;
-}
-
-function summarizeReplays(runs: readonly RunResult[], notes: readonly string[]): ReplayResult {
-  const failures = runs.filter(({ valid }) => valid === 'invalid').length;
-  return {
-    valid: runs.length === 0 ? 'unknown' : mergeValidity(runs.map(({ valid }) => valid)),
-    times: runs.length,
-    failures,
-    interval: wilsonInterval(failures, runs.length),
-    notes,
-    runs,
-  };
 }

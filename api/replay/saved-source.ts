@@ -1,8 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
+import { UsageError } from '../../core/failure.ts';
 import type { Plan } from '../../core/run.ts';
 import { mask, maskSecrets } from '../../core/secrets/mask.ts';
 import { defaultOf } from '../../core/settings.ts';
 import type { System } from '../../core/system.ts';
+import { worldTraits } from '../../core/world-traits.ts';
+import { type Repetition, listSentOperations } from '../../runner/schedule/explicit-plan.ts';
 import { systems } from '../../systems/index.ts';
 import { unmaskPlan, upgradePrefix } from '../plan/masked-settings.ts';
 import { parseGeography } from '../plan/geography.ts';
@@ -12,19 +15,21 @@ import { type SavedRun, isFinished, openRun } from '../run/open-run.ts';
 import { admitPlan } from '../saved-data/saved-paths.ts';
 import { assertWorldSupported, whyWorldUnsupported } from '../worlds/compatibility.ts';
 import { chooseWorld } from '../worlds/worlds.ts';
-import { type Drop, moveToSystem, moveToWorld } from './convert-plan.ts';
+import { type Drop, moveToSystem, moveToWorld, removeUnsupportedFaults } from './convert-plan.ts';
 import { type ReplayChoices, rejectHistoryOptions } from './options.ts';
-import { planRepetition } from './repetition.ts';
+import { countMainOperations, planRepetition, readRecordedRun } from './repetition.ts';
+import { applySchedule } from './schedule-file.ts';
 
 /** What is replayed: a saved run or a history file. */
-export interface ReplaySource {
+export interface ReplaySource extends Repetition {
   readonly parts: Parts;
-  readonly plan: Plan;
+  /** How many operations the record has in its main phase. */
+  readonly sent: number;
   /** The plan of the first repetition, if the saved seed determines it. */
   readonly seeded?: Plan | undefined;
   readonly notes: string[];
   readonly saved?: SavedRun;
-  /** Whether flags changed the system or a setting. */
+  /** Whether flags changed the system, a setting or the faults. */
   readonly isChanged?: boolean;
   readonly hasFileChanged?: boolean;
 }
@@ -56,6 +61,8 @@ export async function openSaved(
     return name in plan.settings && before !== value && !before?.includes(mask);
   });
   if (!isDeepStrictEqual(geography, old.geography)) changes.push(`the distance ${distance}`);
+  const { nemesisFile } = options;
+  if (nemesisFile !== undefined) changes.push(`the faults of ${nemesisFile}`);
   if (isOtherSystem) changes.unshift(system.name);
   const notes = changes.length > 0 ? [maskSecrets(`changed to ${changes.join(', ')}`)] : [];
   const hasFileChanged = !isOtherSystem && plan.systemFile?.sha256 !== system.file?.sha256;
@@ -63,14 +70,24 @@ export async function openSaved(
   if (!isFinished(saved))
     notes.push('the saved run was aborted; this verdict is only that of the replay');
 
-  const convert = (each: Plan): Plan => {
-    const moved = moveToWorld(each, world.name, system, drop);
-    return isOtherSystem ? moveToSystem(moved, system, drop) : moved;
+  const convert = async (own: Repetition): Promise<Repetition> => {
+    let moved = { ...own, plan: moveToWorld(own.plan, world.name, system, drop) };
+    if (isOtherSystem) moved = moveToSystem(moved, system);
+    else if (world.name !== old.world) moved = removeUnsupportedFaults(moved, system);
+    return nemesisFile === undefined ? moved : applySchedule(moved.plan, nemesisFile, parts);
   };
-  const seeded = world.name === 'sim' && old.world === 'sim' ? convert(plan) : undefined;
-  const listed = seeded && options.times === 1 ? seeded : convert(planRepetition(saved, plan));
+  const recorded = { ...(await readRecordedRun(saved)), plan };
+  const listed = await convert(planRepetition(recorded, saved.results?.valid === 'invalid'));
   const isChanged = changes.length > 0;
-  return { parts, plan: listed, seeded, notes, saved, isChanged, hasFileChanged };
+  const hasSameSeed = world.name === old.world && worldTraits[world.name].isDeterministic;
+  // A changed system may need more time for listed operations than the saved plan allows.
+  const usesSeed = hasSameSeed && !(isChanged && plan.operations !== undefined);
+  const seeded = usesSeed ? (await convert({ plan, losses: [] })).plan : undefined;
+  if (listed.plan.operations?.length === 0 && !(hasSameSeed && options.times === 1)) {
+    throw new UsageError(`expected operations in ${saved.directory.path}, its history has none`);
+  }
+  const sent = countMainOperations(listSentOperations(recorded));
+  return { ...listed, parts, seeded, sent, notes, saved, isChanged, hasFileChanged };
 }
 
 function changeSettings(plan: Plan, system: System, options: ReplayChoices, drop: Drop): Plan {

@@ -6,7 +6,7 @@ import { linearizable } from '../../checkers/linearizability/index.ts';
 import { createBundledModel } from '../../checkers/models/index.ts';
 import type { OpEvent } from '../../core/event.ts';
 import { type History, historyOf } from '../../core/history.ts';
-import { findCause, hasSameCause } from './cause.ts';
+import { findCause, hasSameCause, nameOtherFailure } from './cause.ts';
 import type { ShrinkWork } from './failed-run.ts';
 import { shrinkFailingHistory } from './shrink-history.ts';
 
@@ -80,4 +80,16 @@ it('a smaller run has another cause if its anomaly, or the role of its node, dif
   ];
   const causes = await Promise.all(scripts.map(findCauseOf));
   expect(causes.map((each) => hasSameCause(original, each))).toEqual([true, false, false]);
+});
+
+it('on a real cluster, a lost write does not shrink into a stale read', async () => {
+  const find = async (script: string) => {
+    const history = parseHistory(script);
+    return findCause(history, await checker.check(history, {}))!;
+  };
+  const lost = await find('n1 write 3; n1 write 4; n2 read 3; n1 read 3');
+  const stale = await find('n1 write 3; n1 write 4; n2 read 3; n1 read 4');
+  expect([lost.anomaly, stale.anomaly]).toEqual(['lost write', 'stale read']);
+  expect(nameOtherFailure(lost, stale)).toBe('linearizable register: stale read');
+  expect(nameOtherFailure(lost, { ...lost, node: 'n3' })).toBeNull();
 });

@@ -71,3 +71,15 @@ export function hasSameCause(original: Cause, candidate: Cause | null): boolean 
     (original.uncertain.length === 0 || candidate.uncertain.length > 0)
   );
 }
+
+/**
+ * Names the failure of a run on a real cluster, or returns null if it has the original's anomaly. Which
+ * node shows it varies from run to run there.
+ */
+export function nameOtherFailure(
+  original: Cause | null,
+  { signature, anomaly }: Cause,
+): string | null {
+  if (signature !== original?.signature) return signature ?? anomaly;
+  return anomaly === original.anomaly ? null : `${signature}: ${anomaly}`;
+}

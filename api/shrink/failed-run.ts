@@ -1,4 +1,5 @@
 import type { Plan, Results, Run } from '../../core/run.ts';
+import type { Necessity } from '../../runner/shrink/necessity.ts';
 import type { Progress } from '../../runner/test.ts';
 import type { Completed } from '../../core/option.ts';
 import type { SavedRun } from '../run/open-run.ts';
@@ -42,12 +43,8 @@ export interface RunSearch {
 }
 
 /** The smallest failing run that a search found. It is saved, but has no reports yet. */
-export interface Reduction {
+export interface Reduction extends Necessity {
   readonly run: Run;
   /** Whether nothing more can be removed. False if the budget ran out first. */
   readonly isMinimal: boolean;
-  /** Whether the failure was seen to disappear without each of the remaining faults. */
-  readonly areFaultsNecessary?: boolean;
-  /** How often replays of the result failed in the same way. Only on a real cluster. */
-  readonly recurrence?: { readonly failures: number; readonly times: number };
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Plan } from '../../core/run.ts';
 import { listFaultWindows } from '../../runner/faults/fault-windows.ts';
-import { createExplicitPlan } from '../../runner/explicit-plan.ts';
+import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
 import { listLeaders } from '../../runner/observer.ts';
 import { findFaultSchedule } from '../plan/fault-schedule.ts';
 import { simulate } from '../plan/simulate.ts';
@@ -12,7 +12,7 @@ import { createScheduledPlan, planFromSchedule } from './scheduled-plan.ts';
 async function record(plan: Plan) {
   const { execution } = await simulate(plan);
   const parts = await loadParts(plan);
-  const first = createScheduledPlan({ ...execution, plan }, execution.statusSamples, parts);
+  const first = createScheduledPlan({ ...execution, plan }, parts);
   return { ...execution, plan, scheduled: planFromSchedule(first, parts) };
 }
 
@@ -25,7 +25,11 @@ it('a schedule can express every fault of a run', async () => {
   const schedule = await findFaultSchedule({ nemesis: scheduled.nemesisSchedule });
   const { faults } = planBundled({ ...choices, time: '70s', seed: 4, schedule });
   expect(faults).toEqual(scheduled.faults);
-  expect(faults).toMatchObject(injected.map(({ fault, variant }) => ({ kind: fault, variant })));
+  const literal = faults.map(({ leader: _, ...fault }) => fault);
+  const { execution } = await simulate({ ...scheduled, faults: literal, timeMs: 70_000 });
+  expect(listFaultWindows(execution.history)).toMatchObject(
+    injected.map(({ fault, targets }) => ({ fault, targets, error: undefined })),
+  );
 });
 
 it.each(['majority', 'bridge', 'one-way'])(
@@ -35,7 +39,7 @@ it.each(['majority', 'bridge', 'one-way'])(
     const original = await record(
       planBundled({ time: '1s', rate: 50, nodes: 5, seed: 1, schedule }),
     );
-    const replay = createExplicitPlan(await record(original.scheduled));
+    const replay = createExplicitPlan(await record(original.scheduled)).plan;
     const runs = [original];
     for (const seed of [2, 3, 4, 5]) runs.push(await record({ ...replay, seed }));
     const seen = runs.map(({ history, statusSamples }) => {
@@ -59,7 +63,7 @@ it('the final restart stays after the main phase, where a world has one', async 
   const run = await record(planBundled({ time: '1s', rate: 5, seed: 1, schedule }));
   const plan: Plan = { ...run.plan, world: 'local', faults: [], fullRestart: true };
   const parts = await loadParts(plan);
-  const first = createScheduledPlan({ ...run, plan }, [], parts);
+  const first = createScheduledPlan({ ...run, plan }, parts);
   expect(planFromSchedule(first, parts)).toMatchObject({
     faults: [],
     fullRestart: true,

@@ -2,17 +2,19 @@ import { rm } from 'node:fs/promises';
 import { messageOf } from '../../core/failure.ts';
 import type { Plan, Run } from '../../core/run.ts';
 import { pointLatestAt } from '../../results/latest.ts';
-import { createExplicitPlan } from '../../runner/explicit-plan.ts';
+import { toRunDirectory } from '../../results/run-directory.ts';
+import { measureNecessity } from '../../runner/shrink/necessity.ts';
 import { listRerunPasses } from '../../runner/shrink/rerun-passes.ts';
 import { type Rerun, searchByRerunning } from '../../runner/shrink/rerun-search.ts';
-import { getFailureSignature } from '../../runner/shrink/signature.ts';
+import { planRepetition } from '../replay/repetition.ts';
+import { readStatusSamples } from '../run/open-run.ts';
 import { BrokenOff, recordRun } from '../run/saved-run.ts';
+import { findCause, nameOtherFailure } from './cause.ts';
 import type { Reduction, RunSearch } from './failed-run.ts';
 import { planFromSchedule } from './scheduled-plan.ts';
 
 /** The shares of the budget by which each stage ends. The rest is for the reports. */
-const shares = { search: 0.7, replays: 0.85 };
-const maxReplays = 10;
+const shares = { search: 0.6, replays: 0.9 };
 
 /** Runs smaller plans on real clusters, and keeps one failing run of the best. Null if none fails. */
 export async function searchCluster(first: Plan, search: RunSearch): Promise<Reduction | null> {
@@ -22,7 +24,7 @@ export async function searchCluster(first: Plan, search: RunSearch): Promise<Red
   let kept = saved.directory.path;
   try {
     const isSpent = (): boolean => budget.isSpent(shares.search);
-    const { failure: run, areFaultsNecessary } = await searchByRerunning(
+    const { failure: run, hasSpareFault } = await searchByRerunning(
       first,
       (plan) => rerun(planFromSchedule(plan, request.parts)),
       { passes: listRerunPasses(first, saved.results.witness), isSpent, onAttempt },
@@ -30,16 +32,24 @@ export async function searchCluster(first: Plan, search: RunSearch): Promise<Red
     if (run === undefined) return null;
     kept = run.path;
     const isMinimal = !isSpent();
-    // The runs that selected the result overstate its rate, so new ones measure it.
-    const replay = createExplicitPlan({ ...run, mainEndNs: 1e6 * run.results.stats.durationMs });
-    const recurrence = { failures: 0, times: 0 };
-    while (recurrence.times < maxReplays && !budget.isSpent(shares.replays)) {
-      onAttempt('replays', run.plan);
-      const outcome = await rerun(replay);
-      if (work.signal?.aborted !== true) recurrence.times++;
-      if (typeof outcome !== 'string') recurrence.failures++;
-    }
-    return { run, isMinimal, areFaultsNecessary, ...(recurrence.times > 0 && { recurrence }) };
+    const statusSamples = await readStatusSamples(toRunDirectory(run.path));
+    const mainEndNs = 1e6 * run.results.stats.durationMs;
+    const { plan: replay } = planRepetition({ ...run, statusSamples, mainEndNs }, true);
+    const necessity = await measureNecessity(
+      replay,
+      (plan) => {
+        onAttempt('replays', run.plan);
+        return rerun(plan);
+      },
+      {
+        minReplays: 4,
+        maxReplays: 10,
+        isRefuted: hasSpareFault,
+        isSpent: () => budget.isSpent(shares.replays),
+        signal: work.signal,
+      },
+    );
+    return { run, isMinimal, ...necessity };
   } finally {
     const unneeded = new Set(paths).difference(new Set([kept, ...Object.values(otherFailures)]));
     for (const path of unneeded) await rm(path, { recursive: true, force: true });
@@ -51,6 +61,7 @@ export async function searchCluster(first: Plan, search: RunSearch): Promise<Red
 function createRerun(search: RunSearch, paths: string[]): Rerun<Run> {
   const { saved, request, budget, work, otherFailures } = search;
   const { signal, onNote } = work;
+  const original = findCause(saved.history, saved.results.verdict);
   const keepFirst = (kind: string, path: string, reason: string): void => {
     otherFailures[kind] ??= path;
     onNote?.(`a candidate ${reason}; the first of its kind is kept in ${otherFailures[kind]}`);
@@ -61,8 +72,9 @@ function createRerun(search: RunSearch, paths: string[]): Rerun<Run> {
       const { run } = await recordRun({ ...request, plan }, { signal });
       paths.push(run.path);
       const { verdict, valid, reason } = run.results;
-      const kind = getFailureSignature(verdict) ?? valid;
-      const isSame = kind === saved.signature;
+      const cause = findCause(run.history, verdict);
+      const kind = cause === null ? valid : nameOtherFailure(original, cause);
+      const isSame = kind === null;
       if (signal?.aborted === true && (isSame || valid !== 'invalid')) return 'inconclusive';
       if (isSame) return { ...run, plan };
       if (valid === 'valid') return 'passed';

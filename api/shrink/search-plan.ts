@@ -4,8 +4,12 @@ import type { Verdict } from '../../core/verdict.ts';
 import type { Workload } from '../../core/workload.ts';
 import { createScene, getEndNs } from '../../reports/explanation/scene.ts';
 import type { Clue } from '../../runner/shrink/big-cuts.ts';
-import { type RecordedRun, createExplicitPlan } from '../../runner/explicit-plan.ts';
+import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
+import type { RecordedRun } from '../../runner/schedule/run-faults.ts';
+import { releaseTargets } from '../../runner/schedule/schedule.ts';
+import { type Necessity, measureNecessity } from '../../runner/shrink/necessity.ts';
 import { listPlanPasses } from '../../runner/shrink/plan-passes.ts';
+import type { Rerun } from '../../runner/shrink/rerun-search.ts';
 import { type Shrunk, type Test, shrink } from '../../runner/shrink/search.ts';
 import { type Setup, extractSetup } from '../../runner/shrink/setup.ts';
 import { defaultConditions } from '../../worlds/simulator/conditions.ts';
@@ -32,17 +36,18 @@ export interface PlanSearch {
 export async function searchPlan(
   recorded: RecordedRun,
   { signature, verdict, budget, onAttempt }: PlanSearch,
-): Promise<Shrunk<Plan> | null> {
+): Promise<(Shrunk<Plan> & { readonly necessity: Necessity }) | null> {
   const { system, workload } = await loadParts(recorded.plan);
-  const setup = extractSetup(createExplicitPlan(recorded), workload.setup ?? []);
+  const setup = extractSetup(createExplicitPlan(recorded).plan, workload.setup ?? []);
   const rules = { setup, workload };
   // The first plan that fails again sets the cause, since only a repetition has status samples.
   let original: Cause | undefined;
-  const testWith = createCandidateTest(budget, rules, (cause) => {
+  const isSame = (cause: Cause | null): boolean => {
     if (cause?.signature !== signature) return false;
     original ??= cause;
     return hasSameCause(original, cause);
-  });
+  };
+  const testWith = createCandidateTest(budget, rules, isSame);
   const first = await findReproducingPlan(recorded, testWith(1));
   if (first === null) return null;
   const { best, isMinimal } = await shrink(setup.without(first), {
@@ -56,7 +61,38 @@ export async function searchPlan(
     isSpent: () => budget.isSpent(),
     ...(onAttempt === undefined ? {} : { onAttempt }),
   });
-  return { best: setup.with(best), isMinimal };
+  const smallest = setup.with(best);
+  return {
+    best: smallest,
+    isMinimal,
+    necessity: await measureOnNewSeeds(smallest, budget, isSame),
+  };
+}
+
+/** Beyond the seeds that the search has tried, and those that `replay --times` will. */
+const firstNewSeed = 10_000;
+
+/** Removing a fault shifts all later random choices, so one seed cannot show that it is necessary. */
+function measureOnNewSeeds(
+  plan: Plan,
+  budget: Budget,
+  isSame: (cause: Cause | null) => boolean,
+): Promise<Necessity> {
+  let seed = plan.seed + firstNewSeed;
+  const rerun: Rerun<object> = async (candidate) => {
+    budget.spend();
+    const simulated = await simulate({ ...candidate, seed: seed++ }).catch(() => null);
+    if (simulated === null) return 'inconclusive';
+    const { execution, results } = simulated;
+    if (results.valid === 'valid') return 'passed';
+    const cause = findCause(execution.history, results.verdict, execution.statusSamples);
+    return isSame(cause) ? simulated : 'inconclusive';
+  };
+  return measureNecessity(plan, rerun, {
+    minReplays: 20,
+    maxReplays: 20,
+    isSpent: () => budget.isSpent(),
+  });
 }
 
 function findClue({ history, plan }: RecordedRun, verdict: Verdict): Clue {
@@ -142,9 +178,9 @@ async function findFailure(plan: Plan, { setup, workload }: Rules): Promise<Caus
  * chosen again.
  */
 async function findReproducingPlan(recorded: RecordedRun, test: Test<Plan>): Promise<Plan | null> {
-  const explicit = createExplicitPlan(recorded);
-  const live = explicit.faults.map(({ fault: _, ...planned }) => planned);
-  const pinned = createExplicitPlan(recorded, 'recorded');
+  const explicit = createExplicitPlan(recorded).plan;
+  const live = explicit.faults.map(releaseTargets);
+  const pinned = createExplicitPlan(recorded, 'none').plan;
   for (const plan of [explicit, pinned, { ...explicit, faults: live }]) {
     const failed = await test(plan, plan);
     if (failed !== null) return failed;

@@ -1,15 +1,18 @@
 import { join } from 'node:path';
 import { labelFailureKind } from '../../core/display-labels.ts';
 import type { Plan, Run } from '../../core/run.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import { duration, plural } from '../../reports/format.ts';
-import { createExplicitPlan } from '../../runner/explicit-plan.ts';
+import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
+import type { RecordedRun } from '../../runner/schedule/run-faults.ts';
 import { markAsLocal } from '../../results/local-mark.ts';
 import { planFile, readJson, toRunDirectory, writeJson } from '../../results/run-directory.ts';
 import { UsageError } from '../../core/failure.ts';
+import { scheduleFile } from '../plan/format-schedule.ts';
 import { maskPlan, unmaskPlan } from '../plan/masked-settings.ts';
 import { loadParts } from '../registry/parts.ts';
-import { toRecordedRun } from '../replay/repetition.ts';
-import { admitRun, readStatusSamples } from '../run/open-run.ts';
+import { readRecordedRun } from '../replay/repetition.ts';
+import { admitRun } from '../run/open-run.ts';
 import { type RunResult, toRunResult } from '../run/run-result.ts';
 import { addReports, recordRun } from '../run/saved-run.ts';
 import { assertValuesTrusted } from '../saved-data/trust.ts';
@@ -45,11 +48,9 @@ export async function shrinkPlan(failed: FailedRun, work: ShrinkWork): Promise<S
   const parts = await loadParts(test.plan);
   const plan = unmaskPlan(test.plan, parts.system, work.set ?? []);
   const saved = { ...failed, test: { ...test, plan } };
-  const recorded = toRecordedRun(saved);
-  const isReal = plan.world !== 'sim';
-  const first = isReal
-    ? createScheduledPlan(recorded, await readStatusSamples(directory), parts)
-    : createExplicitPlan(recorded);
+  const recorded = await readRecordedRun(saved);
+  const isReal = !worldTraits[plan.world].isDeterministic;
+  const first = isReal ? createScheduledPlan(recorded, parts) : createExplicitPlan(recorded).plan;
   assertValuesTrusted(first, parts.system, { ...work, origin });
   const budget = createBudget(work.budget ?? (isReal ? '5m' : undefined), work.signal);
   const { world } = await chooseWorld(plan.world, parts.system, work);
@@ -64,7 +65,9 @@ export async function shrinkPlan(failed: FailedRun, work: ShrinkWork): Promise<S
   const request = { parts, world, store: work.store, keep: false };
   const otherFailures: Record<string, string> = {};
   const search = { saved, request, budget, work, onAttempt, otherFailures };
-  const reduction = await (isReal ? searchCluster(first, search) : searchSimulation(search));
+  const reduction = await (isReal
+    ? searchCluster(first, search)
+    : searchSimulation(recorded, search));
   if (reduction === null) {
     const advice = isReal
       ? 'raise --budget, or leave out --rerun to shrink only the history'
@@ -84,7 +87,7 @@ export async function shrinkPlan(failed: FailedRun, work: ShrinkWork): Promise<S
   const shrunk: ShrunkRun = { kind: 'run', ...facts, runs: budget.runs(), before, after, run };
   if (!isReal) return shrunk;
   if (found.plan.nemesisSchedule === undefined) return { ...shrunk, otherFailures };
-  const schedulePath = join(run.path, 'faults.json');
+  const schedulePath = join(run.path, scheduleFile);
   await writeJson(schedulePath, JSON.parse(found.plan.nemesisSchedule));
   return { ...shrunk, otherFailures, schedulePath };
 }
@@ -99,17 +102,20 @@ function withFaultsEndingBy(plan: Plan, { results }: Pick<Run, 'results'>): Plan
   return { ...plan, faults };
 }
 
-async function searchSimulation(search: RunSearch): Promise<Reduction | null> {
+async function searchSimulation(
+  recorded: RecordedRun,
+  search: RunSearch,
+): Promise<Reduction | null> {
   const { saved, request, work } = search;
   const failure = { signature: saved.signature, verdict: saved.results.verdict };
-  const shrunk = await searchPlan(toRecordedRun(saved), { ...search, ...failure });
+  const shrunk = await searchPlan(recorded, { ...search, ...failure });
   if (shrunk === null) return null;
   // Without the signal, which would cut the best result short after Ctrl-C.
   const { run } = await recordRun(
     { ...request, plan: shrunk.best },
     { onProgress: work.onProgress },
   );
-  return { run, isMinimal: shrunk.isMinimal, areFaultsNecessary: shrunk.isMinimal };
+  return { run, isMinimal: shrunk.isMinimal, ...shrunk.necessity };
 }
 
 /** Adds facts to a saved run, and writes its reports. */

@@ -15,7 +15,7 @@ export default class Replay extends BaseCommand {
       'On a real cluster a failure may not recur every time; --times measures how often it does, ' +
       'with a 95 % Wilson confidence interval. In the simulator, ' +
       'each repetition after the first uses another seed with the same operations and faults.',
-    '--set, --system and --world change the run, for example to confirm a fix, and dtest reports what it cannot carry over. dtest exits with code 1 if at least one repetition fails.',
+    '--set, --system and --world change the run, for example to confirm a fix. dtest exits with code 1 if at least one repetition fails. A replay that lost a fault, left operations unsent or was interrupted is UNKNOWN, with code 2.',
     'Of an exploration, the failed cases run again, and the output is that of `dtest explore`.',
   ].join('\n\n');
 
@@ -24,6 +24,7 @@ export default class Replay extends BaseCommand {
     '<%= config.bin %> <%= command.id %> failed-run --set reads=index --times 5 --junit junit.xml',
     '<%= config.bin %> <%= command.id %> explore-shop',
     '<%= config.bin %> <%= command.id %> history.edn --system etcd',
+    '<%= config.bin %> <%= command.id %> history.edn --system etcd --nemesis-file faults.json',
     '<%= config.bin %> <%= command.id %> ~/Downloads/failed-run --system ./test/kv.system.ts',
     '<%= config.bin %> <%= command.id %> store/register-raft/2026-01-31T12-00-00.000 --world local',
   ];
@@ -31,7 +32,8 @@ export default class Replay extends BaseCommand {
   static override readonly args = {
     run: Args.string({
       default: 'latest',
-      description: 'Directory or name of a run or exploration, latest, or a history file.',
+      description:
+        'Directory or name of a run or exploration, latest, a history file, or a Jepsen directory.',
     }),
   };
 
@@ -57,10 +59,10 @@ export default class Replay extends BaseCommand {
     const { args, flags } = await this.parse(Replay);
     const { quiet, verbose, junit, markdown, json: _, ...options } = flags;
     await validateOutputPaths({ junit, markdown });
-    const { findResult, isFile, locateResult } = await import('../../results/kinds.ts');
+    const { findResult, isForeignHistory } = await import('../../results/kinds.ts');
     const validated = validateOptions(replayOptions, options);
-    const { kind, path } = isFile(args.run)
-      ? (locateResult(validated.store, args.run) ?? { kind: 'history', path: args.run })
+    const { kind, path } = isForeignHistory(validated.store, args.run)
+      ? { kind: 'history', path: args.run }
       : await findResult(validated.store, args.run, ['run', 'exploration']);
     if (kind === 'exploration') {
       const { replayExploration } = await import('../../explore/replay.ts');

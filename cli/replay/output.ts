@@ -40,6 +40,10 @@ export function outputReplay(
       ...(before && { before }),
       valid,
       ...(reason !== undefined && { reason }),
+      ...(replayed.lostFaults && {
+        lostFaults: replayed.lostFaults,
+        schedulePath: replayed.schedulePath,
+      }),
       notes,
       runs: runs.map(({ run }) => runJson(run)),
     },

@@ -26,6 +26,11 @@ function formatShrunkRun({ kind: _, before, after, run, ...shrunk }: ShrunkRun):
     ...(recurrence
       ? [`recurs  in ${recurrence.failures} of ${plural(recurrence.times, 'replay')}`]
       : []),
+    ...(shrunk.passesWithoutFault === undefined
+      ? []
+      : [
+          `needs   each remaining fault: all ${shrunk.passesWithoutFault} runs without it were valid`,
+        ]),
     ...Object.entries(shrunk.otherFailures ?? {}).map(
       ([kind, path]) => `kept    ${path}, which failed in another way: ${labelFailureKind(kind)}`,
     ),

@@ -19,16 +19,17 @@ beforeAll(async () => {
   failed = resolve(directory, (await json(command, '--nemesis', JSON.stringify(faults))).path);
 });
 
-it('saves one run with the necessary fault, its rate, and a schedule that fails again', async () => {
+it('saves one run with the fault that matters, its rate, and a schedule that fails again', async () => {
   const {
     run,
     recurrence,
     otherFailures = {},
     schedulePath = '',
   } = await json<ShrunkRun>('shrink --rerun --budget 7', failed);
-  expect(recurrence).toEqual({ failures: 1, times: 1 });
+  expect(recurrence).toEqual({ failures: 2, times: 2 });
   expect(JSON.parse(read(run.path, 'test.json'))).toMatchObject({
-    facts: { recurrence, areFaultsNecessary: true },
+    // So few runs cannot show that.
+    facts: { recurrence, areFaultsNecessary: false },
   });
   expect(JSON.parse(read(schedulePath))).toMatchObject([
     { fault: expect.stringMatching(/^kill/) as string },

@@ -41,7 +41,9 @@ export interface OpenedHistory {
    * Starts a new pass over the events. Throws `OutOfOrder`, possibly at the end of the file, if
    * they are not in chronological order; use `arranged` then.
    */
-  events(listeners?: ReadListeners): Iterable<HistoryEvent>;
+  events(
+    listeners?: ReadListeners & Pick<ReadOptions, 'keepsUnknownFaults'>,
+  ): Iterable<HistoryEvent>;
   /** Whether the order of the events read so far is certain, regardless of the rest of the file. */
   isOrderSure(): boolean;
   /** Returns the same history, sorted in memory. */

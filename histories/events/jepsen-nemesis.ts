@@ -1,6 +1,10 @@
 import type { FaultEvent } from '../../core/event.ts';
 import type { LooseFault } from './assemble.ts';
 import type { NemesisLine } from './loose-event.ts';
+import type { ReadOptions } from './read-options.ts';
+
+/** The fault of a test whose nemesis has only `start` and `stop`. */
+export const unnamedFault = 'nemesis';
 
 interface NemesisAction {
   readonly fault: string;
@@ -18,7 +22,9 @@ export type FaultReader = (line: NemesisLine) => LooseFault | null;
  * without an active fault, as at the end of many tests. Invocations and completions both have the
  * type `info`, so two consecutive lines with the same `:f` are an invocation and its completion.
  */
-export function createFaultReader(): FaultReader {
+export function createFaultReader({
+  keepsUnknownFaults = false,
+}: Pick<ReadOptions, 'keepsUnknownFaults'>): FaultReader {
   const open = new Map<string, number>();
   let faults = 0;
   let killsNodes = false;
@@ -29,8 +35,9 @@ export function createFaultReader(): FaultReader {
     if (exact !== null) return exact;
     const { f, value, timeNs } = line;
     const isDone = pending?.f === f;
+    const fallback = keepsUnknownFaults ? ({ fault: f, does: 'inject' } as const) : null;
     const meaning: NemesisAction | null =
-      isDone && pending !== null ? pending.meaning : parseAction(f, killsNodes);
+      isDone && pending !== null ? pending.meaning : (parseAction(f, killsNodes) ?? fallback);
     pending = isDone || meaning === null ? null : { f, meaning };
     if (meaning === null) return null;
     const { fault, does } = meaning;
@@ -38,7 +45,7 @@ export function createFaultReader(): FaultReader {
     if (does === 'inject' && !isDone) open.set(fault, faults++);
     const faultId = open.get(fault);
     if (faultId === undefined) return null;
-    if (does === 'heal' && isDone) open.delete(fault);
+    if (does === 'heal' && isDone && !keepsUnknownFaults) open.delete(fault);
     return { phase: phaseOf[does][isDone ? 1 : 0], fault, faultId, value, timeNs };
   };
 }
@@ -47,7 +54,7 @@ const phaseOf = { inject: ['begin', 'active'], heal: ['heal', 'end'] } as const;
 
 /** The operation names of `jepsen.nemesis` and `jepsen.nemesis.combined`. */
 const actions: Readonly<Record<string, NemesisAction>> = {
-  stop: { fault: 'nemesis', does: 'heal' },
+  stop: { fault: unnamedFault, does: 'heal' },
   kill: { fault: 'kill', does: 'inject' },
   restart: { fault: 'kill', does: 'heal' },
   pause: { fault: 'pause', does: 'inject' },
@@ -63,7 +70,7 @@ function parseAction(f: string, killsNodes: boolean): NemesisAction | null {
   if (fault !== undefined) return { fault, does: verb === 'start' ? 'inject' : 'heal' };
   // `start` restarts nodes in a test that kills them. Otherwise it starts the test's only fault.
   if (f === 'start') {
-    return killsNodes ? (actions.restart ?? null) : { fault: 'nemesis', does: 'inject' };
+    return killsNodes ? (actions.restart ?? null) : { fault: unnamedFault, does: 'inject' };
   }
   const word = f.replace(/-clock$/, '');
   return Object.hasOwn(actions, word) ? (actions[word] ?? null) : null;

@@ -37,7 +37,7 @@ export function* pairEvents<Item>(
   const names = createOpNames(options);
   const assembler = createAssembler(names);
   const pairing = createPairing();
-  const readFault = createFaultReader();
+  const readFault = createFaultReader(options);
   let skippedLines = 0;
   /** The name of each annotation, and the error that applies if a client invokes that name. */
   const annotations = new Map<string, BadInput>();

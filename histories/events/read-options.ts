@@ -26,6 +26,11 @@ export interface ReadOptions extends DecodeOptions {
   readonly onDoubt?: ((doubt: string) => void) | undefined;
   /** Called if operations without a client are grouped into processes, whose order then means nothing. */
   readonly onMissingClient?: (() => void) | undefined;
+  /**
+   * Reads each unknown nemesis operation as the start of a fault, and keeps repeated heals, which may
+   * apply to other nodes. Default: such lines are only counted.
+   */
+  readonly keepsUnknownFaults?: boolean | undefined;
   readonly mapping?: Mapping | undefined;
   /** Replaces the inference of fields. */
   readonly mappingFunction?: MappingFunction | undefined;

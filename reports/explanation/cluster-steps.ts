@@ -34,12 +34,14 @@ function mayHoldData({ plan }: Scene, node: string): boolean {
  */
 export function listFaultSteps(scene: Scene): Candidate[] {
   const { faults, toNs, witness, facts, plan } = scene;
+  // Older versions called a fault necessary without these counts.
+  const passes = typeof facts?.passesWithoutFault === 'number' ? facts.passesWithoutFault : 0;
   const steps = faults.flatMap((span): Candidate | [] => {
     const { begin, active, heal } = span;
     const targets = listFaultTargets(span);
     const isOnData = targets.length === 0 || targets.some((node) => mayHoldData(scene, node));
     // The restart of the recovery check is not a planned fault.
-    const isNecessary = facts?.areFaultsNecessary === true && begin.faultId in (plan?.faults ?? []);
+    const isNecessary = passes > 0 && begin.faultId in (plan?.faults ?? []);
     const isRestart = getRestartNs(span) !== undefined;
     const isNear = isNecessary || witness.faults.some(({ faultId }) => faultId === begin.faultId);
     if (begin.timeNs > toNs || !(isNear || (isOnData && isRestart))) return [];
@@ -48,7 +50,9 @@ export function listFaultSteps(scene: Scene): Candidate[] {
       `${begin.fault} fault: ${describeFault(begin)}`,
       isSlow ? ` (in effect by ${formatSeconds(active.timeNs)})` : '',
       heal ? `; ${isRestart ? 'restarted' : 'healed'} at ${formatSeconds(heal.timeNs)}` : '',
-      isNecessary ? '; shrinking found this fault necessary' : '',
+      isNecessary
+        ? `; shrinking found this fault necessary (0 of ${passes} runs failed without it)`
+        : '',
     ];
     return {
       kind: 'fault',

@@ -64,9 +64,7 @@ describe('an explanation on real processes', () => {
       faults: [{ kind: 'kill', variant: 'one', atMs: 0, durationMs: 1, draw: 0 }],
     };
     expect(explainLoss(restart, { plan })).not.toContain('necessary');
-    expect(explainLoss(restart, { plan, facts: { areFaultsNecessary: true } })).toContain(
-      'necessary',
-    );
+    expect(explainLoss(restart, { plan, facts: { passesWithoutFault: 4 } })).toContain('necessary');
   });
 
   it("keeps the kill of another node among many faults of the client's node, and lists the rest", () => {

@@ -73,6 +73,8 @@ export function findMainEndNs(
   faults: FaultProgress,
 ): number {
   const timeNs = plan.timeMs * 1e6;
+  // A replay ends with its last operation, for which a slower system needs longer.
+  if (plan.operations !== undefined && plan.ops > 0) return 2 * timeNs + maxPostponementNs;
   const endNs = timeNs + Math.min(faults.postponedNs(), Math.max(timeNs, maxPostponementNs));
   if (world.time !== undefined || !faults.isKindPending()) return endNs;
   const serial = plan.faults.filter(({ isSerial }) => isSerial === true);

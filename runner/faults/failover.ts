@@ -48,20 +48,27 @@ export async function findWriters(
   for (;;) {
     const leader = observer.leaders().find((node) => nodes.includes(node));
     if (leader !== undefined) return { candidates: [leader], isLeader: true };
-    const writes = areWritersHidden(context)
-      ? []
-      : createWriteCollector(context)(recorder.since(0));
-    const located = writes.flatMap(({ node, latencyNs }) =>
-      node !== undefined && nodes.includes(node) ? { node, latencyNs } : [],
-    );
-    const candidates = [...Map.groupBy(located, ({ node }) => node)]
-      .map(([node, own]) => ({ node, latencyNs: median(own.map((write) => write.latencyNs)) }))
-      .sort((one, other) => one.latencyNs - other.latencyNs)
-      .map(({ node }) => node);
+    const candidates = rankWriters(recorder.since(0), nodes, context);
     if (candidates.length > 0) return { candidates, isLeader: false };
     if (signal.aborted || clock.nowNs() > endNs) return { candidates: nodes, isLeader: false };
     await clock.sleep(pollMs, signal);
   }
+}
+
+/** Lists those of the nodes that acknowledged writes among these events, the fastest first. */
+export function rankWriters(
+  events: readonly HistoryEvent[],
+  nodes: readonly NodeId[],
+  context: FailoverContext,
+): NodeId[] {
+  const writes = areWritersHidden(context) ? [] : createWriteCollector(context)(events);
+  const located = writes.flatMap(({ node, latencyNs }) =>
+    node !== undefined && nodes.includes(node) ? { node, latencyNs } : [],
+  );
+  return [...Map.groupBy(located, ({ node }) => node)]
+    .map(([node, own]) => ({ node, latencyNs: median(own.map((write) => write.latencyNs)) }))
+    .sort((one, other) => one.latencyNs - other.latencyNs)
+    .map(({ node }) => node);
 }
 
 /**
@@ -125,7 +132,7 @@ function findSuccessor(
   if (before === undefined || latest === undefined) return undefined;
   const shards = splitByShard(latest);
   const all = [...splitByShard(before)];
-  // A replay isolates the recorded node, which need not lead this time.
+  // The leader may have changed since that sample.
   const led = all.filter(([, shard]) => findLeader(shard) === node);
   return (led.length > 0 ? led : all)
     .flatMap(([name]) => Object.values(shards.get(name)?.statuses ?? {}))

@@ -27,20 +27,3 @@ it.each([
     expect(chooseFault(planned, nemesis, [], context)).toEqual(expected);
   },
 );
-
-it.each([
-  { leader: 'n1', recorded: 'n1 (leader), n2 killed', expected: 'n1 (leader), n2 killed' },
-  { leader: 'n2', recorded: 'n1 (leader), n2 killed', expected: 'n1, n2 (leader) killed' },
-  { leader: 'n3', recorded: 'n1 (leader), n2 killed', expected: 'n1, n2 killed' },
-])('a recorded fault labels the current leader, $leader', ({ leader, recorded, expected }) => {
-  const observer = {
-    statusSamples: [],
-    leaders: () => [leader],
-    countShards: () => 0,
-    members: () => undefined,
-  } as unknown as Observer;
-  const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id }));
-  const context = { cluster: { ...cluster, nodes } as unknown as Cluster, observer };
-  const replayed = { ...planned, fault: { ...fault, targets: ['n1', 'n2'], summary: recorded } };
-  expect(chooseFault(replayed, nemesis, [], context)).toHaveProperty('summary', expected);
-});

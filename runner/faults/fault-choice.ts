@@ -1,58 +1,92 @@
 import { hasPowerControl } from '../../core/cluster.ts';
-import type { Fault, Nemesis } from '../../core/nemesis.ts';
+import { type Fault, type Nemesis, targetsLeader } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
+import type { FaultAim, FaultOrigin } from '../../core/planned-fault.ts';
 import { rngOf } from '../../core/rng.ts';
-import type { PlannedFault } from '../../core/run.ts';
 import { worldTraits } from '../../core/world-traits.ts';
 import { type Observer, findMembers } from '../observer.ts';
-import { type FaultScope, listFaultScopes } from './fault-scopes.ts';
-import { followLeader } from './follow-leader.ts';
 import { type StandbyContext, observeStandbyRoles } from '../standbys.ts';
-
-/** A fault that is currently injected. */
-export interface ActiveFault {
-  readonly id: number;
-  readonly fault: Fault;
-  readonly nemesis: Nemesis;
-}
+import type { NodeMap } from './fault-nodes.ts';
+import { listFaultScopes } from './fault-scopes.ts';
+import { followLeader } from './follow-leader.ts';
+import { type ChosenFault, actsOnNodes, canOverlap, shareState } from './overlap.ts';
 
 interface ChoiceContext extends StandbyContext {
   readonly preferred?: readonly NodeId[] | undefined;
 }
 
-/**
- * Chooses targets among the healthy nodes, or returns null if there are none. A fault must wait
- * while one of its kind is active, or one that allows no overlap.
- */
+interface DrawContext extends ChoiceContext {
+  readonly move: NodeMap;
+  /** The nodes that count against the limit of their role, and are not chosen. Default: none. */
+  readonly faulted?: ReadonlySet<NodeId>;
+}
+
+/** Null means that the limits leave no target. */
+type Choice = Fault | 'must wait' | null;
+
+/** Chooses the targets of an open fault, within the limits of their roles. */
 export function chooseFault(
-  planned: PlannedFault,
+  aim: FaultAim & Pick<FaultOrigin, 'isScheduled'>,
   nemesis: Nemesis,
-  busy: readonly ActiveFault[],
-  { cluster, observer, traits, preferred }: ChoiceContext,
-): Fault | 'must wait' | null {
-  const isInTheWay = (other: ActiveFault): boolean =>
-    other.fault.kind === planned.kind ||
-    other.fault.alone === true ||
-    // A cluster has one interceptor.
-    (nemesis.requires?.intercepts !== undefined &&
-      other.nemesis.requires?.intercepts !== undefined) ||
-    // The cuts of all links are one state, which each such fault replaces. So are the impairments.
-    (nemesis.requires?.setsCuts === true && other.nemesis.requires?.setsCuts === true) ||
-    (nemesis.requires?.impairsLinks === true && other.nemesis.requires?.impairsLinks === true);
-  if (busy.some(isInTheWay)) return 'must wait';
+  active: readonly ChosenFault[],
+  context: ChoiceContext,
+): Choice {
+  const { cluster, observer, traits } = context;
   // A node that is still rejoining is no part of the majority, and such a cluster may never
   // recover from losing that.
-  const mustKeepMajority = traits?.fullRestart === false && planned.nodes === undefined;
-  if (mustKeepMajority && hasRejoiningNode({ cluster, observer, traits }, busy)) return 'must wait';
-  const scopes = listFaultScopes(planned, nemesis, {
-    nodes: cluster.nodes.map((node) => node.id),
-    roles: traits?.roles,
-    faulted: listAffectedNodes(busy),
-    observer,
-  });
+  const mustKeepMajority = traits?.fullRestart === false && aim.nodes === undefined;
+  if (mustKeepMajority && hasRejoiningNode(context, active)) return 'must wait';
   const topology = { nodes: cluster.nodes.length, roles: traits?.roles };
-  const move = followLeader(planned.leader, observer.leaders(), topology);
-  const named = planned.nodes?.map(move);
+  const move = followLeader(aim.leader, observer.leaders(), topology);
+  const choose = aim.isScheduled === true ? chooseScheduled : chooseRandom;
+  return choose(aim, nemesis, active, { ...context, move });
+}
+
+/** A random fault waits while one of its kind is active, or one that allows no overlap. */
+function chooseRandom(
+  aim: FaultAim,
+  nemesis: Nemesis,
+  active: readonly ChosenFault[],
+  context: DrawContext,
+): Choice {
+  const isInTheWay = (other: ChosenFault): boolean =>
+    other.fault.kind === aim.kind ||
+    other.fault.alone === true ||
+    shareState(nemesis, other.nemesis);
+  if (active.some(isInTheWay)) return 'must wait';
+  const faulted = listAffectedNodes(active);
+  const fault = drawFault(aim, nemesis, { ...context, faulted });
+  if (fault === null) return null;
+  const named = aim.nodes?.map(context.move) ?? [];
+  const isPartial = named.some((node) => faulted.has(node) && !fault.targets.includes(node));
+  return isPartial || (fault.alone === true && active.length > 0) ? 'must wait' : fault;
+}
+
+/** A scheduled fault overlaps whatever it can, and takes the leader even if that is cut off. */
+function chooseScheduled(
+  aim: FaultAim,
+  nemesis: Nemesis,
+  active: readonly ChosenFault[],
+  context: DrawContext,
+): Choice {
+  const faulted = new Set(aim.nodes === undefined ? listAffectedNodes(active) : []);
+  const stopped = listAffectedNodes(active.filter((other) => actsOnNodes(other.nemesis)));
+  for (const leader of targetsLeader(nemesis, aim.variant) ? context.observer.leaders() : []) {
+    if (!stopped.has(leader)) faulted.delete(leader);
+  }
+  const fault = drawFault(aim, nemesis, { ...context, faulted });
+  if (fault === null) return null;
+  return active.every((other) => canOverlap({ fault, nemesis }, other)) ? fault : 'must wait';
+}
+
+/** Lets the nemesis draw whatever the aim leaves open. Returns null if it finds no target. */
+export function drawFault(
+  aim: FaultAim,
+  nemesis: Nemesis,
+  { cluster, observer, traits, preferred, move, faulted = new Set() }: DrawContext,
+): Fault | null {
+  const nodes = cluster.nodes.map((node) => node.id);
+  const named = aim.nodes?.map(move);
   const members = observer.members();
   const initialMembers = findInitialMembers(observer);
   const context = {
@@ -62,44 +96,26 @@ export function chooseFault(
     ...(preferred === undefined ? {} : { preferred }),
     ...(cluster.statements && { routes: cluster.statements.routes }),
     moments: cluster.nodes.find(hasPowerControl)?.moments ?? [],
-    intensity: planned.intensity,
-    file: planned.file,
+    intensity: aim.intensity,
+    file: aim.file,
     isReal: worldTraits[cluster.world].hasRealProcesses,
-    rng: rngOf(planned.draw, planned.variant),
+    rng: rngOf(aim.draw, aim.variant),
   };
-  let fault = reuseRecordedFault(planned, scopes);
-  if (fault !== null) fault = relabelLeader(fault, scopes);
-  for (const scope of scopes)
-    fault ??= nemesis.choose(planned.variant, {
+  for (const scope of listFaultScopes(aim, nemesis, {
+    nodes,
+    roles: traits?.roles,
+    faulted,
+    observer,
+  })) {
+    const fault = nemesis.choose(aim.variant, {
       ...context,
       ...scope,
       nodes: scope.nodes.map(move),
     });
-  return fault?.alone === true && busy.length > 0 ? 'must wait' : fault;
-}
-
-/**
- * Returns the recorded fault of a replay if the quorum can still spare its targets. In a changed
- * plan they may be too many, and new ones are chosen.
- */
-function reuseRecordedFault({ fault }: PlannedFault, scopes: readonly FaultScope[]): Fault | null {
-  if (fault === undefined) return null;
-  const canSpareTargets = ({ nodes, afflicted, maxAfflicted }: FaultScope): boolean => {
-    const targets = fault.targets.filter((node) => nodes.includes(node));
-    return afflicted.size === 0 || new Set([...afflicted, ...targets]).size <= maxAfflicted;
-  };
-  return scopes.every(canSpareTargets) ? fault : null;
-}
-
-/** In a changed plan, another node may lead when a recorded fault begins. */
-function relabelLeader(fault: Fault, scopes: readonly FaultScope[]): Fault {
-  const leaders = scopes.flatMap(({ leaders: all = [] }) => all);
-  const summary = fault.summary.replace(/\b(n\d+)( \(leader\))?/gu, (text, node: NodeId, label) => {
-    if (label !== undefined) return leaders.includes(node) ? text : node;
-    const isLeader = scopes.some(({ leader }) => leader === node);
-    return isLeader && fault.targets.includes(node) ? `${node} (leader)` : text;
-  });
-  return { ...fault, summary };
+    // The plan's name identifies the nemesis, even if that is derived from another one.
+    if (fault !== null) return fault.kind === aim.kind ? fault : { ...fault, kind: aim.kind };
+  }
+  return null;
 }
 
 /** Returns the members with which the run began, or undefined if membership is fixed. */
@@ -113,7 +129,7 @@ function findInitialMembers({ statusSamples }: Observer): readonly NodeId[] | un
 }
 
 /** Whether a node is not ready although no active fault targets it. */
-function hasRejoiningNode(context: ChoiceContext, busy: readonly ActiveFault[]): boolean {
+export function hasRejoiningNode(context: ChoiceContext, busy: readonly ChosenFault[]): boolean {
   const affected = listAffectedNodes(busy);
   const standbys = observeStandbyRoles(context).flatMap(({ nodes }) => nodes);
   const statuses = Object.entries(context.observer.statusSamples.at(-1)?.statuses ?? {});
@@ -122,6 +138,6 @@ function hasRejoiningNode(context: ChoiceContext, busy: readonly ActiveFault[]):
   );
 }
 
-function listAffectedNodes(faults: readonly ActiveFault[]): ReadonlySet<NodeId> {
+export function listAffectedNodes(faults: readonly ChosenFault[]): ReadonlySet<NodeId> {
   return new Set(faults.flatMap(({ fault }) => fault.targets));
 }

@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { Cluster, Node } from '../../core/cluster.ts';
 import type { Nemesis } from '../../core/nemesis.ts';
 import { createSimulation } from '../../worlds/simulator/virtual-time.ts';
-import { type FaultLoopOptions, createFaultLoop } from './fault-loop.ts';
+import { createFaultLoop } from './fault-loop.ts';
+import type { FaultLoopOptions } from './loop-options.ts';
 import { createRecorder, noSink } from '../recorder.ts';
 
 /** Only the parts of a cluster that the loop itself uses. */

@@ -7,7 +7,7 @@ import {
   listFaultableNodes,
   listFaultableRoles,
 } from '../../core/roles.ts';
-import type { PlannedFault } from '../../core/run.ts';
+import type { FaultAim } from '../../core/planned-fault.ts';
 import type { Observer } from '../observer.ts';
 
 /** The nodes among which a fault chooses its targets, and how many of them it may affect. */
@@ -28,29 +28,29 @@ export interface ScopeOptions {
  * role that it names, or each role that allows faults.
  */
 export function listFaultScopes(
-  planned: PlannedFault,
+  aim: FaultAim,
   nemesis: Nemesis,
   options: ScopeOptions,
 ): readonly FaultScope[] {
   const { nodes, roles } = options;
   const topology = { nodes: nodes.length, roles };
-  if (planned.nodes !== undefined) {
-    const scope = createScope({ kind: 'quorum', nodes }, planned, options);
+  if (aim.nodes !== undefined) {
+    const scope = createScope({ kind: 'quorum', nodes }, aim, options);
     return [{ ...scope, maxAfflicted: nodes.length }];
   }
-  if (planned.variant === 'all' && planned.role === undefined) {
-    return [createScope({ kind: 'quorum', nodes: listFaultableNodes(topology) }, planned, options)];
+  if (aim.variant === 'all' && aim.role === undefined) {
+    return [createScope({ kind: 'quorum', nodes: listFaultableNodes(topology) }, aim, options)];
   }
 
-  const isForLeader = targetsLeader(nemesis, planned.variant);
+  const isForLeader = targetsLeader(nemesis, aim.variant);
   const allowed =
-    planned.role === undefined ? listFaultableRoles(topology) : [getRole(planned.role, options)];
-  const scopes = rngOf(planned.draw, 'role')
+    aim.role === undefined ? listFaultableRoles(topology) : [getRole(aim.role, options)];
+  const scopes = rngOf(aim.draw, 'role')
     .shuffle(
       allowed.filter(({ hasClients }) => hasClients || nemesis.requires?.cutsClients !== true),
     )
     .map((role): FaultScope => {
-      const scope = createScope(role, planned, options);
+      const scope = createScope(role, aim, options);
       // The other roles are this leader's clients. They must reach it to observe a split brain.
       const keepsOtherRoles =
         isForLeader && !role.hasClients && role.kind === 'quorum' && role.nodes.length > 1;
@@ -68,7 +68,7 @@ function getRole(name: string, { roles }: ScopeOptions): Role {
 
 function createScope(
   role: Pick<Role, 'kind' | 'nodes'>,
-  { draw, peerRole }: PlannedFault,
+  { draw, peerRole }: FaultAim,
   options: ScopeOptions,
 ): FaultScope {
   const { nodes } = role;

@@ -1,5 +1,11 @@
 import type { NodeId } from '../../core/node-id.ts';
 import { type Topology, listRoles } from '../../core/roles.ts';
+import type { Plan } from '../../core/run.ts';
+
+/** Returns the leader with which a plan's clients move. Older plans have it only in their first fault. */
+export function findClientLeader({ clientLeader, faults: [first] }: Plan): NodeId | undefined {
+  return clientLeader ?? (first?.isScheduled === true ? undefined : first?.leader);
+}
 
 /**
  * Maps each node to the one that has its place now, by rotating the former leader's role until it

@@ -4,7 +4,7 @@ import { listReads } from '../clients/operation-kinds.ts';
 import type { WorkSource } from '../clients/workers.ts';
 import { type WorkloadDriver, createWorkloadDriver } from '../clients/workload-driver.ts';
 import { createFaultLoop } from '../faults/fault-loop.ts';
-import { followLeader } from '../faults/follow-leader.ts';
+import { findClientLeader, followLeader } from '../faults/follow-leader.ts';
 import { areLinksUsed, idleLinks } from '../faults/link-use.ts';
 import { Pace } from '../faults/pace.ts';
 import { UpdatesInFlight } from '../faults/updates-in-flight.ts';
@@ -38,7 +38,7 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   const { test, cluster, recorder, observer, workers, meter, stopConditions, listener } = context;
   const { plan, clock } = test;
   const { nemeses } = context.start;
-  const formerLeader = plan.faults[0]?.leader;
+  const formerLeader = findClientLeader(plan);
   if (formerLeader !== undefined) {
     // The clients of the former leader must be on the same side of a fault as before.
     await observer.look();
@@ -99,7 +99,10 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   };
   const worked = workers
     .work({ take: (worker) => source.take(worker), update }, recorder)
-    .then(() => recorder.nowNs());
+    .then(() =>
+      // Listed operations may be answered sooner than those of the record.
+      plan.operations ? faults.exactFaultsBegun.then(recorder.nowNs) : recorder.nowNs(),
+    );
   const [mainEndNs, unhealed] = await settleAll([worked, worked.then(heal, heal)]);
   const dueNs = Math.min(mainEndNs, plan.timeMs * 1e6);
   const unissued = plan.rate > 0 && plan.ops === 0 ? source.overdue(dueNs) : 0;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../core/json.ts';
-import { createExplicitPlan } from '../explicit-plan.ts';
+import { createExplicitPlan } from '../schedule/explicit-plan.ts';
 import {
   type Script,
   apply,
@@ -120,8 +120,10 @@ describe('the restart of all nodes', () => {
     const options = { time: '6s' };
     const run = await runScript({ respond: savesLate(), storesData: true }, options);
     expect(run.valid).toBe('invalid');
-    const replay = await runScript({ respond: savesLate(), storesData: true }, options, () =>
-      createExplicitPlan({ ...run.execution, plan: run.plan }),
+    const replay = await runScript(
+      { respond: savesLate(), storesData: true },
+      options,
+      () => createExplicitPlan({ ...run.execution, plan: run.plan }).plan,
     );
     expect(replay.valid).toBe('invalid');
   });

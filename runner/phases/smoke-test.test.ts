@@ -3,7 +3,7 @@ import type { Op, Outcome } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { Workload } from '../../core/workload.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
-import { createExplicitPlan } from '../explicit-plan.ts';
+import { createExplicitPlan } from '../schedule/explicit-plan.ts';
 import { type Script, rejected, runScript } from '../testing/scripted-cluster.ts';
 
 const brief = { nemesis: 'none', time: '3s', opsPerKey: 10 };
@@ -56,8 +56,10 @@ describe('a service without keys', () => {
       expect(run.valid, run.reason).toBe('valid');
       expect(run.execution.baseline?.summary).toContain('the run uses one object');
       expect(new Set(run.operations.map(({ key }) => key))).toEqual(new Set([0]));
-      const replay = await runScript(createStore({ ignoresKeys: true }), options, () =>
-        createExplicitPlan({ ...run.execution, plan: run.plan }),
+      const replay = await runScript(
+        createStore({ ignoresKeys: true }),
+        options,
+        () => createExplicitPlan({ ...run.execution, plan: run.plan }).plan,
       );
       expect(replay.valid, replay.reason).toBe('valid');
     },

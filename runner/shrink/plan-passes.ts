@@ -1,5 +1,6 @@
 import type { Plan } from '../../core/run.ts';
 import { type SettingSpec, defaultOf } from '../../core/settings.ts';
+import { releaseTargets } from '../schedule/schedule.ts';
 import {
   type Clue,
   beginningPass,
@@ -130,7 +131,7 @@ async function fewerNodes(search: Search<Plan>): Promise<void> {
 
 /** Faults choose new targets, since the recorded ones may be gone or may now be a majority. */
 function withNodes(plan: Plan, nodes: number): Plan {
-  return { ...plan, nodes, faults: plan.faults.map(({ fault: _, ...planned }) => planned) };
+  return { ...plan, nodes, faults: plan.faults.map(releaseTargets) };
 }
 
 async function plainSettings(search: Search<Plan>, specs: readonly SettingSpec[]): Promise<void> {

@@ -2,8 +2,9 @@
  * The passes for a real cluster, where a budget allows only a few dozen runs. The workload generates
  * the operations, and every cut leaves a margin for timing that differs from run to run.
  */
-import type { Plan, PlannedFault } from '../../core/run.ts';
+import type { Plan } from '../../core/run.ts';
 import type { Witness } from '../../core/witness.ts';
+import { getEndMs } from '../faults/timeline.ts';
 import { faultsPass } from './plan-passes.ts';
 import type { Pass } from './search.ts';
 import { earlier, listTimes } from './time-passes.ts';
@@ -73,8 +74,4 @@ function listShorterPlans(plan: Plan): readonly Plan[] {
   return [trim(plan), ...halved]
     .filter(({ timeMs }) => timeMs <= plan.timeMs - marginMs)
     .sort((a, b) => a.timeMs - b.timeMs);
-}
-
-function getEndMs({ atMs, durationMs }: PlannedFault): number {
-  return atMs + durationMs;
 }

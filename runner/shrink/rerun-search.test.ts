@@ -20,38 +20,27 @@ const has = ({ faults }: Plan, ...draws: number[]): boolean =>
   draws.every((wanted) => faults.some(({ draw }) => draw === wanted));
 
 /** `turn` counts the earlier runs of the same plan. */
-function search(
-  fails: (plan: Plan, turn: number) => boolean,
-  {
-    maxRuns = Infinity,
-    miss = 'passed',
-  }: { maxRuns?: number; miss?: 'passed' | 'inconclusive' } = {},
-) {
+function search(fails: (plan: Plan, turn: number) => boolean, { maxRuns = Infinity } = {}) {
   const runs: string[] = [];
   const rerun = (plan: Plan) => {
     const turn = runs.filter((each) => each === JSON.stringify(plan)).length;
     runs.push(JSON.stringify(plan));
-    return Promise.resolve(fails(plan, turn) ? plan : miss);
+    return Promise.resolve(fails(plan, turn) ? plan : ('passed' as const));
   };
   const passes = listRerunPasses(first, undefined);
   return searchByRerunning<Plan>(first, rerun, { passes, isSpent: () => runs.length >= maxRuns });
 }
 
 it('keeps only the necessary faults, although each plan passes its first run', async () => {
-  const { failure, areFaultsNecessary } = await search((plan, turn) => turn > 0 && has(plan, 0, 3));
+  const { failure, hasSpareFault } = await search((plan, turn) => turn > 0 && has(plan, 0, 3));
   expect(failure).toMatchObject({ faults: [{ draw: 0 }, { draw: 3 }], keys: 2, concurrency: 3 });
   expect(failure?.timeMs).toBeLessThan(15_000);
-  expect(areFaultsNecessary).toBe(true);
+  expect(hasSpareFault).toBe(false);
 });
 
 it('keeps a fault that makes the failure reliable, but does not call it necessary', async () => {
   const result = await search((plan, turn) => has(plan, 4) || turn === 0);
-  expect(result).toMatchObject({ failure: { faults: [{ draw: 4 }] }, areFaultsNecessary: false });
-});
-
-it('does not call a fault necessary after inconclusive runs', async () => {
-  const result = await search((plan) => has(plan, 4), { miss: 'inconclusive' });
-  expect(result.areFaultsNecessary).toBe(false);
+  expect(result).toMatchObject({ failure: { faults: [{ draw: 4 }] }, hasSpareFault: true });
 });
 
 it('shrinks a rare failure', async () => {
@@ -61,7 +50,7 @@ it('shrinks a rare failure', async () => {
 
 it('keeps an unconfirmed failure when the budget ends', async () => {
   const result = await search(() => true, { maxRuns: 1 });
-  expect(result).toMatchObject({ failure: { faults: [{ draw: 4 }] }, areFaultsNecessary: false });
+  expect(result).toMatchObject({ failure: { faults: [{ draw: 4 }] } });
 });
 
 it('finds nothing if no run fails', async () => {

@@ -7,12 +7,19 @@ export type Rerun<Failure> = (plan: Plan) => Promise<Failure | 'passed' | 'incon
 /** One passing run proves little. */
 const missesToReject = 2;
 
-/** Shrinks a plan whose failure depends on timing. `failure` is a run of the best plan, if any failed. */
+interface RerunResult<Failure> {
+  /** A run of the best plan, if any failed. */
+  readonly failure: Failure | undefined;
+  /** Whether some run failed although it lacked one of that plan's faults. */
+  readonly hasSpareFault: boolean;
+}
+
+/** Shrinks a plan whose failure depends on timing. */
 export async function searchByRerunning<Failure extends object>(
   first: Plan,
   rerun: Rerun<Failure>,
   options: Omit<SearchOptions<Plan>, 'tests'>,
-): Promise<{ readonly failure: Failure | undefined; readonly areFaultsNecessary: boolean }> {
+): Promise<RerunResult<Failure>> {
   const runs: { key: string; plan: Plan; outcome: Awaited<ReturnType<typeof rerun>> }[] = [];
   let failure: Failure | undefined;
   const createTest =
@@ -37,19 +44,16 @@ export async function searchByRerunning<Failure extends object>(
     missesToReject,
     (misses, isMinor) => (isMinor ? 2 : 1) * (3 + 2 * misses),
   );
-  const { best } = await shrink(first, { ...options, tests: [failsReliably] });
+  let { best } = await shrink(first, { ...options, tests: [failsReliably] });
   if (failure === undefined) {
     // A rare failure is better than none. The runs so far count even if the budget is spent.
     const failsAtAll = createTest(3 * missesToReject, () => 1);
-    await shrink(first, { ...options, tests: [failsAtAll], isSpent: () => false });
-    return { failure, areFaultsNecessary: false };
+    ({ best } = await shrink(first, { ...options, tests: [failsAtAll], isSpent: () => false }));
   }
   const identify = (faults: Plan['faults']): string => faults.map(({ draw }) => draw).join();
-  const areFaultsNecessary = best.faults.every((_, at) => {
-    const rest = identify(best.faults.toSpliced(at, 1));
-    const tried = runs.filter(({ plan }) => identify(plan.faults) === rest);
-    const isRepeated = tried.filter(({ plan }) => plan.timeMs >= best.timeMs).length > 1;
-    return isRepeated && tried.every(({ outcome }) => outcome === 'passed');
-  });
-  return { failure, areFaultsNecessary };
+  const failed = runs.filter(({ outcome }) => typeof outcome !== 'string');
+  const hasSpareFault = best.faults.some((_, at) =>
+    failed.some(({ plan }) => identify(plan.faults) === identify(best.faults.toSpliced(at, 1))),
+  );
+  return { failure, hasSpareFault };
 }

@@ -99,6 +99,17 @@ const cases: Readonly<Record<string, readonly [Validity, Change]>> = {
     { history: createHistory({ value: null }, write, { phase: 'fail', value: null }) },
   ],
   'links-were-counted': ['unknown', { links: { samples: [], bypassed: [], error: 'no shell' } }],
+  'schedule-was-followed': [
+    'unknown',
+    {
+      plan: {
+        ...calmPlan,
+        faults: [
+          { kind: 'kill', variant: 'one', atMs: 0, durationMs: 1, draw: 0, isScheduled: true },
+        ],
+      },
+    },
+  ],
   'faults-had-effect': [
     'unknown',
     { faults: [{ fault: 'kill', injected: 1, bit: 0, failed: 0, effects: {} }] },

@@ -13,6 +13,7 @@ import { detectBlindReads } from './blind-reads.ts';
 import { findMostCommonError } from './most-common-error.ts';
 import type { Execution } from '../execute.ts';
 import { type PhaseOutcome, listFailure, measureCompletion } from '../phases/outcomes.ts';
+import { findDeviations } from '../schedule/deviations.ts';
 import { describeUnprovenStandbys } from '../standbys.ts';
 import { checkCrashes } from './crashes.ts';
 import { checkDataLoss } from './data-loss.ts';
@@ -92,6 +93,11 @@ export const runConditions: readonly RunCondition[] = [
   requireEvidence('reads-saw-writes', findBlindReads),
   requireEvidence('links-were-counted', ({ execution: { links } }) =>
     links?.error === undefined ? [] : [`the traffic could not be counted: ${links.error}`],
+  ),
+  requireEvidence(
+    'schedule-was-followed',
+    ({ plan, execution: { history, cutShort, mainEndNs } }) =>
+      findDeviations({ plan, history }, cutShort === null ? Infinity : mainEndNs),
   ),
   requireEvidence('faults-had-effect', ({ plan, faults, execution }) =>
     explainIneffectiveFaults(plan, faults, execution),

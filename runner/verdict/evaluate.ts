@@ -2,6 +2,7 @@ import type { CheckContext, Checker } from '../../core/checker.ts';
 import type { Plan, Results, RunStats, RunWarning } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Settling } from '../phases/settle.ts';
+import { listDelayWarnings } from '../schedule/deviations.ts';
 import { decideRun } from './conditions.ts';
 import { listExitWarnings } from './crashes.ts';
 import type { Execution } from '../execute.ts';
@@ -55,6 +56,7 @@ export async function evaluateRun(
   const warnings = [
     ...listExitWarnings(execution.crashes ?? []),
     ...logWarnings,
+    ...listDelayWarnings({ plan, history }),
     ...(execution.logs?.warnings ?? []).map((summary) => ({ summary, log: [] })),
   ];
   return {

@@ -1,5 +1,5 @@
 import { type FaultEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
-import { describeFault } from '../../core/fault-spans.ts';
+import { describeFault, listFaultTargets } from '../../core/fault-spans.ts';
 import type { History } from '../../core/history.ts';
 import type { Plan } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
@@ -96,12 +96,14 @@ function listPeriods(plan: Plan, execution: Execution): Period[] {
   const firstProblem = [...history.events()].find(
     (each) => isFaultEvent(each) || each.phase === 'info',
   );
+  const hasSchedule = plan.faults.some(({ isScheduled }) => isScheduled);
   let fromNs = 0;
   const close = (toNs: number): void => {
     const faults = [...active.values()];
     const isIn = ({ timeNs }: { readonly timeNs: number }): boolean =>
       timeNs > fromNs && timeNs <= toNs;
-    if (faults.length > 0 && toNs - fromNs > 1e6 * progressBoundMs(plan)) {
+    const isExcused = hasSchedule && mayPreventQuorum(faults, plan);
+    if (faults.length > 0 && !isExcused && toNs - fromNs > 1e6 * progressBoundMs(plan)) {
       const seen = {
         operations: operations.filter(isIn),
         statusSamples: statusSamples.filter(isIn),
@@ -120,6 +122,14 @@ function listPeriods(plan: Plan, execution: Execution): Period[] {
   }
   close(mainEndNs);
   return periods;
+}
+
+/** Each fault spares a majority, but those that a schedule overlaps may not. */
+function mayPreventQuorum(faults: readonly FaultEvent[], { nodes }: Plan): boolean {
+  if (faults.length < 2) return false;
+  const targets = faults.map((begin) => listFaultTargets({ begin }));
+  // A fault without targets, such as a ring, may leave only a bare majority.
+  return targets.some((each) => each.length === 0) || 2 * new Set(targets.flat()).size >= nodes;
 }
 
 /** Finds periods without a success that are longer than the bound. */

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { simulate } from '../api/plan/simulate.ts';
-import { planBundled } from '../api/testing/plans.ts';
-import type { HistoryEvent } from '../core/event.ts';
+import { simulate } from '../../api/plan/simulate.ts';
+import { planBundled } from '../../api/testing/plans.ts';
+import type { HistoryEvent } from '../../core/event.ts';
 import { createExplicitPlan } from './explicit-plan.ts';
 
 const plan = planBundled({
@@ -13,7 +13,8 @@ const plan = planBundled({
   seed: 7,
 });
 const { execution } = await simulate(plan);
-const explicit = createExplicitPlan({ ...execution, plan });
+const explicit = createExplicitPlan({ ...execution, plan }).plan;
+const pinned = createExplicitPlan({ ...execution, plan }, 'none').plan;
 
 /** Removes the due times, which only an open loop has. */
 const told = (events: Iterable<HistoryEvent>, untilNs: number): unknown[] =>
@@ -35,20 +36,29 @@ it('final operations are not made explicit, since they depend on the run', () =>
   expect(latestNs).toBeLessThan(execution.mainEndNs);
 });
 
-it('faults keep their targets, except those that target the leader', () => {
-  expect(explicit.faults.length).toBeGreaterThan(3);
-  for (const { variant, fault } of explicit.faults) {
-    expect(fault === undefined).toBe(variant.includes('leader'));
-  }
+it.each([
+  ['aimed', [true, true, false, false]],
+  ['all', [true, true, true, false]],
+  ['none', [false, false, false, false]],
+] as const)('the faults that move with the leader: %s', async (moving, expected) => {
+  const faults = [
+    { fault: 'kill:leader', at: '200ms', for: '400ms' },
+    { fault: 'pause:one', at: '400ms', for: '400ms' },
+    { fault: 'pause:one', at: '1s', for: '200ms' },
+    { fault: 'pause', nodes: ['n1'], at: '1500ms', for: '200ms' },
+  ];
+  const own = planBundled({ rate: 5, time: '2s', nodes: 5, seed: 1, schedule: { faults } });
+  const recorded = { ...(await simulate(own)).execution, plan: own };
+  expect(createExplicitPlan(recorded, moving).plan.faults.map((each) => 'leader' in each)).toEqual(
+    expected,
+  );
 });
 
 it('removing faults leaves the targets of the others unchanged', async () => {
-  const faults = explicit.faults.filter(({ fault }) => fault !== undefined).slice(1);
-  const { history } = (await simulate({ ...explicit, faults })).execution;
+  const faults = pinned.faults.slice(1);
+  const { history } = (await simulate({ ...pinned, faults })).execution;
   const begun = [...history.events()].filter(({ phase }) => phase === 'begin');
-  const wanted = faults.map(({ fault }) => fault?.summary.replace(' (leader)', ''));
-  const got = begun.map(({ value }) =>
-    (value as { summary: string }).summary.replace(' (leader)', ''),
+  expect(begun.map(({ value }) => value)).toMatchObject(
+    faults.map(({ fault }) => ({ targets: fault?.targets, data: fault?.data })),
   );
-  expect(got).toEqual(wanted);
 });

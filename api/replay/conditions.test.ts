@@ -1,0 +1,42 @@
+import { expect, it } from 'vitest';
+import { decide } from '../../core/decision.ts';
+import { listDocumentedConditions } from '../../core/testing/documented-conditions.ts';
+import { type ReplayFacts, replayConditions } from './conditions.ts';
+
+const passed = { valid: 'valid', reason: '', interrupted: false, unsent: 0 } as const;
+const complete: ReplayFacts = {
+  times: 1,
+  repetitions: [passed],
+  losses: [],
+  schedulePath: undefined,
+  divergedFrom: undefined,
+};
+
+const cases: readonly (readonly [string, Partial<ReplayFacts>])[] = [
+  ['every-repetition-ran', { times: 30 }],
+  ['every-repetition-ran', { repetitions: [{ ...passed, interrupted: true }] }],
+  ['every-fault-was-carried-over', { losses: [{ fault: 'flood', why: 'it is unknown' }] }],
+  ['seed-gave-the-same-run', { divergedFrom: 'dtest 0.1.0' }],
+  ['every-run-is-valid', { repetitions: [{ ...passed, valid: 'unknown' }] }],
+  ['every-operation-was-sent', { repetitions: [{ ...passed, unsent: 1 }] }],
+];
+
+it('a replay with all its evidence is valid', () => {
+  expect(decide(replayConditions, complete).valid).toBe('valid');
+});
+
+it.each(cases)(
+  'without the evidence for %s, a replay is unknown unless it found a violation',
+  (id, change) => {
+    const facts = { ...complete, ...change };
+    expect(decide(replayConditions, facts)).toMatchObject({ valid: 'unknown', unmet: [{ id }] });
+    const repetitions = facts.repetitions.map((each) => ({ ...each, valid: 'invalid' as const }));
+    expect(decide(replayConditions, { ...facts, repetitions }).valid).toBe('invalid');
+  },
+);
+
+it('the manual and these tests cover every condition of a replay', () => {
+  const ids = replayConditions.map(({ id }) => id);
+  expect(listDocumentedConditions('Replays')).toEqual(ids);
+  expect([...new Set(cases.map(([id]) => id))]).toEqual(ids);
+});

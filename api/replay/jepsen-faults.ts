@@ -1,0 +1,103 @@
+import type { Link } from '../../core/cluster.ts';
+import type { FaultEvent } from '../../core/event.ts';
+import { type Json, isObject } from '../../core/json.ts';
+import { unnamedFault } from '../../histories/events/jepsen-nemesis.ts';
+
+/** A fault with the node names of its history. It has no nodes if its kind or targets are unclear. */
+export interface JepsenFault {
+  readonly kind: string;
+  readonly beginNs: number;
+  readonly healNs: number;
+  readonly nodes: readonly string[];
+  readonly cut: readonly Link[];
+}
+
+/** An operation of the nemesis, with its result if it completed. */
+interface Action {
+  /** The name of the fault that it begins or heals. */
+  readonly name: string;
+  readonly heals: boolean;
+  readonly timeNs: number;
+  readonly result: Json;
+}
+
+/** What Jepsen's nemeses report for each node. It tells the kind if the operation is only called `start`. */
+const processResults = { kill: 'killed', pause: 'paused' };
+
+/**
+ * Reads the faults that begin before `endNs`. They add up, as in Jepsen: a node stays down and a link
+ * stays cut until it is healed, whatever begins meanwhile.
+ */
+export function readJepsenFaults(
+  events: readonly FaultEvent[],
+  contacted: readonly string[],
+  endNs: number,
+): JepsenFault[] {
+  const actions = listActions(events);
+  const known = new Set([
+    ...contacted,
+    ...actions.flatMap(({ result }) => listEnds(readGrudge(result))),
+    ...actions.flatMap(({ heals, result }) => (heals ? listKeys(result) : [])),
+  ]);
+  return actions.flatMap((action, at): JepsenFault | JepsenFault[] => {
+    const { name, heals, timeNs: beginNs, result } = action;
+    if (heals || beginNs >= endNs) return [];
+    const findHealNs = (isEnd: (heal: Action) => boolean): number =>
+      actions.find((each, index) => index > at && each.heals && isEnd(each))?.timeNs ?? endNs;
+    const span = { beginNs, healNs: findHealNs((heal) => heal.name === name) };
+    const cut = readGrudge(result);
+    if (cut.length > 0) return { kind: 'partition', ...span, nodes: listEnds(cut), cut };
+    const kind = readProcessKind(action, known);
+    if (kind === undefined) return { kind: name, ...span, nodes: [], cut };
+    const byEnd = Map.groupBy(listKeys(result), (node) =>
+      findHealNs((heal) => heal.name === name && appliesTo(heal, node)),
+    );
+    return [...byEnd].map(([healNs, nodes]) => ({ kind, beginNs, healNs, nodes, cut }));
+  });
+}
+
+function listActions(events: readonly FaultEvent[]): Action[] {
+  return events.flatMap(({ phase, fault: name, timeNs }, at) => {
+    if (phase !== 'begin' && phase !== 'heal') return [];
+    const next = events[at + 1];
+    const isComplete = next?.fault === name && (next.phase === 'active' || next.phase === 'end');
+    return { name, heals: phase === 'heal', timeNs, result: isComplete ? next.value : null };
+  });
+}
+
+/** Returns `kill` or `pause` if the result maps nodes to the outcome of that, and not fields such as `error`. */
+function readProcessKind({ name, result }: Action, known: ReadonlySet<string>): string | undefined {
+  if (!isObject(result)) return undefined;
+  const outcomes = Object.values(result).map((outcome) => [outcome].flat()[0]);
+  const allReport = (word: string): boolean => outcomes.every((outcome) => outcome === word);
+  const areNodes = listKeys(result).every((key) => known.has(key) || /\d/.test(key));
+  return Object.entries(processResults).find(([kind, word]) =>
+    name === kind ? areNodes || allReport(word) : name === unnamedFault && allReport(word),
+  )?.[0];
+}
+
+function appliesTo({ result }: Action, node: string): boolean {
+  return !isObject(result) || node in result;
+}
+
+function listKeys(result: Json): string[] {
+  return isObject(result) ? Object.keys(result) : [];
+}
+
+function listEnds(links: readonly Link[]): string[] {
+  return [...new Set(links.flatMap(({ from, to }) => [from, to]))];
+}
+
+/** A grudge maps each node to those whose packets it drops. Older versions of Jepsen print it as text. */
+function readGrudge(value: Json): Link[] {
+  if (typeof value === 'string' && value.startsWith('Cut off ')) {
+    const entries = [...value.matchAll(/[:"]([\w.-]+)"? #?[[{(]([^\]})]*)/g)];
+    return entries.flatMap(
+      ([, to = '', all = '']) => all.match(/[\w.-]+/g)?.map((from) => ({ from, to })) ?? [],
+    );
+  }
+  if (!Array.isArray(value) || value[0] !== 'isolated' || !isObject(value[1])) return [];
+  return Object.entries(value[1]).flatMap(([to, all]) =>
+    [all].flat().flatMap((from) => (typeof from === 'string' ? { from, to } : [])),
+  );
+}

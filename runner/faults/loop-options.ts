@@ -1,0 +1,35 @@
+import type { Cluster, Node } from '../../core/cluster.ts';
+import type { Nemesis } from '../../core/nemesis.ts';
+import type { PlannedFault } from '../../core/run.ts';
+import type { FailoverContext } from './failover.ts';
+import type { Pace } from './pace.ts';
+import type { UpdatesInFlight } from './updates-in-flight.ts';
+
+/** What the chooser, the triggers and the injector work with. */
+export interface FaultLoopOptions extends FailoverContext {
+  readonly faults: readonly PlannedFault[];
+  readonly nemeses: ReadonlyMap<string, Nemesis>;
+  readonly cluster: Cluster;
+  /** Aborts if the user interrupts the run. `signal` also aborts at its regular end. */
+  readonly interruption?: AbortSignal | undefined;
+  /** The id of the plan's first fault in the history. Default: 0. */
+  readonly firstId?: number;
+  /** Lists the nodes that a supervisor would restart. They are started whenever a fault ends. */
+  readonly listExited?: () => Promise<readonly Node[]>;
+  /** Makes each random fault wait until the system has served. Default: faults keep their times. */
+  readonly pace?: Pace;
+  /** Aims random faults at updates. Default: only the plan decides their targets. */
+  readonly updates?: UpdatesInFlight;
+}
+
+/** A planned fault, with the ID that its events have in the history. */
+export interface NumberedFault {
+  readonly id: number;
+  readonly planned: PlannedFault;
+}
+
+export function getNemesis(kind: string, { nemeses }: FaultLoopOptions): Nemesis {
+  const nemesis = nemeses.get(kind);
+  if (nemesis === undefined) throw new Error(`expected a known fault, got ${kind}`);
+  return nemesis;
+}

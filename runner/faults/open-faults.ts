@@ -1,0 +1,158 @@
+import type { NodeId } from '../../core/node-id.ts';
+import type { PlannedFault } from '../../core/run.ts';
+import { chooseFault } from './fault-choice.ts';
+import { forceFailover, pauseAfterFailoverMs } from './forced-failover.ts';
+import type { ActiveFault, Injector } from './injector.ts';
+import { type FaultLoopOptions, type NumberedFault, getNemesis } from './loop-options.ts';
+import {
+  isDue,
+  isOver,
+  isTooEarlyForOutage,
+  pollMs,
+  waitForElections,
+  waitForTraffic,
+  waitUntil,
+  waitUntilSettled,
+} from './triggers.ts';
+
+type Attempt = ActiveFault | 'no target' | 'must wait' | 'failed';
+
+/**
+ * Runs the faults whose targets or times are left open. Each waits for its triggers, and then until
+ * the chooser finds targets for it.
+ */
+export class OpenFaults {
+  readonly #injector: Injector;
+  readonly #options: FaultLoopOptions;
+  /** How many faults of each kind have begun. */
+  readonly #begun = new Map<string, number>();
+  #lastSerial: Promise<boolean> | undefined;
+  /** Set while a fault forces a failover; resolves when that is over. */
+  #failover: Promise<void> | undefined;
+  /** The node that accepted writes when the forced failover ended. */
+  #writer: NodeId | undefined;
+
+  constructor(injector: Injector, options: FaultLoopOptions) {
+    this.#injector = injector;
+    this.#options = options;
+  }
+
+  /** Resolves with whether the fault was injected, once it is over. Call it in the order of the plan. */
+  run(numbered: NumberedFault): Promise<boolean> {
+    const { until, isSerial } = numbered.planned;
+    const start = (): Promise<boolean> =>
+      until === 'failover' ? this.#forceFailover(numbered) : this.#injectAndHeal(numbered);
+    if (isSerial !== true) return start();
+    const settled = this.#lastSerial?.then(() => waitUntilSettled(this.#options));
+    this.#lastSerial = settled?.then(start) ?? start();
+    return this.#lastSerial;
+  }
+
+  async #injectAndHeal(numbered: NumberedFault): Promise<boolean> {
+    if (!(await this.#waitForTriggers(numbered))) return false;
+    const injected = await this.#injectWhenPossible(numbered);
+    if (injected === null) return false;
+    const { planned } = numbered;
+    const holding = this.#injector.hold(injected, planned.durationMs);
+    if (planned.isSerial === true && !this.#injector.isSustained(injected)) {
+      await waitForTraffic(planned, injected.nemesis, this.#options);
+    }
+    await this.#injector.heal(injected, await holding);
+    return true;
+  }
+
+  /** Resolves with false if the fault is no longer wanted. */
+  async #waitForTriggers(numbered: NumberedFault): Promise<boolean> {
+    const { planned } = numbered;
+    const { clock, faults, signal } = this.#options;
+    await waitUntil(planned.atMs, this.#options);
+    if (this.#failover !== undefined) {
+      await this.#failover;
+      // The postponed faults would all begin at once, so only the first of each kind is kept.
+      if (faults.find(({ kind }) => kind === planned.kind) !== planned) return false;
+      await clock.sleep(pauseAfterFailoverMs, signal);
+    }
+    if (isOver(signal)) return false;
+    const { afterElections = 0 } = planned;
+    if (await waitForElections(afterElections, this.#options)) return true;
+    const why = `there were not ${afterElections} elections before the end of the run`;
+    this.#injector.recordMiss(numbered, why);
+    return false;
+  }
+
+  async #injectWhenPossible(numbered: NumberedFault): Promise<ActiveFault | null> {
+    const { id, planned } = numbered;
+    const { clock, signal } = this.#options;
+    for (;;) {
+      const attempt = await this.#injector.runAlone<Attempt>(() =>
+        isDue(planned, this.#options)
+          ? this.#attempt(this.#aimAtWriter(planned), id)
+          : Promise.resolve('must wait'),
+      );
+      if (typeof attempt !== 'string') return attempt;
+      if (attempt === 'failed') return null;
+      // Other faults stand in its way. Wait until one of them ends.
+      await clock.sleep(pollMs, signal);
+      // Do not begin a fault after the end of the run, although its end also frees targets.
+      if (!isOver(signal)) continue;
+      const why = 'until the end of the run, it could hit no node without breaking the quorum';
+      if (attempt === 'no target') this.#injector.recordMiss(numbered, why);
+      return null;
+    }
+  }
+
+  /** Chooses targets and injects the fault, in real time while one of them serves an update. */
+  async #attempt(planned: PlannedFault, id: number): Promise<Attempt> {
+    const options = this.#options;
+    const injector = this.#injector;
+    const nemesis = getNemesis(planned.kind, options);
+    const updates = nemesis.selection?.interruptsUpdates && options.updates;
+    const begun = this.#begun.get(planned.kind) ?? 0;
+    const isOfReplica = options.traits?.roles?.some(
+      ({ name, kind }) => name === planned.role && kind === 'replicas',
+    );
+    // Every second fault has no preference, so that followers and standbys are hit too.
+    const preferred = begun % 2 === 0 || isOfReplica === true ? updates?.listWriters() : undefined;
+    const fault = chooseFault(planned, nemesis, injector.listActive(), { ...options, preferred });
+    if (fault === null) return 'no target';
+    if (fault === 'must wait') return fault;
+    if (isTooEarlyForOutage({ fault, nemesis }, planned, injector.lastHealed, options)) {
+      return 'must wait';
+    }
+    // An update may last only milliseconds, so nothing slow may come between it and the injection.
+    const earlyCounts = updates && (await injector.countAffectedMessages());
+    if (updates !== undefined) {
+      const needsRival = nemesis.selection?.interruptsUpdates === 'suspends';
+      await updates.waitForUpdate(fault.targets, needsRival, options.signal);
+      if (isOver(options.signal)) return 'must wait';
+    }
+    this.#begun.set(planned.kind, begun + 1);
+    return (await injector.inject(fault, id, earlyCounts)) ?? 'failed';
+  }
+
+  async #forceFailover(numbered: NumberedFault): Promise<boolean> {
+    const { promise, resolve } = Promise.withResolvers<undefined>();
+    this.#failover = promise;
+    try {
+      const { isInjected, writer } = await forceFailover(numbered, this.#options, {
+        inject: (planned, id) => this.#injector.runAlone(() => this.#attempt(planned, id)),
+        heal: (injected, seen) => this.#injector.heal(injected, seen),
+      });
+      this.#writer = writer;
+      return isInjected;
+    } finally {
+      this.#failover = undefined;
+      resolve(undefined);
+    }
+  }
+
+  /** If the nodes name no leader, a fault for the leader targets the node that was seen to accept writes. */
+  #aimAtWriter(planned: PlannedFault): PlannedFault {
+    const { observer, traits } = this.#options;
+    const isUnaimed = planned.variant === 'leader' && observer.leaders().length === 0;
+    if (!isUnaimed || this.#writer === undefined) return planned;
+    const role = traits?.roles?.find(({ name }) => name === planned.role);
+    if (role?.nodes.includes(this.#writer) === false) return planned;
+    return { ...planned, variant: 'one', nodes: [this.#writer] };
+  }
+}

@@ -1,0 +1,122 @@
+// The conditions for which a fault waits before it begins or ends. None of them changes the cluster.
+
+import type { Nemesis } from '../../core/nemesis.ts';
+import type { FaultTrigger } from '../../core/planned-fault.ts';
+import { listRoles } from '../../core/roles.ts';
+import type { PlannedFault } from '../../core/run.ts';
+import { worldTraits } from '../../core/world-traits.ts';
+import { countElections, isSettled } from '../observer.ts';
+import { sampleWithoutStandbys } from '../standbys.ts';
+import type { HealedFault } from './injector.ts';
+import type { FaultLoopOptions } from './loop-options.ts';
+import type { ChosenFault } from './overlap.ts';
+
+/** How often a condition is checked. */
+export const pollMs = 100;
+
+/** A function, because the signal may abort during an `await`. */
+export function isOver(signal: AbortSignal): boolean {
+  return signal.aborted;
+}
+
+/** Waits for a time of the run's clock. */
+export function waitUntil(
+  atMs: number,
+  { clock, recorder, signal }: FaultLoopOptions,
+): Promise<void> {
+  return clock.sleep(Math.max(0, atMs - recorder.nowNs() / 1e6), signal);
+}
+
+/** Waits for a number of elections since the run began. Resolves with false if it ends first. */
+export async function waitForElections(
+  count: number,
+  { clock, observer, signal }: FaultLoopOptions,
+): Promise<boolean> {
+  while (countElections(observer.statusSamples) < count) {
+    if (isOver(signal)) return false;
+    await clock.sleep(pollMs, signal);
+  }
+  return true;
+}
+
+/** A node that takes longer has probably crashed, which must not hold up the other faults. */
+const maxSettleNs = 5e9;
+
+/** Waits until all nodes respond, so that the next fault does not hit one that is still starting. */
+export async function waitUntilSettled(options: FaultLoopOptions): Promise<void> {
+  const { clock, signal } = options;
+  const endNs = clock.nowNs() + maxSettleNs;
+  do await clock.sleep(pollMs, signal);
+  while (
+    !isOver(signal) &&
+    clock.nowNs() < endNs &&
+    !isSettled(await sampleWithoutStandbys(options))
+  );
+}
+
+/** Whether the system has served since the last fault, and slow recoveries postpone this one no further. */
+export function isDue({ atMs }: FaultTrigger, { pace, recorder }: FaultLoopOptions): boolean {
+  if (pace === undefined) return true;
+  if (!pace.admitFault()) return false;
+  return pace.delayNs() === 0 || recorder.nowNs() >= atMs * 1e6 + pace.delayNs();
+}
+
+const minImpairedOperations = 40;
+const maxStretch = 4;
+
+/**
+ * Waits for the end of a serial fault. An impairment acts only on traffic, so at a low rate or on a busy
+ * machine it lasts longer than planned, until enough operations have met it. A pause of a
+ * replica lasts until another has updated the key that it was updating, so that its lock can expire.
+ */
+export async function waitForTraffic(
+  { durationMs, role }: PlannedFault,
+  { requires, selection }: Nemesis,
+  { clock, recorder, signal, updates, traits }: FaultLoopOptions,
+): Promise<void> {
+  const countCompleted = (): number =>
+    recorder.counts.ok + recorder.counts.fail + recorder.counts.info;
+  const wanted = countCompleted() + minImpairedOperations;
+  const hasRivals = traits?.roles?.some(({ name, nodes }) => name === role && nodes.length > 1);
+  const isTooShort = (): boolean =>
+    selection?.interruptsUpdates === 'suspends'
+      ? hasRivals === true && updates?.awaitsRival() === true
+      : requires?.impairsLinks === true && countCompleted() < wanted;
+  const endNs = clock.nowNs() + maxStretch * durationMs * 1e6;
+  await clock.sleep(durationMs, signal);
+  while (!isOver(signal) && isTooShort() && clock.nowNs() < endNs) {
+    await clock.sleep(pollMs, signal);
+  }
+}
+
+const minOperationsBeforeOutage = 40;
+
+/**
+ * A kill of a server can lose nothing unless it has served clients since its restart. Among serial
+ * faults, it also waits until its clients are back to their usual work after the previous one.
+ */
+export function isTooEarlyForOutage(
+  chosen: ChosenFault,
+  { isSerial, isScheduled }: PlannedFault,
+  healed: HealedFault | undefined,
+  { cluster, recorder, traits, pace }: FaultLoopOptions,
+): boolean {
+  const { hasRealProcesses } = worldTraits[cluster.world];
+  if (healed === undefined || isScheduled === true || !hasRealProcesses) return false;
+  const servers = listRoles({ nodes: cluster.nodes.length, roles: traits?.roles }).flatMap((role) =>
+    role.kind === 'server' ? role.nodes : [],
+  );
+  const isServer = listStoppedNodes(chosen).some(
+    (node) =>
+      servers.includes(node) && (isSerial === true || listStoppedNodes(healed).includes(node)),
+  );
+  return (
+    isServer &&
+    recorder.counts.ok - healed.ok < minOperationsBeforeOutage &&
+    recorder.nowNs() - Math.max(healed.timeNs, pace?.servedNs ?? 0) < maxSettleNs
+  );
+}
+
+function listStoppedNodes({ fault, nemesis }: ChosenFault): readonly string[] {
+  return nemesis.effects?.holdsProcess === 'down' ? fault.targets : [];
+}

@@ -1,0 +1,105 @@
+import { isFaultEvent } from '../../core/event.ts';
+import { type FaultSpan, collectFaultSpans, listFaultTargets } from '../../core/fault-spans.ts';
+import type { History } from '../../core/history.ts';
+import { type JsonObject, isObject } from '../../core/json.ts';
+import { type StatusSample, isRelativeToLeader } from '../../core/nemesis.ts';
+import type { NodeId } from '../../core/node-id.ts';
+import type { Plan } from '../../core/run.ts';
+import { listLeaders } from '../observer.ts';
+import type { RecordedFault } from './schedule.ts';
+
+/** A recorded run: its plan, its history, what its nodes reported, and the end of its main phase. */
+export interface RecordedRun {
+  readonly plan: Plan;
+  readonly history: History;
+  readonly statusSamples: readonly StatusSample[];
+  readonly mainEndNs: number;
+}
+
+/**
+ * The faults that move if another node leads: those that were `aimed` at the leader and those that
+ * overlap them, `all`, or `none`. Nodes that the user named never move.
+ */
+export type MovingFaults = 'aimed' | 'all' | 'none';
+
+/** Reads a fault that dtest recorded. If it was never healed, it lasts until `endNs`. */
+export function readSpan({ begin, active = begin, heal }: FaultSpan, endNs: number): RecordedFault {
+  const kind = begin.fault;
+  const healNs = heal?.timeNs ?? Math.max(endNs, active.timeNs);
+  const span = { kind, beginNs: begin.timeNs, activeNs: active.timeNs, healNs };
+  const { variant, summary, data, alone } = (begin.value ?? {}) as JsonObject;
+  if (typeof variant !== 'string' || typeof summary !== 'string' || !isObject(data)) {
+    return { ...span, fault: { why: 'the history does not have its parameters' } };
+  }
+  const targets = listFaultTargets({ begin });
+  const fault = { kind, variant, targets, summary, data };
+  return { ...span, fault: alone === true ? { ...fault, alone } : fault };
+}
+
+/** Reads the faults of a run's main phase, and the restart that followed it. */
+export function readRunFaults(
+  run: RecordedRun,
+  moving: MovingFaults,
+): { readonly main: readonly RecordedFault[]; readonly finalRestart: RecordedFault | undefined } {
+  const { plan, history, mainEndNs } = run;
+  const spans = collectFaultSpans([...history.events()].filter(isFaultEvent));
+  const all = spans.map((span): RecordedFault => {
+    const recorded = { ...readSpan(span, mainEndNs), origin: plan.faults[span.begin.faultId] };
+    if (recorded.healNs < mainEndNs) return recorded;
+    // The end of the phase healed it, and will do so again, however long that phase takes.
+    const plannedEndNs = recorded.activeNs + Math.round(1e6 * (recorded.origin?.durationMs ?? 0));
+    return { ...recorded, healNs: Math.max(recorded.healNs, plannedEndNs) };
+  });
+  const isFinal = (each: RecordedFault): boolean =>
+    each.origin === undefined && 'variant' in each.fault && each.fault.variant === 'all';
+  const main = all.filter((each) => !isFinal(each));
+  return { main: addLeaders(main, run, moving), finalRestart: all.find(isFinal) };
+}
+
+function addLeaders(
+  faults: readonly RecordedFault[],
+  { statusSamples }: RecordedRun,
+  moving: MovingFaults,
+): readonly RecordedFault[] {
+  if (moving === 'none') return faults;
+  const led = statusSamples.filter((sample) => listLeaders(sample).length > 0);
+  const findLeader = (recorded: RecordedFault): NodeId | undefined => {
+    const sample = led.findLast(({ timeNs }) => timeNs <= recorded.beginNs) ?? led[0];
+    const leaders = sample === undefined ? [] : listLeaders(sample);
+    return leaders.find((node) => listTargets(recorded).includes(node)) ?? leaders[0];
+  };
+  // Without reports, a forced failover guesses the writer. If it had to guess again, it added faults.
+  const hasFoundWriter =
+    faults.every(({ origin }) => origin !== undefined) &&
+    faults.some(({ origin }) => (origin?.until ?? origin?.leader) !== undefined);
+  return groupOverlapping(faults).flatMap((group) => {
+    const aimed = group.find(isAimedAtLeader);
+    if (group.some(hasNamedNodes) || (aimed === undefined && moving !== 'all')) return group;
+    const writer = hasFoundWriter && aimed !== undefined ? listTargets(aimed)[0] : undefined;
+    return group.map((each) => ({ ...each, leader: findLeader(each) ?? writer }));
+  });
+}
+
+/** Splits faults, which are in order of their start, wherever none is active. */
+function groupOverlapping(faults: readonly RecordedFault[]): RecordedFault[][] {
+  const groups: RecordedFault[][] = [];
+  let endNs = -Infinity;
+  for (const fault of faults) {
+    if (fault.beginNs >= endNs) groups.push([]);
+    groups.at(-1)?.push(fault);
+    endNs = Math.max(endNs, fault.healNs);
+  }
+  return groups;
+}
+
+function isAimedAtLeader({ origin: { kind, variant = '', leader } = {} }: RecordedFault): boolean {
+  return leader !== undefined || isRelativeToLeader(variant) || kind === 'transfer';
+}
+
+function hasNamedNodes({ origin }: RecordedFault): boolean {
+  return origin?.nodes !== undefined && origin.leader === undefined;
+}
+
+function listTargets({ fault }: RecordedFault): readonly NodeId[] {
+  return 'targets' in fault ? fault.targets : [];
+}

@@ -1,0 +1,99 @@
+// The one way from a record to a schedule: for replays of runs and of histories, and for shrinking.
+
+import type { Fault } from '../../core/nemesis.ts';
+import type { NodeId } from '../../core/node-id.ts';
+import type { PlannedFault } from '../../core/run.ts';
+
+/** A fault as a run or a history recorded it. */
+export interface RecordedFault {
+  /** Its name in the record, which dtest need not know. */
+  readonly kind: string;
+  readonly beginNs: number;
+  readonly activeNs: number;
+  readonly healNs: number;
+  /** What was injected, or why dtest cannot tell. */
+  readonly fault: Fault | { readonly why: string };
+  /** The entry of the plan from which it came, if it has one. */
+  readonly origin?: Partial<PlannedFault> | undefined;
+  /** The leader with which its targets move. Default: they stay. */
+  readonly leader?: NodeId | undefined;
+}
+
+/** A recorded fault that a replay cannot inject as it was. */
+export interface LostFault {
+  /** Its kind and variant, or its name in the history. */
+  readonly fault: string;
+  /** Both times are absent for the final restart of all nodes. */
+  readonly atMs?: number;
+  readonly durationMs?: number;
+  /** Its targets, if they are known. */
+  readonly nodes?: readonly NodeId[];
+  readonly why: string;
+}
+
+/** Exact faults, and those of the record that are missing from them. */
+export interface Schedule {
+  readonly faults: readonly PlannedFault[];
+  readonly losses: readonly LostFault[];
+}
+
+/** Converts recorded faults to exact ones with the same targets, order and overlaps. */
+export function createSchedule(record: readonly RecordedFault[]): Schedule {
+  const faults: PlannedFault[] = [];
+  const losses: LostFault[] = [];
+  const ordered = record.toSorted((a, b) => a.beginNs - b.beginNs);
+  const endsNs = planEnds(ordered);
+  for (const recorded of ordered) {
+    const { kind, beginNs, healNs, fault, origin = {}, leader } = recorded;
+    const durationMs = ((endsNs.get(recorded) ?? healNs) - beginNs) / 1e6;
+    const times = { atMs: beginNs / 1e6, durationMs };
+    if ('why' in fault) {
+      const { nodes } = origin;
+      losses.push({ fault: kind, ...times, ...(nodes && { nodes }), why: fault.why });
+      continue;
+    }
+    // What the fault waited for is now part of its times.
+    const { afterElections: _elections, until: _until, leader: _leader, ...aim } = origin;
+    faults.push({
+      draw: faults.length,
+      ...aim,
+      kind,
+      variant: fault.variant,
+      ...times,
+      ...(leader !== undefined && { leader }),
+      fault,
+      isScheduled: true,
+    });
+  }
+  return { faults, losses };
+}
+
+/** More than the rounding of a schedule file. */
+const minStepNs = 2e6;
+
+/**
+ * A duration does not include the injection, so the sum of start and duration is earlier than the
+ * recorded end. It must still come after every step that preceded that end.
+ */
+function planEnds(record: readonly RecordedFault[]): ReadonlyMap<RecordedFault, number> {
+  const steps = record
+    .flatMap((fault) => [
+      { fault, timeNs: fault.beginNs, isEnd: false },
+      { fault, timeNs: fault.healNs, isEnd: true },
+    ])
+    .sort((a, b) => a.timeNs - b.timeNs);
+  const endsNs = new Map<RecordedFault, number>();
+  let lastNs = 0;
+  for (const { fault, timeNs, isEnd } of steps) {
+    const injectionNs = isEnd ? fault.activeNs - fault.beginNs : 0;
+    lastNs = Math.min(timeNs, Math.max(timeNs - injectionNs, lastNs + minStepNs));
+    if (isEnd) endsNs.set(fault, lastNs);
+  }
+  return endsNs;
+}
+
+/** Returns a fault that keeps its times, and chooses new targets within the usual limits. */
+export function releaseTargets(planned: PlannedFault): PlannedFault {
+  const { fault: _fault, leader: _leader, isScheduled: _isScheduled, ...open } = planned;
+  return open;
+}
