@@ -1,6 +1,6 @@
 import type { Reporter } from '../core/reporter.ts';
 import { buildRunCharts } from './charts/all.ts';
-import { renderPngAsync } from './charts/png.ts';
+import { renderPng } from './charts/png.ts';
 
 /**
  * Renders `charts/*.png`: per-operation latency, latency quantiles and throughput, with faults
@@ -10,10 +10,10 @@ export const charts: Reporter = {
   name: 'charts',
   summary: 'latency of every operation, latency quantiles and throughput as images, faults shaded',
   render: (run) =>
-    Promise.all(
-      buildRunCharts(run).map(async (chart) => ({
+    Promise.resolve(
+      buildRunCharts(run).map((chart) => ({
         path: `charts/${chart.name}.png`,
-        content: await renderPngAsync(chart),
+        content: renderPng(chart),
       })),
     ),
 };

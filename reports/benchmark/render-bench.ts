@@ -1,6 +1,7 @@
 import type { Bench } from '../../core/bench.ts';
 import type { Artifact } from '../../core/reporter.ts';
-import { type PictureSize, canDraw, renderPng, renderSvg } from '../charts/png.ts';
+import { type PictureSize, canDraw, renderPng } from '../charts/png.ts';
+import { renderSvg } from '../charts/svg.ts';
 import { buildBenchCharts } from './charts.ts';
 import { type BenchPage, renderBenchPage } from './page.ts';
 

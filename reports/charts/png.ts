@@ -1,4 +1,3 @@
-import type * as ChartJs from 'chart.js';
 import { ChartJSNodeCanvas } from 'chartjs-node-canvas';
 import { fontPath } from '../package-files.ts';
 import { wrapText } from '../wrap.ts';
@@ -37,43 +36,23 @@ export function renderPng(definition: ChartDefinition, size = pictureSize): Uint
   return getRenderer(size).renderToBufferSync(buildPictureConfig(definition, size));
 }
 
-/** Like `renderPng`, but compresses the picture on another thread. */
-export function renderPngAsync(definition: ChartDefinition): Promise<Uint8Array> {
-  const canvas = loadCanvas().createCanvas(pictureSize.width, pictureSize.height);
-  const chart = draw(canvas.getContext('2d'), definition, pictureSize);
-  return canvas.encode('png').finally(() => chart.destroy());
-}
-
-/** Renders a chart as an SVG. Its text becomes paths, so that a reader does not need the font. */
-export function renderSvg(definition: ChartDefinition, size: PictureSize): Uint8Array {
-  const { createCanvas, SvgExportFlag } = loadCanvas();
-  const canvas = createCanvas(size.width, size.height, SvgExportFlag.ConvertTextToPaths);
-  const chart = draw(canvas.getContext('2d'), definition, { ...size, scale: 1 });
-  const content = canvas.getContent();
-  chart.destroy();
-  return content;
-}
-
-/** Draws on the caller's canvas, with the chart.js that a renderer of any size has loaded. */
-function draw(context: unknown, definition: ChartDefinition, size: PictureSize): ChartJs.Chart {
-  const [renderer = getRenderer(size)] = renderersBySize.values();
-  const { _chartJs: chartJs } = renderer as unknown as { _chartJs: typeof ChartJs };
-  return new chartJs.Chart(context as ChartJs.ChartItem, buildPictureConfig(definition, size));
-}
-
 function getRenderer(size: PictureSize): ChartJSNodeCanvas {
   const renderer = renderersBySize.get(size) ?? new ChartJSNodeCanvas(size);
   renderersBySize.set(size, renderer);
   return renderer;
 }
 
-function buildPictureConfig(definition: ChartDefinition, { width, scale }: PictureSize) {
+/** Builds the Chart.js configuration for a picture of a fixed size. */
+export function buildPictureConfig(
+  definition: ChartDefinition,
+  { width, scale }: PictureSize,
+): ReturnType<typeof buildChartConfig> {
   const subtitle = wrapText(definition.subtitle, width / (0.55 * lightTheme.fontSize)).join('\n');
   return buildChartConfig({ ...definition, subtitle }, { ...lightTheme, devicePixelRatio: scale });
 }
 
 /** Registers the bundled font under a unique name, so that system fonts do not affect the image. */
-function loadCanvas(): NonNullable<typeof canvasModule> {
+export function loadCanvas(): NonNullable<typeof canvasModule> {
   if (canvasModule === undefined) {
     throw new Error(
       'expected the binary of @napi-rs/canvas for this platform, got none; if the platform is supported, run npm install without --omit=optional',

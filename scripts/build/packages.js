@@ -68,7 +68,7 @@ export async function bundlePackages({ root, dist, installed }) {
   const imported = Object.groupBy(importsOf(dist), packageOf);
   const inlined = [];
   for (const [name, specifiers] of Object.entries(imported)) {
-    if (installed.includes(name)) continue;
+    if (installed.includes(name) || name === chartJs.name) continue;
     inlined.push(...(await bundle(name, { specifiers, from, to, installed })));
   }
   inlined.push(...copyChartJs(from, to));
