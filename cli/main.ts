@@ -1,4 +1,4 @@
-import type { Errors } from '@oclif/core';
+import { Errors } from '@oclif/core';
 import { BadInput } from '../histories/bad-input.ts';
 import { NotKeyed } from '../histories/events/keyed.ts';
 import { escapeOutput } from '../reports/markup/terminal.ts';
@@ -7,7 +7,8 @@ import { NotText } from '../results/lines.ts';
 import { formatParseError } from './shared/parse-errors.ts';
 import { exitAfterHealing, exitWhenIdle } from '../api/exit-after-healing.ts';
 import { UsageError, messageOf } from '../core/failure.ts';
-import { checkWithoutOclif, isPlainCheck } from './check/without-oclif.ts';
+import { commands } from './commands.ts';
+import { dispatch } from './dispatch.ts';
 
 /** Runs one command line, then exits the process with its exit code. */
 export async function main(args: readonly string[]): Promise<void> {
@@ -39,11 +40,10 @@ export async function main(args: readonly string[]): Promise<void> {
 export async function runCommandLine(args: readonly string[]): Promise<void> {
   const argv = expandShorthands(args);
   try {
-    if (isPlainCheck(argv)) await checkWithoutOclif(argv.slice(1));
-    else await (await import('./dispatch.ts')).dispatch(argv);
+    await dispatch(argv);
     await flushStdout();
   } catch (error) {
-    process.exitCode = reportError(error, await findCommand(argv[0]));
+    process.exitCode = reportError(error, findCommand(argv[0]));
   }
 }
 
@@ -67,7 +67,7 @@ function flushStdout(): Promise<void> {
 }
 
 /** Errors in the command line or in the files that it names. */
-const userErrors = [UsageError, BadInput, NotKeyed, NotText] as const;
+const userErrors = [Errors.CLIError, UsageError, BadInput, NotKeyed, NotText] as const;
 
 interface CommandUsage {
   readonly name: string;
@@ -75,8 +75,7 @@ interface CommandUsage {
   readonly flags: readonly string[];
 }
 
-async function findCommand(word: string | undefined): Promise<CommandUsage | null> {
-  const { commands } = await import('./commands.ts');
+function findCommand(word: string | undefined): CommandUsage | null {
   const [name, command] = Object.entries(commands).find(([each]) => each === word) ?? [];
   if (name === undefined) return null;
   return { name, flags: Object.keys(command?.flags ?? {}).map((flag) => `--${flag}`) };
@@ -84,8 +83,8 @@ async function findCommand(word: string | undefined): Promise<CommandUsage | nul
 
 /** Prints an error without a stack trace, and returns the exit code for it. */
 function reportError(error: unknown, command: CommandUsage | null): number {
-  if (isOclifError(error) && error.code === 'EEXIT') return error.oclif.exit ?? 0;
-  const isUserError = isOclifError(error) || userErrors.some((kind) => error instanceof kind);
+  if (error instanceof Errors.ExitError) return error.oclif.exit ?? 0;
+  const isUserError = userErrors.some((kind) => error instanceof kind);
   // Further lines, such as those of a node's log, are indented so that they cannot imitate dtest's.
   const message = isUserError
     ? formatParseError(messageOf(error), command?.flags ?? [])
@@ -97,9 +96,4 @@ function reportError(error: unknown, command: CommandUsage | null): number {
   if (!isUserError) return exitCodes.error;
   process.stderr.write(`Try: dtest ${command === null ? '' : `${command.name} `}--help\n`);
   return exitCodes.badInput;
-}
-
-/** `instanceof` would load oclif for every command. */
-function isOclifError(error: unknown): error is Errors.CLIError {
-  return error instanceof Error && 'oclif' in error;
 }

@@ -1,8 +1,8 @@
 // The parent's side of the subprocess (`apart.ts`) that checks histories. A subprocess can be stopped at
 // any moment, even inside a sort or a user's model, and its parent survives when it runs out of memory.
-import type { ChildProcess } from 'node:child_process';
 import { addAbortListener } from 'node:events';
 import { availableParallelism } from 'node:os';
+import { type Subprocess, execaNode } from 'execa';
 import { isTimeout } from '../../checkers/work.ts';
 import { entryUrl } from '../../core/entry-point.ts';
 import type { CheckSettings, CheckedFile, CheckCallbacks } from './check-source.ts';
@@ -107,39 +107,44 @@ export function createCheckProcess(): CheckProcess {
   };
 }
 
+const childOptions = {
+  ipc: true,
+  stdin: 'ignore',
+  stdout: 'inherit',
+  buffer: false,
+  reject: false,
+  // The watchdog does that, also after SIGKILL.
+  cleanup: false,
+} as const;
+
 interface Child {
-  readonly process: ChildProcess;
+  readonly process: Subprocess<typeof childOptions>;
   readonly ready: Promise<void>;
   readonly ended: Promise<'out-of-memory' | 'stopped' | Error>;
 }
 
 function spawnChild(): Child {
-  // Most checks need no subprocess, and should not wait for this module.
-  const { fork } = process.getBuiltinModule('node:child_process');
   // On a small machine, V8's four helper threads would compete with the check.
   const helpers = Math.max(1, Math.min(4, availableParallelism() - 1));
-  const child = fork(entryUrl('api/check/apart.ts'), {
-    execArgv: [...heapFlags, `--v8-pool-size=${helpers}`, ...listInheritedFlags()],
-    serialization: 'advanced',
-    stdio: ['ignore', 'inherit', 'pipe', 'ipc'],
+  const child = execaNode(entryUrl('api/check/apart.ts'), {
+    ...childOptions,
+    nodeOptions: [...heapFlags, `--v8-pool-size=${helpers}`, ...listInheritedFlags()],
   });
   killAfterExit(child);
   let isOutOfMemory = false;
-  child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+  child.stderr.setEncoding('utf8').on('data', (text: string) => {
     isOutOfMemory ||= /<--- Last few GCs|out of memory|invalid size error/i.test(text);
     if (!isOutOfMemory) process.stderr.write(text);
   });
   return {
     process: child,
     ready: new Promise((resolve) => child.once('message', () => resolve())),
-    ended: new Promise((resolve) => {
-      child.on('error', resolve);
-      child.on('close', (code, signal) => {
-        // If the whole machine runs out of memory, Linux kills the largest process.
-        if (isOutOfMemory || signal === 'SIGKILL') resolve('out-of-memory');
-        else if (signal !== null && stopSignals.includes(signal)) resolve('stopped');
-        else resolve(new Error(`expected a verdict, but the check ended with ${signal ?? code}`));
-      });
+    ended: child.then(({ exitCode, signal, cause }) => {
+      // If the whole machine runs out of memory, Linux kills the largest process.
+      if (isOutOfMemory || signal === 'SIGKILL') return 'out-of-memory';
+      if (signal !== undefined && stopSignals.includes(signal)) return 'stopped';
+      const end = signal ?? exitCode ?? 'an error';
+      return new Error(`expected a verdict, but the check ended with ${end}`, { cause });
     }),
   };
 }

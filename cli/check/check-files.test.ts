@@ -356,3 +356,14 @@ describe('choice of checker', () => {
     expect(text).toContain('✗  2. event 2  process 0: read → {a: 11, b: -1}');
   });
 });
+
+it('does not suggest one initial value for keys that started with different ones', async () => {
+  const rows = [9, 10].flatMap((value, key) => [
+    { op: 'get', key, value, start: 0, end: 1 },
+    { op: 'put', key, value, start: 2, end: 3 },
+    { op: 'get', key, value, start: 4, end: 5 },
+  ]);
+  const { text } = await checkFiles([file('started.json', JSON.stringify(rows))], checkFlagsFor());
+  expect(text).toContain('--first-values unknown');
+  expect(text).not.toContain('use --init');
+});

@@ -19,9 +19,6 @@ const chunkDirectory = 'chunks';
 /** Entry points that stay separate modules: dtest copies them into Docker images and web pages. */
 const copiedAsSource = /^bundled\/|\/scripts\//;
 
-/** What `dtest check FILE` loads. These modules and their imports make two chunks, so that it starts quickly. */
-const checkRoots = ['cli/main.js', 'cli/check/check-files.js'];
-
 /** Replaces the compiled modules in `dist` with chunks. Each entry point keeps its path. */
 export async function bundleProgram(dist, entryPoints) {
   const compiled = entryPoints.map((path) => path.replace(/\.ts$/, '.js'));
@@ -35,16 +32,6 @@ export async function bundleProgram(dist, entryPoints) {
     compiled.filter((path) => copiedAsSource.test(path)).map((path) => join(dist, path)),
     (module) => [...listStaticImports(module), ...listDynamicImports(module)],
   );
-  const checkModules = collectModules(
-    checkRoots.map((path) => join(dist, path)),
-    listStaticImports,
-  );
-  // The library must not load the command line's modules, which it does not need.
-  const isCommandLine = (id) => id.startsWith(join(dist, 'cli/'));
-  const groups = [
-    { name: 'check', test: (id) => checkModules.has(id) && !isCommandLine(id), priority: 1 },
-    { name: 'check-command', test: (id) => checkModules.has(id) },
-  ];
   await build({
     input: Object.fromEntries(bundled.map((path) => [nameChunk(path), join(dist, path)])),
     platform: 'node',
@@ -56,7 +43,6 @@ export async function bundleProgram(dist, entryPoints) {
       dir: join(dist, chunkDirectory),
       format: 'esm',
       comments: false,
-      codeSplitting: { groups },
     },
   });
   for (const path of modules) if (!kept.has(path)) rmSync(path);
