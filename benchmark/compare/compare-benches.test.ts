@@ -165,6 +165,20 @@ describe('a comparison of benchmarks', () => {
     expect(compareBenches(limit(' c'), none).reason).toMatch(/^inconclusive: dtest itself/u);
   });
 
+  it('does not advise more threads if the delays limited the rounds', () => {
+    const [{ bench }] = pair({});
+    const network = { roundTrips: [], leaders: [], limitedBy: 'late packets' };
+    const limited = saved({
+      ...bench,
+      rounds: bench.rounds.map((round) => ({ ...round, network })),
+    });
+    for (const gates of [[], parseGates('throughput<-50%')]) {
+      const { reason } = compareBenches([limited], { gates, metrics: [] });
+      expect(reason).toContain('missed their delays');
+      expect(reason).not.toContain('--threads');
+    }
+  });
+
   /** Sets the throughput of paxos relative to raft, for each of two cells and three rounds. */
   const withRatios = (...cells: readonly number[][]): [SavedBench] => {
     const [{ bench }] = pair({ rounds: 3 });
