@@ -50,6 +50,7 @@ export async function ordinaryUser(directory: string): Promise<OrdinaryUser> {
     HOME: home,
     NODE_COMPILE_CACHE: undefined,
     npm_config_cache: cache,
+    npm_config_loglevel: undefined,
     PATH: path.join(delimiter),
   };
   return {
