@@ -29,6 +29,8 @@ export interface Container {
   /** Linux capabilities in addition to Docker's defaults. */
   readonly capabilities?: readonly string[];
   readonly stopSignal?: string;
+  /** Whether Docker's init is PID 1, and not the program itself. Default: true. */
+  readonly hasInit?: boolean;
   /** Whether Docker restarts it after a failure. Ignored for nodes, which only dtest restarts. */
   readonly restartsOnFailure?: boolean;
 }

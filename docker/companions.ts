@@ -32,7 +32,7 @@ export async function createCompanion(
     HostConfig: {
       ...toHostConfig(companion),
       NetworkMode: spec.network,
-      Init: true,
+      Init: companion.hasInit ?? true,
       Binds: [...spec.mounts.binds],
       Mounts: [...spec.mounts.volumes],
       ExtraHosts: [...extraHosts],

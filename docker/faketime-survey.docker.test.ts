@@ -7,9 +7,10 @@ import { surveyContainer } from './faketime-survey.ts';
 import { ensureImages } from './images/index.ts';
 
 it.each([
-  ['finds libfaketime in a process of another user', faketimeLibrary, true],
-  ['finds no libfaketime if the library is missing', '/missing/library.so', false],
-])('the survey %s', async (_title, library, isLoaded) => {
+  ['finds libfaketime in a process of another user', faketimeLibrary, true, true],
+  ['finds libfaketime in PID 1', faketimeLibrary, true, false],
+  ['finds no libfaketime if the library is missing', '/missing/library.so', false, true],
+])('the survey %s', async (_title, library, isLoaded, hasInit) => {
   const docker = new Docker();
   const { helper } = await ensureImages(docker, { kind: 'bundled' }, () => undefined);
   const container = await docker.createContainer({
@@ -24,7 +25,7 @@ it.each([
       'sleep',
       '600',
     ],
-    HostConfig: { Init: true, NetworkMode: 'none' },
+    HostConfig: { Init: hasInit, NetworkMode: 'none' },
   });
   onTestFinished(async () => {
     await container.remove({ force: true });

@@ -2,8 +2,8 @@ import type Docker from 'dockerode';
 import { faketimeSurvey } from '../worlds/local/faketime.ts';
 import { execute } from './execute.ts';
 
-/** Sets the arguments to the /proc directories of all processes except Docker's init. */
-const listProcesses = 'set -- /proc/[0-9]*; shift';
+/** Sets the arguments to the /proc directories of all processes except the engine's init, if there is one. */
+const listProcesses = `set -- /proc/[0-9]*; if grep -qxE '(docker|podman)-init' /proc/1/comm; then shift; fi`;
 
 /**
  * Runs `faketimeSurvey` on the processes of a container. It runs once as each of their users,

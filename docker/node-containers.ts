@@ -1,5 +1,6 @@
 import type Docker from 'dockerode';
 import { basename, dirname } from 'node:path/posix';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../core/cluster.ts';
 import type { Container } from '../core/container.ts';
 import type { NodeId } from '../core/node-id.ts';
@@ -208,7 +209,7 @@ function toSystemOptions(
       ...(system.container === undefined ? {} : toHostConfig(system.container)),
       NetworkMode: `container:${holder.container.id}`,
       // As PID 1, Node.js would ignore SIGTERM and would not reap zombies.
-      Init: true,
+      Init: system.container?.hasInit ?? true,
       Binds: [...binds],
       Mounts: isDataDirTaken ? [...volumes] : [dataVolume, ...volumes],
       LogConfig: { Type: 'json-file', Config: logFiles },
@@ -263,14 +264,35 @@ async function findClientAddresses(
   if (reach.kind === 'address') {
     return Object.fromEntries(ports.map(({ name, port }) => [name, { host: spec.address, port }]));
   }
-  const bound = (await container.inspect()).NetworkSettings.Ports;
-  return Object.fromEntries(
-    ports.map(({ name, port }) => {
-      const at = bound[`${String(port)}/tcp`]?.[0]?.HostPort;
-      if (at === undefined) {
-        throw new Error(`Expected Docker to publish port ${String(port)} of ${spec.id}, got none.`);
-      }
-      return [name, { host: reach.host, port: Number(at) }];
-    }),
-  );
+  const addresses: Record<string, Address> = {};
+  for (const { name, port } of ports) {
+    addresses[name] = { host: reach.host, port: await waitForHostPort(container, port, spec.id) };
+  }
+  return addresses;
+}
+
+const publishTimeoutMs = 10_000;
+const publishPollIntervalMs = 50;
+
+/** Docker Desktop publishes ports only after `start` has returned (https://github.com/moby/moby/issues/42860). */
+async function waitForHostPort(
+  container: Docker.Container,
+  port: number,
+  id: NodeId,
+): Promise<number> {
+  const deadlineMs = performance.now() + publishTimeoutMs;
+  for (;;) {
+    const isLate = performance.now() > deadlineMs;
+    const { Ports: ports } = (await container.inspect()).NetworkSettings;
+    // Until then, any level may be null or empty, and the port may be 0.
+    const bindings = (ports as typeof ports | null)?.[`${port}/tcp`] ?? [];
+    const published = bindings.map((each) => Number(each.HostPort)).find((each) => each > 0);
+    if (published !== undefined) return published;
+    if (isLate) {
+      throw new Error(
+        `Expected Docker to publish port ${port} of ${id} within ${publishTimeoutMs / 1000} s, but it did not. Check the daemon's log, or restart it.`,
+      );
+    }
+    await sleep(publishPollIntervalMs);
+  }
 }

@@ -53,6 +53,8 @@ export async function ensureDebian(docker: Docker, report: Report): Promise<stri
   if ((await imageId(docker, debianReference)) !== undefined) return debianReference;
   const tar = join(cacheDirectory(), `debian-bookworm-${getArch()}.tar`);
   if (!existsSync(tar)) {
+    const missing = await explainNoBootstrap();
+    if (missing !== null) throw new Error(missing);
     report("making a base image from Debian's packages …");
     await bootstrap(tar, getAbortSignal(docker));
   }
@@ -62,8 +64,6 @@ export async function ensureDebian(docker: Docker, report: Report): Promise<stri
 }
 
 async function bootstrap(tar: string, signal: AbortSignal | undefined): Promise<void> {
-  const missing = await explainNoBootstrap();
-  if (missing !== null) throw new Error(missing);
   await mkdir(cacheDirectory(), { recursive: true });
   const child = execa('sh', ['-c', bootstrapScript, 'sh', tar], {
     detached: true,
@@ -95,9 +95,8 @@ export async function explainNoBootstrap(): Promise<string | null> {
     return "A base image can be made from Debian's packages on Linux only; connect to a registry.";
   }
   const found = await execa('debootstrap', ['--version'], { reject: false, timeout: 10_000 });
-  const path = `PATH is ${process.env.PATH ?? 'not set'}`;
   if (found.failed) {
-    return `debootstrap is not installed (${path}): run apt-get install debootstrap, or connect to a registry.`;
+    return 'debootstrap is not on PATH: run apt-get install debootstrap, or connect to a registry.';
   }
   if (!isRootUser()) {
     return 'debootstrap needs root: run dtest once as root (sudo dtest run --world docker), to build the images, or connect to a registry.';

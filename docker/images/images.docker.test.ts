@@ -67,14 +67,12 @@ describe('a public image', () => {
     expect(lines).toContain(system.fallback);
   });
 
-  it('fails quickly if the registry hangs', async () => {
-    await using registry = await startRegistry({ silent: true });
-    const pulling = ensureImages(
-      docker,
-      { kind: 'registry', reference: registry.reference },
-      () => undefined,
-    );
-    await expect(pulling).rejects.toThrow('no registry answered within 10 s');
+  it('is pulled from a registry that takes 11 s to respond', async () => {
+    await using registry = await startRegistry({ delayMs: 11_000 });
+    const { reference } = registry;
+    const { system } = await ensureImages(docker, { kind: 'registry', reference }, () => undefined);
+    await docker.getImage(reference).remove();
+    expect(system.reference).toBe(reference);
   });
 });
 

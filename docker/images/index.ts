@@ -238,13 +238,11 @@ async function chooseBaseImage(
     await pull(docker, publicImage, report);
     return publicImage;
   } catch (pulling) {
-    report(
-      `could not pull ${publicImage} (${messageOf(pulling)}); building from Debian's packages instead`,
-    );
+    report(`could not pull ${publicImage}; trying Debian's packages instead`);
     return fromPackages().catch((building: unknown) => {
       throw new Error(
-        `Could not pull or build a base image.\n` +
-          `From a registry: ${messageOf(pulling)}\nFrom Debian's packages: ${messageOf(building)}`,
+        `Could not pull or build a base image. Get ${Object.values(publicBase).join(' and ')} with docker pull or docker load.\n` +
+          `From a registry: ${messageOf(pulling).trim()}\nFrom Debian's packages: ${messageOf(building)}`,
         { cause: building },
       );
     });

@@ -11,11 +11,11 @@ import { type Credentials, findLogin } from './login.ts';
 import type { ContextFile } from './tags.ts';
 import { runAfterExit } from '../../core/watchdog.ts';
 
-/** The maximum time without output. apt-get in a build step can be quiet for a long time. */
-const buildSilenceMs = 300_000;
-const pullSilenceMs = 60_000;
-/** A registry that has not responded within this time counts as unreachable. */
-const registryTimeoutMs = 10_000;
+/**
+ * The maximum time without output. apt-get in a build step can be quiet for a long time. The engine
+ * gives up on a registry sooner, so a pull succeeds whenever `docker pull` does.
+ */
+const maxSilenceMs = 300_000;
 
 /** Identifies a dtest image even after it has lost its tag. */
 export const imageLabel = 'dtest.image';
@@ -68,16 +68,13 @@ export async function buildImage(docker: Docker, build: Build): Promise<void> {
       labels: { [imageLabel]: /([^/:]+)(?::[^/]*)?$/.exec(build.tag)?.[1] ?? '' },
     };
     const stream = await docker.buildImage({ context, src: ['.'] }, options);
-    await follow(docker, stream, { what: `building ${build.tag}`, silenceMs: buildSilenceMs });
+    await follow(docker, stream, `building ${build.tag}`);
   } finally {
     await rm(context, { recursive: true, force: true });
   }
 }
 
-/**
- * Pulls an image with the user's login, by default for the daemon's platform. Rejects within ten
- * seconds if the registry does not respond.
- */
+/** Pulls an image with the user's login, by default for the daemon's platform. */
 export async function pullImage(
   docker: Docker,
   reference: string,
@@ -111,7 +108,7 @@ async function pullAs(
 ): Promise<void> {
   const what = `pulling ${reference}`;
   const abort = new AbortController();
-  const timer = setTimeout(() => abort.abort(), registryTimeoutMs);
+  const timer = setTimeout(() => abort.abort(), maxSilenceMs);
   try {
     const pulled: unknown = await docker.pull(reference, {
       abortSignal: abort.signal,
@@ -119,10 +116,10 @@ async function pullAs(
       ...(credentials && { authconfig: credentials }),
     });
     clearTimeout(timer);
-    await follow(docker, pulled as NodeJS.ReadableStream, { what, silenceMs: pullSilenceMs });
+    await follow(docker, pulled as NodeJS.ReadableStream, what);
   } catch (error) {
     if (!abort.signal.aborted) throw error;
-    throw new Error(`${what}: no registry answered within ${String(registryTimeoutMs / 1000)} s.`);
+    throw new Error(`${what}: no registry answered within ${String(maxSilenceMs / 1000)} s.`);
   } finally {
     clearTimeout(timer);
   }
@@ -131,28 +128,19 @@ async function pullAs(
 export async function importImage(docker: Docker, tarPath: string, tag: string): Promise<void> {
   const [repo, version] = tag.split(':');
   const stream = await docker.importImage(tarPath, { repo, tag: version });
-  await follow(docker, stream, { what: `importing ${tag}`, silenceMs: pullSilenceMs });
+  await follow(docker, stream, `importing ${tag}`);
 }
 
-interface FollowOptions {
-  readonly what: string;
-  readonly silenceMs: number;
-}
-
-async function follow(
-  docker: Docker,
-  stream: NodeJS.ReadableStream,
-  { what, silenceMs }: FollowOptions,
-): Promise<void> {
+async function follow(docker: Docker, stream: NodeJS.ReadableStream, what: string): Promise<void> {
   const transcript = createTranscript();
   const silence = Promise.withResolvers<never>();
   const onSilence = () =>
     silence.reject(
       new Error(
-        `${what}: no output from Docker for ${String(silenceMs / 1000)} s; check the daemon's log.`,
+        `${what}: no output from Docker for ${String(maxSilenceMs / 1000)} s; check the daemon's log.`,
       ),
     );
-  const timer = setTimeout(onSilence, silenceMs);
+  const timer = setTimeout(onSilence, maxSilenceMs);
   const finished = new Promise<void>((resolve, reject) => {
     docker.modem.followProgress(
       stream,

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
-import { type Server, createServer } from 'node:http';
+import { type RequestListener, type Server, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 
 /** A registry on loopback that serves one image with one empty layer. */
@@ -10,8 +11,8 @@ export interface Registry extends AsyncDisposable {
 }
 
 export interface RegistryOptions {
-  /** It accepts connections but never responds, as on a bad network. */
-  readonly silent?: boolean;
+  /** The delay of its first response, as on a bad network. Default: 0. */
+  readonly delayMs?: number;
   /** It is private, and requires this `user:password`. */
   readonly login?: string;
   /** The only architecture of its image. Default: that of this machine. */
@@ -20,12 +21,11 @@ export interface RegistryOptions {
 
 /** Starts a registry on a free port. */
 export async function startRegistry({
-  silent = false,
+  delayMs = 0,
   login,
   architecture = process.arch === 'x64' ? 'amd64' : process.arch,
 }: RegistryOptions = {}): Promise<Registry> {
-  const server = createServer((request, response) => {
-    if (silent) return;
+  const respond: RequestListener = (request, response) => {
     if (login !== undefined && request.headers.authorization !== `Basic ${btoa(login)}`) {
       response.writeHead(401, {
         'www-authenticate': 'Basic realm="test"',
@@ -42,6 +42,11 @@ export async function startRegistry({
       'docker-content-digest': found?.digest ?? '',
     });
     response.end(request.method === 'HEAD' ? undefined : found?.content);
+  };
+  let awake: Promise<void> | undefined;
+  const server = createServer((request, response) => {
+    awake ??= sleep(delayMs);
+    void awake.then(() => respond(request, response));
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const { port } = server.address() as AddressInfo;

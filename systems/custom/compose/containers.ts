@@ -55,6 +55,7 @@ export function createContainer(
     ...(hostname === undefined ? {} : { hostname }),
     ...(healthCheck === undefined ? {} : { healthCheck }),
     ...(stopSignal === undefined ? {} : { stopSignal }),
+    hasInit: parseBoolean(service.init),
     mounts: [
       ...volumes.flatMap((volume) => parseMount(volume, project.directory) ?? []),
       ...listFileMounts(service, project.model),

@@ -50,6 +50,7 @@ export interface ServiceModel extends Mapping {
   readonly cap_add?: readonly string[];
   readonly restart?: string;
   readonly stop_signal?: string;
+  readonly init?: Interpolated<boolean>;
   readonly scale?: Interpolated<number>;
   readonly deploy?: { readonly replicas?: Interpolated<number> };
 }

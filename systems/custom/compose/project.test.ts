@@ -26,6 +26,7 @@ services:
   kv1:
     <<: *node
     environment: { NODE_ID: kv1, SIZE: 5 }
+    init: true
   kv2:
     <<: *node
     environment: [NODE_ID=kv2, EQUATION=a=b]
@@ -50,6 +51,7 @@ describe('a Compose file', () => {
     ]);
     expect(nodes.get('n2')).toMatchObject({
       image: 'kv:1.4',
+      hasInit: true,
       command: ['node', 'server.js', '--fast'],
       environment: { NODE_ID: 'kv1', SIZE: '5' },
       mounts: [
@@ -59,7 +61,11 @@ describe('a Compose file', () => {
     });
     expect(nodes.get('n1')?.environment).toEqual({ NODE_ID: 'kv2', EQUATION: 'a=b' });
     expect(companions).toMatchObject([
-      { name: 'db', healthCheck: { test: ['CMD-SHELL', 'pg_isready'], intervalMs: 62_000 } },
+      {
+        name: 'db',
+        hasInit: false,
+        healthCheck: { test: ['CMD-SHELL', 'pg_isready'], intervalMs: 62_000 },
+      },
     ]);
   });
 
