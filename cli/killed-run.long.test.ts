@@ -21,7 +21,7 @@ import { run } from ${JSON.stringify(join(import.meta.dirname, '../index.ts'))};
 const [store, event] = process.argv.slice(2);
 const onProgress = ({ phase, ok }) => {
   if (phase === event && (phase !== 'running' || ok > 10)) process.kill(process.pid, 'SIGKILL');
-  if (phase === 'checking' && event === 'unwritable') mkdirSync(store + '/latest/results.json');
+  if (phase === 'checking' && event === 'unwritable') mkdirSync(store + '/latest/results.json', { recursive: true });
 };
 const options = { system: './staging.system.mts', nemesis: 'none', rate: 100, time: '1s' };
 process.exitCode = (await run({ ...options, store, onProgress })).exitCode;`;

@@ -54,6 +54,13 @@ export class ExitedAtStart extends Error {
   }
 }
 
+/** Finds an `ExitedAtStart` in an error. A world may combine the errors of several nodes, or add a warning to one. */
+export function findExitAtStart(error: unknown): ExitedAtStart | undefined {
+  if (error instanceof ExitedAtStart) return error;
+  if (error instanceof AggregateError) return error.errors.map(findExitAtStart).find(Boolean);
+  return error instanceof Error ? findExitAtStart(error.cause) : undefined;
+}
+
 /** Throws `ExitedAtStart` if the node's process has ended. */
 export async function assertRunning(node: Node, name: string = node.id): Promise<void> {
   if (await node.isRunning()) return;

@@ -1,5 +1,6 @@
 import { formatWorld } from '../../core/cluster.ts';
 import { formatRoles } from '../../core/roles.ts';
+import type { Run } from '../../core/run.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { plural } from '../../reports/format.ts';
 import { assertGeneratorsWork } from '../../workloads/custom-workload.ts';
@@ -8,9 +9,16 @@ import { validateOptions } from '../options/accept.ts';
 import { findSystem } from '../registry/find-system.ts';
 import { resolveParts } from '../registry/parts.ts';
 import type { ProgressOptions } from '../progress-options.ts';
-import { type ChosenWorld, chooseWorld, guessWorld, isWorldName } from '../worlds/worlds.ts';
+import {
+  type ChosenWorld,
+  type WorldChooser,
+  chooseWorld,
+  guessWorld,
+  isWorldName,
+} from '../worlds/worlds.ts';
 import { assertWorldSupported } from '../worlds/compatibility.ts';
 import { type ScheduledFault, findFaultSchedule } from '../plan/fault-schedule.ts';
+import { withLocalFallback } from './local-fallback.ts';
 import { type RunResult, cleanAndRun } from './run-result.ts';
 import { type RunFlags, runOptions } from '../plan/options.ts';
 import { createPlan } from '../plan/plan.ts';
@@ -38,13 +46,25 @@ export interface RunOptions extends Omit<RunFlags, 'system' | 'nemesis'>, Progre
  * the harness.
  */
 export async function run(call: RunOptions = {}): Promise<RunResult> {
+  return runAndAnnounce(call, () => undefined);
+}
+
+/** Like `run`, but passes the verdict to `onVerdict` before the reports are rendered. */
+export function runAndAnnounce(
+  call: RunOptions,
+  onVerdict: (run: Run) => void,
+): Promise<RunResult> {
   const { signal, onProgress, ...options } = call;
-  return cleanAndRun(await createRunRequest(options), { signal, onProgress, onNote: call.onNote });
+  return withLocalFallback(call, async (chooser) => {
+    const request = await createRunRequest(options, chooser);
+    return cleanAndRun({ ...request, onVerdict }, { signal, onProgress, onNote: call.onNote });
+  });
 }
 
 /** Validates the options of a run, loads its system, chooses a world and creates its plan. */
 export async function createRunRequest(
   call: Omit<RunOptions, 'signal' | 'onProgress'>,
+  chooser: WorldChooser = chooseWorld,
 ): Promise<RunRequest> {
   const { workload, system: wanted, onNote, ...given } = call;
   const accepted = validateOptions(runOptions, given);
@@ -54,7 +74,7 @@ export async function createRunRequest(
   const expected = guessWorld(options.world, parts.system);
   assertWorldSupported(parts.system, expected);
   // A requested world is contacted only after the options have been found valid.
-  const choose = (): Promise<ChosenWorld> => chooseWorld(options.world, parts.system, options);
+  const choose = (): Promise<ChosenWorld> => chooser(options.world, parts.system, options);
   const automatic = isWorldName(options.world) ? undefined : await choose();
   const plan = createPlan(parts, automatic?.world.name ?? expected, options);
   blameInput(`the workload "${plan.workload}"`, () => assertGeneratorsWork(parts.workload, plan));

@@ -78,8 +78,8 @@ export class BrokenOff extends Error {
   override readonly name = 'BrokenOff';
   readonly path: string;
 
-  constructor({ path }: RunDirectory, cause: unknown) {
-    super(`the run was aborted; what it recorded is in ${path}`, { cause });
+  constructor({ path }: RunDirectory, cause: unknown, subject = 'run') {
+    super(`the ${subject} was aborted; what it recorded is in ${path}`, { cause });
     this.path = path;
   }
 }
@@ -100,6 +100,13 @@ export async function executeRun(request: RunRequest, listener: RunListener): Pr
   const recorded = await recordRun(request, listener);
   request.onVerdict?.(recorded.run);
   if (request.dropsValid === true && recorded.run.results.valid === 'valid') return recorded;
+  const { timeMs } = request.plan;
+  listener.onProgress?.({
+    ...checkingProgress,
+    elapsedMs: timeMs,
+    totalMs: timeMs,
+    message: 'writing the reports',
+  });
   return addReports(recorded);
 }
 

@@ -1,18 +1,11 @@
 /* Says what is known about a cluster that did not start, or cannot be tried. */
 import { messageOf } from '../../core/failure.ts';
-import { ExitedAtStart } from '../../core/incarnation.ts';
+import { findExitAtStart } from '../../core/incarnation.ts';
 import { OutageError } from '../../runner/clients/unused-keys.ts';
 import { formatOutcome } from './deviation.ts';
 import { type Finding, toExchanges, unknownCause } from './finding.ts';
 import { describeMisplacedPorts } from './ports.ts';
 import { type Trial, readMissing } from './trial.ts';
-
-/** A world may combine the errors of several nodes, or add a warning to one. */
-export function findExitAtStart(error: unknown): ExitedAtStart | undefined {
-  if (error instanceof ExitedAtStart) return error;
-  if (error instanceof AggregateError) return error.errors.map(findExitAtStart).find(Boolean);
-  return error instanceof Error ? findExitAtStart(error.cause) : undefined;
-}
 
 /** Returns what the error with which the start of a cluster failed shows. */
 export function adviseOnStartError(error: unknown): string {

@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto';
 import type { Cluster, Node } from '../../core/cluster.ts';
 import { summarizeLog } from '../../core/log-summary.ts';
+import { findExitAtStart } from '../../core/incarnation.ts';
 import { type NodeId, nodeIds } from '../../core/node-id.ts';
 import { listClientNodes } from '../../core/roles.ts';
 import type { Settings } from '../../core/settings.ts';
@@ -27,13 +28,9 @@ import { listPortChanges, waitForDeclaredPorts } from './ports.ts';
 import { tryPropagation } from './propagation.ts';
 import { tryRestart } from './restart.ts';
 import { type TrialWorkload, listTrialWorkloads } from './smoke-tests.ts';
-import {
-  adviseOnStartError,
-  findExitAtStart,
-  explainKeySearch,
-  explainUnreadiness,
-} from './start-problems.ts';
+import { adviseOnStartError, explainKeySearch, explainUnreadiness } from './start-problems.ts';
 import { withdrawUnsafeProposals } from './stopped-cluster.ts';
+import { DockerFailed } from '../run/local-fallback.ts';
 import { createRunId } from '../run/run-id.ts';
 import { type Trial, highKeys, readMissing, sortLeaderFirst } from './trial.ts';
 
@@ -88,6 +85,7 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
     });
   } catch (error) {
     signal?.throwIfAborted();
+    if (error instanceof DockerFailed) throw error;
     const came = messageOf(error);
     const finding = { ...start, came, result: 'wrong', next: adviseOnStartError(error) } as const;
     const hasExited = findExitAtStart(error) !== undefined;

@@ -20,9 +20,10 @@ import { getDefaultNodes } from '../../core/system.ts';
 import { maskData } from '../../core/secrets/mask.ts';
 import { parseSetting, resolveSettings } from '../plan/settings.ts';
 import type { ProgressOptions } from '../progress-options.ts';
+import { withLocalFallback } from '../run/local-fallback.ts';
 import { removeLeftovers } from '../worlds/clean-worlds.ts';
 import { assertValidSettings, assertWorldSupported } from '../worlds/compatibility.ts';
-import { chooseWorld, guessWorld } from '../worlds/worlds.ts';
+import { type WorldChooser, guessWorld } from '../worlds/worlds.ts';
 import { loadChanged, proposeEdits } from './edits.ts';
 import { type Finding, getFindingValidity } from './finding.ts';
 import { isReplicated } from './other-nodes.ts';
@@ -48,6 +49,8 @@ export interface TryResult {
   readonly valid: Validity;
   readonly system: string;
   readonly world: WorldName;
+  /** Why the nodes ran locally although dtest had chosen Docker. Absent otherwise. */
+  readonly worldFallback?: string;
   readonly nodes: number;
   /** The roles of the nodes. Absent if the system declares none. */
   readonly roles?: Plan['roles'];
@@ -69,6 +72,10 @@ export interface TryResult {
  * environment.
  */
 export async function trySystem(call: TryOptions): Promise<TryResult> {
+  return withLocalFallback(call, (chooseWorld) => tryInWorld(call, chooseWorld));
+}
+
+async function tryInWorld(call: TryOptions, chooseWorld: WorldChooser): Promise<TryResult> {
   const { system: given, signal, onProgress, onNote, ...rest } = call;
   const options = validateOptions(tryOptions, rest);
   const system = await findSystem(given);
@@ -99,7 +106,7 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
     return { ...common, valid: 'invalid', world, findings: open, logs: {} };
   }
   assertValidSettings(system, settings, nodes);
-  const { world, why } = await chooseWorld(options.world, system, options);
+  const { world, why, worldFallback } = await chooseWorld(options.world, system, options);
   onNote?.(
     `dtest try · ${system.name} · ${formatWorld(world.name)} (${why}) · ${plural(nodes, 'node')}`,
   );
@@ -128,7 +135,14 @@ export async function trySystem(call: TryOptions): Promise<TryResult> {
     const tried = await (world.time === undefined ? work() : world.time.run(work));
     const valid = mergeValidity(tried.findings.map(getFindingValidity));
     const findings = await proposeEdits(system, tried.findings);
-    return maskData({ ...common, valid, world: world.name, findings, logs: tried.logs });
+    return maskData({
+      ...common,
+      valid,
+      world: world.name,
+      ...(worldFallback !== undefined && { worldFallback }),
+      findings,
+      logs: tried.logs,
+    });
   } finally {
     await rm(workDir, { recursive: true, force: true });
   }

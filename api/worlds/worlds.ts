@@ -63,7 +63,12 @@ export async function loadWorld(name: string, options: KubernetesOptions = {}): 
 export interface ChosenWorld {
   readonly world: World;
   readonly why: string;
+  /** What went wrong, if this world replaces a Docker that failed. */
+  readonly worldFallback?: string;
 }
+
+/** `chooseWorld`, or a function that stands in for it. */
+export type WorldChooser = typeof chooseWorld;
 
 /**
  * Resolves `--world`. `auto` selects Docker if the daemon is reachable and the system supports it,

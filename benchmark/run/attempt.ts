@@ -2,6 +2,7 @@ import type { BenchCell, BenchRound } from '../../core/bench.ts';
 import { UnreachablePodsError } from '../../core/kubernetes.ts';
 import { type PlannedRound } from '../analysis/cells.ts';
 import { computeRoundMs } from '../analysis/warm-up.ts';
+import { DockerFailed } from '../../api/run/local-fallback.ts';
 import { messageOf } from '../../core/failure.ts';
 import { lookUp } from '../../core/lookup.ts';
 import { planRoundFault } from './fault-choices.ts';
@@ -35,8 +36,8 @@ export async function attemptRound(
     await saveBenchState(context, state);
     return measured;
   } catch (error) {
-    if (error instanceof BenchInterruptedError || error instanceof UnreachablePodsError)
-      throw error;
+    const fatal = [BenchInterruptedError, UnreachablePodsError, DockerFailed];
+    if (fatal.some((kind) => error instanceof kind)) throw error;
     const { cell, round } = planned;
     const why = messageOf(error);
     state.failures.push({ cell: cell.id, round, startedAt, why });

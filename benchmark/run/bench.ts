@@ -15,6 +15,9 @@ import { describeMachine } from '../../api/machine-facts.ts';
 import { validateOptions } from '../../api/options/accept.ts';
 import type { Given } from '../../core/option.ts';
 import type { ProgressOptions } from '../../api/progress-options.ts';
+import { withLocalFallback } from '../../api/run/local-fallback.ts';
+import { BrokenOff } from '../../api/run/saved-run.ts';
+import type { WorldChooser } from '../../api/worlds/worlds.ts';
 import { removeLeftovers } from '../../api/worlds/clean-worlds.ts';
 import { type Baseline, openBaseline } from './baseline.ts';
 import { estimateDuration, formatHeading } from './estimate.ts';
@@ -56,9 +59,13 @@ export interface BenchResult extends Bench {
  * or nothing can be measured; consistency violations are reported in the result.
  */
 export async function bench(call: BenchOptions = {}): Promise<BenchResult> {
+  return withLocalFallback(call, (chooseWorld) => benchInWorld(call, chooseWorld));
+}
+
+async function benchInWorld(call: BenchOptions, chooseWorld: WorldChooser): Promise<BenchResult> {
   const { signal = new AbortController().signal, onProgress, onNote, ...given } = call;
   const options = applyPreset(given);
-  const environment = await resolveEnvironment(options);
+  const environment = await resolveEnvironment(options, chooseWorld);
   const { subjects, rounds } = environment.request;
   const cells = listPlannedCells(environment.request);
   const baseline = await openBaseline(options, { subjects: subjects.length, rounds, cells });
@@ -99,7 +106,7 @@ interface MeasureOptions extends ProgressOptions<BenchStep> {
 
 async function measureAll(
   options: ResolvedBenchOptions,
-  { request, world, where, threads }: BenchEnvironment,
+  { request, world, where, worldFallback, threads }: BenchEnvironment,
   { signal, onProgress, onNote, baseline }: MeasureOptions,
 ): Promise<{ readonly measured: Bench; readonly directory: RunDirectory }> {
   const started = new Date();
@@ -143,12 +150,13 @@ async function measureAll(
       ...describeMachine(),
       ...speedFacts(),
       world: where,
+      ...(worldFallback !== undefined && { worldFallback }),
       ...(warnings.length > 0 && { warnings }),
     },
     journal: options.journal === 'on',
     signal,
   }).catch((cause: unknown) => {
-    throw new Error(`the benchmark was aborted; its partial results are in ${path}`, { cause });
+    throw new BrokenOff(directory, cause, 'benchmark');
   });
   return { measured, directory };
 }

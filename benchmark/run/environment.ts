@@ -5,7 +5,7 @@ import { defaultThreadCount } from '../load/generator.ts';
 import { UsageError } from '../../core/failure.ts';
 import {
   type ChosenWorld,
-  chooseWorld,
+  type WorldChooser,
   guessWorld,
   isWorldName,
   loadWorld,
@@ -22,6 +22,7 @@ export interface BenchEnvironment {
   readonly world: World;
   /** The name of the world and the reason for choosing it, for display. */
   readonly where: string;
+  readonly worldFallback: ChosenWorld['worldFallback'];
   readonly threads: number;
 }
 
@@ -29,15 +30,18 @@ export interface BenchEnvironment {
  * Validates the benchmark options, and chooses where the nodes run and how many threads generate
  * load. Validation comes first, because probing Docker is slow.
  */
-export async function resolveEnvironment(options: ResolvedBenchOptions): Promise<BenchEnvironment> {
+export async function resolveEnvironment(
+  options: ResolvedBenchOptions,
+  chooseWorld: WorldChooser,
+): Promise<BenchEnvironment> {
   const { args: systems, known, custom } = await loadSubjects(omitEmpty(options.systems));
   const named = { ...options, systems };
   const guess = custom === undefined ? 'local' : guessWorld(options.world, custom);
   const first = parseBenchRequest(named, isWorldName(options.world) ? options.world : guess, known);
   const threads = threadsFor(first, options.threads);
-  const { world, why } = await worldFor(first, options, custom);
+  const { world, why, worldFallback } = await worldFor(first, options, custom, chooseWorld);
   const request = parseBenchRequest({ ...named, seed: first.seed }, world.name, known);
-  return { request, world, where: `${formatWorld(world.name)} (${why})`, threads };
+  return { request, world, where: `${formatWorld(world.name)} (${why})`, worldFallback, threads };
 }
 
 /** No-op systems do not need Docker. */
@@ -45,6 +49,7 @@ async function worldFor(
   { subjects }: BenchRequest,
   options: ResolvedBenchOptions,
   custom: System | undefined,
+  chooseWorld: WorldChooser,
 ): Promise<ChosenWorld> {
   if (!subjects.every(isNullSystem)) return chooseWorld(options.world, custom, options);
   return { world: await loadWorld('local'), why: 'nothing else is needed' };

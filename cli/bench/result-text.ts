@@ -75,6 +75,9 @@ function factLines(bench: Bench, { path, problem, verbose }: BenchOutcome): stri
     ...(typeof bench.facts.world === 'string'
       ? [`world      ${formatWorld(bench.facts.world)}`]
       : []),
+    ...(typeof bench.facts.worldFallback === 'string'
+      ? [`warning    ${oneLine(bench.facts.worldFallback, 800)}`]
+      : []),
     ...(bench.pinning === undefined || !verbose
       ? []
       : [`pinning    ${oneLine(describePinning(bench.pinning), 200)}`]),

@@ -66,8 +66,7 @@ export default class Run extends BaseCommand {
     );
     const { args, flags, blame } = line;
     const { verify, junit, markdown, quiet, verbose, json: _, ...options } = flags;
-    const { createRunRequest } = await import('../../api/run/run.ts');
-    const { cleanAndRun } = await import('../../api/run/run-result.ts');
+    const { runAndAnnounce } = await import('../../api/run/run.ts');
     const { assertVerifiable } = await import('../../api/run/verify.ts');
     const { validateOutputPaths } = await import('../shared/ci/output-files.ts');
     const { formatVerdict, outputRun } = await import('./output.ts');
@@ -78,11 +77,9 @@ export default class Run extends BaseCommand {
     const finished = await withProgress(
       { quiet: quiet || this.jsonEnabled(), describe: describeRun },
       (progress) =>
-        createRunRequest({ ...options, workload: args.workload, onNote: progress.onNote })
-          .then((request) =>
-            cleanAndRun({ ...request, onVerdict: (run) => this.say(formatVerdict(run)) }, progress),
-          )
-          .catch(blame),
+        runAndAnnounce({ ...options, workload: args.workload, ...progress }, (run) =>
+          this.say(formatVerdict(run)),
+        ).catch(blame),
     );
     const output = { verify, junit, markdown, quiet, verbose };
     const outcome = await outputRun(finished, output, { omitsVerdict: true });

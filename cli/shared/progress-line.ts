@@ -95,6 +95,8 @@ export function describeRun(progress: Progress): ProgressLine {
 function describe(progress: Progress): string {
   const { phase, elapsedMs, totalMs, opsPerSecond, faults, leader } = progress;
   const { ok, fail, info, mismatch } = progress;
+  // What follows the verdict has no phase of its own.
+  if (phase === 'checking' && progress.message !== undefined) return progress.message;
   const parts: string[] = [
     phase === 'running' ? `running ${seconds(elapsedMs)}/${seconds(totalMs)} s` : labels[phase],
   ];

@@ -22,6 +22,9 @@ export function formatTryResult(
   return [
     ...findings.flatMap(formatFinding),
     ...(findings.some(isUnexplained) ? formatLogs(tried) : []),
+    ...(tried.worldFallback === undefined
+      ? []
+      : ['', `warning: ${oneLine(tried.worldFallback, 800)}`]),
     '',
     formatNextStep(tried, given, program, givenToExplore),
   ].join('\n');

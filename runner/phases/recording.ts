@@ -66,7 +66,9 @@ export async function finishRecording({
   observer,
   balancer,
   monitor,
+  meter,
 }: Recording): Promise<Measurements> {
+  meter.say("reading the nodes' counters and logs");
   await recorder.flush();
   const shares = await (balancer?.shares() ?? countRequestsByNode(observer));
   const inDoubt = await countInDoubt(observer);
