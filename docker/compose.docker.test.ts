@@ -194,6 +194,24 @@ volumes: { log: }
   expect(await readOrder()).toBe('database\nmigration\nnode\nproxy');
 });
 
+it('a service is PID 1 unless it asks for an init', async () => {
+  const system = await loadCompose(
+    `
+services:
+  job: { image: "${image}", command: sh -c 'test $$$$ = 1' }
+  bare:
+    image: "${image}"
+    command: sleep infinity
+    depends_on: { job: { condition: service_completed_successfully } }
+  wrapped: { image: "${image}", command: sleep infinity, init: true }
+`,
+    ['bare', 'wrapped'],
+  );
+  await using _cluster = await start(system);
+  expect(await shell('n1', 'cat /proc/1/comm')).toBe('sleep');
+  expect(await shell('n2', 'cat /proc/1/comm')).toMatch(/-init$/);
+});
+
 it('a failed job ends the start with its exit code and log', async () => {
   const system = await loadCompose(
     `

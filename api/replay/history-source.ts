@@ -13,6 +13,7 @@ import { openUncheckedHistory } from '../check/check-source.ts';
 import { runOptions } from '../plan/options.ts';
 import { findSystem } from '../registry/find-system.ts';
 import { createRunRequest } from '../run/run.ts';
+import type { WorldChooser } from '../worlds/worlds.ts';
 import { chooseNodeCount, removeUnsupportedFaults } from './convert-plan.ts';
 import { matchNodes, readHistoryFaults } from './history-faults.ts';
 import { assignWorkers, translateOperations } from './history-operations.ts';
@@ -21,7 +22,11 @@ import type { ReplaySource } from './saved-source.ts';
 import { applySchedule } from './schedule-file.ts';
 
 /** Plans a run that sends the operations of a history file and injects its faults. */
-export async function openFile(path: string, options: ReplayChoices): Promise<ReplaySource> {
+export async function openFile(
+  path: string,
+  options: ReplayChoices,
+  chooser?: WorldChooser,
+): Promise<ReplaySource> {
   if (options.system === undefined) {
     throw new UsageError(`expected --system with the history ${path}, such as --system raft`);
   }
@@ -52,7 +57,7 @@ export async function openFile(path: string, options: ReplayChoices): Promise<Re
     nodeIds(nodes).map((id) => namesById.get(id)),
     translate,
   );
-  const { plan: base, parts } = await createRunRequest({
+  const runFlags = {
     ...pickOptions(runOptions, options),
     workload,
     nodes,
@@ -61,7 +66,8 @@ export async function openFile(path: string, options: ReplayChoices): Promise<Re
     ops: operations.length,
     nemesis: options.nemesis ?? 'none',
     nemesisFile: undefined,
-  });
+  };
+  const { plan: base, parts } = await createRunRequest(runFlags, chooser);
   const faults = [...base.faults, ...own].sort((a, b) => a.atMs - b.atMs);
   const nemesis = [...new Set([...base.nemesis, ...own.map(({ kind }) => kind)])];
   const plan = { ...base, rate: 0, operations, faults, nemesis };

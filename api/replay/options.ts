@@ -42,7 +42,8 @@ export const replayOptions = {
     group: 'System',
     valueName: 'WORLD',
     valueAliases: { existing: 'there' },
-    description: 'World to replay in. Default: that of the saved run.',
+    description:
+      'World to replay in. Default: that of the saved run, or local if that is Docker and it fails.',
   },
   ...kubernetesOptions,
   system: {

@@ -13,7 +13,8 @@ import type { Given } from '../../core/option.ts';
 import { type RunResult, cleanAndRun } from '../run/run-result.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { assertSettingsEffective, assertValidSettings } from '../worlds/compatibility.ts';
-import { chooseWorld } from '../worlds/worlds.ts';
+import { withLocalFallback } from '../run/local-fallback.ts';
+import type { WorldChooser } from '../worlds/worlds.ts';
 import { readPackageJson } from '../package-root.ts';
 import { type HistoryComparison, compareHistories } from './compare-histories.ts';
 import { everyRunIsValid, replayConditions, summarizeLosses } from './conditions.ts';
@@ -58,12 +59,19 @@ export interface ReplayResult {
  * Replays the operations and faults of a saved run or a history, and counts how often the failure reproduces.
  */
 export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
+  return withLocalFallback(call, (chooseWorld) => replayInWorld(call, chooseWorld));
+}
+
+async function replayInWorld(
+  call: ReplayOptions,
+  chooseWorld: WorldChooser,
+): Promise<ReplayResult> {
   const { run = 'latest', signal, onProgress, onNote, ...given } = call;
   const options = validateOptions(replayOptions, given);
   const dropped = new Set<string>();
   const source = isForeignHistory(options.store, run)
-    ? await openFile(run, options)
-    : await openSaved(run, options, (what) => dropped.add(what));
+    ? await openFile(run, options, chooseWorld)
+    : await openSaved(run, options, (what) => dropped.add(what), chooseWorld);
   const { saved, losses } = source;
   const notCarriedOver = [...summarizeLosses(losses), ...dropped];
   const notes = [...source.notes, ...notCarriedOver.map((what) => `not carried over: ${what}`)];
@@ -73,7 +81,7 @@ export async function replay(call: ReplayOptions = {}): Promise<ReplayResult> {
     : undefined;
 
   const series = { ...source, notes, path: saved?.directory.path ?? run, notCarriedOver };
-  const runs = await repeat(series, options, { signal, onProgress, onNote });
+  const runs = await repeat(series, options, { signal, onProgress, onNote }, chooseWorld);
   const [first] = runs;
   const schedulePath =
     first && losses.length > 0 ? await writeSchedule(source, first.path) : undefined;
@@ -114,6 +122,7 @@ async function repeat(
   series: Series,
   options: ReplayChoices,
   progress: ProgressOptions,
+  chooseWorld: WorldChooser,
 ): Promise<RunResult[]> {
   const { path, parts, notes, saved, notCarriedOver, isChanged, hasFileChanged } = series;
   const { store, times } = options;

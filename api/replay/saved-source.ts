@@ -14,7 +14,7 @@ import { type Parts, loadParts } from '../registry/parts.ts';
 import { type SavedRun, isFinished, openRun } from '../run/open-run.ts';
 import { admitPlan } from '../saved-data/saved-paths.ts';
 import { assertWorldSupported, whyWorldUnsupported } from '../worlds/compatibility.ts';
-import { chooseWorld } from '../worlds/worlds.ts';
+import { type WorldChooser, chooseWorld } from '../worlds/worlds.ts';
 import { type Drop, moveToSystem, moveToWorld, removeUnsupportedFaults } from './convert-plan.ts';
 import { type ReplayChoices, rejectHistoryOptions } from './options.ts';
 import { countMainOperations, planRepetition, readRecordedRun } from './repetition.ts';
@@ -39,6 +39,7 @@ export async function openSaved(
   run: string,
   options: ReplayChoices,
   drop: Drop,
+  chooser: WorldChooser = chooseWorld,
 ): Promise<ReplaySource> {
   const saved = await openRun(options.store, run);
   rejectHistoryOptions(options);
@@ -49,7 +50,7 @@ export async function openSaved(
   const { system } = parts;
   const isOtherSystem = maskSecrets(system.name) !== old.system;
   const usual = isOtherSystem && whyWorldUnsupported(system, old.world) ? 'auto' : old.world;
-  const { world } = await chooseWorld(options.world ?? usual, system, options);
+  const { world } = await chooser(options.world ?? usual, system, options);
   assertWorldSupported(system, world.name);
   const distance = options.rtt ?? options.regions;
   const geography = distance === undefined ? old.geography : parseGeography(options, world.name);

@@ -167,7 +167,7 @@ describe('a comparison of benchmarks', () => {
 
   it('does not advise more threads if the delays limited the rounds', () => {
     const [{ bench }] = pair({});
-    const network = { roundTrips: [], leaders: [], limitedBy: 'late packets' };
+    const network = { roundTrips: [], leaders: [], clientRegions: [], limitedBy: 'late packets' };
     const limited = saved({
       ...bench,
       rounds: bench.rounds.map((round) => ({ ...round, network })),

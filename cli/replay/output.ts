@@ -3,6 +3,7 @@ import { buildCases } from '../../reports/junit.ts';
 import { formatClassName, junitDocument } from '../../reports/junit-document.ts';
 import { markdownText } from '../../reports/markdown.ts';
 import { cell, fenced } from '../../reports/markup/markdown-text.ts';
+import { oneLine } from '../../reports/markup/one-line.ts';
 import { withNodeNames } from '../../reports/node-names.ts';
 import { formatSummary } from '../../reports/summary.ts';
 import { formatVerdictMarkdown, formatVerdictWord } from '../../reports/verdict-marks.ts';
@@ -23,7 +24,7 @@ export function outputReplay(
   const lines =
     runs.length === 1 && reason === undefined && only !== undefined
       ? [formatSummary(only.run, { brief: !verbose })]
-      : runs.map((run, at) => `${at + 1}. ${run.valid}: ${run.reason} (${run.path})`);
+      : listRuns(runs);
   if (runs.length > 1 || before !== undefined) lines.push(formatRate(replayed));
   if (reason !== undefined) lines.unshift(`${formatVerdictWord(valid, false)}  ${reason}`);
   const met = runs.every(({ thresholds }) => thresholds.every((each) => each.met));
@@ -49,6 +50,14 @@ export function outputReplay(
     },
     exitCode: isSaved ? exitCode : exitCodeAfterFailedWrite(exitCode),
   };
+}
+
+function listRuns(runs: ReplayResult['runs']): string[] {
+  const fallback = runs[0]?.facts.worldFallback;
+  return [
+    ...(typeof fallback === 'string' ? [`warning: ${oneLine(fallback, 800)}`] : []),
+    ...runs.map((run, at) => `${at + 1}. ${run.valid}: ${run.reason} (${run.path})`),
+  ];
 }
 
 function formatRate({ runs, times, failures, interval, before }: ReplayResult): string {

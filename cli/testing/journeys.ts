@@ -107,8 +107,8 @@ function readGuideCommands(): string[] {
 /** Installs dtest from a git URL, and expects the same package as from the tarball. */
 async function installFromGit(project: Project): Promise<void> {
   const { url } = await repositoryIn(project.path);
-  await project.write({});
-  await project.run(`npm install --allow-git=root '${url}'`);
+  await project.write({ '.npmrc': 'allow-git=root\n' });
+  await project.run(`npm install '${url}'`);
   const describePackage = (directory: string) => ({
     manifest: project.read(join(directory, 'package.json')),
     // The name of a chunk has a hash of its content, which depends on where it was built.
