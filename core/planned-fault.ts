@@ -23,7 +23,7 @@ export interface FaultAim {
 /** When a fault begins and ends. */
 export interface FaultTrigger {
   readonly atMs: number;
-  /** From the time at which the fault is verified to be active. */
+  /** From the time at which the fault is verified to be active. A recorded fault includes its injection. */
   readonly durationMs: number;
   /** It begins only after the previous such fault is healed and the nodes have recovered. */
   readonly isSerial?: true;

@@ -76,7 +76,7 @@ function recordJepsenFault(
   topology: Topology,
 ): RecordedFault {
   const { kind, beginNs, healNs, nodes } = found;
-  const span = { kind, beginNs, activeNs: beginNs, healNs };
+  const span = { kind, beginNs, healNs };
   if (nodes.length === 0)
     return { ...span, fault: { why: 'dtest cannot tell what it did to which nodes' } };
   const missing = nodes.filter((name) => !match.has(name));

@@ -98,6 +98,14 @@ it('a run is unknown if two of its faults cannot be combined', async () => {
   expect(reason).toContain('"power" at 2 s was not injected: dtest cannot combine it with "n2');
 });
 
+it('a change of members that cuts links waits for a partition, which it would otherwise heal', async () => {
+  const { spans } = await record([
+    { fault: 'partition', nodes: ['n2'], at: '1s', for: '1s' },
+    { fault: 'membership:torn', at: '1200ms', for: '100ms' },
+  ]);
+  expect(spans[1]?.fromMs).toBeGreaterThanOrEqual(2000);
+});
+
 it('other targets and another order are deviations from a schedule', async () => {
   const { plan, history } = await record([
     { fault: 'kill', nodes: ['n2'], at: '1s', for: '1s' },

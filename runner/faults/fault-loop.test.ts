@@ -170,3 +170,36 @@ it('starts a node that exited by design when a fault ends, unless another fault 
   await time.run(() => loop.run());
   expect(phases.slice(-5)).toEqual(['cut heal', 'cut end', 'other heal', 'n1 start', 'other end']);
 });
+
+it('a slow injection changes neither the order nor the overlaps of exact faults', async () => {
+  const slow: Nemesis = {
+    ...nemesisOf('slow'),
+    inject: () => time.clock.sleep(3000).then(() => ({})),
+  };
+  const spans: Fault[] = [
+    [slow, 0, 1000],
+    [nemesisOf('inner'), 500, 100],
+    [nemesisOf('later'), 1000, 100],
+  ];
+  const faults = spans.map(([{ name: kind }, atMs, durationMs]) => {
+    return {
+      kind,
+      variant: 'one',
+      draw: 1,
+      atMs,
+      durationMs,
+      nodes: [],
+      isScheduled: true as const,
+    };
+  });
+  const { time, loop, phases } = createLoop(spans, { faults });
+  await time.run(() => loop.run());
+  expect(phases.filter((phase) => /begin|heal/.test(phase))).toEqual([
+    'slow begin',
+    'inner begin',
+    'inner heal',
+    'slow heal',
+    'later begin',
+    'later heal',
+  ]);
+});

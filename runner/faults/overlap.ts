@@ -24,6 +24,7 @@ export function shareState(one: Nemesis, other: Nemesis): boolean {
 
 /** Whether dtest can keep both faults active at once, and heal each by itself. */
 export function canOverlap(one: ChosenFault, other: ChosenFault): boolean {
+  if (isExclusive(one) || isExclusive(other)) return false;
   const nemeses = [one.nemesis, other.nemesis];
   if (shareState(one.nemesis, other.nemesis)) {
     return areMerged(one, other) && one.nemesis.merge?.([one.fault, other.fault]) !== null;
@@ -35,6 +36,12 @@ export function canOverlap(one: ChosenFault, other: ChosenFault): boolean {
     return !isClusterWide && areDisjoint(own, listNamedNodes(other.fault));
   }
   return !nemeses.every(actsOnNodes) || areDisjoint(one.fault.targets, other.fault.targets);
+}
+
+/** Whether a fault may change any link or process, as a rolling restart does, and so undo any other. */
+export function isExclusive({ fault, nemesis }: ChosenFault): boolean {
+  if (fault.alone !== true || nemesis.merge !== undefined) return false;
+  return fault.targets.length === 0 || !actsOnNodes(nemesis);
 }
 
 /** Whether a fault changes the processes or disks of its targets, and not only their traffic. */

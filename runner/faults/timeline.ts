@@ -4,7 +4,7 @@ import { worldTraits } from '../../core/world-traits.ts';
 import { hasRejoiningNode } from './fault-choice.ts';
 import type { ActiveFault, Injector } from './injector.ts';
 import { type FaultLoopOptions, type NumberedFault, getNemesis } from './loop-options.ts';
-import { canOverlap } from './overlap.ts';
+import { canOverlap, isExclusive } from './overlap.ts';
 import { Placement } from './placement.ts';
 import { isOver, pollMs, waitUntil, waitUntilSettled } from './triggers.ts';
 
@@ -30,6 +30,9 @@ export function getEndMs({ atMs, durationMs }: FaultTrigger): number {
   return atMs + durationMs;
 }
 
+/** Simulated timers round up to whole nanoseconds, and must not fire one nanosecond late. */
+const halfNsInMs = 0.5e-6;
+
 interface HeldFault {
   readonly injected: ActiveFault;
   /** Resolves when the fault has lasted for its duration. */
@@ -38,7 +41,7 @@ interface HeldFault {
 
 /**
  * Runs exact faults, one step after another. A slow step makes later ones late, but never changes
- * their order, their overlaps or their targets, and shortens no fault.
+ * their order, their overlaps or their targets.
  */
 export class Timeline {
   readonly #injector: Injector;
@@ -75,17 +78,28 @@ export class Timeline {
   async #begin(step: Step): Promise<void> {
     const { id, planned } = step;
     const { recorder, signal } = this.#options;
-    await this.#agreements.get(planned.kind);
+    for (const [kind, agreement] of this.#agreements) {
+      if (kind === planned.kind || planned.fault?.alone === true) await agreement;
+    }
     if (planned.isSerial === true && this.#injector.lastHealed !== undefined) {
       await waitUntilSettled(this.#options);
     }
-    await waitUntil(planned.atMs, this.#options);
+    await waitUntil(planned.atMs - halfNsInMs, this.#options);
     if (planned.nodes === undefined) await this.#waitForRejoin();
     if (isOver(signal)) return;
-    this.lateNs = Math.max(0, recorder.nowNs() - step.atNs);
+    const beginNs = recorder.nowNs();
+    this.lateNs = Math.max(0, beginNs - step.atNs);
     const injected = await this.#injector.runAlone(() => this.#inject(step));
     if (injected === null) return;
-    this.#held.set(id, { injected, holding: this.#injector.hold(injected, planned.durationMs) });
+    const holdMs = this.#computeHoldMs(planned, (recorder.nowNs() - beginNs) / 1e6);
+    this.#held.set(id, { injected, holding: this.#injector.hold(injected, holdMs) });
+  }
+
+  /** A recorded fault ends at its recorded time, but a slow machine takes at most half of its duration. */
+  #computeHoldMs({ durationMs, fault }: Step['planned'], injectionMs: number): number {
+    if (fault === undefined) return durationMs;
+    const minMs = worldTraits[this.#options.cluster.world].hasVirtualTime ? 0 : durationMs / 2;
+    return Math.max(minMs, durationMs - injectionMs - halfNsInMs);
   }
 
   async #inject(step: Step): Promise<ActiveFault | null> {
@@ -106,7 +120,8 @@ export class Timeline {
     if (held === undefined) return;
     const healing = this.#injector.heal(held.injected, await held.holding);
     // The cluster may be able to agree only after a later step.
-    if (held.injected.nemesis.effects?.needsQuorumToHeal !== true) await healing;
+    const needsQuorum = held.injected.nemesis.effects?.needsQuorumToHeal === true;
+    if (!needsQuorum || isExclusive(held.injected)) await healing;
     else this.#agreements.set(planned.kind, healing);
   }
 

@@ -26,7 +26,7 @@ export type MovingFaults = 'aimed' | 'all' | 'none';
 export function readSpan({ begin, active = begin, heal }: FaultSpan, endNs: number): RecordedFault {
   const kind = begin.fault;
   const healNs = heal?.timeNs ?? Math.max(endNs, active.timeNs);
-  const span = { kind, beginNs: begin.timeNs, activeNs: active.timeNs, healNs };
+  const span = { kind, beginNs: begin.timeNs, healNs };
   const { variant, summary, data, alone } = (begin.value ?? {}) as JsonObject;
   if (typeof variant !== 'string' || typeof summary !== 'string' || !isObject(data)) {
     return { ...span, fault: { why: 'the history does not have its parameters' } };
@@ -47,7 +47,8 @@ export function readRunFaults(
     const recorded = { ...readSpan(span, mainEndNs), origin: plan.faults[span.begin.faultId] };
     if (recorded.healNs < mainEndNs) return recorded;
     // The end of the phase healed it, and will do so again, however long that phase takes.
-    const plannedEndNs = recorded.activeNs + Math.round(1e6 * (recorded.origin?.durationMs ?? 0));
+    const { timeNs: activeNs } = span.active ?? span.begin;
+    const plannedEndNs = activeNs + Math.round(1e6 * (recorded.origin?.durationMs ?? 0));
     return { ...recorded, healNs: Math.max(recorded.healNs, plannedEndNs) };
   });
   const isFinal = (each: RecordedFault): boolean =>

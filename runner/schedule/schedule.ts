@@ -9,7 +9,6 @@ export interface RecordedFault {
   /** Its name in the record, which dtest need not know. */
   readonly kind: string;
   readonly beginNs: number;
-  readonly activeNs: number;
   readonly healNs: number;
   /** What was injected, or why dtest cannot tell. */
   readonly fault: Fault | { readonly why: string };
@@ -42,10 +41,9 @@ export function createSchedule(record: readonly RecordedFault[]): Schedule {
   const faults: PlannedFault[] = [];
   const losses: LostFault[] = [];
   const ordered = record.toSorted((a, b) => a.beginNs - b.beginNs);
-  const endsNs = planEnds(ordered);
   for (const recorded of ordered) {
     const { kind, beginNs, healNs, fault, origin = {}, leader } = recorded;
-    const durationMs = ((endsNs.get(recorded) ?? healNs) - beginNs) / 1e6;
+    const durationMs = (healNs - beginNs) / 1e6;
     const times = { atMs: beginNs / 1e6, durationMs };
     if ('why' in fault) {
       const { nodes } = origin;
@@ -66,30 +64,6 @@ export function createSchedule(record: readonly RecordedFault[]): Schedule {
     });
   }
   return { faults, losses };
-}
-
-/** More than the rounding of a schedule file. */
-const minStepNs = 2e6;
-
-/**
- * A duration does not include the injection, so the sum of start and duration is earlier than the
- * recorded end. It must still come after every step that preceded that end.
- */
-function planEnds(record: readonly RecordedFault[]): ReadonlyMap<RecordedFault, number> {
-  const steps = record
-    .flatMap((fault) => [
-      { fault, timeNs: fault.beginNs, isEnd: false },
-      { fault, timeNs: fault.healNs, isEnd: true },
-    ])
-    .sort((a, b) => a.timeNs - b.timeNs);
-  const endsNs = new Map<RecordedFault, number>();
-  let lastNs = 0;
-  for (const { fault, timeNs, isEnd } of steps) {
-    const injectionNs = isEnd ? fault.activeNs - fault.beginNs : 0;
-    lastNs = Math.min(timeNs, Math.max(timeNs - injectionNs, lastNs + minStepNs));
-    if (isEnd) endsNs.set(fault, lastNs);
-  }
-  return endsNs;
 }
 
 /** Returns a fault that keeps its times, and chooses new targets within the usual limits. */
