@@ -122,6 +122,21 @@ it('each node of any name stays down until it is started, whatever is killed mea
   ]);
 });
 
+it('a start of running nodes is no fault, and a restart ends a pause', async () => {
+  const lines = ['start', 'pause', 'kill', 'start', 'resume'].flatMap((f, at) =>
+    act(at + 1, f, '{"n2" ""}'),
+  );
+  expect(
+    await open([...call(0, 'write', '7'), ...lines, ...call(8, 'read', 'nil', '7')]),
+  ).toMatchObject({
+    losses: [],
+    faults: [
+      { kind: 'pause', atMs: 2000, durationMs: 2000 },
+      { kind: 'kill', atMs: 3000, durationMs: 1000 },
+    ],
+  });
+});
+
 it('a fault of more nodes than the cluster has is lost', async () => {
   const lines = aroundFault('kill', '{"n1" "", "n2" "", "n3" "", "n4" ""}', 'start');
   expect(await open(lines, { nodes: 3 })).toMatchObject({

@@ -42,26 +42,58 @@ export function readJepsenFaults(
   return actions.flatMap((action, at): JepsenFault | JepsenFault[] => {
     const { name, heals, timeNs: beginNs, result } = action;
     if (heals || beginNs >= endNs) return [];
-    const findHealNs = (isEnd: (heal: Action) => boolean): number =>
-      actions.find((each, index) => index > at && each.heals && isEnd(each))?.timeNs ?? endNs;
-    const span = { beginNs, healNs: findHealNs((heal) => heal.name === name) };
+    const span = { beginNs, healNs: findHealNs(actions, at) ?? endNs };
     const cut = readGrudge(result);
     if (cut.length > 0) return { kind: 'partition', ...span, nodes: listEnds(cut), cut };
     const kind = readProcessKind(action, known);
     if (kind === undefined) return { kind: name, ...span, nodes: [], cut };
-    const byEnd = Map.groupBy(listKeys(result), (node) =>
-      findHealNs((heal) => heal.name === name && appliesTo(heal, node)),
-    );
+    const byEnd = Map.groupBy(listKeys(result), (node) => {
+      const healNs = findHealNs(actions, at, node) ?? endNs;
+      // A new process is not paused.
+      return Math.min(healNs, findRestartNs(actions, node, beginNs) ?? Infinity);
+    });
     return [...byEnd].map(([healNs, nodes]) => ({ kind, beginNs, healNs, nodes, cut }));
   });
 }
 
+/** Returns when the fault of the action with this index is healed, on a node or on any. */
+function findHealNs(actions: readonly Action[], at: number, node?: string): number | undefined {
+  return actions.find(
+    (each, index) =>
+      index > at &&
+      each.heals &&
+      each.name === actions[at]?.name &&
+      (node === undefined || appliesTo(each, node)),
+  )?.timeNs;
+}
+
+/** Returns when a node that was killed next starts again. */
+function findRestartNs(
+  actions: readonly Action[],
+  node: string,
+  afterNs: number,
+): number | undefined {
+  let isDown = false;
+  for (const action of actions) {
+    if (action.name !== 'kill' || !appliesTo(action, node)) continue;
+    if (action.heals && isDown && action.timeNs > afterNs) return action.timeNs;
+    isDown = !action.heals;
+  }
+  return undefined;
+}
+
 function listActions(events: readonly FaultEvent[]): Action[] {
+  // In a test that has `kill` and no `stop`, a `start` before the first kill finds all nodes running.
+  const isStartIdle =
+    events.some(({ fault }) => fault === 'kill') &&
+    !events.some(({ fault, phase }) => fault === unnamedFault && phase === 'heal');
   return events.flatMap(({ phase, fault: name, timeNs }, at) => {
     if (phase !== 'begin' && phase !== 'heal') return [];
     const next = events[at + 1];
     const isComplete = next?.fault === name && (next.phase === 'active' || next.phase === 'end');
-    return { name, heals: phase === 'heal', timeNs, result: isComplete ? next.value : null };
+    const result = isComplete ? next.value : null;
+    if (name === unnamedFault && isStartIdle && isObject(result)) return [];
+    return { name, heals: phase === 'heal', timeNs, result };
   });
 }
 
