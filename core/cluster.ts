@@ -333,7 +333,30 @@ export interface Distances {
   measureMs(links: readonly Link[]): Promise<readonly number[]>;
 }
 
+/** The fate of the data that a link has held up to a round, inclusive. */
+export interface Release extends Link {
+  readonly round: number;
+  /** The data is discarded and its connections are reset. Otherwise it is delivered. */
+  readonly isLost: boolean;
+}
+
+/**
+ * Holds the data between nodes until it is released, in order and independently of cuts. Connections
+ * can still be opened. Time is divided into rounds, which are numbered from 0.
+ */
+export interface TrafficHold {
+  /** Rejects, with the reason, if this machine cannot hold traffic. It holds nothing. */
+  prepare(): Promise<void>;
+  begin(links: readonly Link[]): Promise<void>;
+  /** Applies the releases and ends the round. Resolves with the links that got data in that round. */
+  advance(releases: readonly Release[]): Promise<readonly Link[]>;
+  /** Delivers everything, and stops holding. Idempotent. */
+  end(): Promise<void>;
+}
+
 export interface Network {
+  /** @internal Absent if the world cannot hold traffic. */
+  readonly hold?: TrafficHold;
   /** @internal Absent if the links cannot be delayed. */
   readonly distances?: Distances;
   /**

@@ -38,7 +38,10 @@ export function isStreamFault({
 /** Determines what a world must prepare so that these nemeses can inject their faults. */
 export function collectFaultNeeds(nemeses: readonly (Nemesis | undefined)[]): FaultNeeds {
   return {
-    linkFaults: nemeses.some((nemesis) => nemesis?.requires?.cutsLinks === true),
+    linkFaults: nemeses.some(
+      (nemesis) =>
+        nemesis?.requires?.cutsLinks === true || nemesis?.requires?.holdsTraffic === true,
+    ),
     linkImpairments: nemeses.some((nemesis) => nemesis?.requires?.impairsLinks === true),
     clientFaults: nemeses.some((nemesis) => nemesis?.requires?.cutsClients === true),
     statements: nemeses.some((nemesis) => nemesis?.requires?.intercepts !== undefined),

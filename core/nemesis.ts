@@ -5,6 +5,7 @@ import type { JsonObject } from './json.ts';
 import type { NodeId } from './node-id.ts';
 import type { Tally } from './real-node.ts';
 import type { Rng } from './rng.ts';
+import type { RunControl } from './run-control.ts';
 import type { StatementRoute } from './statement.ts';
 import type { NodeStatus } from './node-status.ts';
 
@@ -58,6 +59,8 @@ export interface FaultTime {
    * Waits until a node is ready. Resolves with false if it exits, times out, or the signal aborts.
    */
   readonly waitUntilReady: (node: FaultNode, signal?: AbortSignal) => Promise<boolean>;
+  /** @internal Absent if the fault is not part of a run's main phase, as in a benchmark. */
+  readonly run?: RunControl | undefined;
 }
 
 /** A way of acting on a real node that depends on the user, the kernel, the engine or the image. */
@@ -171,6 +174,8 @@ export interface FaultRequirements {
   readonly cutsLinks?: boolean;
   /** It calls `network.apply`, which replaces all cuts, so two such faults overlap only with `merge`. */
   readonly setsCuts?: boolean;
+  /** @internal On real nodes, it holds the traffic of those links. */
+  readonly holdsTraffic?: boolean;
   /** It degrades those links without cutting them. */
   readonly impairsLinks?: boolean;
   /** It cuts the links between clients and nodes. */

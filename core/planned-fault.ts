@@ -25,7 +25,7 @@ export interface FaultTrigger {
   readonly atMs: number;
   /** From the time at which the fault is verified to be active. A recorded fault includes its injection. */
   readonly durationMs: number;
-  /** It begins only after the previous such fault is healed and the nodes have recovered. */
+  /** It begins only after all earlier faults of the plan are healed and the nodes have recovered. */
   readonly isSerial?: true;
   /** The fault waits until this many elections have been observed since the run began. */
   readonly afterElections?: number;

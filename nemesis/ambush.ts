@@ -1,50 +1,87 @@
-import {
-  type AmbushVariant,
-  type Ambushable,
-  ambushVariants,
-  isAmbushable,
-} from '../core/ambush.ts';
-import type { FaultCluster } from '../core/fault-cluster.ts';
+import { type AmbushVariant, ambushVariants, isAmbushable } from '../core/ambush.ts';
 import type { Nemesis } from '../core/nemesis.ts';
+import { checkRealAmbush, healRealAmbush, sustainRealAmbush } from './elections/real-ambush.ts';
+
+const realSummaries: Readonly<Record<string, string>> = {
+  'second-election': 'each new leader is cut off as it wins, and its voters are restarted',
+  'late-votes': 'a candidate is cut off, and gets its votes after the election',
+  'late-acks': 'the leader is cut off, and keeps getting old acknowledgments',
+  'idle-leader': 'the leader is cut off while it is idle, and then gets only reads',
+  'paused-leader': 'the leader is paused while it is idle, and then gets only reads',
+};
+
+const onlyReal = {
+  variants: ['late-votes', 'late-acks', 'idle-leader', 'paused-leader'],
+  why: 'it acts on the traffic and the clients of real nodes',
+};
+const onlySimulated = {
+  variants: ['files', 'sync', 'cut-off', 'hung-disk'],
+  why: 'only the simulator sees the steps and the disk operations of a node',
+};
+const realMechanism = 'holding the traffic between nodes while they report their leader';
 
 /**
- * State-triggered faults, for windows that are too short for a randomly timed fault to hit. It
- * reserves no nodes, so that other faults can continue and drive nodes into those states.
+ * State-triggered faults, for windows that are too short for a randomly timed fault to hit. In the
+ * simulator it reserves no nodes, so that other faults can continue and drive nodes into those states.
+ * On real nodes it runs alone, and causes the elections itself.
  */
 export const ambush: Nemesis = {
   name: 'ambush',
   summary:
     'cuts the power or the links of a node when it reaches a rare state: a file rename, a leader transfer, a vote or an election win',
-  variants: ambushVariants,
+  variants: [...ambushVariants, ...onlyReal.variants],
   selection: {
     isStateTriggered: true,
-    electionVariants: ['new-leader', 'second-election', 'hung-disk', 'bare-majority'],
+    electionVariants: [
+      'new-leader',
+      'second-election',
+      'hung-disk',
+      'bare-majority',
+      ...onlyReal.variants,
+    ],
   },
-  requires: { mechanisms: { sim: 'a hook on every step of the nodes' } },
+  requires: {
+    mechanisms: {
+      sim: 'a hook on every step of the nodes',
+      local: realMechanism,
+      docker: realMechanism,
+    },
+    prerequisites: 'on real nodes, a `leader` report',
+    unavailableVariants: { sim: onlyReal, local: onlySimulated, docker: onlySimulated },
+    holdsTraffic: true,
+  },
   unsupportedReason: (cluster) =>
-    isAmbushable(cluster)
+    isAmbushable(cluster) || cluster.network.hold !== undefined
       ? null
-      : `the ${cluster.world} world cannot inspect the internal state of nodes`,
-  choose(variant, { rng }) {
+      : `the ${cluster.world} world cannot hold the traffic of these nodes`,
+  preflight: (cluster, ...rest) =>
+    isAmbushable(cluster) ? Promise.resolve() : checkRealAmbush(cluster, ...rest),
+  choose(variant, { rng, nodes, isReal }) {
     const data = { cutMs: rng.pick([200, 500, 1500]), holds: rng.float() < 0.5 };
+    const fault = { kind: 'ambush', variant, targets: [] };
+    if (isReal !== true && !onlyReal.variants.includes(variant))
+      return { ...fault, summary: summaries[parseVariant(variant)], data };
+    if (nodes.length < 2) return null;
     return {
-      kind: 'ambush',
-      variant,
-      targets: [],
-      summary: summaries[parseVariant(variant)],
-      data,
+      ...fault,
+      alone: true,
+      summary: realSummaries[variant] ?? summaries[parseVariant(variant)],
+      data: { ...data, nodes, seed: rng.int(0, 2 ** 32 - 1) },
     };
   },
   async inject({ variant, data }, cluster) {
+    if (!isAmbushable(cluster)) return {};
     const shape = parseVariant(variant);
-    await requireAmbushable(cluster).beginAmbush({
+    await cluster.beginAmbush({
       shape,
       cutMs: Number(data.cutMs),
       holds: data.holds === true,
     });
     return {};
   },
-  heal: async (_, cluster) => ({ struck: await requireAmbushable(cluster).endAmbush() }),
+  sustain: sustainRealAmbush,
+  heal: async (fault, cluster) =>
+    isAmbushable(cluster) ? { struck: await cluster.endAmbush() } : healRealAmbush(fault, cluster),
 };
 
 const summaries: Readonly<Record<AmbushVariant, string>> = {
@@ -62,9 +99,4 @@ function parseVariant(variant: string): AmbushVariant {
   const shape = ambushVariants.find((each) => each === variant);
   if (shape === undefined) throw new Error(`expected a variant of ambush, got ${variant}`);
   return shape;
-}
-
-function requireAmbushable(cluster: FaultCluster): Ambushable {
-  if (isAmbushable(cluster)) return cluster;
-  throw new Error(`expected a simulated cluster, got one in the ${cluster.world} world`);
 }

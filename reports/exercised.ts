@@ -25,6 +25,7 @@ export function describeExercised({ results }: Pick<Run, 'results'>): ExercisedR
   });
   const rows: ExercisedRow[] = [
     ['exercised', describeEvents(exercised)],
+    ['elections', describeElections(results.faults)],
     ['at risk', describeRisk(results.faults)],
     ['succeeded', `${listCounts(operations, 'operation kind')} (in all phases)`],
     ['served by', [listCounts(nodes, 'node'), ...describeIdleNodes(idleNodes)].join('; ')],
@@ -32,6 +33,24 @@ export function describeExercised({ results }: Pick<Run, 'results'>): ExercisedR
     ['not tried', shorten(notTried.join('; '), 1500)],
   ];
   return rows.filter(([, text]) => text !== '');
+}
+
+/** The situations that ambushes on real nodes count, each as a noun and what happened to it. */
+const situations = [
+  ['isolatedNewLeaders', 'leader', 'cut off just after winning'],
+  ['bareMajorities', 'leader', 'with a bare majority'],
+  ['voterRestarts', 'restart', 'of the voters'],
+  ['lateVotes', 'candidate', 'given late votes'],
+  ['lateAcks', 'leader', 'given late acknowledgments'],
+  ['idleLeaders', 'idle leader', 'deposed and read'],
+] as const;
+
+function describeElections(faults: readonly FaultEffect[]): string {
+  const { effects = {} } = faults.find(({ fault }) => fault === 'ambush') ?? {};
+  if (effects.isolatedLeaders === undefined) return '';
+  return situations
+    .map(([name, noun, what]) => `${plural(Number(effects[name] ?? 0), noun)} ${what}`)
+    .join(', ');
 }
 
 function describeRisk(faults: readonly FaultEffect[]): string {

@@ -8,11 +8,13 @@ import {
   planFailoverFirst,
   planFaults,
 } from '../../runner/faults/fault-plan.ts';
+import { planElections } from '../../runner/faults/election-plan.ts';
 import { usesNamespaces } from '../../worlds/local/network-mode.ts';
 import { UsageError } from '../../core/failure.ts';
 import { worldTraits } from '../../core/world-traits.ts';
 import { type Parts, getNemeses } from '../registry/parts.ts';
 import { whyTooFewNodes, whyFaultUnsupported } from '../worlds/compatibility.ts';
+import { findElectingRole, whyElectionsUnaimed } from './aimed-elections.ts';
 import { chooseUpgrade } from './choose-upgrade.ts';
 import type { FaultSchedule } from './fault-schedule.ts';
 import {
@@ -131,7 +133,7 @@ function hasOwnFaults({ workload }: Parts): boolean {
   return workload.dialect !== 'any' && workload.defaultFaults?.includes('partition') === false;
 }
 
-/** Targeted faults also force a failover in a quorum, and end with a restart of all nodes. */
+/** Targeted faults also force a failover in a quorum, aim at its elections, and end with a restart of all nodes. */
 function draftDefaultFaults(
   context: FaultPlanContext,
   scope: NemesisScope,
@@ -160,12 +162,18 @@ function draftDefaultFaults(
   const intervalMs = isByRole && isTargeted ? context.intervalMs / 2 : context.intervalMs;
   const options = { ...toPlanOptions(kinds, context), intervalMs };
   const plan = isByRole ? (each: FaultPlanOptions) => planRoleFaults(each, topology) : planFaults;
-  return {
+  const common = {
     nemesis: nameFaults(kinds, scope),
-    ...(restarts ? { fullRestart: true } : {}),
+    ...(restarts ? { fullRestart: true as const } : {}),
     ...(isByRole ? { nemesisIntervalMs: intervalMs } : {}),
-    faults: forcesFailover ? planFailoverFirst(options, plan) : plan(options),
   };
+  if (!forcesFailover) return { ...common, faults: plan(options) };
+  const role = targets('partition') ? findElectingRole(system, context.nodes) : undefined;
+  if (role === undefined || whyElectionsUnaimed(system, context) !== null) {
+    return { ...common, faults: planFailoverFirst(options, plan) };
+  }
+  const faults = planElections(options, isByRole ? role.name : undefined, plan);
+  return { ...common, nemesis: [...common.nemesis, 'ambush'], faults };
 }
 
 function createScope(context: FaultPlanContext): NemesisScope {
@@ -190,9 +198,9 @@ function toPlanOptions(
   kinds: readonly NemesisChoice[],
   { parts, world, timeMs, intervalMs, seed }: FaultPlanContext,
 ): FaultPlanOptions {
-  const leaderFirst =
-    !worldTraits[world].hasVirtualTime && parts.system.traits?.targetsLeaderFirst === true;
-  return { kinds, timeMs, intervalMs, leaderFirst, rng: rngOf(seed, 'faults') };
+  const isReal = !worldTraits[world].hasVirtualTime;
+  const leaderFirst = isReal && parts.system.traits?.targetsLeaderFirst === true;
+  return { kinds, timeMs, intervalMs, leaderFirst, isReal, rng: rngOf(seed, 'faults') };
 }
 
 function nameFaults(kinds: readonly NemesisChoice[], scope: NemesisScope): string[] {

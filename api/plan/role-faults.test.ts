@@ -80,7 +80,8 @@ describe('the default faults of roles', () => {
 
   it('force a failover first if one role is a quorum', () => {
     const { nemesis, faults } = plan({ roles: { store, web: { nodes: 2 } } });
-    expect(faults[0]).toMatchObject({ until: 'failover', isSerial: true });
+    expect(faults[0]).toMatchObject({ variant: 'idle-leader', role: 'store' });
+    expect(faults[1]).toMatchObject({ until: 'failover', isSerial: true });
     expect(nemesis).toEqual(expect.arrayContaining(['partition:store', 'kill:store', 'kill:web']));
   });
 

@@ -2,6 +2,7 @@ import type { JsonObject } from '../../core/json.ts';
 import type { Plan } from '../../core/run.ts';
 import type { Parts } from '../registry/parts.ts';
 import { whyFaultUnsupported } from '../worlds/compatibility.ts';
+import { listUnaimedElections } from './aimed-elections.ts';
 
 /** Lists the default faults, operations and checks that a run does not include, with the reasons. */
 export function listUnsupported(
@@ -18,6 +19,7 @@ export function listUnsupported(
       plan.nemesis.length > 0 && !plan.nemesis.some((name) => name.startsWith(fault));
     return fault === 'partition' && isOmitted ? 'partition (not requested)' : [];
   });
+  faults.push(...listUnaimedElections(plan, system));
   const { networkFallback, networkRemedy, sharedMounts } = facts;
   if (typeof networkFallback === 'string' && plan.faults.some(({ kind }) => kind === 'partition')) {
     const remedy = typeof networkRemedy === 'string' ? `; ${networkRemedy}` : '';

@@ -1,10 +1,13 @@
 import { expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { importInstalled } from '../../cli/testing/installation.ts';
+import { testAmbushes } from '../testing/ambushes.ts';
 
 const { run } = await importInstalled();
 
 const store = createSuiteDirectory();
+
+testAmbushes('docker', run);
 
 it('raft is valid on lossy, slow and cut links', async () => {
   const { valid, reason, faults } = await run({

@@ -92,6 +92,9 @@ export function whyFaultUnsupported(
     return others.flatMap((each) => whyFaultUnsupported(system, each, world) ?? [])[0] ?? null;
   }
   if (system.existing !== undefined) return explainUnsupportedFault(fault, system.existing.actions);
+  if (fault === 'ambush' && !worldTraits[world].hasVirtualTime) {
+    return whyFaultUnsupported(system, 'reset', world) ?? whyLeaderUnknown(system);
+  }
   const { ports, sharesAddresses } = system.launch;
   const isConnected = system.launch.exchange === undefined;
   if (!isConnected && socketFaults.has(fault)) {
@@ -125,6 +128,12 @@ export function whyFaultUnsupported(
   return system.driver.administer === undefined && adminFaults.has(fault)
     ? `the system has no API to change its members or its leader${system.file === undefined ? '' : `; add \`${fault}\` to its file`}`
     : null;
+}
+
+function whyLeaderUnknown({ driver, traits, file }: System): string | null {
+  if (traits?.hasNoLeader === true) return 'the system has no leader';
+  if (driver.reportsLeader !== false) return null;
+  return `the system reports no leader${file === undefined ? '' : '; add `leader` to its file'}`;
 }
 
 function listRoutes(system: System): readonly StatementRoute[] {

@@ -77,7 +77,10 @@ export function findMainEndNs(
   if (plan.operations !== undefined && plan.ops > 0) return 2 * timeNs + maxPostponementNs;
   const endNs = timeNs + Math.min(faults.postponedNs(), Math.max(timeNs, maxPostponementNs));
   if (world.time !== undefined || !faults.isKindPending()) return endNs;
-  const serial = plan.faults.filter(({ isSerial }) => isSerial === true);
+  // Ambushes get only the grace period, because each of them would wait in vain for a slow failover.
+  const serial = plan.faults.filter(
+    ({ isSerial, kind, until }) => isSerial === true && kind !== 'ambush' && until === undefined,
+  );
   if (serial.length > 0) return endNs + serial.length * maxOvertimePerSerialFaultNs;
   const graceNs = Math.max(timeNs / 2, minOvertimeNs);
   return endNs + Math.min(graceNs + faults.delayNs(), maxOvertimeNs);

@@ -27,14 +27,20 @@ export async function runPreflight(
   const faultable = { ...cluster, nodes: cluster.nodes.filter(({ id }) => targets.includes(id)) };
   const nemeses = new Map(test.nemeses);
   for (const [kind, nemesis] of test.nemeses) {
-    try {
-      assertSupported(nemesis, cluster);
-      await assertFaultsWork(plan.faults, [nemesis], faultable);
-    } catch (error) {
-      if (!isOptionalKind(plan, kind)) throw error;
-      onNote?.(`warning: ${messageOf(error)}`);
-      nemeses.set(kind, disable(nemesis, error));
+    const planned = plan.faults.filter((fault) => fault.kind === kind);
+    const variants = new Set(planned.map(({ variant }) => variant));
+    const errors = new Map<string, unknown>();
+    for (const variant of variants) {
+      try {
+        assertSupported(nemesis, cluster);
+        await assertFaultsWork([{ kind, variant }], [nemesis], faultable);
+      } catch (error) {
+        if (!isOptionalKind(plan, kind)) throw error;
+        if (errors.size === 0) onNote?.(`warning: ${messageOf(error)}`);
+        errors.set(variant, error);
+      }
     }
+    if (errors.size > 0) nemeses.set(kind, disable(nemesis, errors, errors.size === variants.size));
   }
   return nemeses;
 }
@@ -44,12 +50,20 @@ function assertSupported(nemesis: Nemesis, cluster: Cluster): void {
   if (reason !== null) throw new Error(`the fault "${nemesis.name}" cannot be injected: ${reason}`);
 }
 
-/** Returns a nemesis whose injections fail without changing anything. */
-function disable(nemesis: Nemesis, cause: unknown): Nemesis {
+/** Returns a nemesis whose injections of some variants fail without changing anything. */
+function disable(
+  nemesis: Nemesis,
+  errors: ReadonlyMap<string, unknown>,
+  isWhole: boolean,
+): Nemesis {
   return {
     ...nemesis,
-    requires: {},
-    inject: () => Promise.reject(new Error(messageOf(cause), { cause })),
-    heal: () => Promise.resolve({}),
+    ...(isWhole && { requires: {} }),
+    async inject(fault, ...rest) {
+      const cause = errors.get(fault.variant);
+      if (cause !== undefined) throw new Error(messageOf(cause), { cause });
+      return nemesis.inject(fault, ...rest);
+    },
+    heal: async (fault, cluster) => (errors.has(fault.variant) ? {} : nemesis.heal(fault, cluster)),
   };
 }

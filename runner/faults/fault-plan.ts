@@ -19,6 +19,8 @@ export interface FaultPlanOptions {
   readonly intervalMs: number;
   /** Whether the first fault of each kind targets the leader, if it has such a variant. */
   readonly leaderFirst?: boolean;
+  /** Whether nodes are real processes, on which a state-triggered fault overlaps no other. */
+  readonly isReal?: boolean;
   readonly rng: Rng;
 }
 
@@ -39,7 +41,10 @@ export function planFaults(options: FaultPlanOptions): PlannedFault[] {
   const { kinds, timeMs, intervalMs, rng } = options;
   if (kinds.length === 0) return [];
   const turns = kinds.map((choice) => ({
-    stretch: choice.nemesis.selection?.isStateTriggered === true ? triggeredStretch : 1,
+    stretch:
+      choice.nemesis.selection?.isStateTriggered === true && options.isReal !== true
+        ? triggeredStretch
+        : 1,
     next: createFaultSource(choice, options),
   }));
   const nextKind = cycleShuffled(turns, rng);
@@ -112,6 +117,7 @@ const randomFaultsFromMs = 7000;
 export function planFailoverFirst(
   options: FaultPlanOptions,
   planOthers: (options: FaultPlanOptions) => PlannedFault[],
+  othersUntilMs = options.timeMs,
 ): PlannedFault[] {
   const { kinds, timeMs, rng } = options;
   const canCut = kinds.some(({ nemesis }) => nemesis.name === 'partition');
@@ -127,7 +133,7 @@ export function planFailoverFirst(
     draw: rng.int(0, maxDraw),
   };
   const fromMs = Math.round(Math.min(randomFaultsFromMs, timeMs / 3));
-  const others = planOthers({ ...options, timeMs: timeMs - fromMs, leaderFirst: true });
+  const others = planOthers({ ...options, timeMs: othersUntilMs - fromMs, leaderFirst: true });
   const first: PlannedFault = others[0]?.isSerial ? { ...isolation, isSerial: true } : isolation;
   return [first, ...others.map((fault) => ({ ...fault, atMs: fromMs + fault.atMs }))];
 }

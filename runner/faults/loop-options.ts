@@ -1,6 +1,7 @@
 import type { Cluster, Node } from '../../core/cluster.ts';
 import type { Nemesis } from '../../core/nemesis.ts';
 import type { PlannedFault } from '../../core/run.ts';
+import type { RunControl } from '../../core/run-control.ts';
 import type { FailoverContext } from './failover.ts';
 import type { Pace } from './pace.ts';
 import type { UpdatesInFlight } from './updates-in-flight.ts';
@@ -20,6 +21,7 @@ export interface FaultLoopOptions extends FailoverContext {
   readonly pace?: Pace;
   /** Aims random faults at updates. Default: only the plan decides their targets. */
   readonly updates?: UpdatesInFlight;
+  readonly run?: RunControl | undefined;
 }
 
 /** A planned fault, with the ID that its events have in the history. */

@@ -1,5 +1,6 @@
 import type { NodeId } from '../../core/node-id.ts';
 import type { PlannedFault } from '../../core/run.ts';
+import { settleAll } from '../../core/settle-all.ts';
 import { chooseFault } from './fault-choice.ts';
 import { forceFailover, pauseAfterFailoverMs } from './forced-failover.ts';
 import type { ActiveFault, Injector } from './injector.ts';
@@ -26,8 +27,9 @@ export class OpenFaults {
   readonly #options: FaultLoopOptions;
   /** How many faults of each kind have begun. */
   readonly #begun = new Map<string, number>();
-  #lastSerial: Promise<boolean> | undefined;
-  /** Set while a fault forces a failover; resolves when that is over. */
+  /** The faults for which the next serial one must wait. */
+  readonly #earlier: Promise<boolean>[] = [];
+  /** Set until the forced failover is over, and resolves then. */
   #failover: Promise<void> | undefined;
   /** The node that accepted writes when the forced failover ended. */
   #writer: NodeId | undefined;
@@ -40,12 +42,16 @@ export class OpenFaults {
   /** Resolves with whether the fault was injected, once it is over. Call it in the order of the plan. */
   run(numbered: NumberedFault): Promise<boolean> {
     const { until, isSerial } = numbered.planned;
-    const start = (): Promise<boolean> =>
-      until === 'failover' ? this.#forceFailover(numbered) : this.#injectAndHeal(numbered);
-    if (isSerial !== true) return start();
-    const settled = this.#lastSerial?.then(() => waitUntilSettled(this.#options));
-    this.#lastSerial = settled?.then(start) ?? start();
-    return this.#lastSerial;
+    const earlier = isSerial === true ? this.#earlier.splice(0) : [];
+    const turn =
+      earlier.length === 0
+        ? undefined
+        : settleAll(earlier).then(() => waitUntilSettled(this.#options));
+    const start = (): Promise<boolean> => this.#injectAndHeal(numbered);
+    const done =
+      until === 'failover' ? this.#forceFailover(numbered, turn) : (turn?.then(start) ?? start());
+    this.#earlier.push(done);
+    return done;
   }
 
   async #injectAndHeal(numbered: NumberedFault): Promise<boolean> {
@@ -66,7 +72,7 @@ export class OpenFaults {
     const { planned } = numbered;
     const { clock, faults, signal } = this.#options;
     await waitUntil(planned.atMs, this.#options);
-    if (this.#failover !== undefined) {
+    if (this.#failover !== undefined && planned.isSerial !== true) {
       await this.#failover;
       // The postponed faults would all begin at once, so only the first of each kind is kept.
       if (faults.find(({ kind }) => kind === planned.kind) !== planned) return false;
@@ -130,10 +136,11 @@ export class OpenFaults {
     return (await injector.inject(fault, id, earlyCounts)) ?? 'failed';
   }
 
-  async #forceFailover(numbered: NumberedFault): Promise<boolean> {
+  async #forceFailover(numbered: NumberedFault, turn?: Promise<void>): Promise<boolean> {
     const { promise, resolve } = Promise.withResolvers<undefined>();
     this.#failover = promise;
     try {
+      await turn;
       const { isInjected, writer } = await forceFailover(numbered, this.#options, {
         inject: (planned, id) => this.#injector.runAlone(() => this.#attempt(planned, id)),
         heal: (injected, seen) => this.#injector.heal(injected, seen),

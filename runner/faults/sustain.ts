@@ -3,6 +3,7 @@ import type { Node } from '../../core/cluster.ts';
 import { isMonitored } from '../../core/incarnation.ts';
 import type { Fault, Nemesis } from '../../core/nemesis.ts';
 import type { Tally } from '../../core/real-node.ts';
+import type { RunControl } from '../../core/run-control.ts';
 import { worldTraits } from '../../core/world-traits.ts';
 import { type StandbyContext, sampleWithoutStandbys } from '../standbys.ts';
 import { minUptimeMs } from '../verdict/crashes.ts';
@@ -10,6 +11,7 @@ import { minUptimeMs } from '../verdict/crashes.ts';
 interface SustainContext extends StandbyContext {
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  readonly run?: RunControl | undefined;
 }
 
 const pollIntervalMs = 100;
@@ -29,6 +31,7 @@ export async function sustainFault(
   const tally = await nemesis.sustain?.(fault, cluster, {
     clock,
     over,
+    run: context.run,
     signal: ended.signal,
     waitUntilReady: (node, early) => waitUntilReady(node, context, early),
   });

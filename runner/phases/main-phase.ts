@@ -13,6 +13,7 @@ import { listExitedByDesign } from '../monitor.ts';
 import type { RunContext } from '../run-context.ts';
 import { stabilizeNetwork } from './replica-catch-up.ts';
 import { getRecoveryTimeoutMs } from './readiness.ts';
+import { createRunControl } from './run-control.ts';
 
 export interface MainPhase {
   /** When the main phase ended, in nanoseconds of the run's clock. */
@@ -46,7 +47,9 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   }
   const ended = new AbortController();
   const trackers = createTrackers(context);
+  const run = createRunControl(context, ended.signal);
   const faults = createFaultLoop({
+    run,
     ...trackers,
     faults: plan.faults,
     nemeses,
@@ -97,12 +100,11 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
     trackers?.pace.add(event);
     trackers?.updates.add(event);
   };
-  const worked = workers
-    .work({ take: (worker) => source.take(worker), update }, recorder)
-    .then(() =>
-      // Listed operations may be answered sooner than those of the record.
-      plan.operations ? faults.exactFaultsBegun.then(recorder.nowNs) : recorder.nowNs(),
-    );
+  const tracked: WorkSource = { take: (worker) => source.take(worker), update };
+  const worked = workers.work(run?.clients.wrap(tracked) ?? tracked, recorder).then(() =>
+    // Listed operations may be answered sooner than those of the record.
+    plan.operations ? faults.exactFaultsBegun.then(recorder.nowNs) : recorder.nowNs(),
+  );
   const [mainEndNs, unhealed] = await settleAll([worked, worked.then(heal, heal)]);
   const dueNs = Math.min(mainEndNs, plan.timeMs * 1e6);
   const unissued = plan.rate > 0 && plan.ops === 0 ? source.overdue(dueNs) : 0;

@@ -118,7 +118,11 @@ export async function shouldRestart({
   test,
   cluster,
 }: Pick<RunContext, 'test' | 'cluster'>): Promise<boolean> {
-  if (test.plan.fullRestart !== true) return false;
+  return test.plan.fullRestart === true && (await storesData(cluster));
+}
+
+/** Whether any node has written to its data directory. */
+export async function storesData(cluster: RunContext['cluster']): Promise<boolean> {
   for (const node of cluster.nodes.filter(hasDataDirectory)) {
     if (await node.storesData()) return true;
   }

@@ -2,6 +2,7 @@ import { listFailoverRoles, listFaultableRoles, mapNodeReferences } from '../../
 import type { FaultEffect, Plan } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import type { Failovers } from './failovers.ts';
+import { isOptionalKind } from '../faults/fault-plan.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import { wasScheduled } from './ineffective-faults.ts';
 import type { FaultAssessment } from './fault-effects.ts';
@@ -89,11 +90,12 @@ function describeMissedFaults(effect: FaultEffect, { plan, windows }: UntriedFac
       kind === fault && variant !== undefined && !isTarget && !injectedVariants.includes(variant)
     );
   });
+  // The user has not asked for an optional fault, and so was not told what it needs.
+  const { error } = windows.find((window) => window.fault === fault && window.error) ?? {};
+  const why = (isOptionalKind(plan, fault) ? error : undefined) ?? 'could not be injected';
   return [
     ...(missedVariants.length === 0 ? [] : [`${missedVariants.join(', ')} (never injected)`]),
-    ...(failed === 0
-      ? []
-      : [`${failed} of ${injected + failed} ${fault} faults (could not be injected)`]),
+    ...(failed === 0 ? [] : [`${failed} of ${injected + failed} ${fault} faults (${why})`]),
   ];
 }
 

@@ -79,6 +79,20 @@ const exceptions: readonly Exception[] = [
     reason: "They act on the simulator's internals: protocol states, power supplies and disks.",
   },
   {
+    files: ['nemesis/elections/'],
+    imports: [
+      'core/election-triggers.ts',
+      'core/run-control.ts',
+      'core/node-status.ts',
+      'Clock',
+      'Release',
+      'TrafficHold',
+      'rngOf',
+    ],
+    reason:
+      "They share the simulator's triggers, and step the traffic and the clients through interfaces that are not promised.",
+  },
+  {
     files: [
       'workloads/define-workload.ts',
       'workloads/custom-workload.ts',

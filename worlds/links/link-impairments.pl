@@ -7,6 +7,8 @@
 #   impair ADDRESS loss=0.1 delayMs=50 … as LinkImpairments in core/cluster.ts; what is not named is 0
 #   clear                                no more impairments; delayed packets are sent at once
 #   counts                               name=number … since then; `met:ADDRESS` are probes to that peer
+#   hold on|off                          delivers what is held; `on` holds the data from the hook INPUT
+#   advance ADDRESS,ROUND,IS_LOST …      as TrafficHold in core/cluster.ts; answers with addresses
 #
 # Perl is part of every Debian image, so nothing has to be compiled or installed.
 use strict;
@@ -134,8 +136,43 @@ sub last_packet_for {
     return (wrap_in_ip($from . $to, $tcp), wrap_in_ip($to . $from, $reset));
 }
 
+my ($is_holding, $round);
+my %held;    # by the sender's address: [round, id, packet], the oldest first
+
+# TCP segments without data pass, because they are not messages of the program.
+sub hold {
+    my ($id, $packet) = @_;
+    my ($protocol, $body) = (ord(substr $packet, 9, 1), substr $packet, 4 * (ord($packet) & 15));
+    my $is_data = $protocol == 6 ? length($body) > 4 * (ord(substr $body, 12, 1) >> 4)
+        : $protocol == 17 && unpack('x2 n', $body) != $probe_port;
+    return let_go([ 0, $id ]) if !$is_holding || !$is_data;
+    push @{ $held{ inet_ntoa(substr $packet, 12, 4) } }, [ $round, $id, $packet ];
+}
+
+# TCP would retransmit lost data, so the first segment of each connection becomes a reset. The later
+# ones find no connection, which makes the kernel reset the sender too.
+sub release {
+    my ($peer, $last_round, $is_lost) = @_;
+    my ($packets, %is_reset) = ($held{$peer} // []);
+    while (@$packets && $packets->[0][0] <= $last_round) {
+        my (undef, $id, $packet) = @{ shift @$packets };
+        my $reset = $is_lost ? ending_for($packet, $RST) : undef;
+        if ($is_lost && !defined $reset) { drop($id); next }
+        my $ports = substr $packet, 4 * (ord($packet) & 15), 4;
+        let_go([ 0, $id, $is_reset{$ports}++ ? undef : $reset ]);
+    }
+}
+
+sub advance {
+    release(split /,/) for @_;
+    my @senders = grep { @{ $held{$_} } && $held{$_}[-1][0] == $round } keys %held;
+    $round++;
+    return join ' ', @senders;
+}
+
 sub decide {
     my ($id, $hook, $packet) = @_;
+    return hold($id, $packet) if $hook == 1;    # NF_INET_LOCAL_IN
     my $is_inbound = $hook == 0;    # NF_INET_PRE_ROUTING
     my $now = now_ms();
     my $peer = inet_ntoa(substr $packet, $is_inbound ? 12 : 16, 4);
@@ -205,8 +242,15 @@ sub receive {
 }
 
 sub obey {
-    my ($verb, $peer, @words) = split ' ', $_[0];
+    my ($verb, @words) = split ' ', $_[0];
+    return advance(@words) if $verb eq 'advance';
+    if ($verb eq 'hold') {
+        release($_, $round, 0) for keys %held;
+        ($is_holding, $round) = ($words[0] eq 'on', 0);
+        return 'ok';
+    }
     if ($verb eq 'impair') {
+        my $peer = shift @words;
         my %none = map { $_ => 0 }
             qw(loss duplication slowMs backlog afterMs delayMs distanceMs correlation corruption bytesPerSecond resets closes idleCloses);
         my %impairment = (%none, free => 0, share => rand(), map { split /=/ } @words);

@@ -154,7 +154,7 @@ const mark = 61;
  * A user-space program that receives every packet for an impaired peer through NFQUEUE. It exits
  * with the shell, so impairments never outlive the dtest process that created them.
  */
-const queue: ImpairmentMechanism = {
+export const queue: ImpairmentMechanism = {
   name: 'nfqueue',
   prepare: `
 if [ -z "\${IMPAIRER_PID:-}" ]; then
@@ -183,7 +183,7 @@ ask_impairer() { echo "$*" >&"\${IMPAIRER[1]}" && read -r response <&"\${IMPAIRE
       "$impairer_tables-restore -w --noflush << 'END' &&",
       '*mangle',
       ':DTEST-IMPAIR - [0:0]',
-      ...peers.flatMap(listQueuedTraffic).map(ruleFor),
+      ...peers.flatMap(listQueuedTraffic).map((match) => ruleFor(match)),
       'COMMIT',
       'END',
       ['ask_impairer clear', ...peers.map(commandFor)].join(' &&\n'),
@@ -212,9 +212,10 @@ function listQueuedTraffic({ peer, impairments }: PeerImpairments): string[] {
   return impairments.distanceMs === undefined ? [outbound] : [outbound, `-s ${peer}`];
 }
 
-function ruleFor(match: string): string {
+/** Returns the iptables rule that hands the matching packets to the program. */
+export function ruleFor(match: string, chain = 'DTEST-IMPAIR'): string {
   const past = `-m mark ! --mark ${String(mark)}`;
-  return `-A DTEST-IMPAIR ${match} ${past} -j NFQUEUE --queue-num ${String(queueNumber)} --queue-bypass`;
+  return `-A ${chain} ${match} ${past} -j NFQUEUE --queue-num ${String(queueNumber)} --queue-bypass`;
 }
 
 function commandFor({ peer, impairments }: PeerImpairments): string {

@@ -27,6 +27,7 @@ import {
 } from './link-rules.ts';
 import { createDropCounter, createTrafficCounter } from './link-traffic.ts';
 import { createPacketImpairments } from './packet-impairments.ts';
+import { createTrafficHold } from './traffic-hold.ts';
 
 export interface PacketNetwork extends Network, ImpairableNetwork, ClientCuts {
   dropped(): Promise<number>;
@@ -116,6 +117,7 @@ export function createPacketNetwork(
     return { ...evidence, mechanism };
   };
   return {
+    hold: createTrafficHold(() => ends),
     setEnds: (next) => serialize(() => setEnds(next)),
     apply: ({ cut }) => serialize(() => put({ cut })),
     ...withDistances(

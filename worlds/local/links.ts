@@ -5,6 +5,7 @@ import {
   type LinkState,
   type Network,
   type ClientCuts,
+  type TrafficHold,
   healthyLinks,
   assertSupportedImpairments,
 } from '../../core/cluster.ts';
@@ -107,6 +108,7 @@ function createProxiedNetwork(
         );
         return proxies.send({ kind: 'impair', links });
       }),
+    hold: createProxiedHold(proxies),
     distances: {
       set: (roundTrips) => proxies.send({ kind: 'distances', roundTrips }),
       measureMs: (links) => serialize(() => proxies.send({ kind: 'measure', links })),
@@ -129,6 +131,18 @@ function createProxiedNetwork(
       const { delayed, resets } = await proxies.send({ kind: 'count' });
       return { delayed, resets };
     },
+  };
+}
+
+function createProxiedHold(proxies: Proxies): TrafficHold {
+  const hold = async (links: readonly Link[]): Promise<void> => {
+    await proxies.send({ kind: 'hold', links });
+  };
+  return {
+    prepare: () => Promise.resolve(),
+    begin: hold,
+    advance: (releases) => proxies.send({ kind: 'advance', releases }),
+    end: () => hold([]),
   };
 }
 

@@ -65,6 +65,22 @@ async function listenOnHost(host: string, port = 0) {
   return server;
 }
 
+/** Holds the link from n1 to n2. `waitForRound` resolves with the next round in which it gets data. */
+async function holdFirstLink({ network }: Cluster) {
+  const hold = network.hold!;
+  const link = { from: 'n1', to: 'n2' };
+  let round = -1;
+  await hold.begin([link]);
+  const waitForRound = async (): Promise<number> => {
+    await eventually('data on the link', async () => {
+      round++;
+      return (await hold.advance([])).length > 0;
+    });
+    return round;
+  };
+  return { hold, link, waitForRound };
+}
+
 describe.skipIf(detectNamespaces().tools === undefined)('nodes in network namespaces', () => {
   it('keep their distance under and after a fault, and its probes are not traffic', async () => {
     await using cluster = await startOnStage({ nodes, system: createDialers() });
@@ -82,6 +98,41 @@ describe.skipIf(detectNamespaces().tools === undefined)('nodes in network namesp
     await network.impair([]);
     expect(await measureMs()).toBeGreaterThanOrEqual(80);
     expect(await network.carried?.()).toBe(0);
+  });
+
+  it('get held datagrams only when they are released, and never get lost ones', async () => {
+    await using cluster = await startOnStage({ nodes, system: createDialers() });
+    const [n1, n2, n3] = listNodes(cluster);
+    await waitForNodes(cluster);
+    const { hold, link, waitForRound } = await holdFirstLink(cluster);
+    const rounds: number[] = [];
+    for (const message of ['lost', 'late', 'last']) {
+      await send(n1, n2, message);
+      rounds.push(await waitForRound());
+    }
+    await send(n3, n2, 'free');
+    await waitForDatagram(n2, 'free');
+    expect(await ask(n2, 'received')).not.toMatch(/lost|late|last/);
+    await hold.advance([
+      { ...link, round: rounds[0]!, isLost: true },
+      { ...link, round: rounds[1]!, isLost: false },
+    ]);
+    await waitForDatagram(n2, 'late');
+    expect(await ask(n2, 'received')).not.toMatch(/lost|last/);
+    await hold.end();
+    await waitForDatagram(n2, 'last');
+    expect(await ask(n2, 'received')).not.toContain('lost');
+  });
+
+  it.each([false, true])('answer a held request unless it is lost (%s)', async (isLost) => {
+    await using cluster = await startOnStage({ nodes, system: createDialers() });
+    const [n1, n2] = listNodes(cluster);
+    await waitForNodes(cluster);
+    const { hold, link, waitForRound } = await holdFirstLink(cluster);
+    const answer = dial(n1, addressOf(n2));
+    await hold.advance([{ ...link, round: await waitForRound(), isLost }]);
+    await hold.end();
+    expect(await answer).toMatch(isLost ? /ECONNRESET/ : /n2/);
   });
 
   it('do not keep a packet in its socket while it covers a distance, which would slow TCP down', async () => {

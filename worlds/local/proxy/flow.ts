@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { type ProxyLink, createGate } from './gate.ts';
+import { createHoldStage } from './hold.ts';
 import { type PaceOptions, createPace } from './pace.ts';
 import type { Sink } from './stage.ts';
 
@@ -46,7 +47,14 @@ export function createFlow(from: Socket, to: Socket, way: ProxyLink): Flow {
     },
   };
   const wide = { ...options, windowBytes: distanceWindowBytes };
-  const distance = createPace({ lane: () => way.distance?.() }, gate, wide);
+  const hold = createHoldStage(
+    () => way.backlog?.(),
+    gate,
+    () => {
+      for (const socket of [from, to]) abort(socket);
+    },
+  );
+  const distance = createPace({ lane: () => way.distance?.() }, hold, wide);
   const pace = createPace(way, distance, options);
   from.on('data', (bytes: Buffer) => {
     pace.push({ kind: 'bytes', bytes });
@@ -93,4 +101,10 @@ function socketSink(to: Socket): Sink {
     },
     isFull: () => to.destroyed || to.writableNeedDrain,
   };
+}
+
+/** Sends RST if the socket is fully open. Node.js cannot reset one that is opening or closing. */
+function abort(socket: Socket): void {
+  if (socket.readyState === 'open') socket.resetAndDestroy();
+  else socket.destroy();
 }

@@ -1,3 +1,4 @@
+import type { Backlog } from './hold.ts';
 import type { Lane } from './lane.ts';
 import { type Segment, type Sink, type Stage, segmentLength } from './stage.ts';
 
@@ -9,6 +10,8 @@ const holdLimitSegments = 16 * 1024;
 export interface ProxyLink {
   /** Its permanent delay, which follows the impairments. */
   readonly distance?: () => Lane | undefined;
+  /** Returns the queue in which its data must wait for a release, if it has to. */
+  readonly backlog?: () => Backlog | undefined;
   isCut(): boolean;
   /** Called for each chunk, FIN or connection attempt that a cut holds. */
   onHeld(): void;

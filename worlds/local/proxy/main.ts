@@ -35,6 +35,11 @@ async function answer(request: ProxyRequest): Promise<ProxyResponses[ProxyReques
   if (request.kind === 'impair') return mesh.impair(request.links);
   if (request.kind === 'distances') return mesh.distances.set(request.roundTrips);
   if (request.kind === 'measure') return mesh.distances.measureMs(request.links);
+  if (request.kind === 'hold') {
+    mesh.hold.put(request.links);
+    return null;
+  }
+  if (request.kind === 'advance') return mesh.hold.advance(request.releases);
   if (request.kind === 'traffic') return mesh.traffic();
   return mesh.counts;
 }

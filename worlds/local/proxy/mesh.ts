@@ -11,6 +11,7 @@ import { withDeadline } from '../../shared/wait.ts';
 import type { LinkPair } from './connection.ts';
 import { type Forwarder, openForwarder } from './forwarder.ts';
 import type { ProxyLink } from './gate.ts';
+import { type HoldTable, createHoldTable } from './hold.ts';
 import { type ImpairmentTable, createImpairmentTable } from './impairments.ts';
 import { type Lane, createLane } from './lane.ts';
 import type { Counts, Route } from './messages.ts';
@@ -28,6 +29,7 @@ export interface Mesh {
   /** Like `apply`, for impairments, which are independent of cuts. */
   impair(links: readonly ImpairedLink[]): Promise<LinkEvidence>;
   readonly distances: Distances;
+  readonly hold: HoldTable;
   /** Counts of chunks, closes and connection attempts by outcome, excluding probes. */
   readonly counts: Readonly<Counts>;
   /** Returns the data and connection attempts so far, for each link that has had any. */
@@ -44,7 +46,8 @@ export async function openMesh(routes: readonly Route[]): Promise<Mesh> {
   const cut = new Set<string>();
   const impairments = createImpairmentTable(() => update());
   const counts = { held: 0, passed: 0, delayed: 0, resets: 0 };
-  const state: State = { cut, impairments, counts, traffic: new Map(), distances: new Map() };
+  const hold = createHoldTable(() => update());
+  const state: State = { cut, hold, impairments, counts, traffic: new Map(), distances: new Map() };
   const ways = ({ from, to }: Link): LinkPair => ({
     out: createProxyLink({ from, to }, state),
     back: createProxyLink({ from: to, to: from }, state),
@@ -89,6 +92,7 @@ export async function openMesh(routes: readonly Route[]): Promise<Mesh> {
   return {
     dial,
     counts,
+    hold,
     distances: createDistances(state, probes),
     traffic: () => [...state.traffic.values()].filter((each) => each.delivered + each.blocked > 0),
     apply: (links) =>
@@ -102,6 +106,7 @@ export async function openMesh(routes: readonly Route[]): Promise<Mesh> {
 
 interface State {
   readonly cut: ReadonlySet<string>;
+  readonly hold: HoldTable;
   readonly impairments: ImpairmentTable;
   readonly counts: Record<keyof Counts, number>;
   /** By the name of the link. */
@@ -125,7 +130,7 @@ function createDistances({ distances }: State, probes: readonly Probe[]): Distan
 
 /** Creates the view of a link that the nodes' connections use. */
 function createProxyLink(link: Link, state: State): ProxyLink {
-  const { cut, impairments, counts, traffic, distances } = state;
+  const { cut, hold, impairments, counts, traffic, distances } = state;
   const name = formatLink(link);
   const own = traffic.get(name) ?? { ...link, delivered: 0, blocked: 0 };
   traffic.set(name, own);
@@ -136,6 +141,7 @@ function createProxyLink(link: Link, state: State): ProxyLink {
     isCut: () => cut.has(name) || impairments.stalls(name),
     lane: () => impairments.laneOf(name),
     distance: () => distances.get(name),
+    backlog: () => hold.findBacklog(name),
     onHeld: count('held'),
     onPassed: count('passed'),
     onTraffic: (fate) => {

@@ -4,6 +4,7 @@ import type {
   Link,
   LinkEvidence,
   LinkTraffic,
+  Release,
   RoundTrip,
 } from '../../../core/cluster.ts';
 
@@ -23,6 +24,9 @@ export type ProxyRequest =
   | { readonly kind: 'impair'; readonly links: readonly ImpairedLink[] }
   | { readonly kind: 'distances'; readonly roundTrips: readonly RoundTrip[] }
   | { readonly kind: 'measure'; readonly links: readonly Link[] }
+  /** Delivers what is held, and from now on holds the data of these links; see `TrafficHold`. */
+  | { readonly kind: 'hold'; readonly links: readonly Link[] }
+  | { readonly kind: 'advance'; readonly releases: readonly Release[] }
   /** Requests the total counts. */
   | { readonly kind: 'count' }
   /** Requests the counts of data and connection attempts by link. */
@@ -34,6 +38,8 @@ export interface ProxyResponses {
   readonly impair: LinkEvidence;
   readonly distances: unknown;
   readonly measure: readonly number[];
+  readonly hold: unknown;
+  readonly advance: readonly Link[];
   readonly count: Counts;
   readonly traffic: readonly LinkTraffic[];
 }

@@ -1,0 +1,63 @@
+import type { Clock } from '../../core/clock.ts';
+import type { FaultCluster } from '../../core/fault-cluster.ts';
+import type { NodeId } from '../../core/node-id.ts';
+import type { Rng } from '../../core/rng.ts';
+import type { RunControl } from '../../core/run-control.ts';
+import type { Standings } from './standings.ts';
+
+/** The situations that ambushes create, as they are named in a fault's `effects`. */
+export type Situation =
+  | 'isolatedLeaders'
+  | 'isolatedNewLeaders'
+  | 'bareMajorities'
+  | 'voterRestarts'
+  | 'lateVotes'
+  | 'lateAcks'
+  | 'idleLeaders';
+
+/** What an ambush on real nodes works with. */
+export interface AmbushContext {
+  readonly cluster: FaultCluster;
+  /** The nodes that elect a leader among themselves. */
+  readonly nodes: readonly NodeId[];
+  /** The leader when the ambush began. */
+  readonly leader: NodeId;
+  readonly standings: Standings;
+  readonly run: RunControl;
+  readonly clock: Clock;
+  readonly rng: Rng;
+  /** Aborts when the planned duration is over. An ambush may still complete its situation. */
+  readonly signal: AbortSignal;
+  /** Records a step for the history, and counts the situation that it completes. */
+  readonly record: (step: string, situation: Situation) => void;
+}
+
+/** An ambush gives up if an election takes longer than this, and its planned duration is over. */
+const maxElectionMs = 6000;
+
+type Timing = Pick<AmbushContext, 'clock' | 'run' | 'signal'>;
+
+/** Repeats a step until a condition holds. Resolves with false if the time or the run is over first. */
+export async function repeatUntil(
+  isDone: () => boolean,
+  step: () => Promise<unknown>,
+  { clock, run, signal }: Timing,
+  withinMs?: number,
+): Promise<boolean> {
+  const endNs = clock.nowNs() + (withinMs ?? maxElectionMs) * 1e6;
+  while (!isDone()) {
+    const isLate = clock.nowNs() >= endNs && (withinMs !== undefined || signal.aborted);
+    if (isLate || run.signal.aborted) return false;
+    await step();
+  }
+  return true;
+}
+
+/** Repeats a step for some time, or until the run is over. */
+export async function repeatFor(
+  durationMs: number,
+  step: () => Promise<unknown>,
+  timing: Timing,
+): Promise<void> {
+  await repeatUntil(() => false, step, timing, durationMs);
+}

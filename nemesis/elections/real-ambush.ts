@@ -1,0 +1,149 @@
+import type { TrafficHold } from '../../core/cluster.ts';
+import { type ElectionVariant, electionTriggers } from '../../core/election-triggers.ts';
+import type { FaultCluster } from '../../core/fault-cluster.ts';
+import type { JsonObject } from '../../core/json.ts';
+import type { Fault, FaultTime, Nemesis } from '../../core/nemesis.ts';
+import type { NodeId } from '../../core/node-id.ts';
+import type { Tally } from '../../core/real-node.ts';
+import { rngOf } from '../../core/rng.ts';
+import { startNodes } from '../targets.ts';
+import { type AmbushContext, repeatFor, repeatUntil } from './context.ts';
+import { HeldLinks } from './held-links.ts';
+import { deposeIdleLeader } from './idle-leader.ts';
+import { deliverAcksLate } from './late-acks.ts';
+import { deliverVotesLate } from './late-votes.ts';
+import { Standings } from './standings.ts';
+import { TriggeredAmbush } from './triggered.ts';
+
+type Script = (context: AmbushContext) => Promise<void>;
+
+const scripts: Readonly<Record<string, Script>> = {
+  // Figure 8 of the Raft paper needs three interrupted terms.
+  'new-leader': fromTrigger('new-leader', 3),
+  'second-election': fromTrigger('second-election', 2),
+  'bare-majority': fromTrigger('bare-majority', 1),
+  'late-votes': withHeldLinks(deliverVotesLate),
+  'late-acks': withHeldLinks(deliverAcksLate),
+  'idle-leader': (context) => deposeIdleLeader('isolated', context),
+  'paused-leader': (context) => deposeIdleLeader('paused', context),
+};
+
+/** What each active ambush has done, and how long after its start. */
+const stepsByFault = new WeakMap<Fault, { readonly afterMs: number; readonly step: string }[]>();
+
+const pollMs = 50;
+const oldMessagesMs = 60;
+const catchUpMs = 100;
+const readBackMs = 100;
+const maxStepsInSummary = 6;
+
+/** Rejects if this cluster lacks what a variant needs. */
+export const checkRealAmbush: NonNullable<Nemesis['preflight']> = async (
+  cluster,
+  variant,
+  { tryMechanism },
+) => {
+  if (variant === 'paused-leader') await tryMechanism('pause');
+  else if (variant !== 'idle-leader') await requireHold(cluster).prepare();
+};
+
+/** Runs an ambush against whichever node leads now, and counts the situations that it created. */
+export async function sustainRealAmbush(
+  fault: Fault,
+  cluster: FaultCluster,
+  { run, clock, signal }: FaultTime,
+): Promise<Tally> {
+  const script = scripts[fault.variant];
+  if (script === undefined || run === undefined) {
+    throw new Error(`expected an ambush on elections in \`dtest run\`, got ${fault.variant} here`);
+  }
+  const nodes = listVoters(fault, cluster);
+  const standings = new Standings(run, clock);
+  const tally: Record<string, number> = {};
+  const startNs = clock.nowNs();
+  stepsByFault.set(fault, []);
+  const record: AmbushContext['record'] = (step, situation) => {
+    stepsByFault.get(fault)?.push({ afterMs: Math.round((clock.nowNs() - startNs) / 1e6), step });
+    tally[situation] = (tally[situation] ?? 0) + 1;
+  };
+
+  const poll = (): Promise<unknown> => Promise.all([standings.refresh(nodes), clock.sleep(pollMs)]);
+  await repeatUntil(() => standings.findLeader() !== undefined, poll, { run, clock, signal });
+  const leader = standings.findLeader();
+  if (leader === undefined) return tally;
+  const rng = rngOf(Number(fault.data.seed ?? 0));
+  await script({ cluster, nodes, leader, standings, run, clock, rng, signal, record });
+  return tally;
+}
+
+/** Undoes what a failed ambush may have left, and returns what the ambush did. */
+export async function healRealAmbush(fault: Fault, cluster: FaultCluster): Promise<JsonObject> {
+  await cluster.network.hold?.end();
+  await cluster.network.apply({ cut: [] });
+  if (fault.variant === 'second-election') {
+    await startNodes(cluster, listVoters(fault, cluster));
+  }
+  const steps = stepsByFault.get(fault) ?? [];
+  const shown = steps.slice(0, maxStepsInSummary).map(({ step }) => step);
+  if (steps.length > shown.length) shown.push(`and ${steps.length - shown.length} more`);
+  return { steps, summary: shown.join('; ') || 'no active leader to ambush' };
+}
+
+/** An ambush that was recorded in the simulator names no nodes. */
+function listVoters({ data }: Fault, { nodes }: FaultCluster): readonly NodeId[] {
+  return (data.nodes as readonly NodeId[] | undefined) ?? nodes.map(({ id }) => id);
+}
+
+function fromTrigger(variant: ElectionVariant, strikes: number): Script {
+  return async (context) => {
+    const restartsVoters =
+      variant === 'second-election' && (await context.run.mayRestartMajority());
+    await withHeldLinks((_, links) => {
+      const ambush = new TriggeredAmbush(context, links);
+      return ambush.run(electionTriggers[variant](ambush), strikes, restartsVoters);
+    })(context);
+  };
+}
+
+function withHeldLinks(
+  script: (context: AmbushContext, links: HeldLinks) => Promise<void>,
+): Script {
+  return async (context) => {
+    const { cluster, nodes, leader, run, clock } = context;
+    const hold = requireHold(cluster);
+    try {
+      // Other clients would be waiting for their timeouts when their node comes to lead.
+      run.clients.restrictTo(leader);
+      await hold.begin(
+        nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to }))),
+      );
+      const links = new HeldLinks(hold, clock);
+      await script(context, links);
+      await reconnect(context, links);
+    } finally {
+      run.clients.resume();
+      await hold.end();
+    }
+  };
+}
+
+/**
+ * Heals the links of the latest leader last, so that old messages take effect before it can correct
+ * them. Each node is then read before anything overwrites what it has.
+ */
+async function reconnect(context: AmbushContext, links: HeldLinks): Promise<void> {
+  const { standings, run, clock } = context;
+  const advance = (): Promise<unknown> => links.advance();
+  run.clients.suspend();
+  links.cut([standings.leaders.slice(-1)]);
+  await repeatFor(oldMessagesMs, advance, context);
+  await requireHold(context.cluster).end();
+  await clock.sleep(catchUpMs, run.signal);
+  run.clients.readBack();
+  await clock.sleep(readBackMs, run.signal);
+}
+
+function requireHold({ network }: FaultCluster): TrafficHold {
+  if (network.hold !== undefined) return network.hold;
+  throw new Error('the traffic between these nodes cannot be held');
+}

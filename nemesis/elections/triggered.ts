@@ -1,0 +1,155 @@
+import type { ElectionContext, ElectionTrigger } from '../../core/election-triggers.ts';
+import type { NodeId } from '../../core/node-id.ts';
+import { settleAll } from '../../core/settle-all.ts';
+import { getNode } from '../targets.ts';
+import { type AmbushContext, repeatFor, repeatUntil } from './context.ts';
+import type { HeldLinks } from './held-links.ts';
+
+/** The last leader serves clients for this long before its predecessor's messages arrive. */
+const servingMs = 200;
+/** Lets the operations of the other nodes' clients complete. */
+const warmUpMs = 100;
+/** Lets the first requests of clients reach a new leader before its peers respond. */
+const requestMs = 25;
+/** More would overwrite the evidence of what earlier leaders did. */
+const maxUpdatesPerTerm = 3;
+/** A node that has missed a term can campaign for it only if it is back before the voters. */
+const headStartMs = 150;
+const maxFailedTerms = 2;
+
+/**
+ * Applies a trigger of the simulator to real nodes. Each message waits until its sender has reported
+ * its role, so a new leader is known before any other node has heard from it.
+ */
+export class TriggeredAmbush implements ElectionContext {
+  readonly nodes: ElectionContext['nodes'];
+  readonly rng: ElectionContext['rng'];
+  readonly #context: AmbushContext;
+  readonly #links: HeldLinks;
+  #cutOff: readonly NodeId[] = [];
+  #strikes = 0;
+  /** A leader with a bare majority needs time to commit something. */
+  #sparedUntilNs = 0;
+  #mayRestart = false;
+  #restarts: Promise<void> = Promise.resolve();
+
+  constructor(context: AmbushContext, links: HeldLinks) {
+    this.nodes = context.nodes;
+    this.rng = context.rng;
+    this.#context = context;
+    this.#links = links;
+  }
+
+  /** Strikes until this many leaders were cut off, and lets the next one serve. */
+  async run(trigger: ElectionTrigger, strikes: number, mayRestart: boolean): Promise<void> {
+    const context = this.#context;
+    const { standings } = context;
+    this.#mayRestart = mayRestart;
+    try {
+      await repeatFor(warmUpMs, () => this.#links.advance(), context);
+      while (this.#strikes < strikes) {
+        const before = this.#strikes;
+        const step = (): Promise<void> => this.#forward(trigger);
+        if (!(await repeatUntil(() => this.#strikes > before, step, context))) return;
+      }
+      const { length } = standings.leaders;
+      await repeatUntil(
+        () => standings.leaders.length > length,
+        () => this.#forward(),
+        context,
+      );
+      await repeatFor(servingMs, () => this.#links.advance(), context);
+    } finally {
+      await this.#restarts;
+    }
+  }
+
+  standing(node: NodeId): ReturnType<ElectionContext['standing']> {
+    return this.#context.standings.get(node);
+  }
+
+  cutPower(): void {
+    // A kill would take the held vote with it, so `isolate` restarts the voters once they have elected.
+  }
+
+  isolate(node: NodeId): void {
+    const missed = this.#cutOff;
+    const restarts = this.#mayRestart && this.#strikes > 0;
+    const others = this.rng.shuffle(this.nodes.filter((other) => other !== node));
+    const maxCompanions = Math.max(0, Math.floor((this.nodes.length - 1) / 2) - 1);
+    const side = [node, ...others.slice(0, this.rng.int(0, maxCompanions))];
+    if (restarts || this.rng.float() < 0.5) this.#links.loseStopped();
+    this.#cut([side], node);
+    if (!restarts) return;
+    this.#restarts = this.#restarts.then(() => this.#restart(others, missed));
+    // `run` reports the failure.
+    this.#restarts.catch(() => undefined);
+  }
+
+  delayMessages(nodes: readonly NodeId[]): void {
+    const { standings, clock } = this.#context;
+    const leader = nodes.find((node) => node === standings.findLeader());
+    if (leader === undefined) {
+      this.#cut(
+        nodes.map((node) => [node]),
+        undefined,
+      );
+      this.#sparedUntilNs = clock.nowNs() + servingMs * 1e6;
+      return;
+    }
+    // A real run has few terms, so the next quorum always includes all that were left out.
+    const informed = this.nodes.filter((node) => node !== leader && !this.#cutOff.includes(node));
+    const side = [leader, ...this.rng.shuffle(informed)].slice(0, nodes.length);
+    this.#cut(
+      side.map((node) => [node]),
+      leader,
+    );
+  }
+
+  #cut(sides: readonly (readonly NodeId[])[], leader: NodeId | undefined): void {
+    const { record } = this.#context;
+    this.#links.cut(sides);
+    this.#cutOff = sides.flat();
+    const others = this.#cutOff.filter((node) => node !== leader).join(', ');
+    if (leader === undefined) {
+      if (others !== '') record(`${others} left out`, 'bareMajorities');
+      return;
+    }
+    const step = `leader ${leader} cut off${others && ` with ${others}`}`;
+    if (this.#strikes++ === 0) record(step, 'isolatedLeaders');
+    else record(`new ${step}`, 'isolatedNewLeaders');
+  }
+
+  async #forward(trigger?: ElectionTrigger): Promise<void> {
+    const links = this.#links;
+    const { standings, run, clock } = this.#context;
+    const sent = (await links.advance()).filter((link) => !links.isCut(link));
+    if (clock.nowNs() < this.#sparedUntilNs) return;
+    const asking = standings.refresh(sent.map(({ from }) => from));
+    // On a busy machine, the wait itself can make every election time out.
+    const isVacant = this.#cutOff.includes(standings.leaders.at(-1) ?? '');
+    if (isVacant && standings.countTermsWithoutLeader() <= maxFailedTerms) await asking;
+    const winner = standings.takeNewLeader();
+    if (winner !== undefined) {
+      run.clients.restrictTo(winner, maxUpdatesPerTerm);
+      await clock.sleep(requestMs);
+    }
+    for (const link of this.rng.shuffle(sent)) {
+      if (!links.isCut(link)) trigger?.sends(link.from);
+      if (!links.isCut(link)) links.deliver(link, links.round);
+    }
+  }
+
+  async #restart(ids: readonly NodeId[], first: readonly NodeId[]): Promise<void> {
+    const { cluster, clock, record } = this.#context;
+    const nodes = ids.map((id) => getNode(cluster, id));
+    await settleAll(nodes.map((node) => node.kill()));
+    record(`${ids.toSorted().join(', ')} restarted`, 'voterRestarts');
+    await settleAll(
+      nodes.map(async (node) => {
+        if (!first.includes(node.id)) await clock.sleep(headStartMs);
+        await node.start();
+      }),
+    );
+  }
+}

@@ -1,0 +1,178 @@
+import type { Clock } from '../../core/clock.ts';
+import { type Op, type OpEvent, isFaultEvent } from '../../core/event.ts';
+import type { Draw } from '../../core/generator.ts';
+import type { NodeId } from '../../core/node-id.ts';
+import type { ClientControl } from '../../core/run-control.ts';
+import { isUpdate } from './operation-kinds.ts';
+import type { WorkSource } from './workers.ts';
+
+type Update = readonly [invocation: OpEvent, completion: OpEvent];
+
+export interface ClientGateOptions {
+  readonly clock: Clock;
+  /** Opens the gate for good. */
+  readonly signal: AbortSignal;
+  readonly concurrency: number;
+  readonly reads: ReadonlySet<string>;
+  readonly nodeOf: (worker: number) => NodeId;
+  /** Returns a read that would observe an acknowledged update, if the workload has one. */
+  readonly findRead: (update: Update) => Op | undefined;
+}
+
+/** Decides whether a client of a node goes on, waits, or first performs an additional read. */
+type Rule = (node: NodeId, hasWaited: boolean) => 'go' | 'wait' | Op;
+
+/** A worker is free for additional reads while it waits for the workload's next operation. */
+interface NextOperation {
+  readonly draw: Promise<Draw | null>;
+  state: 'pending' | 'due' | 'ended';
+  wake?: () => void;
+}
+
+const admitAll: Rule = () => 'go';
+const maxRecentUpdates = 12;
+const pollMs = 10;
+
+/**
+ * Lets a fault postpone the operations of a source. To the generator, this looks like a slow client.
+ * It never sees the additional reads.
+ */
+export class ClientGate implements ClientControl {
+  readonly #options: ClientGateOptions;
+  /** The workers that are performing an operation of the workload, and an additional read. */
+  readonly #working = new Set<number>();
+  readonly #reading = new Set<number>();
+  readonly #next = new Map<number, NextOperation>();
+  readonly #invocations = new Map<number, OpEvent>();
+  #latestUpdate: Update | undefined;
+  /** The invocations of the latest updates, whatever became of them. */
+  #recent: readonly OpEvent[] = [];
+  readonly #sentOps = new Set<string>();
+  #sentUpdates = 0;
+  #rule = admitAll;
+
+  constructor(options: ClientGateOptions) {
+    this.#options = options;
+  }
+
+  suspend(): void {
+    this.#setRule(() => 'wait');
+  }
+
+  restrictTo(node: NodeId, maxUpdates = Infinity): void {
+    const { concurrency, nodeOf } = this.#options;
+    const hasClients = Array.from({ length: concurrency }, (_, at) => nodeOf(at)).includes(node);
+    const limit = this.#sentUpdates + maxUpdates;
+    let isFirst = true;
+    this.#setRule((own) => {
+      if ((hasClients && own !== node) || this.#sentUpdates >= limit) return 'wait';
+      const read = isFirst ? this.#findRead() : undefined;
+      isFirst = false;
+      return read ?? 'go';
+    });
+  }
+
+  readBack(): void {
+    const all = this.#recent.flatMap(
+      (invocation) => this.#findRead([invocation, { ...invocation, phase: 'info' }]) ?? [],
+    );
+    const reads = [...new Map(all.map((op) => [JSON.stringify(op), op])).values()];
+    const sent = new Map<NodeId, number>();
+    this.#setRule((node) => {
+      const count = sent.get(node) ?? 0;
+      sent.set(node, count + 1);
+      return reads[count] ?? 'wait';
+    });
+  }
+
+  isIdle(): boolean {
+    return this.#working.size === 0;
+  }
+
+  sendOnlyReads(node: NodeId): () => number {
+    let reads = 0;
+    this.#latestUpdate = undefined;
+    this.#setRule((own, hasWaited) => {
+      if (own !== node) return 'go';
+      const read = hasWaited ? this.#findRead() : undefined;
+      if (read !== undefined) reads++;
+      return read ?? 'wait';
+    });
+    return () => reads;
+  }
+
+  resume(): void {
+    this.#setRule(admitAll);
+  }
+
+  /** Returns the source from which the workers must take their operations. */
+  wrap(source: WorkSource): WorkSource {
+    return {
+      take: (worker) => this.#take(worker, source),
+      update: (event) => {
+        if (!isFaultEvent(event)) {
+          const worker = event.process % this.#options.concurrency;
+          if (this.#reading.has(worker)) return;
+          this.#trackUpdate(worker, event);
+        }
+        source.update(event);
+      },
+    };
+  }
+
+  async #take(worker: number, source: WorkSource): Promise<Draw | null> {
+    this.#working.delete(worker);
+    this.#reading.delete(worker);
+    const { clock, signal, nodeOf } = this.#options;
+    const next = this.#next.get(worker) ?? this.#draw(worker, source);
+    for (let hasWaited = false; !signal.aborted && next.state !== 'ended'; hasWaited = true) {
+      const decision = this.#rule(nodeOf(worker), hasWaited);
+      if (typeof decision !== 'string') {
+        this.#reading.add(worker);
+        return { op: decision };
+      }
+      if (decision === 'wait') await clock.sleep(pollMs);
+      else if (next.state === 'due') break;
+      else await new Promise<void>((resolve) => (next.wake = resolve));
+    }
+    this.#next.delete(worker);
+    this.#working.add(worker);
+    return next.draw;
+  }
+
+  #draw(worker: number, source: WorkSource): NextOperation {
+    const next: NextOperation = { draw: source.take(worker), state: 'pending' };
+    const settle = (draw: Draw | null): void => {
+      next.state = draw === null ? 'ended' : 'due';
+      next.wake?.();
+    };
+    // The worker gets the error.
+    next.draw.then(settle, () => settle(null));
+    this.#next.set(worker, next);
+    return next;
+  }
+
+  #setRule(rule: Rule): void {
+    this.#rule = rule;
+    for (const { wake } of this.#next.values()) wake?.();
+  }
+
+  #trackUpdate(worker: number, event: OpEvent): void {
+    this.#sentOps.add(event.op);
+    if (!isUpdate(event, this.#options.reads)) return;
+    if (event.phase === 'invoke') {
+      this.#invocations.set(worker, event);
+      this.#recent = [event, ...this.#recent.slice(0, maxRecentUpdates - 1)];
+      this.#sentUpdates++;
+    } else if (event.phase === 'ok') {
+      const invocation = this.#invocations.get(worker);
+      this.#latestUpdate = invocation && [invocation, event];
+    }
+  }
+
+  #findRead(update = this.#latestUpdate): Op | undefined {
+    const read = update && this.#options.findRead(update);
+    // A checker may take an operation that occurs only in the final phase for the final state.
+    return read !== undefined && this.#sentOps.has(read.op) ? read : undefined;
+  }
+}

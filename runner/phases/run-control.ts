@@ -1,0 +1,36 @@
+import { historyOf } from '../../core/history.ts';
+import type { RunControl } from '../../core/run-control.ts';
+import { ClientGate } from '../clients/client-gate.ts';
+import { listReads } from '../clients/operation-kinds.ts';
+import type { RunContext } from '../run-context.ts';
+import { storesData } from './recovery.ts';
+
+/** Creates the access to the run that ambushes on real nodes need, if the plan has any. */
+export function createRunControl(
+  { test, cluster, observer, workers }: RunContext,
+  signal: AbortSignal,
+): (RunControl & { readonly clients: ClientGate }) | undefined {
+  const { plan, clock, system, workload, world, nemeses } = test;
+  const isNeeded = [...nemeses.values()].some(({ requires }) => requires?.holdsTraffic === true);
+  if (!isNeeded || world.time !== undefined) return undefined;
+  return {
+    signal,
+    clients: new ClientGate({
+      clock,
+      signal,
+      concurrency: plan.concurrency,
+      reads: listReads(workload.reads),
+      nodeOf: (worker) => workers.nodeOf(worker),
+      findRead: (update) => workload.finalReads?.(plan, historyOf(update))[0]?.op,
+    }),
+    async inspect(id) {
+      const node = cluster.nodes.find((each) => each.id === id);
+      return node === undefined ? null : system.driver.inspect(node).catch(() => null);
+    },
+    recordStatus: () => void observer.look().catch(() => undefined),
+    mayRestartMajority: async () =>
+      system.traits?.fullRestart !== false &&
+      cluster.restartObstacle === undefined &&
+      (await storesData(cluster)),
+  };
+}
