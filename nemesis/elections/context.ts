@@ -33,7 +33,7 @@ export interface AmbushContext {
 }
 
 /** An ambush gives up if an election takes longer than this, and its planned duration is over. */
-const maxElectionMs = 6000;
+const maxElectionMs = 8000;
 
 type Timing = Pick<AmbushContext, 'clock' | 'run' | 'signal'>;
 

@@ -68,8 +68,8 @@ export async function sustainRealAmbush(
   };
 
   const poll = (): Promise<unknown> => Promise.all([standings.refresh(nodes), clock.sleep(pollMs)]);
-  await repeatUntil(() => standings.findLeader() !== undefined, poll, { run, clock, signal });
-  const leader = standings.findLeader();
+  await repeatUntil(() => standings.adoptLeader() !== undefined, poll, { run, clock, signal });
+  const [leader] = standings.leaders;
   if (leader === undefined) return tally;
   const rng = rngOf(Number(fault.data.seed ?? 0));
   await script({ cluster, nodes, leader, standings, run, clock, rng, signal, record });

@@ -23,7 +23,7 @@ export class Standings {
   #newLeader: NodeId | undefined;
   #shard: string | undefined;
   /** The nodes that were seen to begin leading, in order. The first one led from the start. */
-  readonly leaders: NodeId[] = [];
+  leaders: NodeId[] = [];
 
   constructor(run: RunControl, clock: Clock) {
     this.#run = run;
@@ -44,10 +44,14 @@ export class Standings {
     cancel();
   }
 
-  /** Returns the node that claims the highest term. */
-  findLeader(): NodeId | undefined {
+  /** Begins the list of leaders with the node that claims the highest term, and returns it. */
+  adoptLeader(): NodeId | undefined {
     const claims = [...this.#known].filter(([, { role }]) => role === 'leader');
-    return claims.sort(([, one], [, other]) => other.term - one.term)[0]?.[0];
+    const [leader, standing] = claims.sort(([, one], [, other]) => other.term - one.term)[0] ?? [];
+    this.leaders = leader === undefined ? [] : [leader];
+    this.#leaderTerm = standing?.term ?? 0;
+    this.#newLeader = undefined;
+    return leader;
   }
 
   /** Counts the terms that have begun since that of the latest leader. */
@@ -76,12 +80,14 @@ export class Standings {
     this.#terms.add(term);
     if (role !== 'leader') {
       this.#known.set(node, { role: 'follower', term });
-    } else if (before?.role !== 'leader' || (term !== 0 && term !== before.term)) {
-      if (this.leaders.length > 0) this.#newLeader = node;
+      return;
+    }
+    this.#known.set(node, { role, term });
+    // Some systems report a new leader's term only once it has committed something.
+    if (before?.role !== 'leader' || (term !== before.term && node !== this.leaders.at(-1))) {
+      this.#newLeader = node;
       this.leaders.push(node);
       this.#leaderTerm = term;
-      // If the system reports no terms, each leadership counts as one.
-      this.#known.set(node, { role, term: term === 0 ? this.leaders.length : term });
       this.#run.recordStatus();
     }
   }

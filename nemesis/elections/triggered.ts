@@ -65,7 +65,10 @@ export class TriggeredAmbush implements ElectionContext {
   }
 
   standing(node: NodeId): ReturnType<ElectionContext['standing']> {
-    return this.#context.standings.get(node);
+    const { standings } = this.#context;
+    const standing = standings.get(node);
+    // Reported terms may be absent or late, so each leadership counts as one.
+    return standing && { role: standing.role, term: standings.leaders.lastIndexOf(node) + 1 };
   }
 
   cutPower(): void {
@@ -88,7 +91,7 @@ export class TriggeredAmbush implements ElectionContext {
 
   delayMessages(nodes: readonly NodeId[]): void {
     const { standings, clock } = this.#context;
-    const leader = nodes.find((node) => node === standings.findLeader());
+    const leader = nodes.find((node) => node === standings.leaders.at(-1));
     if (leader === undefined) {
       this.#cut(
         nodes.map((node) => [node]),

@@ -27,7 +27,12 @@ export function createRunControl(
       const node = cluster.nodes.find((each) => each.id === id);
       return node === undefined ? null : system.driver.inspect(node).catch(() => null);
     },
-    recordStatus: () => void observer.look().catch(() => undefined),
+    // A report is evidence only if the node repeats it.
+    recordStatus: () =>
+      void observer
+        .look()
+        .then(() => observer.look())
+        .catch(() => undefined),
     mayRestartMajority: async () =>
       system.traits?.fullRestart !== false &&
       cluster.restartObstacle === undefined &&
