@@ -46,7 +46,11 @@ export function readJepsenFaults(
     const cut = readGrudge(result);
     if (cut.length > 0) return { kind: 'partition', ...span, nodes: listEnds(cut), cut };
     const kind = readProcessKind(action, known);
-    if (kind === undefined) return { kind: name, ...span, nodes: [], cut };
+    if (kind === undefined) {
+      // What heals an unknown fault is unknown too, and most likely the next operation.
+      const healNs = findHealNs(actions, at) ?? actions[at + 1]?.timeNs ?? endNs;
+      return { kind: name, beginNs, healNs, nodes: [], cut };
+    }
     const byEnd = Map.groupBy(listKeys(result), (node) => {
       const healNs = findHealNs(actions, at, node) ?? endNs;
       // A new process is not paused.
