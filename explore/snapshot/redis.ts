@@ -72,6 +72,8 @@ export class RedisSnapshot {
   readonly #prepared = new Map<string, Entry & Content>();
   /** When the prepared keys last had their whole time to live. */
   #restoredAtMs = Date.now();
+  /** The expiries that have been reported since. Reading one again must not give another time. */
+  readonly #expiriesMs = new Map<string, number>();
 
   static async take(client: DatabaseClient, options: RedisSnapshotOptions): Promise<RedisSnapshot> {
     const snapshot = new RedisSnapshot(client, options);
@@ -94,7 +96,7 @@ export class RedisSnapshot {
     const current = await this.#list();
     const changes: RowChange[] = [];
     for (const [id, { key }] of new Map([...this.#prepared, ...current])) {
-      const rows = await this.#compare(this.#prepared.get(id), current.get(id));
+      const rows = await this.#compare(id, current.get(id));
       if (rows === undefined) continue;
       const table = createTable(`${role}:${removeIdentifiers(decodeHex(key))}`);
       if (!ignored.includes(table.name)) changes.push({ table, ...rows });
@@ -104,6 +106,7 @@ export class RedisSnapshot {
 
   async restore(): Promise<void> {
     this.#restoredAtMs = Date.now();
+    this.#expiriesMs.clear();
     const expiring = [...this.#prepared.values()].filter(({ ttlMs }) => ttlMs !== null);
     for (const [database, entries] of Map.groupBy(expiring, (each) => each.database)) {
       await this.#run(renewKeys, [database, ...entries.flatMap(({ key, ttlMs }) => [key, ttlMs])]);
@@ -121,13 +124,17 @@ export class RedisSnapshot {
 
   /** Returns undefined if the key is as prepared, or has expired by itself. */
   async #compare(
-    prepared: (Entry & Content) | undefined,
+    id: string,
     current: Entry | undefined,
   ): Promise<Omit<RowChange, 'table'> | undefined> {
+    const prepared = this.#prepared.get(id);
     const nowMs = Date.now();
     const expectedMs = this.#restoredAtMs + (prepared?.ttlMs ?? Infinity);
     const actualMs = nowMs + (current?.ttlMs ?? Infinity);
-    const expiresMs = Math.abs(actualMs - expectedMs) < expiryToleranceMs ? expectedMs : actualMs;
+    const known = [expectedMs, this.#expiriesMs.get(id) ?? actualMs];
+    const expiresMs =
+      known.find((each) => Math.abs(actualMs - each) < expiryToleranceMs) ?? actualMs;
+    this.#expiriesMs.set(id, expiresMs);
     if (current?.hash === prepared?.hash && expiresMs === expectedMs) return undefined;
     const content = current && (await this.#read(current));
     if (content === undefined && expectedMs <= nowMs) return undefined;

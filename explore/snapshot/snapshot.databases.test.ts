@@ -161,6 +161,7 @@ describe('the changes of Redis', () => {
     expect(
       changes.map(({ table, before, after }) => [table.name, before?.value, after?.value]),
     ).toEqual(expected);
+    expect(await snapshot.listChanges()).toEqual(changes);
     await snapshot.restore();
     expect(await snapshot.listChanges()).toEqual([]);
   });
