@@ -54,6 +54,8 @@ export interface Statement extends StatementRoute {
   readonly failures: Readonly<Record<StatementMoment, readonly StatementFailure[]>>;
   /** Whether it is an HTTP request that the proxy holds completely. */
   readonly canDuplicate: boolean;
+  /** The `Idempotency-Key` header of an HTTP request, in lower case. */
+  readonly idempotencyKey?: string | undefined;
 }
 
 /** Stands for all tables or keys. A statement that is not understood writes it. */

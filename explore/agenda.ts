@@ -29,7 +29,7 @@ export interface AgendaOptions {
 /** What one or several essential cases cover. */
 interface Point {
   readonly kind: keyof Coverage | 'order';
-  /** Whether every run without faults passed it, so that its cases must reach it. */
+  /** Whether its cases must reach it. That holds for a commit if every run without faults passed it. */
   readonly isRequired?: boolean;
 }
 
@@ -40,6 +40,8 @@ interface Essential {
   readonly last?: Alternative | undefined;
   attemptsLeft: number;
   isReached: boolean;
+  /** Whether an attempt had a new statement with the same verb and table in place of the missed one. */
+  wasReplaced?: boolean;
 }
 
 /** What a case sends may depend on timing, such as which of two requests wins. */
@@ -58,6 +60,11 @@ export class Agenda {
   /** The runs in which request 1, 2 and so on went first. */
   readonly #orders: CaseRun[] = [];
   #faultCases: Case[] = [];
+  #hasPreempted = false;
+  /** The positions of the run without faults. */
+  #usual = new Set<string>();
+  /** The cases that were dropped, because their statement is only sent now and then. */
+  readonly occasional: Case[] = [];
 
   constructor(options: AgendaOptions) {
     this.#options = options;
@@ -70,6 +77,7 @@ export class Agenda {
   /** Derives the first cases from the two runs without faults. */
   plan(sites: readonly Site[], warmUp: readonly Site[], concurrency: number): void {
     const { faults } = this.#options;
+    this.#usual = new Set(sites.map(({ name }) => `sends ${name}`));
     if (concurrency > 1) this.#add({ faults: [], switches: [] }, { kind: 'order' });
     const points = new Map<Site['step'], Point>();
     for (const { step, statement, name, moment, occurrence } of sites) {
@@ -113,14 +121,16 @@ export class Agenda {
     const { faults, pairs } = this.#options;
     const essential = this.#essentials.get(plan);
     this.hasOverlap ||= run.hasOverlap;
+    this.#hasPreempted ||= run.switches.some(({ isPreemption }) => isPreemption);
     if (essential !== undefined) {
       essential.isReached = run.isReached;
       essential.attemptsLeft = run.isReached || run.problem ? 0 : essential.attemptsLeft - 1;
+      if (!run.isReached && run.problem === undefined) this.#noteMiss(essential, run);
     }
     const alternatives = run.problem === undefined ? run.alternatives : [];
     if (essential?.point.kind === 'order') this.#continueOrder(run, alternatives);
     else for (const each of alternatives) this.interleavings.add([...run.switches, each]);
-    if (essential?.last !== undefined && run.isReached && run.problem === undefined) {
+    if (essential?.last?.isCommit === false && run.isReached && run.problem === undefined) {
       const { from, statement } = essential.last;
       this.#coverEquivalent(
         from.number,
@@ -135,7 +145,7 @@ export class Agenda {
 
   /** Whether requests were interrupted at their conflicts, but no other ever ran meanwhile. */
   get isSerialized(): boolean {
-    return !this.hasOverlap && this.measureCoverage().conflict.covered > 0;
+    return this.#hasPreempted && !this.hasOverlap && this.measureCoverage().conflict.covered > 0;
   }
 
   /** Lists the essential cases whose statement was not sent in any attempt. */
@@ -153,6 +163,27 @@ export class Agenda {
       return { covered: covered.length, total: all.length };
     };
     return { commit: count('commit'), request: count('request'), conflict: count('conflict') };
+  }
+
+  /**
+   * A request that leaves out a statement, such as the reload of a cache, has no conflict there. That
+   * excuses neither a statement whose text varies, nor a write that the run without faults also sent.
+   */
+  #noteMiss(essential: Essential, { sites }: CaseRun): void {
+    const { plan, last } = essential;
+    if (last?.statement === undefined) return;
+    const { verb, target, writes } = last.statement.access;
+    const known = new Set(this.#orders.flatMap((order) => order.sites.map(({ label }) => label)));
+    const isSimilar = ({ statement: { access } }: Site): boolean =>
+      access.verb === verb && (writes.length > 0 || access.target === target);
+    essential.wasReplaced ||= sites.some(
+      (site) =>
+        site.request && site.moment === 'before' && !known.has(site.label) && isSimilar(site),
+    );
+    const isUsualWrite = writes.length > 0 && this.#usual.has(last.position);
+    if (essential.attemptsLeft > 0 || essential.wasReplaced || isUsualWrite) return;
+    this.#essentials.delete(plan);
+    this.occasional.push(plan);
   }
 
   #continueOrder(run: CaseRun, alternatives: readonly Alternative[]): void {
@@ -179,7 +210,7 @@ export class Agenda {
         this.interleavings.add(plan.switches);
       } else {
         keys.add(key);
-        this.#add(plan, { kind: 'conflict' }, last);
+        this.#add(plan, { kind: 'conflict', isRequired: true }, last);
       }
     }
     // To go second is to be interrupted before the first statement.
@@ -195,6 +226,7 @@ export class Agenda {
     const equivalent = this.#footprints.listEquivalent(alone, resumed, number === 1 ? 2 : 1);
     for (const each of this.#listPending()) {
       if (each.last?.statement === undefined || !equivalent.includes(each.last.statement)) continue;
+      if (each.last.isCommit) continue;
       each.isReached = true;
       each.attemptsLeft = 0;
       this.interleavings.add([...order.switches, each.last]);

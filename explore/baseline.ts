@@ -1,4 +1,5 @@
 import { type OpaqueConnections, clientCaller } from '../core/statement.ts';
+import { listWrites } from './login-page.ts';
 import type { CaseRun } from './run-case.ts';
 import { isOwnRequest } from './scheduler.ts';
 import type { Testbed } from './testbed.ts';
@@ -23,9 +24,7 @@ export function describeBaseline(run: CaseRun | undefined, testbed: Testbed): Ba
   const { sites = [], outcomes = [], isTruncated = false } = run ?? {};
   const sent = sites.filter(({ moment }) => moment === 'before');
   const requests = sent.filter(({ statement }) => isOwnRequest(statement));
-  const hasWritten = sent.some(
-    ({ statement, step }) => !isOwnRequest(statement) && step.hasChanged && !step.isBackground,
-  );
+  const hasWritten = listWrites({ sites }).length > 0;
   const write = requests.findLast(({ statement }) => statement.access.writes.length > 0);
   const describe = ({ step }: Site): string => `${step.text}: ${step.reply ?? 'no response'}`;
   // A redirect leads either to the result of a form, or to a login page.

@@ -36,6 +36,10 @@ export interface ScenarioFacts
   readonly isSerialized: boolean;
   /** The essential cases that missed a statement that every run without faults had sent. */
   readonly unreached: readonly string[];
+  /** The essential interleavings that missed their statement in every attempt. */
+  readonly unreachedConflicts: readonly string[];
+  /** The response of a scenario that did no more than an anonymous visitor does. */
+  readonly loginPage: string | undefined;
 }
 
 /** If one of these is not met, passing cases would not show that the application was tested. */
@@ -107,6 +111,13 @@ export const scenarioConditions: readonly Condition<ScenarioFacts>[] = [
           `nothing that dtest can see was written after ${writeRequest}; either the application refused the request, or its store is not a database role`,
         ],
   ),
+  requireEvidence('login-was-passed', ({ loginPage }) =>
+    loginPage === undefined
+      ? []
+      : [
+          `the scenario may only have met a login page (${loginPage}), since it wrote no more than an anonymous visitor does; log in with a \`session\`, or let the request store \`id\``,
+        ],
+  ),
   requireEvidence('requests-overlapped', ({ isSerialized }) =>
     isSerialized
       ? [
@@ -119,6 +130,14 @@ export const scenarioConditions: readonly Condition<ScenarioFacts>[] = [
       (pin) =>
         `an essential case was never reached: ${pin}; make every run send the same statements, with its own \`id\` and a login that survives a restart`,
     ),
+  ),
+  requireEvidence('conflicts-were-reached', ({ unreachedConflicts: all }) =>
+    all
+      .slice(0, 1)
+      .map(
+        (pin) =>
+          `the race at ${plural(all.length, 'essential conflict')} never ran, because the statements differ between runs: ${pin}; make every run send the same text, and turn off caches or, in a list, set \`restart: true\``,
+      ),
   ),
   requireEvidence('pins-were-reached', ({ cases, isPinned }) => {
     const missed = isPinned ? cases.find(({ result }) => result === 'not-reached') : undefined;

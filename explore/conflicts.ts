@@ -6,6 +6,7 @@ import {
   isConflicting,
 } from '../core/statement.ts';
 import { removeIdentifiers } from '../worlds/statements/text.ts';
+import { replaceGenerated } from './placeholders.ts';
 import type { CaseRun } from './run-case.ts';
 import { type Alternative, isOwnRequest } from './scheduler.ts';
 import type { Site } from './trace.ts';
@@ -120,7 +121,12 @@ export function generalize(statement: Statement): Statement {
   const { access, protocol } = statement;
   if (protocol === 'http') return { ...statement, callee: protocol };
   if (protocol !== 'redis') return statement;
-  const reads = access.reads.map(removeIdentifiers);
-  const writes = access.writes.map(removeIdentifiers);
+  const reads = access.reads.map(generalizeKey);
+  const writes = access.writes.map(generalizeKey);
   return { ...statement, access: { ...access, reads, writes } };
+}
+
+/** Replaces the IDs in a key or a path with `?`, also those that happen to have no digit. */
+export function generalizeKey(key: string): string {
+  return removeIdentifiers(replaceGenerated(key, () => '0'));
 }

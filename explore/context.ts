@@ -5,8 +5,8 @@ import { UsageError, messageOf } from '../core/failure.ts';
 import type { Phase } from '../reports/exploration/exploration.ts';
 import type { CaseClock } from './case-clock.ts';
 import { createSession, discoverInRequest, parseRequest, sendOnce } from './http-client.ts';
-import type { Scenario, ScenarioRole, ScenarioTools } from './scenario.ts';
-import type { Scheduler } from './scheduler.ts';
+import type { Scenario, ScenarioResponse, ScenarioRole, ScenarioTools } from './scenario.ts';
+import type { Jobs, Scheduler } from './scheduler.ts';
 import type { Testbed, TestbedRole } from './testbed.ts';
 
 /** The case for which a context is created. */
@@ -32,6 +32,15 @@ export interface ContextOptions {
   /** Called when a function of `concurrently` ends, with its error if it has one. */
   readonly onOutcome: (error: string | null) => void;
   readonly onWarning: (message: string) => void;
+  readonly onRequest: (request: SentRequest) => void;
+}
+
+/** A call of a role's `request`. It holds credentials, and is never saved. */
+export interface SentRequest {
+  readonly role: string;
+  readonly text: string;
+  readonly headers: Readonly<Record<string, string | number>>;
+  readonly response: ScenarioResponse;
 }
 
 /** `eventually` gave up. */
@@ -56,6 +65,26 @@ export function isAssertion(error: unknown): boolean {
 /** What `once` returns may use the tools of the first run in a later one. */
 const currentCase = new AsyncLocalStorage<ContextOptions>();
 const enclosingOnce = new AsyncLocalStorage<ContextOptions>();
+
+const chosenNode = new AsyncLocalStorage<number>();
+const ownResponses = new WeakSet<object>();
+
+/** Sends the requests of `work` to the node with this index, whatever else runs. */
+export function runOnNode<Result>(index: number, work: () => Result): Result {
+  return chosenNode.run(index, work);
+}
+
+/** Call it at the end of a function of `concurrently`, to interleave its jobs too. */
+export async function awaitJobs(jobs: Jobs): Promise<void> {
+  const options = currentCase.getStore();
+  options?.onWait(jobs.lagMs);
+  await options?.scheduler.awaitJobs(jobs);
+}
+
+/** Whether `request` has returned this very object, so that its `ok` is not the user's. */
+export function isOwnResponse(value: object): boolean {
+  return ownResponses.has(value);
+}
 
 /** Calls a scenario with its tools and roles. */
 export function callScenario(scenario: Scenario, options: ContextOptions): unknown {
@@ -147,10 +176,10 @@ function createRole(role: TestbedRole, getCase: () => ContextOptions): ScenarioR
     );
   };
   const request: ScenarioRole['request'] = async (text, { headers = {}, retries = 0 } = {}) => {
-    const { id, testbed, scheduler, getSignal, requestCounts } = getCase();
+    const { id, testbed, scheduler, getSignal, requestCounts, onRequest } = getCase();
     const parsed = parseRequest(text, headers);
     discoverInRequest(parsed, id);
-    const first = requestCounts.get(name) ?? 0;
+    const first = chosenNode.getStore() ?? requestCounts.get(name) ?? 0;
     requestCounts.set(name, first + 1);
     return scheduler.runRequest(async () => {
       for (let attempt = 0; ; attempt++) {
@@ -160,6 +189,8 @@ function createRole(role: TestbedRole, getCase: () => ContextOptions): ScenarioR
           throw new UsageError(`expected a role that serves HTTP for "${text}", got ${name}`);
         }
         const response = await sendOnce(address, parsed, getSignal());
+        ownResponses.add(response);
+        onRequest({ role: name, text, headers, response });
         const isError = response.status === 0 || response.status >= 500;
         if (!isError || attempt >= retries) return response;
         await sleep(retryIntervalMs * (attempt + 1), undefined, { signal: getSignal() });

@@ -22,6 +22,7 @@ import { ownerMark } from '../api/owner.ts';
 import type { ProgressOptions } from '../api/progress-options.ts';
 import { realClock } from '../api/real-clock.ts';
 import { findSystem } from '../api/registry/find-system.ts';
+import { getCurrentProject } from '../api/saved-data/project.ts';
 import { createRunId } from '../api/run/run-id.ts';
 import { parseSetting, resolveSettings } from '../api/plan/settings.ts';
 import { removeLeftovers } from '../api/worlds/clean-worlds.ts';
@@ -33,12 +34,13 @@ import { selectFaults } from './faults.ts';
 import { IdleBehavior } from './idle-behavior.ts';
 import { createPinFormat, recordInputs } from './inputs.ts';
 import { type ExploreFlags, exploreOptions } from './options.ts';
+import { Placeholders } from './placeholders.ts';
 import { makePathsRelative, saveExploration } from './save.ts';
 import { type ListOptions, exploreList } from './requests/explore-list.ts';
 import { assertRequestList } from './requests/validate.ts';
 import { Runner } from './runner.ts';
 import type { RequestList, Scenario } from './scenario.ts';
-import { Search, type SearchOptions } from './search.ts';
+import { Search } from './search.ts';
 import { assertRestorable } from './snapshot/snapshot.ts';
 import { Testbed } from './testbed.ts';
 
@@ -93,11 +95,7 @@ export async function exploreScenarios(
   const limits = { ...parseLimits(options), pinsByScenario };
   const system = await findSystem(given);
   assertExplorable(system);
-  for (const [name, scenario] of Object.entries(scenarios)) {
-    if (typeof scenario === 'function') continue;
-    assertRequestList(name, scenario);
-    assertRestorable(system.launch.databases);
-  }
+  assertValidLists(scenarios, system);
   const settings = resolveSettings(system, (options.set ?? []).map(parseSetting));
   const topology = { nodes: getDefaultNodes(system), roles: system.traits?.roles ?? [] };
   assertValidSettings(system, settings, topology.nodes);
@@ -112,6 +110,7 @@ export async function exploreScenarios(
   const parent = join(options.store, `explore-${system.name.replaceAll(/[^\w.-]/g, '-')}`);
   const directory = await createTimestampedDirectory(parent, startedAt);
   let results: readonly ScenarioResult[] = [];
+  const placeholders = new Placeholders([resolve(directory.path), getCurrentProject()]);
   const nameNodes = createNodeNamer(topology);
   try {
     await using undo = new AsyncDisposableStack();
@@ -119,7 +118,8 @@ export async function exploreScenarios(
     await mkdir(workDir);
     undo.defer(() => rm(workDir, { recursive: true, force: true }));
     onProgress?.('starting the system');
-    const onLog = (node: string, log: string) => saveLog(directory.path, node, log);
+    const onLog = (node: string, log: string) =>
+      saveLog(directory.path, node, placeholders.hide(maskSecrets(log)));
     const cluster = undo.use(
       await world.start({
         runId: createRunId('explore', system.name),
@@ -142,7 +142,7 @@ export async function exploreScenarios(
     await waitUntilReady(test, cluster, { signal, onNote: (line) => onNote?.(nameNodes(line)) });
     const testbed = undo.use(new Testbed(test, cluster, await readLogs(cluster.nodes, test)));
     testbed.startMs = performance.now() - launchedMs;
-    results = await searchAll(scenarios, { ...limits, testbed, signal }, onProgress);
+    results = await searchAll(scenarios, { ...limits, testbed, placeholders, signal }, onProgress);
   } catch (error) {
     if (error instanceof Error) error.message = nameNodes(error.message);
     if (!results.some(hasFailure)) throw error;
@@ -168,7 +168,7 @@ export async function exploreScenarios(
 
 async function searchAll(
   scenarios: Readonly<Record<string, Scenario | RequestList>>,
-  options: Limits & ScenarioSource & Pick<SearchOptions, 'testbed' | 'signal'>,
+  options: Limits & ScenarioSource & Pick<ListOptions, 'testbed' | 'placeholders' | 'signal'>,
   onProgress: ExploreOptions['onProgress'],
 ): Promise<readonly ScenarioResult[]> {
   const results: ScenarioResult[] = [];
@@ -182,7 +182,7 @@ async function searchAll(
     const ended = await (typeof scenario === 'function'
       ? new Search(own, new Runner({ ...own, scenario })).run()
       : exploreList(scenario, own));
-    results.push(ended.result);
+    results.push(options.placeholders.hideInResult(maskData(ended.result)));
     if ('error' in ended && !results.some(hasFailure)) throw ended.error;
   }
   return results;
@@ -195,7 +195,7 @@ function hasFailure({ valid, failures }: ScenarioResult): boolean {
 
 type Limits = Omit<
   ListOptions,
-  'name' | 'idle' | 'uncaught' | 'testbed' | 'nextId' | 'signal' | 'onProgress'
+  'name' | 'idle' | 'uncaught' | 'testbed' | 'placeholders' | 'nextId' | 'signal' | 'onProgress'
 >;
 
 function parseLimits(options: ReturnType<typeof validateOptions<typeof exploreOptions>>): Limits {
@@ -219,6 +219,14 @@ function parseLimits(options: ReturnType<typeof validateOptions<typeof exploreOp
   }
 }
 
+function assertValidLists(scenarios: Readonly<Record<string, unknown>>, system: System): void {
+  for (const [name, scenario] of Object.entries(scenarios)) {
+    if (typeof scenario === 'function') continue;
+    assertRequestList(name, scenario);
+    assertRestorable(system.launch.databases);
+  }
+}
+
 function assertExplorable({ name, traits, launch }: System): void {
   if (traits?.roles === undefined) {
     throw new UsageError(
@@ -237,6 +245,6 @@ function assertExplorable({ name, traits, launch }: System): void {
 }
 
 async function saveLog(path: string, node: string, log: string): Promise<void> {
-  const content = makePathsRelative(maskSecrets(log), path);
+  const content = makePathsRelative(log, path);
   await tryWriteArtifacts({ path }, [{ path: `nodes/${node}/node.log`, content }]);
 }

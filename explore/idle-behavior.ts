@@ -5,7 +5,8 @@ import {
   clientCaller,
   getCanonicalShape,
 } from '../core/statement.ts';
-import { type Position, Positions, mentionsId } from './positions.ts';
+import { replaceGenerated } from './placeholders.ts';
+import { type ClaimTest, type Position, Positions, mentionsId } from './positions.ts';
 import type { CaseRun } from './run-case.ts';
 import type { Testbed } from './testbed.ts';
 import type { Site } from './trace.ts';
@@ -18,6 +19,10 @@ const longListenMs = 1100;
 export class IdleBehavior {
   /** Of the statements that it sends. */
   readonly labels = new Set<string>();
+  /** Those labels with the values that it sends. */
+  readonly #variants = new Set<string>();
+  /** The labels that requests send too. */
+  readonly #shared = new Set<string>();
   readonly #testbed: Testbed;
   /** The transactions that stay open, each with its role and the shape of its last statement. */
   #open: readonly { readonly role: string; readonly shape: string | undefined }[] | undefined;
@@ -37,6 +42,7 @@ export class IdleBehavior {
       sent.add(statement);
       silent.delete(statement.connection);
       if (!mentionsId(label)) this.labels.add(label);
+      this.#variants.add(getVariant({ statement, label }));
     };
     testbed.intercept({
       before: (statement) => learn(statement, positions.countBefore(statement)),
@@ -57,6 +63,36 @@ export class IdleBehavior {
       .map((each) => ({ role: testbed.getRole(each.caller), shape: shapes.get(each.id) }));
   }
 
+  /**
+   * A timer may use the same queries as a request. A statement is the request's if all its runs sent
+   * it with other values than the idle application, or if `isOwn` says so. Returns whether there is one.
+   */
+  claim(
+    runs: readonly CaseRun[],
+    isOwn: (site: Site, run: CaseRun) => boolean = () => false,
+  ): boolean {
+    const [first = [], ...others] = runs.map((run) =>
+      run.sites
+        .filter(({ moment, label }) => moment === 'before' && this.labels.has(label))
+        .filter((site) => !this.#variants.has(getVariant(site)) || isOwn(site, run)),
+    );
+    const claimed = first.filter((site) =>
+      others.every((sites) => sites.some((each) => getVariant(each) === getVariant(site))),
+    );
+    for (const site of claimed) {
+      this.#shared.add(site.label);
+      this.#variants.delete(getVariant(site));
+    }
+    return claimed.length > 0;
+  }
+
+  readonly isClaimed: ClaimTest = (statement, label) =>
+    this.#shared.has(label) && !this.#variants.has(getVariant({ statement, label }));
+
+  isBackground(statement: Statement, label: string): boolean {
+    return this.labels.has(label) && !this.isClaimed(statement, label);
+  }
+
   listWarnings(): readonly string[] {
     return (this.#open ?? []).map(
       ({ role }) => `${role} keeps a transaction open even without faults`,
@@ -71,6 +107,14 @@ export class IdleBehavior {
     const lastShape = last && getCanonicalShape(last);
     return current.length <= usual.length || usual.some(({ shape }) => shape === lastShape);
   }
+}
+
+/** Adds to a label the values that select its rows, except for times and generated ones. */
+function getVariant({ statement, label }: Pick<Site, 'statement' | 'label'>): string {
+  const { protocol, access, text, parameters } = statement;
+  const values =
+    protocol === 'redis' ? access.target : access.condition || [text, ...parameters].join();
+  return `${label} ${replaceGenerated(values.replaceAll(/\d[\d:.T -]{7,}/g, ''), () => '')}`;
 }
 
 /** Whether a node sent the statement on its own, as far as one run can tell. */

@@ -78,6 +78,6 @@ export class NodeWatch {
   #describe(crash: Crash): Problem {
     const { node, cause, log } = crash;
     const message = `${this.#nameNodes(node)} ${describeCrashKind(crash)}${cause === '' ? '' : `: ${cause}`}`;
-    return { kind: 'crash', message, log };
+    return { kind: 'crash', message, log, cause: cause || describeCrashKind(crash) };
   }
 }

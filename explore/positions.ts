@@ -22,9 +22,13 @@ export interface Position {
   readonly name: string;
 }
 
+/** Whether a statement belongs to a request, although background work also sends its label. */
+export type ClaimTest = (statement: Statement, label: string) => boolean;
+
+const claimMark = ' in request';
 const idMark = ' for id';
 /** What can follow a shape in a pin. */
-const shapeEnd = /^(?:$| for id| with rows| #| \+)/;
+const shapeEnd = /^(?:$| for id| in request| with rows| #| \+)/;
 
 /** Whether a label is that of a statement that mentions the ID of its case. */
 export function mentionsId(label: string): boolean {
@@ -47,9 +51,18 @@ export class Positions {
   readonly #counts = new Map<string, number>();
   /** By connection, the last statement with rows in its open transaction. */
   readonly #lastEffects = new Map<number, string>();
+  readonly #isClaimed: ClaimTest;
+  /** The connections whose open transaction has a claimed statement. */
+  readonly #claimed = new Set<number>();
 
-  constructor(id: number, getRole: (node: string) => string, pin = '') {
+  constructor(
+    id: number,
+    getRole: (node: string) => string,
+    pin = '',
+    isClaimed: ClaimTest = () => false,
+  ) {
     this.#pin = pin;
+    this.#isClaimed = isClaimed;
     this.#id = id;
     this.#getRole = getRole;
   }
@@ -69,6 +82,14 @@ export class Positions {
   }
 
   getLabel(statement: Statement): string {
+    const { connection, transaction } = statement;
+    const label = this.#getPlainLabel(statement);
+    if (transaction === 'idle') this.#claimed.delete(connection);
+    if (this.#isClaimed(statement, label)) this.#claimed.add(connection);
+    return this.#claimed.has(connection) && !mentionsId(label) ? label + claimMark : label;
+  }
+
+  #getPlainLabel(statement: Statement): string {
     const { caller, callee, shape, connection } = statement;
     if (statement.transaction === 'idle') this.#lastEffects.delete(connection);
     const label = `${this.#getRole(caller)}>${this.#getRole(callee)} ${this.#formatShape(statement)}`;

@@ -10,8 +10,14 @@ import { formatDuration } from '../api/durations.ts';
 import { UsageError, messageOf } from '../core/failure.ts';
 import { CaseClock } from './case-clock.ts';
 import { type Case, formatPin } from './cases.ts';
-import { type ContextOptions, TimeoutError, callScenario, isAssertion } from './context.ts';
-import { type Position, Positions } from './positions.ts';
+import {
+  type ContextOptions,
+  type SentRequest,
+  TimeoutError,
+  callScenario,
+  isAssertion,
+} from './context.ts';
+import { type ClaimTest, type Position, Positions } from './positions.ts';
 import type { Scenario } from './scenario.ts';
 import { type Alternative, Scheduler, type SchedulerOptions } from './scheduler.ts';
 import { type Site, Trace } from './trace.ts';
@@ -19,9 +25,10 @@ import { type Site, Trace } from './trace.ts';
 export interface CaseOptions
   extends
     Pick<ContextOptions, 'id' | 'testbed' | 'fixtures' | 'timeoutMs' | 'onWarning'>,
-    Pick<SchedulerOptions, 'stallMs' | 'firstStallMs' | 'usualCounts'> {
+    Pick<SchedulerOptions, 'stallMs' | 'firstStallMs' | 'usualCounts' | 'closeCommitGate'> {
   readonly scenario: Scenario;
   readonly background: ReadonlySet<string>;
+  readonly isClaimed: ClaimTest;
   readonly delayMs: number;
   /** How long the scenario may take, besides its own waits, before it counts as hung. */
   readonly hangMs: number;
@@ -44,6 +51,7 @@ export interface CaseRun {
   readonly concurrency: number;
   /** For each function of `concurrently`, its error or null. */
   readonly outcomes: readonly (string | null)[];
+  readonly sentRequests: readonly SentRequest[];
   readonly steps: readonly Step[];
   readonly sites: readonly Site[];
   /** Whether there were too many statements to record. */
@@ -79,6 +87,7 @@ class Execution implements Disposable {
   readonly #faultWork: Promise<unknown>[] = [];
   readonly #cleanUps: (() => unknown)[] = [];
   readonly #outcomes: (string | null)[] = [];
+  readonly #sentRequests: SentRequest[] = [];
   /** Resolves at the first crash. */
   readonly #crash = Promise.withResolvers<Problem>();
   #deadlineMs: number;
@@ -94,9 +103,9 @@ class Execution implements Disposable {
     this.#scheduler = new Scheduler({
       ...plan,
       ...options,
-      checkLockWait: async (statement) => {
+      checkLockWait: async (statement, note = 'waited for a lock') => {
         const isWaiting = await testbed.waitsForLock(statement);
-        if (isWaiting) this.#trace.annotate(statement, 'waited for a lock');
+        if (isWaiting) this.#trace.annotate(statement, note);
         return isWaiting;
       },
       onStall: (lostMs) => (this.#deadlineMs += lostMs),
@@ -106,7 +115,7 @@ class Execution implements Disposable {
       faults: plan.faults,
       background,
       delayMs,
-      positions: new Positions(id, testbed.getRole, formatPin(plan)),
+      positions: new Positions(id, testbed.getRole, formatPin(plan), options.isClaimed),
       scheduler: this.#scheduler,
       onFaultWork: (work) => this.#track(work),
       onStatement: (position) => this.#noteProgress(position),
@@ -139,6 +148,7 @@ class Execution implements Disposable {
       isReached: this.#trace.hasInjectedAll && this.#scheduler.hasMadeAllSwitches,
       concurrency: this.#scheduler.concurrency,
       outcomes: this.#outcomes,
+      sentRequests: this.#sentRequests,
       steps,
       sites: this.#trace.sites,
       isTruncated: this.#trace.isTruncated,
@@ -167,6 +177,7 @@ class Execution implements Disposable {
       runPhase: (phase, work) => this.#runPhase(phase, work),
       defer: (cleanUp) => void this.#cleanUps.unshift(cleanUp),
       onWait: (waitMs) => (this.#deadlineMs += waitMs),
+      onRequest: (request) => this.#scheduler.phase ?? this.#sentRequests.push(request),
       onOutcome: (error) => this.#scheduler.phase ?? this.#outcomes.push(error),
     };
     const startMs = performance.now();
@@ -233,6 +244,9 @@ class Execution implements Disposable {
     const { testbed, timeoutMs, isUsuallyOpen } = this.#options;
     this.#scheduler.release();
     await this.#waitUntilQuiet();
+    // A process closes its connections before its exit is seen, and the next case must not be blamed.
+    if (this.#trace.hasDroppedRequest && this.#faultWork.length === 0)
+      await Promise.race([this.#crash.promise, sleep(maxTrailingMs)]);
     // A busy worker always has some transaction, so only those that are open now must end.
     const sinceMs = performance.now();
     let open = testbed.listTransactions().filter(({ id }) => !inherited.includes(id));

@@ -3,6 +3,7 @@ import { type Case, formatPin, inOrder, withoutFaults } from './cases.ts';
 import { listObservedOrder } from './conflicts.ts';
 import { getFaultGroup } from './faults.ts';
 import type { IdleBehavior } from './idle-behavior.ts';
+import { listWrites, passesLogin, suspectLogin } from './login-page.ts';
 import { type CaseOptions, type CaseRun, runCase } from './run-case.ts';
 
 export interface RunnerOptions extends Pick<
@@ -69,8 +70,22 @@ export class Runner {
     const baseline = this.isWarm ? warmUp : await this.#learn();
     if (baseline.problem !== undefined) return baseline;
     await this.#options.idle.listen(baseline);
+    if (!this.isWarm && this.#options.idle.claim([warmUp, baseline])) return this.runBaseline();
     for (const warning of this.#options.idle.listWarnings()) this.warnings.add(warning);
     return { ...baseline, concurrency: Math.max(baseline.concurrency, warmUp.concurrency) };
+  }
+
+  /** Returns the response of a run that has only met a login page, or undefined. */
+  async findLoginPage(run: CaseRun): Promise<string | undefined> {
+    const suspected = await suspectLogin(run, (scenario) =>
+      new Runner({ ...this.#options, scenario }).run(withoutFaults),
+    );
+    return suspected && !passesLogin(listWrites(run), suspected) ? suspected.response : undefined;
+  }
+
+  /** Whether the user has accepted this crash. */
+  isAccepted(_: Problem): boolean {
+    return false;
   }
 
   /** Estimates how long a case takes. */
@@ -207,6 +222,7 @@ export class Runner {
       fixtures: this.#fixtures,
       usualCounts: this.#usualCounts,
       background: idle.labels,
+      isClaimed: idle.isClaimed,
       isUsuallyOpen: (connection, last) => idle.isUsuallyOpen(connection, last),
       onWarning: (message) => this.warnings.add(message),
       hangMs: usualMs + timeoutMs,

@@ -11,24 +11,28 @@ export type Scenario<Role extends string = string> = (
 
 /**
  * A scenario without assertions. dtest races the requests in pairs, gives each of them faults, and
- * compares the rows that they leave with those of serial runs.
+ * compares their outcome with that of serial runs: who succeeded, rows, Redis keys and calls to other roles.
  */
 export interface RequestList<Role extends string = string, Fixture = unknown> {
   /** Runs once. Every case starts from the data that it leaves, and each request gets its result. */
   readonly prepare?: (context: Parameters<Scenario<Role>>[0]) => Fixture | Promise<Fixture>;
   /**
    * Each returns its response. It counts as refused if it throws, or returns `false`, `{ ok: false }`
-   * or a `status` of 400 or more.
+   * or a `status` of 400 or more. A redirect succeeds, unless a copy of it has `ok: false`.
    */
   readonly requests: Readonly<
     Record<string, (context: Parameters<Scenario<Role>>[0], fixture: Fixture) => unknown>
   >;
-  /** Tables, or columns such as `users.visits`, that are not compared. Default: none. */
+  /** What is not compared: tables, columns such as `users.visits`, roles, or keys and calls such as `cache:rate:?`. Default: none. */
   readonly ignore?: readonly string[];
   /** The requests for which wrong rows after a fault are a failure instead of a warning. Default: none. */
   readonly atomic?: readonly string[];
-  /** Known findings that do not fail, as they are printed: `[order, cancel] stock`. Default: none. */
+  /** Known findings that do not fail, as they are printed: `[order, order] extra charges`. Default: none. */
   readonly accept?: readonly string[];
+  /** The requests that change nothing by design, although their method is POST. Default: none. */
+  readonly readOnly?: readonly string[];
+  /** Whether the application's processes are restarted before each case. Default: if their memory changes what a request does. */
+  readonly restart?: boolean;
 }
 
 /** What a scenario receives besides its roles. */

@@ -11,7 +11,8 @@ import { UsageError } from '../core/failure.ts';
 import { type Statement, clientCaller } from '../core/statement.ts';
 import type { Phase } from '../reports/exploration/exploration.ts';
 import type { Case, Switch } from './cases.ts';
-import { formatPosition } from './positions.ts';
+import { isConditionalAutocommit } from './commit-gate.ts';
+import { type Position, formatPosition } from './positions.ts';
 
 /** A point at which another request could have run. */
 export interface Alternative extends Switch {
@@ -21,6 +22,8 @@ export interface Alternative extends Switch {
   readonly from: RequestIdentity;
   readonly position: string;
   readonly statement: Statement | undefined;
+  /** Whether the step is the commit that ends the statement. */
+  readonly isCommit: boolean;
 }
 
 export interface SchedulerOptions extends Pick<Case, 'switches' | 'observed'> {
@@ -31,7 +34,9 @@ export interface SchedulerOptions extends Pick<Case, 'switches' | 'observed'> {
   /** How often the run without faults sent each label. */
   readonly usualCounts: ReadonlyMap<string, number>;
   /** Queries whether a statement waits for a lock, and records it in the trace. */
-  readonly checkLockWait: (statement: Statement) => Promise<boolean>;
+  readonly checkLockWait: (statement: Statement, note?: string) => Promise<boolean>;
+  /** Keeps a statement from committing until disposal. Absent if that is impossible. */
+  readonly closeCommitGate?: (statement: Statement) => Promise<AsyncDisposable>;
   /** Called with the time that the case must not be blamed for. */
   readonly onStall: (lostMs: number) => void;
 }
@@ -50,15 +55,22 @@ interface Request extends RequestIdentity {
   readonly counts: Map<string, number>;
   waitsForLock: boolean;
   hasStalled: boolean;
+  awaitsJobs: boolean;
   isDone: boolean;
 }
 
 /** Something that a request will do when it is next released. */
-interface Gate {
+interface Gate extends Pick<Alternative, 'position' | 'statement' | 'isCommit'> {
   readonly label: string;
-  readonly position: string;
-  readonly statement: Statement | undefined;
   readonly open: () => void;
+}
+
+/** The work that a request causes after its response. */
+export interface Jobs {
+  /** How long it may take. */
+  readonly lagMs: number;
+  /** The statement with which it usually ends. */
+  readonly last?: Position | undefined;
 }
 
 const lockPollMs = 5;
@@ -90,6 +102,10 @@ export class Scheduler {
   readonly #adopted = new Map<Statement, Request>();
   readonly #requests: Request[] = [];
   readonly #ownersByConnection = new Map<number, Request | undefined>();
+  /** The statements whose commit is held back. */
+  readonly #heldCommits = new Map<Statement, Promise<void>>();
+  /** By Redis connection, the request that got a reply in this turn of the event loop. */
+  readonly #justAnswered = new Map<number, Request>();
   #current: Request | undefined;
   #labelsInTurn: string[] = [];
   #change = Promise.withResolvers<true>();
@@ -133,6 +149,21 @@ export class Scheduler {
     }
   }
 
+  /** Keeps the calling request in progress, so that the statements of its jobs count as its own. */
+  async awaitJobs({ lagMs, last }: Jobs): Promise<void> {
+    const request = enclosingRequest.getStore();
+    if (request === undefined) return;
+    request.awaitsJobs = true;
+    for (let leftMs = lagMs; leftMs > 0;) {
+      const startMs = performance.now();
+      await sleep(lockPollMs);
+      if (this.#isControlling && request.gates.length + request.sent.size > 0) continue;
+      leftMs -= performance.now() - startMs;
+      if (last && (request.counts.get(last.label) ?? 0) >= last.occurrence)
+        leftMs = Math.min(leftMs, arrivalMs);
+    }
+  }
+
   /** Resolves when the statement may be sent, with its request if that is known. */
   async admit(
     statement: Statement,
@@ -150,12 +181,16 @@ export class Scheduler {
     if (isOwnRequest(statement)) return owner;
     this.hasOverlap ||= this.#requests.some((each) => each !== owner && each.gates[0]?.statement);
     await this.#hold(owner, label, statement);
-    if (statement.protocol !== 'http') owner.sent.add(statement);
+    if (isConditionalAutocommit(statement)) await this.#scheduleCommit(owner, label, statement);
+    if (statement.protocol !== 'http' && !this.#heldCommits.has(statement))
+      owner.sent.add(statement);
     return owner;
   }
 
   /** Resolves when the reply may be delivered. A request that got its lock waits for its turn. */
   async complete(statement: Statement): Promise<void> {
+    const heldCommit = this.#heldCommits.get(statement);
+    if (this.#heldCommits.delete(statement)) await heldCommit;
     const adopted = this.#adopted.get(statement);
     if (adopted !== undefined) {
       this.#adopted.delete(statement);
@@ -164,6 +199,10 @@ export class Scheduler {
       if (!adopted.isConcurrent) this.#requests.pop();
     }
     const owner = this.#requests.find(({ sent }) => sent.delete(statement));
+    if (owner !== undefined && statement.protocol === 'redis') {
+      this.#justAnswered.set(statement.connection, owner);
+      setImmediate(() => this.#justAnswered.delete(statement.connection));
+    }
     if (owner?.waitsForLock !== true) return;
     owner.waitsForLock = false;
     if (!owner.isDone) await this.#hold(owner, 'resumes');
@@ -217,6 +256,7 @@ export class Scheduler {
       counts: new Map(),
       waitsForLock: false,
       hasStalled: false,
+      awaitsJobs: false,
       isDone: false,
     };
     for (const other of others) other.isConcurrent = true;
@@ -244,18 +284,55 @@ export class Scheduler {
     if (transaction !== 'idle') return this.#ownersByConnection.get(connection);
     const isRunning = ({ isDone, gates, sent }: Request): boolean =>
       !isDone && gates.length === 0 && sent.size === 0;
+    // Requests share a connection to Redis. A command that was queued behind a held one is why the other has stalled.
+    const answered = this.#justAnswered.get(connection);
+    const queued = this.#requests.find(
+      (each) => each !== answered && each.hasStalled && isRunning(each),
+    );
+    if (answered !== undefined && queued !== undefined) {
+      answered.hasStalled = true;
+      return queued;
+    }
     const current = this.#current;
     if (current !== undefined && isRunning(current)) return current;
     return this.#requests.find(isRunning) ?? current;
   }
 
+  /** Makes the commit a step of its own. Unless a switch is due there, it is taken before the statement is sent. */
+  async #scheduleCommit(request: Request, label: string, statement: Statement): Promise<void> {
+    const { closeCommitGate, checkLockWait } = this.#options;
+    if (closeCommitGate === undefined || !this.#isControlling || request.isDone) return;
+    const position = formatPosition(`commits ${label}`, request.counts.get(label) ?? 1);
+    const step = { label: position, position, statement, isCommit: true };
+    if (this.#switches[0]?.before !== `${request.number} ${position}`)
+      return this.#enqueue(request, step);
+    const closed = await closeCommitGate(statement);
+    const holdCommit = async (): Promise<void> => {
+      // A statement that writes no row never comes to the gate.
+      do await sleep(lockPollMs);
+      while (
+        this.#heldCommits.has(statement) &&
+        !(await checkLockWait(statement, 'commit held back'))
+      );
+      await this.#enqueue(request, step);
+      // If its connection has failed, the gate is open already.
+      await Promise.allSettled([closed[Symbol.asyncDispose]()]);
+      if (this.#heldCommits.delete(statement)) request.sent.add(statement);
+    };
+    this.#heldCommits.set(statement, holdCommit());
+  }
+
   #hold(request: Request, label: string, statement?: Statement): Promise<void> {
-    if (!this.#isControlling) return Promise.resolve();
     const occurrence = (request.counts.get(label) ?? 0) + 1;
     request.counts.set(label, occurrence);
     const position = formatPosition(statement ? `sends ${label}` : label, occurrence);
+    return this.#enqueue(request, { label, position, statement, isCommit: false });
+  }
+
+  #enqueue(request: Request, step: Omit<Gate, 'open'>): Promise<void> {
+    if (!this.#isControlling) return Promise.resolve();
     return new Promise((open) => {
-      request.gates.push({ label, position, statement, open });
+      request.gates.push({ ...step, open });
       this.#notify();
     });
   }
@@ -270,9 +347,16 @@ export class Scheduler {
     const rotated = [...this.#requests.slice(first), ...this.#requests.slice(0, first)];
     const [usual, ...others] = rotated.filter(({ gates }) => gates.length > 0);
     if (usual?.gates[0] === undefined) return undefined;
-    const { position, statement } = usual.gates[0];
+    const { position, statement, isCommit } = usual.gates[0];
     const before = `${usual.number} ${position}`;
-    const choice = { before, position, statement, from: usual, isPreemption: usual === current };
+    const choice = {
+      before,
+      position,
+      statement,
+      isCommit,
+      from: usual,
+      isPreemption: usual === current,
+    };
     const [due] = this.#switches;
     // A step that is not in the observed order may be taken at any time.
     const getTurn = ({ gates }: Request): number =>
@@ -303,6 +387,7 @@ export class Scheduler {
         return;
       }
       if (performance.now() < endMs || isOver()) continue;
+      if (request.awaitsJobs && request.sent.size === 0) continue;
       if (this.#requests.some(({ gates }) => gates.length > 0)) {
         // Requests that stall again and again must still reach the deadline.
         onStall(request.hasStalled ? stallMs / 2 : firstStallMs);

@@ -50,6 +50,7 @@ export class Search {
   readonly #cases: CaseResult[] = [];
   readonly #failures: Failure[] = [];
   #baseline: CaseRun | undefined;
+  #loginPage: string | undefined;
   #hasRace = false;
   #hasInjectedFault = false;
   #harnessError: string | undefined;
@@ -91,6 +92,10 @@ export class Search {
     const leftOut = countByKind(this.#agenda.listAll());
     const baseline = describeBaseline(this.#baseline, testbed);
     const unreached = this.#agenda.listUnreached();
+    const listMissed = (isConflict: boolean): readonly string[] =>
+      unreached
+        .filter(({ point }) => point.isRequired && (point.kind === 'conflict') === isConflict)
+        .map(({ plan }) => formatPin(plan));
     const coverage = {
       ...(pins.length === 0 && { coverage: this.#agenda.measureCoverage() }),
       cases: this.#cases,
@@ -103,7 +108,7 @@ export class Search {
     const { valid, unmet } = decide(scenarioConditions, {
       ...baseline,
       ...coverage,
-      crash: exits.find(({ problem }) => problem !== undefined)?.problem,
+      crash: exits.find(({ problem }) => problem && !this.#runner.isAccepted(problem))?.problem,
       logs,
       isInterrupted: signal?.aborted === true,
       harnessError: this.#harnessError,
@@ -111,13 +116,18 @@ export class Search {
       wantsFaults: faults.length > 0 && pins.length === 0,
       hasInjectedFault: this.#hasInjectedFault,
       isSerialized: this.#agenda.isSerialized,
-      unreached: unreached.flatMap(({ plan, point }) => (point.isRequired ? formatPin(plan) : [])),
+      loginPage: this.#loginPage,
+      unreached: listMissed(false),
+      unreachedConflicts: listMissed(true),
     });
     const warnings = [
       ...this.#runner.warnings,
       ...(this.#cases.length === 0 || this.#options.pair ? [] : baseline.warnings),
       ...(this.#harnessError === undefined ? [] : [`aborted: ${this.#harnessError}`]),
       ...logs.warnings,
+      ...this.#agenda.occasional
+        .slice(0, 1)
+        .map((plan) => `not interleaved, because the statement is rarely sent: ${formatPin(plan)}`),
     ];
     const result = {
       name,
@@ -144,6 +154,7 @@ export class Search {
     // A refused request that writes, such as a failed login, may still reveal a bug.
     const outcomes = facts.hasWritten ? [] : facts.outcomes;
     if (decide(baselineConditions, { ...facts, outcomes }).valid !== 'valid') return;
+    this.#loginPage = await this.#runner.findLoginPage(baseline);
     if (pins.length > 0) {
       const labels = new Set(baseline.sites.map(({ label }) => label));
       for (const pin of pins) if (!this.#runner.isBroken) await this.#try(upgradePin(pin, labels));

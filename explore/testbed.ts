@@ -7,6 +7,7 @@ import {
   type StatementConnection,
   type StatementInterceptor,
   type StatementProxies,
+  type StatementReply,
   clientCaller,
 } from '../core/statement.ts';
 import type { System } from '../core/system.ts';
@@ -56,6 +57,8 @@ export class Testbed implements AsyncDisposable {
   readonly watch: NodeWatch;
   /** Covers a whole scenario, and so what happens between its cases. */
   readonly scenarioWatch: NodeWatch;
+  /** Sees every reply, also between cases. */
+  onReply: ((statement: Statement, reply: StatementReply) => void) | undefined;
   readonly #system: System;
   readonly #cluster: Cluster;
   readonly #topology: readonly Role[];
@@ -107,7 +110,10 @@ export class Testbed implements AsyncDisposable {
         this.#noteLoaded(statement.caller);
         return this.#interceptor.before?.(statement);
       },
-      after: (statement, reply) => this.#interceptor.after?.(statement, reply),
+      after: (statement, reply) => {
+        this.onReply?.(statement, reply);
+        return this.#interceptor.after?.(statement, reply);
+      },
       onLost: (statement) => this.#interceptor.onLost?.(statement),
     });
   }
@@ -170,10 +176,21 @@ export class Testbed implements AsyncDisposable {
     return this.proxies.listBusyConnections().filter(({ transaction }) => transaction !== 'idle');
   }
 
+  /** Returns the database of a pending statement, and the ID of its session there. */
+  findSession({ connection, callee }: Statement): {
+    readonly database: TestbedRole['database'];
+    readonly pid: number | undefined;
+  } {
+    return {
+      database: this.roles.find(({ name }) => name === this.getRole(callee))?.database,
+      pid: this.proxies.listBusyConnections().find(({ id }) => id === connection)?.backendPid,
+    };
+  }
+
   /** Asks an SQL server whether a statement waits for a lock. */
-  async waitsForLock({ connection, callee }: Statement): Promise<boolean> {
-    const pid = this.proxies.listBusyConnections().find(({ id }) => id === connection)?.backendPid;
-    const client = this.roles.find(({ name }) => name === this.getRole(callee))?.database?.client;
+  async waitsForLock(statement: Statement): Promise<boolean> {
+    const { database, pid } = this.findSession(statement);
+    const client = database?.client;
     if (pid === undefined || client?.waitsForLock === undefined) return false;
     // A pooler invents process IDs, and a user may lack the privilege. The wait then counts as a stall.
     return client.waitsForLock(pid).catch(() => false);

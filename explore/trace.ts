@@ -12,7 +12,7 @@ import type { Step } from '../reports/exploration/exploration.ts';
 import type { PlacedFault } from './cases.ts';
 import { type FaultKind, faultKinds } from './faults.ts';
 import type { Position, Positions } from './positions.ts';
-import type { RequestIdentity, Scheduler } from './scheduler.ts';
+import { type RequestIdentity, type Scheduler, isOwnRequest } from './scheduler.ts';
 import type { Testbed } from './testbed.ts';
 
 /** A position that a run has passed, and the faults that are possible there. */
@@ -55,6 +55,8 @@ export class Trace implements StatementInterceptor {
   lastActivityMs = performance.now();
   longestSilenceMs = 0;
   isTruncated = false;
+  /** Whether the application has ended the connection of a request without a response. */
+  hasDroppedRequest = false;
   /** The connections whose open transaction has changed data. */
   readonly uncommitted = new Set<number>();
   readonly #options: TraceOptions;
@@ -147,6 +149,7 @@ export class Trace implements StatementInterceptor {
   }
 
   onLost(statement: Statement): void {
+    this.hasDroppedRequest ||= isOwnRequest(statement) && !this.#steps.get(statement)?.fault;
     void this.#options.scheduler.complete(statement);
   }
 

@@ -7,7 +7,7 @@ it('the tutorial finds, pins and fixes a double charge in an Express service', (
     {
       exitCode: 1,
       output:
-        /^✗ INVALID +\d+ of \d+ cases: two pay requests left rows[^]*⇄ INSERT INTO orders[^]*\+ extra +insert charges: order_id=7[^]*✗ applied, but the reply was lost[^]*--pin '\[pay\] reset after web>db INSERT INTO charges VALUES \(\?, \?\) with rows'/,
+        /^✗ INVALID +\d+ of \d+ cases: two pay requests had an outcome[^]*⇄ INSERT INTO orders[^]*\+ extra +insert charges: order_id=7[^]*✗ applied, but the reply was lost[^]*--pin '\[pay\] reset after web>db INSERT INTO charges VALUES \(\?, \?\) with rows'/,
     },
     { exitCode: 1, output: /✗ INVALID +1 of 1 case: after a fault, a retry of pay did not repair/ },
     {

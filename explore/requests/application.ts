@@ -1,17 +1,21 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError, messageOf } from '../../core/failure.ts';
-import { isPlainObject } from '../../core/secrets/mask.ts';
 import type { Failure, Problem } from '../../reports/exploration/exploration.ts';
-import { describeBaseline } from '../baseline.ts';
 import { withoutFaults } from '../cases.ts';
-import { isAssertion } from '../context.ts';
+import { awaitJobs, isAssertion, runOnNode } from '../context.ts';
+import { type SuspectedLogin, listWrites, suspectLogin } from '../login-page.ts';
+import type { Placeholders } from '../placeholders.ts';
 import type { CaseRun } from '../run-case.ts';
 import { Runner, type RunnerOptions } from '../runner.ts';
 import type { RequestList, Scenario } from '../scenario.ts';
-import { isOwnRequest } from '../scheduler.ts';
+import { type Jobs, isOwnRequest } from '../scheduler.ts';
+import { getBareName } from '../snapshot/dialect.ts';
 import { type Snapshot, takeSnapshot } from '../snapshot/snapshot.ts';
-import { listEffects } from './effects.ts';
-import { type Outcome, type Response, Specification } from './specification.ts';
+import type { Site } from '../trace.ts';
+import { listEffects, noNoise } from './effects.ts';
+import { type Response, noResult, toResponse } from './response.ts';
+import { SideEffects } from './side-effects.ts';
+import { type Outcome, Specification } from './specification.ts';
 import { assertIgnoredExist } from './validate.ts';
 
 /** A run without faults and without a race has failed. */
@@ -27,6 +31,21 @@ export class SerialRunError extends Error {
   }
 }
 
+export interface ApplicationOptions extends Omit<RunnerOptions, 'scenario'> {
+  readonly placeholders: Placeholders;
+}
+
+/** A listed request, and the index of the node that gets it. */
+export interface Target {
+  readonly request: string;
+  readonly node: number;
+}
+
+interface SingleRun {
+  readonly run: CaseRun;
+  readonly outcome: Outcome;
+}
+
 /** How long rows may change after a response: by the same handler, by a queue, or by a worker that polls each second. */
 const lagsMs = { handler: 100, queue: 400, poll: 1500 };
 
@@ -37,19 +56,29 @@ export class Application implements AsyncDisposable {
   readonly runsAlone = new Map<string, CaseRun>();
   /** The requests that have written something in a serial run. */
   readonly writers = new Set<string>();
+  /** For each request, its statements that have changed something that is compared, by label. */
+  readonly comparedWrites = new Map<string, Map<string, Site>>();
+  readonly suspectedLogins = new Map<string, SuspectedLogin>();
+  readonly warnings: string[] = [];
   readonly #list: RequestList;
   readonly #ignored: readonly string[];
-  readonly #options: Omit<RunnerOptions, 'scenario'>;
+  readonly #options: ApplicationOptions;
+  readonly #sideEffects: SideEffects;
   readonly #resources = new AsyncDisposableStack();
   readonly #lagsMs = new Map<string, number>();
   #snapshot: Snapshot | undefined;
   #fixture: unknown;
   #responses: Response[] = [];
+  /** When the jobs of the last scenario have had their time, if it waited for them. */
+  #settledAtMs: number | undefined;
+  #restarts: boolean;
 
-  constructor(list: RequestList, options: Omit<RunnerOptions, 'scenario'>) {
+  constructor(list: RequestList, options: ApplicationOptions) {
     this.#list = list;
     this.#ignored = list.ignore ?? [];
     this.#options = options;
+    this.#restarts = list.restart === true;
+    this.#sideEffects = new SideEffects(options.testbed, options.idle, this.#ignored);
   }
 
   get tables(): Snapshot['tables'] {
@@ -75,70 +104,114 @@ export class Application implements AsyncDisposable {
     if (prepared.steps.length > 0) await sleep(lagsMs.poll);
     onProgress('copying the prepared state');
     this.#snapshot = this.#resources.use(await takeSnapshot(testbed, this.#ignored));
-    assertIgnoredExist(this.#ignored, this.tables);
+    assertIgnoredExist(
+      this.#ignored,
+      this.tables,
+      testbed.roles.map(({ name }) => name),
+    );
+    testbed.onReply = (statement, reply) => this.#sideEffects.record(statement, reply);
+    this.#resources.defer(() => (testbed.onReply = undefined));
 
-    const warmUps: CaseRun[] = [];
-    for (const name of names) warmUps.push(await this.#measureLag(name));
-    await idle.listen({ id: prepared.id, sites: warmUps.flatMap(({ sites }) => sites) });
-    for (const [at, name] of names.entries()) {
+    const warmUps = [];
+    for (const name of names) warmUps.push({ name, ...(await this.#measureLag(name)) });
+    await idle.listen({ id: prepared.id, sites: warmUps.flatMap(({ run }) => run.sites) });
+    for (const { name, run } of warmUps) {
       if (this.#lagsMs.has(name) && idle.labels.size > 0) this.#lagsMs.set(name, lagsMs.poll);
-      if (!this.#lagsMs.has(name) && writesAfterResponse(warmUps[at]?.sites))
+      if (!this.#lagsMs.has(name) && writesAfterResponse(run.sites))
         this.#lagsMs.set(name, lagsMs.handler);
-      await this.runSerially([name]);
+      await this.#learnAlone(name);
     }
+    if (await this.#tryRestart(warmUps.map(({ outcome }) => outcome))) {
+      this.serialRuns.length = 0;
+      for (const name of names) await this.#learnAlone(name);
+    }
+    for (const [name, run] of this.runsAlone) await this.#checkLogin(name, run);
   }
 
-  /** Returns a scenario that sends these requests concurrently. */
-  createScenario(names: readonly string[]): Scenario {
+  /** Gives each request its own node if there are several. It has that node in races and in serial runs. */
+  assignNodes(names: readonly string[]): readonly Target[] {
+    const hasReplicas = this.#options.testbed.roles.some(({ addresses }) => addresses.length > 1);
+    return names.map((request, at) => ({ request, node: hasReplicas ? at : 0 }));
+  }
+
+  /** Returns a scenario that sends these requests concurrently. With `hasJobs`, each lasts until its jobs have run. */
+  createScenario(targets: readonly Target[], hasJobs: boolean): Scenario {
     return (context) => {
       // A request that hung in an earlier case may still end.
       const responses: Response[] = [];
       this.#responses = responses;
-      const sends = names.map((request, at) => async () => {
+      this.#settledAtMs = undefined;
+      const sends = targets.map(({ request, node }, at) => async () => {
         try {
-          responses[at] = toResponse(
-            request,
-            await this.#list.requests[request]?.(context, this.#fixture),
+          const result = await runOnNode(node, () =>
+            this.#list.requests[request]?.(context, this.#fixture),
           );
+          responses[at] = { ...toResponse(request, result), node };
         } catch (error) {
           if (isAssertion(error) || error instanceof UsageError) throw error;
-          responses[at] = { request, isRefused: true, status: 'an error', body: messageOf(error) };
+          responses[at] = {
+            request,
+            node,
+            isRefused: true,
+            status: 'an error',
+            body: messageOf(error),
+          };
         }
+        if (!hasJobs) return;
+        const jobs = this.#describeJobs(request);
+        const dueMs = performance.now() + jobs.lagMs;
+        await awaitJobs(jobs);
+        // The job of the other request may have been queued behind this one.
+        const graceMs = targets.length > 1 ? Math.min(jobs.lagMs, lagsMs.queue) : 0;
+        this.#settledAtMs = Math.max(this.#settledAtMs ?? 0, dueMs, performance.now() + graceMs);
       });
       return context.concurrently(...sends);
     };
   }
 
+  /** New processes start on the prepared state, since they may load it. */
   async restore(): Promise<void> {
-    const { testbed } = this.#options;
-    if (testbed.needsReset) await testbed.reset();
+    const { testbed, signal } = this.#options;
+    if (this.#restarts || testbed.needsReset) await testbed.stop();
     await this.#snapshot?.restore();
+    if (testbed.needsReset) {
+      await testbed.reset();
+      await testbed.waitForWorkers(signal);
+      await this.#snapshot?.restore();
+    }
+    // A run to warm the processes up would only be followed by another restart.
+    if (this.#restarts) testbed.isCold = false;
+    this.#sideEffects.beginCase();
   }
 
   /** Reads what the last scenario has left behind. */
-  async observe(): Promise<Outcome> {
+  async observe({ sites }: Pick<CaseRun, 'sites'> = { sites: [] }): Promise<Outcome> {
+    const { testbed, placeholders, signal } = this.#options;
     const responses = this.#responses;
-    await this.#options.testbed.waitForWorkers(this.#options.signal);
-    await sleep(Math.max(0, ...responses.map(({ request }) => this.#lagsMs.get(request) ?? 0)));
-    return { responses, changes: (await this.#snapshot?.listChanges()) ?? [] };
+    placeholders.learn(sites);
+    await testbed.waitForWorkers(signal);
+    const lagMs = Math.max(0, ...responses.map(({ request }) => this.#lagsMs.get(request) ?? 0));
+    await sleep(
+      this.#settledAtMs === undefined ? lagMs : Math.max(0, this.#settledAtMs - performance.now()),
+    );
+    const rows = (await this.#snapshot?.listChanges()) ?? [];
+    const others = this.#sideEffects.list((await this.#snapshot?.listKeyChanges()) ?? []);
+    return { responses, changes: [...rows, ...others], atMs: Date.now() };
   }
 
   /** Sends a request without faults, on the current state. */
-  send(name: string): Promise<CaseRun> {
-    return this.#run(name, this.createScenario([name]));
+  send(request: string, node = 0): Promise<CaseRun> {
+    return this.#run(request, this.createScenario([{ request, node }], true));
   }
 
   /** Records the outcome after each request of an order. */
-  async runSerially(order: readonly string[]): Promise<void> {
+  async runSerially(order: readonly Target[]): Promise<void> {
     await this.restore();
     let responses: readonly Response[] = [];
-    for (const name of order) {
-      const run = await this.send(name);
-      if (order.length === 1) this.runsAlone.set(name, run);
-      const outcome = await this.observe();
-      const hasChanges = order.length === 1 && outcome.changes.length > 0;
-      if (hasChanges || describeBaseline(run, this.#options.testbed).hasWritten)
-        this.writers.add(name);
+    for (const { request, node } of order) {
+      const run = await this.send(request, node);
+      const outcome = await this.observe(run);
+      this.#noteWrites(request, run);
       responses = [...responses, ...outcome.responses];
       this.serialRuns.push({ ...outcome, responses });
     }
@@ -149,12 +222,20 @@ export class Application implements AsyncDisposable {
     const runs = this.serialRuns.filter(({ responses }) =>
       responses.every(({ request }) => names.includes(request)),
     );
-    return new Specification(runs, this.#ignored);
+    return new Specification(runs, this.#ignored, this.#sideEffects.caches);
   }
 
-  /** Returns text that is equal for equal rows, and empty if no compared row has changed. */
-  identify({ changes }: Outcome): string {
-    const effects = listEffects(changes, { ignored: this.#ignored, noise: new Set() });
+  /** Returns text that is equal for equal states, and empty if nothing that is compared has changed. */
+  identify({ changes, atMs }: Outcome): string {
+    // The expiry of a key differs slightly at each reading.
+    const expiries = changes.flatMap(({ kind, table }) =>
+      kind === 'key' ? `${table.name}.expires` : [],
+    );
+    const effects = listEffects(changes, {
+      ignored: [...this.#ignored, ...expiries],
+      noise: noNoise,
+      nowMs: atMs,
+    });
     return effects
       .map(({ identity }) => identity)
       .sort()
@@ -165,10 +246,91 @@ export class Application implements AsyncDisposable {
     return this.#resources.disposeAsync();
   }
 
-  async #measureLag(name: string): Promise<CaseRun> {
-    this.#options.onProgress(`running ${name} alone`);
+  async #runAlone(name: string): Promise<SingleRun> {
     await this.restore();
     const run = await this.send(name);
+    return { run, outcome: await this.observe(run) };
+  }
+
+  /** Records a run alone, once the request's statements can be told from those of a timer. */
+  async #learnAlone(name: string): Promise<void> {
+    let { run, outcome } = await this.#runAlone(name);
+    if (run.sites.some(({ isBackground }) => isBackground)) {
+      const changed = this.#listChangedTables(outcome);
+      const isOwn = (site: Site, { sites }: CaseRun): boolean =>
+        site.step.hasChanged === true &&
+        changed.includes(getBareName(site.statement.access.target)) &&
+        isInHandler(site, sites);
+      if (this.#options.idle.claim([run, (await this.#runAlone(name)).run], isOwn))
+        ({ run, outcome } = await this.#runAlone(name));
+    }
+    this.runsAlone.set(name, run);
+    this.serialRuns.push(outcome);
+    this.#noteWrites(name, run);
+    if (outcome.changes.length > 0) this.writers.add(name);
+  }
+
+  /** If a request no longer does what it did at first, finds out whether a restart brings that back. */
+  async #tryRestart(firstOutcomes: readonly Outcome[]): Promise<boolean> {
+    const isRepeated = (first: Outcome, later = first): boolean =>
+      first.responses[0]?.isRefused === true ||
+      (first.responses[0]?.status === later.responses[0]?.status &&
+        new Set(this.#listChangedTables(first)).isSubsetOf(
+          new Set(this.#listChangedTables(later)),
+        ));
+    const first = firstOutcomes.find((each, at) => !isRepeated(each, this.serialRuns[at]));
+    const name = first?.responses[0]?.request;
+    if (first === undefined || name === undefined || this.#list.restart !== undefined) return false;
+    this.#restarts = true;
+    this.#restarts = isRepeated(first, (await this.#runAlone(name)).outcome);
+    this.warnings.push(
+      this.#restarts
+        ? `the processes are restarted before each case, because what ${name} does depends on their memory; \`restart\` turns that on or off`
+        : `only the first run of ${name} had its whole effect, even after a restart; if that restart has ended a session, set \`restart: false\``,
+    );
+    return this.#restarts;
+  }
+
+  async #checkLogin(name: string, run: CaseRun): Promise<void> {
+    const alone = this.serialRuns.find(({ responses }) => responses[0]?.request === name);
+    if (alone?.responses[0]?.isDeclared === true) return;
+    const suspected = await suspectLogin(run, async (scenario) => {
+      await this.restore();
+      const visit = await this.#run(`${name} without its cookies`, scenario);
+      await sleep(this.#lagsMs.get(name) ?? 0);
+      return visit;
+    });
+    if (suspected !== undefined) this.suspectedLogins.set(name, suspected);
+  }
+
+  #listChangedTables({ changes, atMs }: Outcome): readonly string[] {
+    const masks = { ignored: this.#ignored, noise: noNoise, nowMs: atMs };
+    return changes
+      .filter((change) => change.kind === undefined && listEffects([change], masks).length > 0)
+      .map(({ table }) => getBareName(table.name));
+  }
+
+  #noteWrites(name: string, run: CaseRun): void {
+    const compared = this.comparedWrites.get(name) ?? new Map<string, Site>();
+    this.comparedWrites.set(name, compared);
+    for (const site of listWrites(run)) {
+      this.writers.add(name);
+      if (this.#sideEffects.isCompared(site.statement)) compared.set(site.label, site);
+    }
+  }
+
+  #describeJobs(name: string): Jobs {
+    const sites = listAfterResponse(this.runsAlone.get(name)?.sites ?? []);
+    const last = sites.findLast(
+      ({ moment, step, isBackground }) =>
+        moment === 'before' && step.isCommitPoint && !isBackground,
+    );
+    return { lagMs: this.#lagsMs.get(name) ?? 0, last };
+  }
+
+  async #measureLag(name: string): Promise<SingleRun> {
+    this.#options.onProgress(`running ${name} alone`);
+    const { run, outcome: first } = await this.#runAlone(name);
     if (
       this.#responses[0]?.status === noResult &&
       run.sites.some(({ statement }) => isOwnRequest(statement))
@@ -177,14 +339,15 @@ export class Application implements AsyncDisposable {
         `expected the request ${name} to return its response, so that dtest knows whether it was refused, got undefined`,
       );
     }
-    const readAfter = (waitMs: number) =>
-      sleep(waitMs).then(async () => this.identify(await this.observe()));
-    const first = await readAfter(0);
-    const second = await readAfter(lagsMs.handler);
-    if (second !== (await readAfter(lagsMs.poll - lagsMs.queue)))
-      this.#lagsMs.set(name, lagsMs.poll);
-    else if (second !== first) this.#lagsMs.set(name, lagsMs.queue);
-    return run;
+    // A job may have run between the end of the trace and the first reading.
+    const { lastWrite } = this.#sideEffects;
+    if (lastWrite && !run.sites.some(({ statement }) => statement === lastWrite))
+      this.#lagsMs.set(name, lagsMs.queue);
+    const second = await sleep(lagsMs.handler).then(() => this.observe());
+    const outcome = await sleep(lagsMs.poll - lagsMs.queue).then(() => this.observe());
+    if (this.identify(outcome) !== this.identify(second)) this.#lagsMs.set(name, lagsMs.poll);
+    else if (this.identify(second) !== this.identify(first)) this.#lagsMs.set(name, lagsMs.queue);
+    return { run, outcome };
   }
 
   async #run(name: string, scenario: Scenario): Promise<CaseRun> {
@@ -194,37 +357,19 @@ export class Application implements AsyncDisposable {
   }
 }
 
-const noResult = 'no result';
-
-/** Understands the responses of `request`, of `fetch` and of most HTTP clients. */
-function toResponse(request: string, result: unknown): Response {
-  const {
-    ok = result !== false,
-    statusCode,
-    status = statusCode,
-    body,
-  } = Object(result) as Record<string, unknown>;
-  const common = {
-    request,
-    body: typeof result !== 'object' ? result : isPlainObject(result) ? body : null,
-  };
-  if (typeof status !== 'number' || (status < 100 && ok !== false)) {
-    const word = ok === false ? 'a refusal' : 'success';
-    return { ...common, isRefused: ok === false, status: result === undefined ? noResult : word };
-  }
-  // A redirect is the usual response to a form.
-  const isRefused = status >= 400 || (ok === false && status < 300);
-  return {
-    ...common,
-    isRefused,
-    status: isRefused && status < 300 ? `${status} (not ok)` : `${status}`,
-  };
+function listAfterResponse(sites: readonly Site[]): readonly Site[] {
+  const responseAt = sites.findLastIndex(({ statement }) => isOwnRequest(statement));
+  return responseAt < 0 ? [] : sites.slice(responseAt + 1);
 }
 
-function writesAfterResponse(sites: CaseRun['sites'] = []): boolean {
-  const responseAt = sites.findLastIndex(({ statement }) => isOwnRequest(statement));
-  return (
-    responseAt >= 0 &&
-    sites.slice(responseAt + 1).some(({ step }) => step.hasChanged && !step.isBackground)
-  );
+function writesAfterResponse(sites: readonly Site[]): boolean {
+  return listAfterResponse(sites).some(({ step }) => step.hasChanged && !step.isBackground);
+}
+
+/** Whether the node that served a request sent this statement before its response. */
+function isInHandler(site: Site, sites: readonly Site[]): boolean {
+  const request = sites
+    .slice(0, sites.indexOf(site))
+    .findLast(({ statement }) => isOwnRequest(statement));
+  return request?.moment === 'before' && request.statement.callee === site.statement.caller;
 }

@@ -1,8 +1,22 @@
-import type { Failure, RequestFinding, Step } from '../../reports/exploration/exploration.ts';
-import { type Case, formatPin, inOrder, prefixRequests, splitRequests } from '../cases.ts';
+import { isDeepStrictEqual } from 'node:util';
+import type {
+  Failure,
+  Problem,
+  RequestFinding,
+  Step,
+} from '../../reports/exploration/exploration.ts';
+import { type Case, formatPin, inOrder, prefixRequests } from '../cases.ts';
+import { closeCommitGate } from '../commit-gate.ts';
 import type { CaseOptions, CaseRun } from '../run-case.ts';
 import { type Attempt, Runner, type RunnerOptions } from '../runner.ts';
 import type { RequestList } from '../scenario.ts';
+import {
+  covers,
+  describeCrash,
+  findAccepting,
+  formatDifferences,
+  selectEntries,
+} from './accept.ts';
 import { type Application, SerialRunError } from './application.ts';
 import type { Deviation, Disagreement, Outcome, Specification } from './specification.ts';
 
@@ -22,14 +36,16 @@ const maxRetries = 3;
 
 /**
  * Runs the races of two requests, or the faults of one, from the prepared state, and compares the
- * rows with those of serial runs. A deviation counts if it recurs between further serial runs. Those
+ * outcome with those of serial runs. A deviation counts if it recurs between further serial runs. Those
  * show that the processes are unharmed, so it needs no restart.
  */
 export class ComparingRunner extends Runner {
-  /** A finding is left out if others cover its tables and columns. */
-  findings: readonly Finding[] = [];
+  /** A finding is left out if another one covers it. */
+  readonly findings = new Map<Finding, Deviation>();
+  /** The entries of `accept` that have matched. */
+  readonly usedEntries = new Set<string>();
   specification: Specification;
-  /** It ends the search. */
+  /** The first order whose serial runs differ. It ends the search. */
   disagreement: Disagreement | undefined;
   readonly #application: Application;
   readonly #list: RequestList;
@@ -42,7 +58,8 @@ export class ComparingRunner extends Runner {
     names: readonly string[],
     options: Omit<RunnerOptions, 'scenario'>,
   ) {
-    super({ ...options, scenario: application.createScenario(names) });
+    const scenario = application.createScenario(application.assignNodes(names), names.length > 1);
+    super({ ...options, scenario });
     this.specification = application.specify(names);
     this.#application = application;
     this.#list = list;
@@ -53,12 +70,30 @@ export class ComparingRunner extends Runner {
 
   /** Runs each order once more. */
   async runSerially(): Promise<void> {
-    const [first = '', second = first] = this.#names;
-    await this.#application.runSerially([first, second]);
-    if (second !== first) await this.#application.runSerially([second, first]);
+    const targets = this.#application.assignNodes(this.#names);
+    const order = targets.length > 1 ? targets : [...targets, ...targets];
+    await this.#application.runSerially(order);
+    if (!isDeepStrictEqual(order[0], order[1]))
+      await this.#application.runSerially(order.toReversed());
     this.specification = this.#application.specify(this.#names);
     this.disagreement ??= this.specification.findDisagreement();
     this.isBroken ||= this.disagreement !== undefined;
+  }
+
+  /** A list judges each request by all its serial orders instead. */
+  override findLoginPage(): Promise<undefined> {
+    return Promise.resolve(undefined);
+  }
+
+  override isAccepted(problem: Problem): boolean {
+    const crash = toDeviation(problem);
+    return crash !== undefined && this.#rate(crash) === 'accepted';
+  }
+
+  /** Adds to a crash the entry that would accept it. */
+  nameCrash(failure: Failure): Failure {
+    const crash = toDeviation(failure);
+    return crash === undefined ? failure : { ...failure, finding: this.#toFinding(crash) };
   }
 
   override async attempt(plan: Case): Promise<Attempt> {
@@ -76,10 +111,12 @@ export class ComparingRunner extends Runner {
       if (repeated.failure !== undefined) return repeated;
       if (suspected.kind !== 'response') await this.runSerially();
       const deviation = this.#judge(repeated.run);
-      if (deviation !== undefined && deviation.kind === this.#judge(run)?.kind)
-        return this.#report(plan, repeated.run, deviation);
+      const first = this.#judge(run);
+      if (deviation !== undefined && deviation.kind === first?.kind)
+        return this.#report(plan, repeated.run, keepRecurringDetails(deviation, first));
     }
-    const remaining = this.#judge(run);
+    // A generated value may have an unusual form once, which says nothing about timing.
+    const remaining = this.#judge(run, this.specification.coarsen()) && this.#judge(run);
     const failure = remaining && this.#describe(plan, run, remaining);
     if (failure?.finding.level !== 'invalid') return attempt;
     return {
@@ -92,10 +129,23 @@ export class ComparingRunner extends Runner {
   }
 
   protected override async execute(plan: Case, options: CaseOptions): Promise<CaseRun> {
+    const { testbed } = options;
+    const run = await this.#runAndObserve(plan, {
+      ...options,
+      closeCommitGate: (statement) => closeCommitGate(testbed, statement),
+    });
+    const crash = run.problem && toDeviation(run.problem);
+    if (crash === undefined || this.#rate(crash) !== 'accepted') return run;
+    this.#report(plan, run, crash);
+    await testbed.reset();
+    return { ...run, problem: undefined };
+  }
+
+  async #runAndObserve(plan: Case, options: CaseOptions): Promise<CaseRun> {
     await this.#application.restore();
     const run = await super.execute(plan, options);
     if (run.problem !== undefined) return run;
-    const outcome = await this.#application.observe();
+    const outcome = await this.#application.observe(run);
     const hasFault = run.steps.some(({ fault }) => fault !== undefined);
     const steps = [...run.steps];
     try {
@@ -119,73 +169,111 @@ export class ComparingRunner extends Runner {
         (retried && application.identify(retried) !== application.identify(outcome))
       )
         break;
-      steps.push(...(await application.send(response.request)).steps);
-      retried = await application.observe();
+      const run = await application.send(response.request);
+      steps.push(...run.steps);
+      retried = await application.observe(run);
     }
     return retried;
   }
 
-  #judge({ steps }: CaseRun): Deviation | undefined {
+  #judge({ steps }: CaseRun, specification = this.specification): Deviation | undefined {
     const { outcome, hasFault, retried } = this.#observations.get(steps) ?? {};
     if (outcome === undefined || this.disagreement !== undefined) return undefined;
-    return hasFault
-      ? this.specification.judgeFault(outcome, retried)
-      : this.specification.judgeRace(outcome);
+    return hasFault ? specification.judgeFault(outcome, retried) : specification.judgeRace(outcome);
   }
 
-  #isKnown({ kind, subjects }: Deviation): boolean {
-    return subjects.every((subject) =>
-      this.findings.some(
-        ({ finding: each }) => each.kind === kind && each.subjects.includes(subject),
-      ),
-    );
+  #isKnown(deviation: Deviation): boolean {
+    return this.#isCovered(deviation, [...this.findings.keys()]);
+  }
+
+  /** What does not fail needs no entry, so one example for each table and column is enough. */
+  #isCovered(deviation: Deviation, others: readonly Finding[]): boolean {
+    const { kind, subjects, differences } = deviation;
+    const level = this.#rate(deviation);
+    const alike = others
+      .filter(({ doubt }) => doubt === undefined || deviation.doubt !== undefined)
+      .flatMap(({ finding }) => (finding.kind === kind && finding.level === level ? finding : []));
+    if (level === 'invalid' || subjects.length === 0)
+      return alike.some(({ id }) => covers(id, differences));
+    return subjects.every((subject) => alike.some((each) => each.subjects.includes(subject)));
   }
 
   #report(plan: Case, run: CaseRun, deviation: Deviation): Attempt {
     const failure = this.#describe(plan, run, deviation);
-    const isDistinct = ({ finding: { kind, level, subjects } }: Finding): boolean =>
-      kind !== deviation.kind ||
-      level !== failure.finding.level ||
-      subjects.some((subject) => !deviation.subjects.includes(subject));
-    if (!this.#isKnown(deviation)) this.findings = [...this.findings.filter(isDistinct), failure];
+    for (const entry of this.#findAccepting(deviation)) this.usedEntries.add(entry);
+    if (!this.#isKnown(deviation)) {
+      for (const [each, earlier] of this.findings)
+        if (this.#isCovered(earlier, [failure])) this.findings.delete(each);
+      this.findings.set(failure, deviation);
+    } else if (failure.doubt !== undefined) {
+      // More inconclusive cases would end the search.
+      return { run };
+    }
     return failure.finding.level === 'invalid' ? { run, failure } : { run };
   }
 
-  #describe(plan: Case, { steps }: CaseRun, deviation: Deviation): Finding {
-    const { kind, subjects } = deviation;
+  #describe(plan: Case, { steps, problem }: CaseRun, deviation: Deviation): Finding {
+    const { kind, subjects, differences, doubt } = deviation;
     const requests = this.#names;
     const names =
       requests[0] === requests[1] ? `two ${requests[0]} requests` : requests.join(' and ');
     const what = subjects.join(', ');
     const messages = {
-      race: `${names} left rows that no serial order gives, in ${what}`,
-      success: `after a fault, ${names} succeeded with other rows, in ${what}`,
+      race: `${names} had an outcome that no serial order gives${what ? `, in ${what}` : `: ${formatDifferences(differences)}`}`,
+      success: `after a fault, ${names} succeeded with other changes, in ${what}`,
       retry: `after a fault, a retry of ${names} did not repair ${what}`,
       repeated: `${names} is not idempotent: after a fault, its retry changed ${what} again`,
       response: `${names} got responses that no serial order gives (${what}), but left serial rows`,
+      crash: `during ${names}, ${problem?.message}`,
     };
-    const id = prefixRequests(requests, what);
-    const finding = { id, level: this.#rate(deviation), requests, ...deviation };
+    const finding = this.#toFinding(deviation);
     return {
       kind: 'assertion',
-      message: messages[kind],
       log: [],
+      ...problem,
+      message: messages[kind],
       pin: formatPin(plan),
       steps,
       finding,
+      ...(doubt !== undefined && finding.level === 'invalid' && { doubt }),
     };
   }
 
-  #rate({ kind, subjects }: Deviation): RequestFinding['level'] {
-    if (kind === 'response' || kind === 'repeated') return 'note';
-    const { accept = [], atomic = [] } = this.#list;
-    const accepted = accept
-      .map(splitRequests)
-      .filter(({ requests = [] }) => requests.toSorted().join() === this.#names.toSorted().join())
-      .flatMap(({ rest }) => rest.split(', '));
-    if (subjects.every((subject) => accepted.includes(subject))) return 'accepted';
-    return kind === 'race' || this.#names.some((name) => atomic.includes(name))
-      ? 'invalid'
-      : 'warning';
+  #toFinding(deviation: Deviation): RequestFinding {
+    const { kind, subjects, differences, rows } = deviation;
+    const requests = this.#names;
+    const id = prefixRequests(requests, formatDifferences(differences));
+    return { id, level: this.#rate(deviation), requests, kind, subjects, ...(rows && { rows }) };
   }
+
+  #rate(deviation: Deviation): RequestFinding['level'] {
+    const { kind } = deviation;
+    if (kind === 'response' || kind === 'repeated') return 'note';
+    if (this.#findAccepting(deviation).length > 0) return 'accepted';
+    const isAtomic = this.#names.some((name) => this.#list.atomic?.includes(name));
+    return kind === 'race' || kind === 'crash' || isAtomic ? 'invalid' : 'warning';
+  }
+
+  #findAccepting({ subjects, differences }: Deviation): readonly string[] {
+    return findAccepting(
+      selectEntries(this.#list.accept ?? [], this.#names),
+      subjects,
+      differences,
+    );
+  }
+}
+
+function toDeviation({ kind, cause }: Problem): Deviation | undefined {
+  if (kind !== 'crash' || cause === undefined) return undefined;
+  return { kind, subjects: [], differences: [describeCrash(cause)] };
+}
+
+/** Serial runs do not show which values are generated in a row that only a race writes. */
+function keepRecurringDetails(deviation: Deviation, earlier: Deviation): Deviation {
+  const differences = deviation.differences.map(({ name, details }) => {
+    const alike = earlier.differences.filter((each) => each.name === name);
+    const recurs = (detail: string): boolean => alike.some((each) => each.details.includes(detail));
+    return { name, details: alike.length === 0 ? details : details.filter(recurs) };
+  });
+  return { ...deviation, differences };
 }

@@ -25,10 +25,10 @@ export const listConditions: readonly Condition<ListFacts>[] = [
     const runs = `serial runs of ${order.join(' then ')}`;
     return changed
       ? [
-          `${runs} got ${statuses.join(', and later ')}; the application has state that dtest cannot restore, such as a cache, a file or a rate limit`,
+          `${runs} got ${statuses.join(', and later ')}; the application has state that dtest cannot restore, such as a cache, a file or a rate limit; if it is in memory, set \`restart: true\``,
         ]
       : [
-          `${runs} left different rows; if they do not matter, add ignore: ['${subjects.join("', '")}']`,
+          `${runs} left different rows; if they do not matter, add ignore: ['${subjects.join("', '")}'], or set \`restart: true\` if they depend on a process's memory`,
         ];
   }),
   noCaseFailed,

@@ -5,11 +5,19 @@ import { tryParseJson } from '../../core/json.ts';
 import { isPlainObject, mask, maskExternalText } from '../../core/secrets/mask.ts';
 import { isSecretName } from '../../core/secrets/positions.ts';
 import { shorten } from '../../reports/markup/visible.ts';
+import { replaceGenerated } from '../placeholders.ts';
 import type { Row, Table } from '../snapshot/dialect.ts';
 import type { RowChange } from '../snapshot/sql.ts';
+import { Noise, type Sample, generated, isCurrentTime, isRenewed, parseTime } from './noise.ts';
+
+/** A changed row. A key of Redis and a call to another role are presented as rows too. */
+export interface Change extends RowChange {
+  readonly kind?: 'key' | 'call';
+}
 
 /** An inserted or deleted row, a changed column, or the references to an inserted row. */
 export interface Effect {
+  readonly verb: 'insert' | 'update' | 'delete';
   /** A table or `table.column`, as `ignore` takes it. */
   readonly subject: string;
   /** Equal for equal effects. It may contain secrets. */
@@ -17,50 +25,73 @@ export interface Effect {
   /** For display, with secrets masked: `insert charges`, and `cents=500`. */
   readonly title: string;
   readonly fields: readonly string[];
+  /** The fields that tell it from other effects in any exploration: short words and numbers, but no IDs. */
+  readonly details: readonly string[];
 }
 
 export interface Masks {
   readonly ignored: readonly string[];
-  /** The IDs of the fields that differ between runs of the same order. */
-  readonly noise: ReadonlySet<string>;
+  readonly noise: Noise;
+  /** When the run ended. */
+  readonly nowMs: number;
 }
 
 /** A column, or a value within its JSON. */
-export interface Field {
+interface Field extends Sample {
   /** One for all inserted rows of a table, but one for each updated row, which may be a setting. */
   readonly id: string;
   readonly path: string;
-  readonly value: string | null;
+  /** The path with its generated keys. */
+  readonly source: string;
   /** Its value is the list of its keys. */
   readonly isContainer: boolean;
 }
 
-export const generated = '*';
+interface Location extends Pick<Field, 'source'> {
+  readonly path: readonly string[];
+}
+
+export const noNoise = new Noise();
 const maxDepth = 12;
 /** A generated value of this length, such as a UUID, does not equal another by chance. */
 const minOpaqueLength = 16;
-/** A stored time may be rounded. */
-const toleranceMs = 1000;
 
-/** Lists a value and its parts. A container whose keys are noise is one field. */
+/** Lists a value and its parts. */
 export function flatten(
   scope: string,
-  path: readonly string[],
+  { path, source }: Location,
   given: unknown,
   masks: Masks,
 ): readonly Field[] {
+  const { noise, nowMs } = masks;
   const value =
     typeof given === 'string' && /^[[{]/.test(given) ? (tryParseJson(given) ?? given) : given;
-  const field = { id: `${scope} ${path.join('.')}`, path: path.join('.'), isContainer: false };
+  const field = {
+    id: `${scope} ${path.join('.')}`,
+    path: path.join('.'),
+    source,
+    isContainer: false,
+  };
   if (value === null || value === undefined) return [{ ...field, value: null }];
-  if (masks.noise.has(field.id) || isCurrentTime(value)) return [{ ...field, value: generated }];
+  if (noise.hidesAll(field.id) || isCurrentTime(value, nowMs))
+    return [{ ...field, value: generated }];
+  const hide = (text: string): string => noise.mask(field.id, text, nowMs);
   if (!(Array.isArray(value) || isPlainObject(value)) || path.length > maxDepth) {
-    return [{ ...field, value: typeof value === 'string' ? value : inspect(value) }];
+    const raw = typeof value === 'string' ? value : inspect(value);
+    return [{ ...field, raw, value: hide(raw) }];
   }
   const entries = Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1));
+  const keys = entries.map(([key]) => key);
   return [
-    { ...field, value: `{${entries.map(([key]) => key).join()}}`, isContainer: entries.length > 0 },
-    ...entries.flatMap(([key, part]) => flatten(scope, [...path, key], part, masks)),
+    {
+      ...field,
+      raw: `{${keys.join()}}`,
+      value: `{${keys.map(hide).sort().join()}}`,
+      isContainer: keys.length > 0,
+    },
+    ...entries.flatMap(([key, part]) =>
+      flatten(scope, { path: [...path, hide(key)], source: `${source}.${key}` }, part, masks),
+    ),
   ];
 }
 
@@ -73,19 +104,23 @@ export function listFields({ table, before, after }: RowChange, masks: Masks): r
   const list = (row: Row = {}, noise = masks.noise) =>
     Object.entries(row)
       .filter(([column]) => !masks.ignored.includes(`${table.name}.${column}`))
-      .flatMap(([column, value]) => flatten(scope, [column], value, { ...masks, noise }));
+      .flatMap(([column, value]) =>
+        flatten(scope, { path: [column], source: column }, value, { ...masks, noise }),
+      );
   if (before === undefined || after === undefined) return list(before ?? after);
-  const earlier = new Map(list(before, new Set()).map(({ path, value }) => [path, value]));
-  // Whether a time moves depends on its resolution, so that is no change. Setting or clearing it is.
+  const earlier = new Map(list(before, noNoise).map(({ path, value }) => [path, value]));
+  // Whether a time follows the clock depends on its resolution, so that is no change. Setting, clearing or extending it is.
   const hasMoved = ({ id, path, value }: Field): boolean =>
-    (value === generated || masks.noise.has(id)) &&
+    (value === generated ||
+      masks.noise.hidesAll(id) ||
+      (masks.noise.has(id) && isRenewed(earlier.get(path), value, masks.nowMs))) &&
     [value, earlier.get(path)].every((each) => each === generated || parseTime(each).length > 0);
-  const changed = list(after, new Set()).filter(
+  const changed = list(after, noNoise).filter(
     (field) => field.value !== earlier.get(field.path) && !hasMoved(field),
   );
-  const hasChanged = ({ path, value }: Field): boolean =>
+  const hasChanged = ({ source, value }: Field): boolean =>
     changed.some(
-      (each) => each.path === path || (value === generated && each.path.startsWith(`${path}.`)),
+      (each) => each.path === source || (value === generated && each.path.startsWith(`${source}.`)),
     );
   return list(after).filter(hasChanged);
 }
@@ -110,7 +145,7 @@ export function listReferences(changes: readonly RowChange[], masks: Masks): rea
   const cells = changes.flatMap((change) =>
     listFields(change, masks).flatMap(({ path: column, value }) => {
       const actual = change.after?.[column];
-      return value === generated && actual && !isCurrentTime(actual)
+      return value === generated && actual && !isCurrentTime(actual, masks.nowMs)
         ? [{ change, column, actual }]
         : [];
     }),
@@ -145,14 +180,16 @@ export function listReferences(changes: readonly RowChange[], masks: Masks): rea
   });
 }
 
-function describe(change: RowChange, masks: Masks): readonly Effect[] {
+function describe(change: Change, masks: Masks): readonly Effect[] {
   const { table, before, after } = change;
   const show = ({ path, value }: Pick<Field, 'path' | 'value'>): string =>
     `${path}=${formatValue(change, path, value)}`;
-  const create = (verb: string, subject: string, fields: readonly Field[]): Effect => ({
+  const create = (verb: Effect['verb'], subject: string, fields: readonly Field[]): Effect => ({
+    verb,
     subject,
-    identity: `${verb} ${table.name} ${JSON.stringify(fields.map(({ id, value }) => [id, value]))}`,
-    title: `${verb} ${table.name}`,
+    identity: `${verb} ${table.name} ${JSON.stringify(fields.map(({ id, value }) => JSON.stringify([id, value])).sort())}`,
+    title: `${change.kind === 'call' ? 'call' : verb} ${table.name}`,
+    details: listDetails(change, fields),
     fields: fields.filter(({ isContainer }) => !isContainer || verb === 'update').map(show),
   });
   const fields = listFields(change, masks);
@@ -165,6 +202,26 @@ function describe(change: RowChange, masks: Masks): readonly Effect[] {
       title: `update ${table.name} where ${key.join(' ')}`,
     }),
   );
+}
+
+function listDetails(change: Change, fields: readonly Field[]): readonly string[] {
+  const { table, before, after, kind } = change;
+  const keys = [...table.primaryKey, ...table.foreignKeys.map(({ column }) => column)];
+  const key = before && after ? table.primaryKey.map((path) => ({ path, value: after[path] })) : [];
+  return [...key, ...fields].flatMap(({ path, value }) => {
+    if (!value || (kind !== undefined && !/^(?:value|body)/.test(path))) return [];
+    const isWord = /^[a-z_][a-z_ .:/-]{1,30}$/i.test(value);
+    const isAmount =
+      /^-?\d{1,5}(?:\.\d\d?)?$/.test(value) &&
+      !keys.includes(path) &&
+      !/(?:\b|_)id$|I[dD]$/.test(path);
+    // Most columns of a wide row have their default.
+    const isDefault = !(before && after) && ['0', 'false'].includes(value);
+    const detail = `${path.split('.').at(-1)}=${value}`.replaceAll(/[^\w=.:/*+-]/g, '_');
+    if (!(isWord || isAmount) || isDefault || formatValue(change, path, value).includes(mask))
+      return [];
+    return replaceGenerated(detail, () => '') === detail ? detail : [];
+  });
 }
 
 /** A secret has such a name, or is a long value in a table or a setting with such a name. */
@@ -190,20 +247,6 @@ function formatValue(
     (value.length >= minOpaqueLength && names.some(namesSecret))
   )
     return mask;
-  const text = shorten(maskExternalText(value), 60);
+  const text = shorten(maskExternalText(value), 200);
   return /^\S+$/.test(text) ? text : `"${text}"`;
-}
-
-/** Lists what a value means as a time: in Unix time of any unit, or as text in local time and in UTC. */
-function parseTime(value: unknown): readonly number[] {
-  const text = typeof value === 'number' ? String(value) : value;
-  if (typeof text !== 'string') return [];
-  if (/^1\d{9}(?:\d{3}){0,3}(?:\.\d+)?$/.test(text)) return [1000 * Number(text.slice(0, 10))];
-  return /^2\d{3}-\d\d-\d\d[T ]\d\d:/.test(text) ? [Date.parse(text), Date.parse(`${text}Z`)] : [];
-}
-
-function isCurrentTime(value: unknown): boolean {
-  return parseTime(value).some(
-    (timeMs) => timeMs > performance.timeOrigin - toleranceMs && timeMs < Date.now() + toleranceMs,
-  );
 }

@@ -62,7 +62,7 @@ describe.each(['postgres', 'mysql'] as const)('on %s,', (server) => {
     expect(valid).toBe('invalid');
     expect(failures).toHaveLength(1);
     expect(failures[0]?.finding).toMatchObject({
-      id: '[buy, buy] shows.sold, shows.version',
+      id: '[buy, buy] wrong shows.sold (sold=2), wrong shows.version (version=1)',
       rows: {
         order: ['buy', 'buy'],
         extra: ['update shows where id=1: sold=2', 'update shows where id=1: version=1'],
@@ -96,8 +96,9 @@ it('an accepted finding hides neither another pair nor another table', async () 
     accept: ['[buy, buy] shows.sold', '[refund, refund] audit'],
   });
   expect(failures.map(({ finding }) => finding?.id)).toEqual([
-    '[refund, refund] audit, sales',
-    '[buy, refund] shows.sold',
+    '[refund, refund] both succeeded, extra audit (action=refund), extra sales (buyer=bob seats=-1)',
+    '[buy, refund] wrong shows.sold (sold=2)',
+    '[buy, refund] wrong shows.sold (sold=0)',
   ]);
   expect(comparison?.parts.map(({ requests, result }) => `${requests.join()} ${result}`)).toEqual([
     'buy,buy accepted',
@@ -177,7 +178,10 @@ it('rows that a retry does not repair are a warning, and a failure if the reques
   const { comparison } = await run('autocommit', buy, { faults: 'default' });
   const { pin = '', finding } =
     comparison?.findings.find((each) => each.finding?.kind === 'retry') ?? {};
-  expect(finding).toMatchObject({ id: '[buy] sales, shows.sold, shows.version', level: 'warning' });
+  expect(finding).toMatchObject({
+    id: '[buy] extra sales (buyer=ann seats=1), wrong shows.sold (sold=3), wrong shows.version (version=2)',
+    level: 'warning',
+  });
   expect((await run('autocommit', { ...buy, atomic: ['buy'] }, { pin })).valid).toBe('invalid');
 });
 
@@ -193,7 +197,7 @@ it.each([
     'every changed table is ignored',
     { ...buy, ignore: ['shows', 'sales', 'audit'] },
     {},
-    'no request changed a row',
+    'buy wrote nothing that is compared',
   ],
   ['the time is too short', buy, { time: '1ms' }, '`time` left out essential cases'],
   [

@@ -8,12 +8,12 @@ import type { RequestList } from '../scenario.ts';
 import { isOwnRequest } from '../scheduler.ts';
 import { Search, type SearchOptions, type SearchResult } from '../search.ts';
 import { getBareName } from '../snapshot/dialect.ts';
-import { Application, SerialRunError } from './application.ts';
+import { Application, type ApplicationOptions, SerialRunError } from './application.ts';
 import { ComparingRunner } from './comparing-runner.ts';
 import { type Part, summarizeParts } from './summarize.ts';
 import { assertAmong } from './validate.ts';
 
-export interface ListOptions extends SearchOptions {
+export interface ListOptions extends SearchOptions, ApplicationOptions {
   /** For requests that are not atomic. Their rows can only cause warnings, which do not justify restarts. */
   readonly basicFaults: readonly FaultKind[];
 }
@@ -78,6 +78,8 @@ async function searchParts(
     const runner = new ComparingRunner(application, list, requests, { ...options, onProgress });
     part.runner = runner;
     await runner.runSerially();
+    if (requests.length > 1 && runner.specification.noise.hasConstants())
+      await runner.runSerially();
     if (runner.isBroken) continue;
     const faults = list.atomic?.includes(requests.join()) ? options.faults : options.basicFaults;
     const pair = requests[0] === requests[1] ? 'same' : 'different';
@@ -138,7 +140,9 @@ function revealAccess(
     const changes =
       serialRuns.find(({ responses }) => responses[0]?.request === name)?.changes ?? [];
     const named = runsAlone.get(name)?.sites.flatMap(({ statement }) => statement.access.writes);
-    const changed = new Set(changes.map(({ table }) => getBareName(table.name)));
+    const changed = new Set(
+      changes.flatMap(({ table, kind }) => (kind ? [] : getBareName(table.name))),
+    );
     return [...changed.difference(new Set(named?.map(getBareName)))];
   });
   return (statement) => {

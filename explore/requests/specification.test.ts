@@ -31,7 +31,7 @@ function outcomeOf(letters: string, ...changes: RowChange[]): Outcome {
       body: null,
     };
   });
-  return { responses, changes };
+  return { responses, changes, atMs: Date.now() };
 }
 
 describe('with requests that add 1 and 10,', () => {
@@ -47,7 +47,7 @@ describe('with requests that add 1 and 10,', () => {
     ['ab', 1, 'race'],
     ['aB', 1, 'response'],
     ['aB', 10, 'race'],
-    ['aB', 11, 'response'],
+    ['aB', 11, 'race'],
     ['aB', 0, 'race'],
     ['AB', 0, 'response'],
     ['aa', 1, 'race'],
@@ -70,6 +70,8 @@ describe('with requests that add 1 and 10,', () => {
 });
 
 const now = () => new Date().toISOString();
+const inDays = (days: number, plusMs = 0) =>
+  new Date(Date.now() + days * 86_400_000 + plusMs).toISOString();
 
 it.each<[string, string | null, string[], string | null, boolean]>([
   ['a random value', 'old', ['x1', 'x2'], 'x3', true],
@@ -78,6 +80,22 @@ it.each<[string, string | null, string[], string | null, boolean]>([
   ['a random part of JSON', null, ['{"n":2,"r":1}', '{"n":2,"r":2}'], '{"r":3,"n":2}', true],
   ['a count beside it', null, ['{"n":2,"r":1}', '{"n":2,"r":2}'], '{"n":1,"r":3}', false],
   ['random keys of JSON', '{}', ['{"p":1}', '{"q":1}'], '{"r":1}', true],
+  ['a lost entry with a random key', '{}', ['{"p":1,"q":1}', '{"r":1,"s":1}'], '{"t":1}', false],
+  [
+    'a count below a random key',
+    '{}',
+    ['{"p":{"n":2,"r":1}}', '{"q":{"n":2,"r":2}}'],
+    '{"s":{"n":1,"r":3}}',
+    false,
+  ],
+  ['a random number of entries', '{}', ['{"p":1}', '{"q":1,"r":1}'], '{"s":1,"t":1,"u":1}', true],
+  ['random items of a text', '', ['n:2;p;q', 'n:2;r;s'], 'n:2;t;u', true],
+  ['a lost item of a text', '', ['p,q', 'r,s'], 't', false],
+  ['a count within a text', '', ['n:2;p', 'n:2;q'], 'n:1;r', false],
+  ['an expiry', null, [inDays(60), inDays(60, 900)], inDays(60, 5000), true],
+  ['an expiry that is too early', null, [inDays(60), inDays(60, 900)], inDays(30), false],
+  ['a lost extension', inDays(-9), [inDays(60), inDays(60, 900)], inDays(30), false],
+  ['a random expiry', null, [inDays(60), inDays(61)], inDays(62), true],
   ['a lost element of a list', '[]', ['[1,2]'], '[1]', false],
   ['a time that moved', '2020-01-01 10:00:00', ['2020-01-01 10:00:00'], now(), true],
   ['a time that was not set', null, [now()], null, false],
@@ -106,6 +124,39 @@ it.each([
     outcomeOf('aa', { table, before: { id: '1', tag: 'x' } }, insert(table, { id, tag: 'x' }));
   const specification = new Specification([replace('2'), replace('3')], []);
   expect(specification.judgeRace(outcomeOf('aa')) === undefined).toBe(isReplaced);
+});
+
+it('two winners are a finding although their rows are serial', () => {
+  const book = (letters: string) => outcomeOf(letters, update({ seat: null }, { seat: '7' }));
+  const specification = new Specification([book('a'), book('aA')], []);
+  expect(specification.judgeRace(book('Aa'))).toBeUndefined();
+  expect(specification.judgeRace(book('aa'))?.differences).toEqual([
+    { name: 'both succeeded', details: [] },
+  ]);
+});
+
+it.each([
+  ['declined', true],
+  ['paid', false],
+])('a row "%s" of a refusal that no serial run has is doubtful: %s', (state, isDoubtful) => {
+  const paid = insert(orders, { state: 'paid' });
+  const specification = new Specification([outcomeOf('a', paid), outcomeOf('aa', paid, paid)], []);
+  const { kind, doubt } =
+    specification.judgeRace(outcomeOf('aA', paid, insert(orders, { state }))) ?? {};
+  expect([kind, doubt !== undefined]).toEqual(['race', isDoubtful]);
+});
+
+it.each([
+  [undefined, true],
+  ['{"p":"new"}', true],
+  ['{"p":"new","q":"new","r":"new"}', true],
+  ['{"p":"old"}', false],
+])('a cache with the hash %s agrees with serial runs: %s', (value, isSerial) => {
+  const load = (fields?: string) =>
+    fields ? [insert(defineTable('cache:c'), { key: 'c', type: 'hash', value: fields })] : [];
+  const runs = [outcomeOf('ab'), outcomeOf('ba', ...load('{"p":"new","q":"new"}'))];
+  const specification = new Specification(runs, [], new Set(['cache:c']));
+  expect(specification.judgeRace(outcomeOf('ab', ...load(value))) === undefined).toBe(isSerial);
 });
 
 it('runs of one order with different statuses disagree', () => {

@@ -2,33 +2,40 @@
 // cspell:ignore Burckhardt
 import { subtract } from '../../core/arrays.ts';
 import type { RequestFinding } from '../../reports/exploration/exploration.ts';
-import type { RowChange } from '../snapshot/sql.ts';
+import { type Difference, listDifferences } from './accept.ts';
 import {
+  type Change,
   type Effect,
   type Masks,
   flatten,
-  generated,
   listEffects,
   listFields,
   listReferences,
 } from './effects.ts';
+import { Noise, type Sample, generated } from './noise.ts';
+import { type Response, formatStatus, isDeclined } from './response.ts';
+import { selectLoaded } from './side-effects.ts';
 
-export interface Response {
-  readonly request: string;
-  readonly isRefused: boolean;
-  /** An HTTP status, or a word. */
-  readonly status: string;
-  readonly body: unknown;
-}
-
+/** Everything that a user can observe of a run. */
 export interface Outcome {
   /** For a serial run, in its order. */
   readonly responses: readonly Response[];
-  readonly changes: readonly RowChange[];
+  readonly changes: readonly Change[];
+  /** When it was observed, in Unix time. */
+  readonly atMs: number;
 }
 
 /** How an outcome differs from the serial runs. */
-export type Deviation = Pick<RequestFinding, 'kind' | 'subjects' | 'rows'>;
+export interface Deviation extends Pick<RequestFinding, 'kind' | 'subjects' | 'rows'> {
+  readonly differences: readonly Difference[];
+  /** Why it does not prove a bug, and what to do. */
+  readonly doubt?: string;
+}
+
+/** How the effects of an outcome differ from those of one serial run. */
+interface Mismatch extends Readonly<Record<'extra' | 'missing' | 'expected', readonly Effect[]>> {
+  readonly serial: Outcome;
+}
 
 /** An order whose runs differ in more than noise. */
 export interface Disagreement {
@@ -38,41 +45,67 @@ export interface Disagreement {
 }
 
 const maxShownRows = 6;
-const nothing: Outcome = { responses: [], changes: [] };
+const nothing: Outcome = { responses: [], changes: [], atMs: 0 };
 
 const getOrder = ({ responses }: Outcome): readonly string[] =>
   responses.map(({ request }) => request);
 const getIdentity = ({ identity }: Effect): string => identity;
+const getDistance = ({ extra, missing }: Mismatch): number => extra.length + missing.length;
+const listServed = ({ responses }: Outcome): readonly string[] =>
+  responses.flatMap(({ request, isRefused }) => (isRefused ? [] : request)).sort();
+const contains = (all: readonly string[], some: readonly string[]): boolean =>
+  subtract(some, all, String).length === 0;
 
 export class Specification {
+  readonly noise: Noise;
   readonly #runs: readonly Outcome[];
   readonly #repetitions: readonly (readonly Outcome[])[];
-  readonly #masks: Masks;
+  readonly #ignored: readonly string[];
+  readonly #caches: ReadonlySet<string>;
 
-  constructor(serialRuns: readonly Outcome[], ignored: readonly string[]) {
-    this.#repetitions = [...Map.groupBy(serialRuns, (run) => getOrder(run).join()).values()];
+  /** `caches` has the names of the keys that need not be present. */
+  constructor(
+    serialRuns: readonly Outcome[],
+    ignored: readonly string[],
+    caches: ReadonlySet<string> = new Set(),
+    noise?: Noise,
+  ) {
+    const identify = ({ responses }: Outcome): string =>
+      responses.map(({ request, node }) => `${request} ${node}`).join();
+    this.#repetitions = [...Map.groupBy(serialRuns, identify).values()];
     this.#runs = [...this.#repetitions.map(([first = nothing]) => first), nothing];
-    this.#masks = {
-      ignored,
-      noise: new Set(this.#repetitions.flatMap((runs) => findNoise(runs, ignored))),
-    };
+    this.#ignored = ignored;
+    this.#caches = caches;
+    this.noise =
+      noise ??
+      Noise.learn(this.#repetitions, (run, known) => listSamples(run, this.#getMasks(run, known)));
+  }
+
+  /** Returns a specification that compares no part of a value that varies. */
+  coarsen(): Specification {
+    return new Specification(
+      this.#repetitions.flat(),
+      this.#ignored,
+      this.#caches,
+      this.noise.coarsen(),
+    );
   }
 
   /** Lists the columns of which only the presence of a value is compared. */
   listMaskedColumns(): readonly string[] {
-    return this.#runs
-      .flatMap(({ changes }) => changes)
-      .flatMap((change) =>
-        listFields(change, this.#masks)
+    return this.#runs.flatMap((run) =>
+      run.changes.flatMap((change) =>
+        listFields(change, this.#getMasks(run))
           .filter(({ value }) => value === generated)
           .map(({ path }) => `${change.table.name}.${path}`),
-      );
+      ),
+    );
   }
 
   findDisagreement(): Disagreement | undefined {
     for (const [first = nothing, ...others] of this.#repetitions) {
       const subjects = [
-        ...new Set(others.flatMap((other) => this.#compare(other, first).subjects)),
+        ...new Set(others.flatMap((other) => listSubjects(this.#compare(other, first)))),
       ];
       const statuses = [...new Set([first, ...others].map(formatStatuses))];
       if (subjects.length > 0 || statuses.length > 1)
@@ -83,27 +116,14 @@ export class Specification {
 
   /** As in a database, a request that was refused may be left out of the order. */
   judgeRace(outcome: Outcome): Deviation | undefined {
-    const served = outcome.responses.flatMap(({ request, isRefused }) =>
-      isRefused ? [] : request,
-    );
-    const candidates = this.#select(served, getOrder(outcome));
-    const difference = this.#findDifference(outcome, candidates);
-    if (difference !== undefined) return { kind: 'race', ...difference };
-    const identify = (run: Outcome): string =>
-      listResponseFields(run, this.#masks)
-        .map(({ id, value }) => `${id} ${value}`)
-        .sort()
-        .join();
-    if (candidates.some((each) => identify(each) === identify(outcome))) return undefined;
-    return {
-      kind: 'response',
-      subjects: [
-        outcome.responses
-          .map(({ status }) => status)
-          .sort()
-          .join(' and '),
-      ],
-    };
+    const candidates = this.#select(listServed(outcome), getOrder(outcome));
+    const alike = candidates.filter((serial) => this.#hasSameWinners(outcome, serial));
+    if (alike.length > 0 && getDistance(this.#findNearest(outcome, alike)) === 0)
+      return this.#judgeResponses(outcome, alike);
+    const nearest = this.#findNearest(outcome, candidates);
+    if (alike.length === 0 || getDistance(nearest) === 0) return describeWinners(outcome, nearest);
+    const doubt = this.#doubtRefusal(outcome, this.#findNearest(outcome, alike));
+    return { kind: 'race', ...describe(nearest), ...(doubt !== undefined && { doubt }) };
   }
 
   /** `retried` is the outcome after a request that failed was sent again without faults. */
@@ -122,11 +142,60 @@ export class Specification {
   }
 
   #select(required: readonly string[], allowed: readonly string[]): readonly Outcome[] {
-    const contains = (all: readonly string[], some: readonly string[]): boolean =>
-      subtract(some, all, String).length === 0;
     return this.#runs.filter(
       (run) => contains(getOrder(run), required) && contains(allowed, getOrder(run)),
     );
+  }
+
+  /** A form that is declined redirects too, but to another page than when it runs alone. */
+  #hasSameWinners(outcome: Outcome, serial: Outcome): boolean {
+    const listWinners = ({ responses }: Outcome): readonly string[] =>
+      responses.flatMap(({ request, location, isRefused, isDeclared }) => {
+        const alone = this.#select([request], [request])[0]?.responses[0];
+        return !isRefused && (isDeclared === true || location === alone?.location) ? request : [];
+      });
+    return (
+      listServed(outcome).join() === listServed(serial).join() &&
+      contains(listWinners(serial), listWinners(outcome))
+    );
+  }
+
+  #judgeResponses(outcome: Outcome, candidates: readonly Outcome[]): Deviation | undefined {
+    const identify = (run: Outcome): string =>
+      listResponseFields(run, this.#getMasks(run))
+        .map(({ id, value }) => `${id} ${value}`)
+        .sort()
+        .join();
+    if (candidates.some((each) => identify(each) === identify(outcome))) return undefined;
+    const statuses = outcome.responses
+      .map(({ status }) => status)
+      .sort()
+      .join(' and ');
+    return {
+      kind: 'response',
+      subjects: [statuses],
+      differences: [{ name: statuses, details: [] }],
+    };
+  }
+
+  /** A refusal may be recorded, as in an audit log. A row that a success also leaves is no such record. */
+  #doubtRefusal({ responses }: Outcome, { extra, missing }: Mismatch): string | undefined {
+    const known = this.#runs.flatMap((run) => run.responses);
+    const refusal = responses
+      .filter(isDeclined)
+      .find(
+        (own) =>
+          !known.some(
+            (each) => each.request === own.request && formatStatus(each) === formatStatus(own),
+          ),
+      );
+    if (refusal === undefined || missing.length > 0) return undefined;
+    const usual = this.#runs
+      .flatMap((run) => listEffects(run.changes, this.#getMasks(run)))
+      .map(getIdentity);
+    if (extra.some(({ verb, identity }) => verb !== 'insert' || usual.includes(identity)))
+      return undefined;
+    return `No serial run refuses ${refusal.request} with ${formatStatus(refusal)}, so the extra rows may only record that refusal. If they do, accept or ignore them.`;
   }
 
   /** Returns the difference from the nearest candidate, or undefined if one is equal. */
@@ -134,53 +203,120 @@ export class Specification {
     outcome: Outcome,
     candidates: readonly Outcome[],
   ): Omit<Deviation, 'kind'> | undefined {
-    const [nearest] = candidates
+    const nearest = this.#findNearest(outcome, candidates);
+    return getDistance(nearest) === 0 ? undefined : describe(nearest);
+  }
+
+  #findNearest(outcome: Outcome, candidates: readonly Outcome[]): Mismatch {
+    const all = candidates
       .map((each) => this.#compare(outcome, each))
-      .sort((one, other) => one.distance - other.distance);
-    if (nearest === undefined)
+      .sort((one, other) => getDistance(one) - getDistance(other));
+    if (all[0] === undefined)
       throw new Error(`expected a serial run of ${getOrder(outcome).join()}, got none`);
-    return nearest.distance === 0 ? undefined : { subjects: nearest.subjects, rows: nearest.rows };
+    const equal = all.filter((each) => getDistance(each) === 0).map(({ serial }) => serial);
+    return this.#findStaleKey(outcome, equal) ?? all[0];
+  }
+
+  /** A cache may lack any key. One that it has must agree with a serial run that has loaded it from the same data. */
+  #findStaleKey(outcome: Outcome, equal: readonly Outcome[]): Mismatch | undefined {
+    for (const entry of [outcome, ...equal].flatMap(({ changes }) => changes)) {
+      if (!this.#caches.has(entry.table.name)) continue;
+      const mismatches = equal.flatMap((serial) => {
+        const [own, other] = selectLoaded(entry, [outcome.changes, serial.changes]) ?? [];
+        return own && other
+          ? this.#subtract(
+              { ...outcome, changes: [own] },
+              { ...serial, changes: [other] },
+              listEffects,
+            )
+          : [];
+      });
+      if (mismatches.length > 0 && mismatches.every((each) => getDistance(each) > 0))
+        return mismatches[0];
+    }
+    return undefined;
   }
 
   /** Rows that differ also have different references, so those count only if the rows are equal. */
-  #compare(
-    outcome: Outcome,
-    serial: Outcome,
-    list = listEffects,
-  ): Required<Omit<Deviation, 'kind'>> & { readonly distance: number } {
-    const seen = list(outcome.changes, this.#masks);
-    const expected = list(serial.changes, this.#masks);
-    const extra = subtract(seen, expected, getIdentity);
-    const missing = subtract(expected, seen, getIdentity);
-    const distance = extra.length + missing.length;
-    if (distance === 0 && list === listEffects)
-      return this.#compare(outcome, serial, listReferences);
+  #compare(outcome: Outcome, serial: Outcome): Mismatch {
+    const compare = (list: typeof listEffects): Mismatch =>
+      this.#subtract(outcome, serial, (changes, masks) =>
+        list(
+          changes.filter(({ table }) => !this.#caches.has(table.name)),
+          masks,
+        ),
+      );
+    const rows = compare(listEffects);
+    const references = getDistance(rows) === 0 ? compare(listReferences) : rows;
+    return getDistance(references) === 0 ? rows : references;
+  }
+
+  #subtract(outcome: Outcome, serial: Outcome, list: typeof listEffects): Mismatch {
+    const expected = list(serial.changes, this.#getMasks(serial));
+    const seen = list(outcome.changes, this.#getMasks(outcome));
     return {
-      distance,
-      subjects: [...new Set([...extra, ...missing].map(({ subject }) => subject))].sort(),
-      rows: {
-        order: getOrder(serial),
-        extra: formatEffects(extra, missing),
-        missing: formatEffects(missing, extra),
-        common: formatEffects(subtract(expected, missing, getIdentity), []),
-      },
+      serial,
+      expected,
+      extra: subtract(seen, expected, getIdentity),
+      missing: subtract(expected, seen, getIdentity),
     };
+  }
+
+  #getMasks({ atMs }: Outcome, noise = this.noise): Masks {
+    return { ignored: this.#ignored, noise, nowMs: atMs };
   }
 }
 
-/** A field is noise if its values differ between runs of the same order. */
-function findNoise(runs: readonly Outcome[], ignored: readonly string[]): readonly string[] {
-  const masks = { ignored, noise: new Set<string>() };
-  const [first = [], ...others] = runs.map((run) => [
-    ...run.changes.flatMap((change) => listFields(change, masks)),
-    ...listResponseFields(run, masks),
-  ]);
-  return others.flatMap((other) => subtract(other, first, JSON.stringify)).map(({ id }) => id);
+function listSubjects({ extra, missing }: Mismatch): readonly string[] {
+  return [...new Set([...extra, ...missing].map(({ subject }) => subject))].sort();
+}
+
+function describe(mismatch: Mismatch): Required<Omit<Deviation, 'kind' | 'doubt'>> {
+  const { serial, extra, missing, expected } = mismatch;
+  return {
+    subjects: listSubjects(mismatch),
+    differences: listDifferences(extra, missing),
+    rows: {
+      order: getOrder(serial),
+      extra: formatEffects(extra, missing),
+      missing: formatEffects(missing, extra),
+      common: formatEffects(subtract(expected, missing, getIdentity), []),
+    },
+  };
+}
+
+/** Describes a race in which other requests succeeded than in the nearest serial run. */
+function describeWinners(outcome: Outcome, nearest: Mismatch): Deviation {
+  const { subjects, differences, rows } = describe(nearest);
+  const served = listServed(outcome);
+  const name = `${['neither', `only ${served.join()}`][served.length] ?? 'both'} succeeded`;
+  const format = ({ responses }: Outcome): string =>
+    `responses: ${responses.map((each) => `${each.request} ${formatStatus(each)}`).join(', ')}`;
+  return {
+    kind: 'race',
+    subjects,
+    differences: [{ name, details: [] }, ...differences],
+    rows: {
+      ...rows,
+      extra: [format(outcome), ...rows.extra],
+      missing: [format(nearest.serial), ...rows.missing],
+    },
+  };
+}
+
+/** A deleted row was prepared, so even its generated values are the same in every run. */
+function listSamples(run: Outcome, masks: Masks): readonly Sample[] {
+  const list = (isDeleted: boolean) =>
+    run.changes
+      .filter(({ after }) => (after === undefined) === isDeleted)
+      .flatMap((change) => listFields(change, masks));
+  const others = [...list(true), ...listResponseFields(run, masks)];
+  return [...list(false), ...others.map(({ id, value }) => ({ id, value }))];
 }
 
 function listResponseFields({ responses }: Outcome, masks: Masks) {
   return responses.flatMap(({ request, status, body }) =>
-    flatten(`[${request}] ${status}`, [], body, masks),
+    flatten(`[${request}] ${status}`, { path: [], source: '' }, body, masks),
   );
 }
 

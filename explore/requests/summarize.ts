@@ -1,9 +1,8 @@
 // Joins the parts of a list of requests into the result of one scenario.
-import { inspect } from 'node:util';
 import { type Decision, decide } from '../../core/decision.ts';
 import { sumTallies } from '../../core/real-node.ts';
-import { maskExternalText } from '../../core/secrets/mask.ts';
 import { everything } from '../../core/statement.ts';
+import { sortByCause } from '../../reports/exploration/causes.ts';
 import type {
   Comparison,
   Coverage,
@@ -13,15 +12,16 @@ import type {
 } from '../../reports/exploration/exploration.ts';
 import { countCases, formatCoverage } from '../../reports/exploration/steps.ts';
 import { plural } from '../../reports/format.ts';
-import { oneLine } from '../../reports/markup/one-line.ts';
-import { describeBaseline } from '../baseline.ts';
-import { type Case, prefixRequests } from '../cases.ts';
+import { type Case, prefixRequests, splitRequests } from '../cases.ts';
 import type { RequestList } from '../scenario.ts';
 import type { SearchOptions, SearchResult } from '../search.ts';
 import { getBareName } from '../snapshot/dialect.ts';
+import { selectEntries } from './accept.ts';
 import type { Application, SerialRunError } from './application.ts';
 import type { ComparingRunner } from './comparing-runner.ts';
 import { listConditions } from './conditions.ts';
+import { listIneffective } from './ineffective.ts';
+import { formatStatus } from './response.ts';
 
 /** The races of two requests, or the faults of one. */
 export interface Part {
@@ -33,7 +33,10 @@ export interface Part {
   search?: SearchResult;
 }
 
-interface Circumstances extends Pick<SearchOptions, 'name' | 'testbed' | 'signal' | 'pins'> {
+interface Circumstances extends Pick<
+  SearchOptions,
+  'name' | 'testbed' | 'signal' | 'pins' | 'faults' | 'preemptions'
+> {
   readonly list: RequestList;
   readonly application: Application;
   readonly failedRun: SerialRunError | undefined;
@@ -62,7 +65,7 @@ export function summarizeParts(
     disagreements,
     harnessError,
     isInterrupted: signal?.aborted === true,
-    ineffective: listIneffective(circumstances),
+    ineffective: listIneffective(application, circumstances.list, circumstances.testbed),
     hasComparedRows: application.serialRuns.some((run) => application.identify(run) !== ''),
     unmet: [
       ...problems.map(({ kind, message }) => ({
@@ -95,30 +98,42 @@ export function summarizeParts(
     ...(coverage && { coverage }),
     leftOut: sumTallies(results.map(({ leftOut }) => leftOut)),
     ...(leftOutBecause && { leftOutBecause }),
-    failures,
+    failures: sortByCause(failures),
     baseline: {
       durationMs: runsAlone.reduce((sum, run) => sum + run.durationMs, 0),
       steps: runsAlone.flatMap(({ steps }) => steps),
     },
-    warnings: [
-      ...new Set([
-        ...gaps,
-        ...describeUnknownTables(application),
-        ...circumstances.testbed.workers.map(
-          (role) =>
-            `rows that ${role.name} writes more than a second after a response may not be compared; check them in a scenario with \`eventually\``,
-        ),
-        ...parts.flatMap(({ search }) => search?.warnings ?? []),
-      ]),
-    ],
+    warnings: [...new Set([...gaps, ...listWarnings(parts, circumstances)])],
     comparison: {
       requests: [...application.runsAlone.keys()],
       parts: parts.map((part) => ({ requests: part.requests, result: rate(part, parts) })),
+      responses: Object.fromEntries(
+        application.serialRuns
+          .toReversed()
+          .flatMap(({ responses }) => responses.slice(0, 1))
+          .map((each) => [each.request, formatStatus(each)]),
+      ),
       findings,
       notCompared: listNotCompared(parts, circumstances),
     },
     elapsedMs,
   };
+}
+
+function listWarnings(parts: readonly Part[], circumstances: Circumstances): readonly string[] {
+  const { application } = circumstances;
+  return [
+    ...listObsolete(parts, circumstances).map(
+      (entry) => `no finding matches '${entry}'; if it is fixed, remove it from \`accept\``,
+    ),
+    ...application.warnings,
+    ...describeUnknownTables(application),
+    ...circumstances.testbed.workers.map(
+      (role) =>
+        `rows that ${role.name} writes more than a second after a response may not be compared; check them in a scenario with \`eventually\``,
+    ),
+    ...parts.flatMap(({ search }) => search?.warnings ?? []),
+  ];
 }
 
 function sumCoverage(results: readonly ScenarioResult[]): Coverage {
@@ -162,15 +177,21 @@ function listFailures(parts: readonly Part[]): readonly Failure[] {
     .flatMap((part) => {
       const others =
         part.search?.result.failures.filter((each) => !each.finding || each.doubt) ?? [];
-      return addRequests(part, [...(part.runner?.findings ?? []), ...others]);
+      return addRequests(part, [
+        ...(part.runner?.findings.keys() ?? []),
+        ...others.map((each) => part.runner?.nameCrash(each) ?? each),
+      ]);
     })
     .map((each) =>
-      each.finding?.subjects.every((subject) => unstable.includes(subject))
+      each.finding?.subjects[0] !== undefined &&
+      each.finding.subjects.every((subject) => unstable.includes(subject))
         ? { ...each, doubt }
         : each,
     )
     .sort((one, other) => Number('doubt' in one) - Number('doubt' in other));
-  return all.filter((each) => each === all.find(({ message }) => message === each.message));
+  const identify = ({ finding, message }: Failure): string =>
+    finding ? `${finding.kind} ${finding.id}` : message;
+  return all.filter((each) => each === all.find((other) => identify(other) === identify(each)));
 }
 
 /** A lock within the process may keep some pairs from overlapping, but one thread does so for all. */
@@ -194,25 +215,27 @@ function rate(part: Part, parts: readonly Part[]): Comparison['parts'][number]['
   if (search?.result.valid === 'invalid') return 'invalid';
   const isComplete = search?.isOutOfTime === false && search.result.failures.length === 0;
   if (!isComplete || runner?.isBroken || listUnmet(part, parts).length > 0) return 'unknown';
-  const levels = runner?.findings.map(({ finding }) => finding.level);
+  const levels = Array.from(runner?.findings.keys() ?? [], ({ finding }) => finding.level);
   return (
-    (['warning', 'accepted', 'note'] as const).find((level) => levels?.includes(level)) ?? 'valid'
+    (['warning', 'accepted', 'note'] as const).find((level) => levels.includes(level)) ?? 'valid'
   );
 }
 
-/** A request may need another to go first, as `cancel` needs `order`. */
-function listIneffective({ application, testbed }: Circumstances): readonly string[] {
-  const { serialRuns, runsAlone } = application;
-  return [...runsAlone].flatMap(([name, run]) => {
-    const { writeRequest, opaqueStores } = describeBaseline(run, testbed);
-    const own = serialRuns.filter(({ responses }) => responses.at(-1)?.request === name);
-    if (own.every(({ responses }) => responses.at(-1)?.isRefused)) {
-      const { status, body } = own[0]?.responses[0] ?? {};
-      return `${name} was refused in every serial order, with ${status}: ${oneLine(maskExternalText(inspect(body)), 120)}`;
-    }
-    if (opaqueStores.length > 0) return opaqueStores.slice(0, 1);
-    if (writeRequest === undefined || application.writers.has(name)) return [];
-    return `${name} wrote nothing in any serial order (${writeRequest}); prepare what it needs, or remove it`;
+/** Lists the entries of `accept` that matched nothing, although the essential cases of their requests ran. */
+function listObsolete(
+  parts: readonly Part[],
+  { list, pins, faults, preemptions }: Circumstances,
+): readonly string[] {
+  if (pins.length > 0 || parts.length === 0) return [];
+  return (list.accept ?? []).filter((entry) => {
+    const isSearched =
+      splitRequests(entry).requests?.length === 1 ? faults.length > 0 : preemptions > 0;
+    const part = parts.find(({ requests }) => selectEntries([entry], requests).length > 0);
+    if (part === undefined) return isSearched;
+    const coverage = Object.values(part.search?.result.coverage ?? {});
+    const isCovered =
+      rate(part, parts) !== 'unknown' && coverage.every(({ covered, total }) => covered === total);
+    return isSearched && isCovered && part.runner?.usedEntries.has(entry) === false;
   });
 }
 
@@ -238,7 +261,7 @@ function listNotCompared(
       ...new Set(parts.flatMap(({ runner }) => runner?.specification.listMaskedColumns() ?? [])),
     ].sort(),
     roles: testbed.roles.flatMap(({ name, database }) =>
-      database?.protocol === 'redis' ? name : [],
+      database?.protocol === 'redis' && list.ignore?.includes(name) ? name : [],
     ),
   };
 }

@@ -13,7 +13,12 @@ export function assertRequestList(name: string, list: unknown): asserts list is 
   const fail = (expected: string): never => {
     throw new UsageError(`expected ${expected}, in the scenario "${name}"`);
   };
-  const { requests, prepare = () => undefined, ...lists } = Object(list) as Record<string, unknown>;
+  const {
+    requests,
+    prepare = () => undefined,
+    restart = false,
+    ...lists
+  } = Object(list) as Record<string, unknown>;
   const entries = Object.entries(isObject(requests) ? requests : {});
   if (entries.length === 0)
     fail("a function, or { requests: { order: ({ web }) => web.request('POST /orders') } }");
@@ -25,35 +30,45 @@ export function assertRequestList(name: string, list: unknown): asserts list is 
   }
   assertAmong(
     Object.keys(lists),
-    ['prepare', 'requests', 'ignore', 'atomic', 'accept'],
+    ['prepare', 'requests', 'ignore', 'atomic', 'accept', 'readOnly', 'restart'],
     `fields of "${name}"`,
   );
   for (const [field, value = []] of Object.entries(lists)) {
     if (!Array.isArray(value) || value.some((each) => typeof each !== 'string'))
       fail(`\`${field}\` to be a list of strings, got ${JSON.stringify(value)}`);
   }
-  const { atomic = [], accept = [] } = list as RequestList;
+  if (typeof restart !== 'boolean')
+    fail(`\`restart\` to be true or false, got ${JSON.stringify(restart)}`);
+  const { atomic = [], accept = [], readOnly = [] } = list as RequestList;
   const accepted = accept.flatMap(
     (entry) =>
       splitRequests(entry).requests ??
-      fail(`\`accept\` as a finding prints it, such as "[order, order] charges", got "${entry}"`),
+      fail(
+        `\`accept\` as a finding prints it, such as "[order, order] extra charges", got "${entry}"`,
+      ),
   );
   assertAmong(
-    [...atomic, ...accepted],
+    [...atomic, ...accepted, ...readOnly],
     entries.map(([request]) => request),
-    'requests in `atomic` and `accept`',
+    'requests in `atomic`, `accept` and `readOnly`',
   );
 }
 
-export function assertIgnoredExist(ignored: readonly string[], tables: readonly Table[]): void {
+export function assertIgnoredExist(
+  ignored: readonly string[],
+  tables: readonly Table[],
+  roles: readonly string[],
+): void {
   for (const entry of ignored) {
+    // Keys and calls are not known in advance.
+    if (roles.some((role) => entry.startsWith(`${role}:`))) continue;
     const columns = tables.flatMap(({ name, columns }) =>
       entry.startsWith(`${name}.`) ? columns.map((column) => `${name}.${column}`) : [],
     );
     assertAmong(
       [entry],
-      [...columns, ...tables.map(({ name }) => name)],
-      'tables or columns in `ignore`',
+      [...columns, ...tables.map(({ name }) => name), ...roles],
+      'tables, columns or roles in `ignore`',
     );
   }
 }

@@ -2,6 +2,7 @@
 // cspell:ignore nspname plpgsql relispartition relkind relname relnamespace
 // cspell:ignore conislocal conname constraintdef convalidated hashtext indisprimary indrelid largeobject loid pageno
 // cspell:ignore regclass relid relreplident tgenabled tgname tgrelid unlogged
+import { passCommitGate } from '../commit-gate.ts';
 import { type Dialect, type Query, type Table, lockTimeoutSeconds } from './dialect.ts';
 
 const schema = 'dtest_snapshot';
@@ -67,7 +68,7 @@ interface Obstacle {
 const createTable = 'CREATE UNLOGGED TABLE';
 
 const createMarker = `CREATE FUNCTION ${schema}.mark() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER AS
-  'BEGIN INSERT INTO ${schema}.written VALUES (TG_ARGV[0]::int); RETURN NULL; END'`;
+  'BEGIN INSERT INTO ${schema}.written VALUES (TG_ARGV[0]::int); ${passCommitGate}; RETURN NULL; END'`;
 
 export async function openPostgres(query: Query): Promise<Dialect> {
   const tables = await query<CatalogTable>(listTables);

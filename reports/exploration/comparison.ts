@@ -20,7 +20,7 @@ export const gridLegend = [
 ].join(', ');
 
 /** Has a row and a numbered column for each request, and a column for its faults. */
-export function tabulatePairs({ requests, parts }: Comparison): Table<string> {
+export function tabulatePairs({ requests, parts, responses }: Comparison): Table<string> {
   const createColumn = (title: string, ...others: readonly string[]): Column<string> => ({
     title,
     kind: 'label',
@@ -41,6 +41,12 @@ export function tabulatePairs({ requests, parts }: Comparison): Table<string> {
       },
       ...requests.map((other, at) => createColumn(`${at + 1}`, other)),
       createColumn('faults'),
+      {
+        title: 'response',
+        kind: 'label',
+        shown: 'if used',
+        cell: (request) => shorten(responses?.[request] ?? '', 40),
+      },
     ],
   };
 }
@@ -50,11 +56,13 @@ export function formatFinding(
   { id, level, subjects, rows }: RequestFinding,
   width: number,
 ): readonly string[] {
-  if (rows === undefined) return [];
+  const ignore = subjects.length === 0 ? '' : `, or ignore: ['${subjects.join("', '")}']`;
+  const advice = `to allow   ${oneLine(`accept: ['${id}'] if it is known${ignore}`, Infinity)}`;
+  const ending = level === 'invalid' || level === 'warning' ? [advice] : [];
+  if (rows === undefined) return ending;
   const { order, common, missing, extra } = rows;
   const format = (label: string, lines: readonly string[]) =>
     lines.map((line) => `${label.padEnd(10)} ${shorten(line, width)}`);
-  const advice = `accept: ['${id}'] if it is known, or ignore: ['${subjects.join("', '")}']`;
   return [
     ...format('nearest', [
       order.length === 0 ? 'the prepared state' : `the serial run of ${order.join(', then ')}`,
@@ -62,9 +70,7 @@ export function formatFinding(
     ...format('  in both', common),
     ...format('- missing', missing),
     ...format('+ extra', extra),
-    ...(level === 'invalid' || level === 'warning'
-      ? [`to allow   ${oneLine(advice, Infinity)}`]
-      : []),
+    ...ending,
   ];
 }
 
@@ -72,7 +78,7 @@ export function formatNotCompared({
   notCompared: { ignored, generated, roles },
 }: Comparison): string {
   return [
-    'state outside the SQL tables',
+    'files and the memory of processes',
     ...(roles.length > 0 ? [`the keys of ${roles.join(', ')}, which were restored`] : []),
     ...(ignored.length > 0 ? [`${ignored.join(', ')} (ignored)`] : []),
     ...(generated.length > 0 ? [`the generated values of ${generated.join(', ')}`] : []),

@@ -58,9 +58,11 @@ export interface Comparison {
     readonly requests: readonly string[];
     readonly result: Validity | RequestFinding['level'];
   }[];
+  /** By request, its status when it runs alone, such as `303 to /cart`. Absent in older files. */
+  readonly responses?: Readonly<Record<string, string>>;
   /** Warnings, notes and accepted findings. The others are in `failures`. */
   readonly findings: readonly Failure[];
-  /** Ignored tables and columns, columns whose values differ in every run, and Redis roles. */
+  /** What is ignored, the columns whose values differ in every run, and the ignored Redis roles. */
   readonly notCompared: Readonly<Record<'ignored' | 'generated' | 'roles', readonly string[]>>;
 }
 
@@ -69,12 +71,12 @@ export interface RequestFinding {
   readonly id: string;
   readonly level: 'invalid' | 'warning' | 'note' | 'accepted';
   /**
-   * A `race` left other rows, or only another `response`. After a fault, a `success` or a `retry`
-   * left other rows, or the retry `repeated` the request.
+   * A `race` had another outcome, or only another `response`. After a fault, a `success` or a `retry`
+   * left other rows, or the retry `repeated` the request. A `crash` may follow either.
    */
-  readonly kind: 'race' | 'response' | 'success' | 'retry' | 'repeated';
+  readonly kind: 'race' | 'response' | 'success' | 'retry' | 'repeated' | 'crash';
   readonly requests: readonly string[];
-  /** The tables and columns that differ, or else the statuses. */
+  /** The tables, columns, keys and calls that differ, if any. For the kind `response`, the statuses. */
   readonly subjects: readonly string[];
   /** The nearest serial order, and the changed rows relative to it, with secrets masked. */
   readonly rows?: Readonly<Record<'order' | 'extra' | 'missing' | 'common', readonly string[]>>;
@@ -108,6 +110,8 @@ export interface Problem {
    */
   readonly kind: 'assertion' | 'timeout' | 'hang' | 'crash' | 'log' | 'open-transaction' | 'error';
   readonly message: string;
+  /** For the crash of a node, its error or else how it ended. */
+  readonly cause?: string;
   /** A stack trace, or the end of a node's log. */
   readonly log: readonly string[];
 }

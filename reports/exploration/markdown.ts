@@ -1,6 +1,7 @@
 import { cell, fenced } from '../markup/markdown-text.ts';
 import { formatMarkdownTable } from '../table.ts';
 import { formatVerdictMarkdown } from '../verdict-marks.ts';
+import { hasIndex, tabulateIndex } from './causes.ts';
 import { gridLegend, tabulatePairs } from './comparison.ts';
 import type { Exploration } from './exploration.ts';
 import { type PinFormat, formatFailure, listFacts } from './text.ts';
@@ -19,8 +20,9 @@ export function renderExplorationMarkdown(
     listFacts(scenario)
       .map(([name, text]) => `- **${name}:** ${cell(text, 2000)}`)
       .join('\n'),
+    ...(hasIndex(scenario) ? [formatMarkdownTable(tabulateIndex(scenario.failures))] : []),
     ...scenario.failures.flatMap((failure, at) => [
-      `**Failure:** ${cell(failure.message, 1000)}`,
+      `**Failure${hasIndex(scenario) ? ` ${at + 1}` : ''}:** ${cell(failure.message, 1000)}`,
       fenced(formatFailure(failure, null, at).join('\n'), 'text', 10_000),
       ...(failure.pin === '' ? [] : [fenced(formatPin(failure.pin, scenario.name))]),
     ]),

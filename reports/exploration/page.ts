@@ -6,6 +6,7 @@ import { renderTiles, renderCommand, renderNote, renderDetails } from '../page/e
 import { renderPage } from '../page/frame.ts';
 import { type Column, renderHtmlTable } from '../table.ts';
 import { type Tone, type Mark, formatVerdictWord } from '../verdict-marks.ts';
+import { hasIndex, tabulateIndex } from './causes.ts';
 import { formatFinding, formatNotCompared, gridLegend, tabulatePairs } from './comparison.ts';
 import type {
   CaseResult,
@@ -33,7 +34,12 @@ export function renderExplorationPage(
     const { comparison } = scenario;
     const render = (failure: Failure, key: number | string): Markup =>
       renderFailure(failure, `${id}-pin-${key}`, formatPin(failure.pin, scenario.name));
-    const failures = scenario.failures.map(render);
+    const index =
+      hasIndex(scenario) &&
+      renderHtmlTable(tabulateIndex(scenario.failures, (key) => `${id}-pin-${key}-failure`));
+    const failures = scenario.failures.map((each, key) =>
+      render(index ? { ...each, message: `${key + 1}. ${each.message}` } : each, key),
+    );
     const findings = (comparison?.findings ?? []).map((each, number) =>
       renderDetails(
         `${each.finding?.level}: ${clip(each.message, 300)}`,
@@ -42,7 +48,7 @@ export function renderExplorationPage(
     );
     const content = markup`${renderVerdict(scenario, id, exploration)}
 ${comparison?.parts[0] !== undefined && renderPairs(comparison)}
-${failures.length > 0 && markup`<section><h2>Failures</h2>${failures}</section>`}
+${failures.length > 0 && markup`<section><h2>Failures</h2>${index}${failures}</section>`}
 ${findings.length > 0 && markup`<section><h2>Other findings</h2>${findings}</section>`}
 ${renderCases(scenario)}`;
     return [id, clip(scenario.name, 40), content];
@@ -87,9 +93,10 @@ function renderFailure(
   id: string,
   pinLine: string,
 ): Markup {
-  return markup`<div class="failure"><h3 class="value">${clip(message, 1000)}</h3>
+  const rows = finding === undefined ? [] : formatFinding(finding, 400);
+  return markup`<div class="failure" id="${id}-failure"><h3 class="value">${clip(message, 1000)}</h3>
 ${doubt !== undefined && markup`<p>${doubt}</p>`}${renderHtmlTable(tabulateFailure(steps))}
-${finding?.rows !== undefined && markup`<pre>${formatFinding(finding, 400).join('\n')}</pre>`}
+${rows.length > 0 && markup`<pre>${rows.join('\n')}</pre>`}
 ${renderDetails('All statements', renderSteps(steps))}
 ${log.length > 0 && markup`<pre>${clip(log.join('\n'), 4000)}</pre>`}
 ${pin !== '' && [renderNote('To run only this case, as a regression test:'), renderCommand(pinLine, id)]}</div>`;

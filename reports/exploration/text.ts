@@ -2,6 +2,7 @@ import { count, duration } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
 import { formatTextTable } from '../table.ts';
 import { formatVerdictWord } from '../verdict-marks.ts';
+import { hasIndex, tabulateIndex } from './causes.ts';
 import { formatFinding, formatNotCompared, gridLegend, tabulatePairs } from './comparison.ts';
 import type { Exploration, Failure, ScenarioResult } from './exploration.ts';
 import { countCases, formatLeftOut } from './steps.ts';
@@ -33,11 +34,13 @@ export function formatScenario(
 ): string {
   const { name, valid, reason, failures, comparison } = scenario;
   const title = isNamed ? `${oneLine(name, 100)}: ` : '';
+  const isIndexed = hasIndex(scenario);
   return [
     `${formatVerdictWord(valid, options.color ?? false)}  ${title}${oneLine(reason, 500)}`,
     '',
+    ...(isIndexed ? [formatTextTable(tabulateIndex(failures), { wraps: false }), ''] : []),
     ...failures.flatMap((failure, at) => [
-      ...(at === 0 ? [] : [oneLine(failure.message, 500), '']),
+      ...(at === 0 && !isIndexed ? [] : [`${at + 1}. ${oneLine(failure.message, 500)}`, '']),
       ...formatFailure(
         failure,
         failure.pin === '' ? null : options.formatPin(failure.pin, name),

@@ -57,7 +57,7 @@ export function tabulateFailure(steps: readonly Step[]): Table<Row> {
 }
 
 /** Finds what an interrupted request had seen or done, and the statement of another that interfered. */
-function findConflictingPair(steps: readonly Step[]): readonly Step[] {
+export function findConflictingPair(steps: readonly Step[]): readonly Step[] {
   for (const [at, resumed] of steps.entries()) {
     const earlier = steps.slice(0, at).filter(({ request }) => request === resumed.request);
     const between = steps.slice(steps.indexOf(earlier.at(-1) ?? resumed) + 1, at);

@@ -60,7 +60,7 @@ export abstract class Codec {
 
 export interface RequestDescription extends Pick<
   Statement,
-  'text' | 'shape' | 'canonicalShape' | 'parameters' | 'access' | 'canDuplicate'
+  'text' | 'shape' | 'canonicalShape' | 'parameters' | 'access' | 'canDuplicate' | 'idempotencyKey'
 > {
   readonly failures: Readonly<Record<StatementMoment, Failures>>;
 }

@@ -74,7 +74,9 @@ describe.concurrent('with shorter times,', () => {
     await createRepository(project, Object.fromEntries(names.map((name) => [name, read(name)])));
     const red = await runWorkflow(project, 'races.yml', {});
     expect(red.exitCodes, red.output).toEqual([1]);
-    expect(red.summary).toContain("accept: ['[cancel, cancel] products.stock']");
+    expect(red.summary).toContain(
+      "accept: ['[cancel, cancel] both succeeded, wrong products.stock (name=lamp stock=3)']",
+    );
     expect(await project.run('dtest replay explore-shop', 1)).toContain('1 of 1 case: two cancel');
 
     await commit(project, { 'server.mjs': read('server.mjs').replace('id = $1', '$& FOR UPDATE') });

@@ -24,7 +24,7 @@ const safeMethods = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE']);
 
 const malformed = 'the connection does not follow HTTP/1.1';
 
-/** Statements leave out all headers, and with them the credentials. */
+/** Statements leave out the headers that may hold credentials. */
 export class HttpCodec extends Codec {
   readonly #requests = new MessageScanner(requestLine);
   readonly #replies = new MessageScanner(statusLine);
@@ -107,6 +107,9 @@ export class HttpCodec extends Codec {
       },
       failures,
       canDuplicate: this.requestProgress === 'complete' && !isUpgrade,
+      idempotencyKey:
+        this.#requests.getHeader('idempotency-key') ??
+        this.#requests.getHeader('x-idempotency-key'),
     };
   }
 
