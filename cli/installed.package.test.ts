@@ -66,13 +66,14 @@ describe('installed from the tarball', () => {
     await install(directory, tarball);
   });
 
-  it('dtest is three packages without install scripts, and less than 50 MB', async () => {
+  it('dtest is three packages without install scripts, and less than 55 MB', async () => {
     const lockfile = readFileSync(join(directory, 'node_modules/.package-lock.json'), 'utf8');
     const { packages } = JSON.parse(lockfile) as Lockfile;
     expect(Object.keys(packages).length).toBe(3);
     expect(Object.values(packages).filter((each) => each.hasInstallScript === true)).toEqual([]);
     const { stdout } = await execa('du', ['-sk', join(directory, 'node_modules')]);
-    expect(Number.parseInt(stdout, 10)).toBeLessThan(50_000);
+    // The canvas binary takes 35 MB. dtest's own code is not minified, so that stack traces are readable.
+    expect(Number.parseInt(stdout, 10)).toBeLessThan(55_000);
   });
 
   it('dtest lists its bundled dependencies with their versions and licenses', () => {
