@@ -79,6 +79,19 @@ it.for([
   });
 });
 
+it('a run is local if the containers of a bundled system do not keep running', async () => {
+  let starts = 0;
+  // The three holders come first. 304 means "already started".
+  const changes: EngineChanges = {
+    refuse: (call) =>
+      /^POST \/containers\/.*\/start/.test(call) && ++starts > 3 ? [304, ''] : undefined,
+  };
+  expect(await dtestJson(changes, shortRun)).toMatchObject({
+    plan: { world: 'local' },
+    facts: fallbackFor('n1'),
+  });
+});
+
 /** Like Docker Desktop. The first inspections of a container show each form of a port that is not published yet. */
 function publishPortsLate(): EngineChanges {
   const bindings = [null, [], [{ HostPort: '' }], [{ HostPort: '0' }]];
