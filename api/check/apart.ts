@@ -1,6 +1,5 @@
 // The entry point of the subprocess that checks histories for `check-process.ts`.
 import { flushCompileCache } from 'node:module';
-import { delayJitOptimization, largeCheckFlags } from '../compile-late.ts';
 import { messageOf } from '../../core/failure.ts';
 import type { CheckJob, ChildMessage, ParentMessage, TaskJob } from './check-process.ts';
 import { checkSource } from './check-source.ts';
@@ -15,7 +14,6 @@ let controller = new AbortController();
 
 // The cache is otherwise written on exit, and this process ends by a kill.
 flushCompileCache();
-delayJitOptimization(largeCheckFlags);
 // Ctrl-C reaches every process of the terminal. The parent decides what it means.
 process.on('SIGINT', () => undefined);
 process.on('disconnect', () => process.exit());

@@ -1,7 +1,6 @@
 // The parent's side of the subprocess (`apart.ts`) that checks histories. A subprocess can be stopped at
 // any moment, even inside a sort or a user's model, and its parent survives when it runs out of memory.
 import { addAbortListener } from 'node:events';
-import { availableParallelism } from 'node:os';
 import { type Subprocess, execaNode } from 'execa';
 import { isTimeout } from '../../checkers/work.ts';
 import { entryUrl } from '../../core/entry-point.ts';
@@ -11,6 +10,7 @@ import type { PlainSource } from '../../histories/check/history-source.ts';
 import type { CheckStep } from '../../histories/check/check-request.ts';
 import type { Task, TaskName, TaskResult } from './tasks.ts';
 import { killAfterExit } from '../../core/watchdog.ts';
+import { listCheckFlags } from '../v8-flags.ts';
 
 export interface CheckJob {
   /** `retry` checks a history that did not fit into memory, as a stream if the checker can. */
@@ -60,18 +60,6 @@ export interface CheckProcess extends AsyncDisposable {
 
 /** How long a job may take to report what it knows after its signal aborts. Then it is killed. */
 const gracePeriodMs = 400;
-
-/**
- * Reading allocates many short-lived objects. A young generation of this size needs less memory than the
- * default and fewer collections than a smaller one, and is collected faster by one thread than by several.
- * The old generation starts large enough to spare a long history its first full collections.
- */
-const heapFlags = [
-  '--min-semi-space-size=16',
-  '--max-semi-space-size=16',
-  '--initial-old-space-size=64',
-  '--no-parallel-scavenge',
-];
 
 /**
  * Creates a handle that runs checks and tasks in a child process, so that they can be killed. The
@@ -124,11 +112,9 @@ interface Child {
 }
 
 function spawnChild(): Child {
-  // On a small machine, V8's four helper threads would compete with the check.
-  const helpers = Math.max(1, Math.min(4, availableParallelism() - 1));
   const child = execaNode(entryUrl('api/check/apart.ts'), {
     ...childOptions,
-    nodeOptions: [...heapFlags, `--v8-pool-size=${helpers}`, ...listInheritedFlags()],
+    nodeOptions: [...listCheckFlags(), ...listInheritedFlags()],
   });
   killAfterExit(child);
   let isOutOfMemory = false;

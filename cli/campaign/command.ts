@@ -1,4 +1,4 @@
-import { delayJitOptimization, simulationFlags } from '../../api/compile-late.ts';
+import { tuneForSimulation } from '../../api/v8-flags.ts';
 import { campaignOptions } from '../../campaign/options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { ciFlags, flagsFor } from '../shared/flags.ts';
@@ -49,7 +49,7 @@ export default class Campaign extends BaseCommand {
     const { outputCampaign } = await import('./output.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const { describeCampaign } = await import('./progress.ts');
-    delayJitOptimization(simulationFlags);
+    tuneForSimulation();
     await validateOutputPaths({ junit, markdown });
     const summary = await withProgress(
       {

@@ -1,6 +1,5 @@
 import { Args } from '@oclif/core';
 import { checkOptions } from '../../api/check/options.ts';
-import { delayJitOptimization, smallCheckFlags } from '../../api/compile-late.ts';
 import { validateOptions } from '../../api/options/accept.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { optionsAmong } from '../shared/flags.ts';
@@ -85,7 +84,6 @@ export default class Check extends BaseCommand {
       return this.finish(await explainInputs(files, { ...reading, model: flags.model }));
     }
     const { checkFiles } = await import('./check-files.ts');
-    delayJitOptimization(smallCheckFlags);
     const { checker: checkers = [], model, html, junit, markdown, quiet } = flags;
     return this.finish(
       await checkFiles(files, {

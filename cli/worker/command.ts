@@ -1,4 +1,4 @@
-import { delayJitOptimization, simulationFlags } from '../../api/compile-late.ts';
+import { tuneForSimulation } from '../../api/v8-flags.ts';
 import type { WorkerStep } from '../../campaign/queue/worker.ts';
 import { workerOptions } from '../../campaign/queue/worker-options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
@@ -26,7 +26,7 @@ export default class Worker extends BaseCommand {
     const { worker } = await import('../../campaign/queue/worker.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const { plural } = await import('../../reports/format.ts');
-    delayJitOptimization(simulationFlags);
+    tuneForSimulation();
     const worked = await withProgress(
       {
         quiet: quiet || this.jsonEnabled(),

@@ -1,6 +1,5 @@
 // The process that `measure.ts` starts. It generates the history that its argument describes, checks
 // it, and prints a `Measurement`.
-import { delayJitOptimization } from '../../../api/compile-late.ts';
 import { getFormat } from '../../../histories/formats/index.ts';
 import { type History, historyOf } from '../../../core/history.ts';
 import { createChecker } from '../histories/checker.ts';
@@ -29,8 +28,6 @@ function formatAlgorithms(value: unknown): string {
   return typeof value === 'object' && value !== null ? Object.keys(value).join(', ') : '–';
 }
 
-// Use the same V8 settings as the CLI.
-delayJitOptimization();
 const options = JSON.parse(process.argv[2] ?? '') as HistoryOptions;
 const history = loadHistory(options);
 const checker = createChecker(options.kind);

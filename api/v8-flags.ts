@@ -1,0 +1,37 @@
+// The V8 flags of dtest's own processes. Each group must save 5 % of the CPU time of work that takes
+// seconds; see docs/appendix/speed.md.
+import { availableParallelism } from 'node:os';
+import { setFlagsFromString } from 'node:v8';
+
+/**
+ * Returns the flags of the subprocess that checks large histories. Reading allocates many short-lived
+ * objects. A young generation of this size needs less memory than the default and fewer collections than a
+ * smaller one, and is collected faster by one thread than by several. The old generation starts large enough
+ * to spare a long history its first full collections.
+ */
+export function listCheckFlags(): readonly string[] {
+  // On a small machine, V8's four helper threads would compete with the check.
+  const helpers = Math.max(1, Math.min(4, availableParallelism() - 1));
+  return [
+    '--min-semi-space-size=16',
+    '--max-semi-space-size=16',
+    '--initial-old-space-size=64',
+    '--no-parallel-scavenge',
+    `--v8-pool-size=${helpers}`,
+  ];
+}
+
+/** The V8 of Node.js 26. A later one may not know a flag, and would print a warning on every run. */
+const maxV8Version = 14;
+
+/**
+ * Tunes the garbage collector of this process and its threads for simulated runs. Nothing outlives a run, so
+ * allocating in the old generation does not pay, and that generation is so small that V8 would collect it
+ * every few runs. The other cores are busy with other runs, and cannot help to collect.
+ */
+export function tuneForSimulation(): void {
+  if (Number.parseInt(process.versions.v8, 10) > maxV8Version) return;
+  setFlagsFromString('--no-allocation-site-pretenuring');
+  setFlagsFromString('--heap-growing-percent=200');
+  setFlagsFromString('--no-parallel-scavenge');
+}
