@@ -59,6 +59,8 @@ export class Application implements AsyncDisposable {
   /** For each request, its statements that have changed something that is compared, by label. */
   readonly comparedWrites = new Map<string, Map<string, Site>>();
   readonly suspectedLogins = new Map<string, SuspectedLogin>();
+  /** The tables that have differed from their copies after a restore. */
+  readonly unrestored = new Set<string>();
   readonly warnings: string[] = [];
   readonly #list: RequestList;
   readonly #ignored: readonly string[];
@@ -184,6 +186,12 @@ export class Application implements AsyncDisposable {
     this.#sideEffects.beginCase();
   }
 
+  async verifyRestore(): Promise<void> {
+    const { testbed } = this.#options;
+    if (testbed.needsReset) await testbed.stop();
+    for (const name of (await this.#snapshot?.verify()) ?? []) this.unrestored.add(name);
+  }
+
   /** Reads what the last scenario has left behind. */
   async observe({ sites }: Pick<CaseRun, 'sites'> = { sites: [] }): Promise<Outcome> {
     const { testbed, placeholders, signal } = this.#options;
@@ -227,12 +235,8 @@ export class Application implements AsyncDisposable {
 
   /** Returns text that is equal for equal states, and empty if nothing that is compared has changed. */
   identify({ changes, atMs }: Outcome): string {
-    // The expiry of a key differs slightly at each reading.
-    const expiries = changes.flatMap(({ kind, table }) =>
-      kind === 'key' ? `${table.name}.expires` : [],
-    );
     const effects = listEffects(changes, {
-      ignored: [...this.#ignored, ...expiries],
+      ignored: this.#ignored,
       noise: noNoise,
       nowMs: atMs,
     });
@@ -268,6 +272,7 @@ export class Application implements AsyncDisposable {
     this.serialRuns.push(outcome);
     this.#noteWrites(name, run);
     if (outcome.changes.length > 0) this.writers.add(name);
+    await this.verifyRestore();
   }
 
   /** If a request no longer does what it did at first, finds out whether a restart brings that back. */

@@ -9,6 +9,7 @@ const complete: ListFacts = {
   failures: [],
   isInterrupted: false,
   harnessError: undefined,
+  unrestored: [],
   disagreements: [],
   ineffective: [],
   hasComparedRows: true,
@@ -21,6 +22,7 @@ const gap = { id: 'pins-were-reached', status: 'not-established', reason: 'no' }
 /** Each change takes the evidence for one condition from a valid list. */
 const cases: readonly [string, Validity, Partial<ListFacts>][] = [
   ['search-finished', 'unknown', { isInterrupted: true }],
+  ['restore-was-confirmed', 'unknown', { unrestored: ['jobs'] }],
   [
     'serial-runs-agree',
     'unknown',

@@ -4,6 +4,8 @@ import { type SearchFacts, noCaseFailed, searchFinished } from '../conditions.ts
 import type { Disagreement } from './specification.ts';
 
 export interface ListFacts extends SearchFacts {
+  /** The tables that have differed from their copies after a restore. */
+  readonly unrestored: readonly string[];
   readonly disagreements: readonly Disagreement[];
   /** A sentence for each request that was refused or wrote nothing in every serial order. */
   readonly ineffective: readonly string[];
@@ -17,6 +19,13 @@ export interface ListFacts extends SearchFacts {
 /** In order of precedence for the headline. docs/reference/verdicts.md has a row for each. */
 export const listConditions: readonly Condition<ListFacts>[] = [
   searchFinished,
+  requireEvidence('restore-was-confirmed', ({ unrestored }) =>
+    unrestored.length === 0
+      ? []
+      : [
+          `a restore did not undo the changes in ${unrestored.join(', ')}, which fired no trigger; \`ignore\` a table of the application if its rows do not matter, or write a scenario with assertions`,
+        ],
+  ),
   requireEvidence('serial-runs-agree', ({ disagreements }) => {
     const subjects = [...new Set(disagreements.flatMap((each) => each.subjects))];
     const changed = disagreements.find(({ statuses }) => statuses.length > 1);
@@ -32,7 +41,9 @@ export const listConditions: readonly Condition<ListFacts>[] = [
         ];
   }),
   noCaseFailed,
-  requireEvidence('requests-took-effect', ({ ineffective }) => ineffective.slice(0, 3)),
+  requireEvidence('requests-took-effect', ({ ineffective }) =>
+    [...new Set(ineffective)].slice(0, 3),
+  ),
   requireEvidence('rows-were-compared', ({ hasComparedRows }) =>
     hasComparedRows
       ? []

@@ -199,6 +199,18 @@ it.each([
     {},
     'buy wrote nothing that is compared',
   ],
+  [
+    'a write fires no trigger',
+    {
+      ...buy,
+      requests: {
+        visit: ({ db }) =>
+          db.query("ALTER TABLE visits DISABLE TRIGGER ALL; INSERT INTO visits VALUES ('home')"),
+      },
+    },
+    {},
+    'a restore did not undo the changes in visits',
+  ],
   ['the time is too short', buy, { time: '1ms' }, '`time` left out essential cases'],
   [
     'the preparation fails',

@@ -34,8 +34,10 @@ export async function exploreList(
   let error: unknown;
   try {
     await application.prepare(names);
-    parts = pins.length > 0 ? pinned : planParts(application, options);
+    if (application.unrestored.size === 0)
+      parts = pins.length > 0 ? pinned : planParts(application, options);
     await searchParts(parts, application, list, options);
+    await application.verifyRestore();
   } catch (cause) {
     testbed.needsReset = true;
     if (signal?.aborted !== true) error = cause;

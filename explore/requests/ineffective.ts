@@ -22,10 +22,10 @@ export function listIneffective(
     const own = serialRuns.filter(({ responses }) => responses.at(-1)?.request === name);
     const first = own[0]?.responses.at(-1);
     if (first === undefined) return [];
+    if (opaqueStores.length > 0) return opaqueStores.slice(0, 1);
     if (own.every(({ responses }) => responses.at(-1)?.isRefused)) {
       return `${name} was refused in every serial order, with ${formatStatus(first)}: ${oneLine(maskExternalText(inspect(first.body)), 120)}`;
     }
-    if (opaqueStores.length > 0) return opaqueStores.slice(0, 1);
     const writes = [...(comparedWrites.get(name)?.values() ?? [])];
     const login = suspectedLogins.get(name);
     if (login !== undefined && !passesLogin(writes, login)) {

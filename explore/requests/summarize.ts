@@ -63,6 +63,7 @@ export function summarizeParts(
     cases,
     failures,
     disagreements,
+    unrestored: [...application.unrestored],
     harnessError,
     isInterrupted: signal?.aborted === true,
     ineffective: listIneffective(application, circumstances.list, circumstances.testbed),

@@ -81,6 +81,10 @@ it('a lost update is found, with the rows of the trigger', async () => {
   await expect(explore('broken')).rejects.toThrow(/INVALID.*accounts\.balance, statements/);
 });
 
+it('a user of the service that cannot log in without TLS is explained', async () => {
+  await expect(explore('correct', 'admin', 'teller')).rejects.toThrow(/UNKNOWN.*error 2061/s);
+});
+
 it('a user of the role without privileges is explained', async () => {
   await expect(explore('correct', 'teller')).rejects.toThrow('getConnectionUri(true)');
   expect(await root.query('SHOW TRIGGERS')).toMatchObject([{ Trigger: 'stated' }]);
