@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
@@ -12,9 +13,11 @@ import type { Checker } from '../../core/checker.ts';
 import type { HistoryEvent, OpEvent } from '../../core/event.ts';
 import { historyOf } from '../../core/history.ts';
 import { rngOf } from '../../core/rng.ts';
+import type { Verdict } from '../../core/verdict.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import { expectFaithful } from './testing/expect-faithful.ts';
+import { findCounterexample } from '../../reports/evidence/witness.ts';
 
 /** The manual has a failing history for every checker. */
 const page = readFileSync(join(import.meta.dirname, '../../docs/appendix/verdicts.md'), 'utf8');
@@ -113,4 +116,36 @@ describe('the steps have what the headline names, and agree with the history and
       expect(invalid).toBeGreaterThan(0);
     },
   );
+});
+
+it.each(Object.values(checkers).filter(({ name, section }) => !section && name !== 'stats'))(
+  'the witness of $name does not depend on the wording of its verdict',
+  async (entry) => {
+    const logs = () => [{ node: 'n1', lines: ['panic: no leader'] }];
+    const history = historyOf(disturb(readExample(pageOf(entry).section), 1));
+    const original = await entry.create({ model: 'register', logs }).check(history, {});
+    const reworded = JSON.parse(JSON.stringify(original), (field, value: unknown) =>
+      field === 'summary' || field === 'words' ? hash('sha1', String(value)) : value,
+    ) as Verdict;
+    const select = (verdict: Verdict) => {
+      const { witness, followed } = findCounterexample({ history, results: { verdict } })!;
+      return { ...witness, summary: '', followed };
+    };
+    expect(select(reworded)).toEqual(select(original));
+  },
+);
+
+it('an explanation follows the elements at which two reads diverge, and not their position', async () => {
+  const transactions = [
+    ...[2, 7, 9].map((element) => [['append', 'x', element]]),
+    [['r', 'x', [2, 7, 9]]],
+    [['r', 'x', [2, 9]]],
+  ];
+  const events = transactions.flatMap((value, process) =>
+    ['invoke', 'ok'].map((phase) => ({ process, phase, op: 'txn', value }) as unknown as OpEvent),
+  );
+  const history = historyOf(disturb(events, 1));
+  const verdict = await checkers['list-append']!.create({}).check(history, {});
+  const { followed } = findCounterexample({ history, results: { verdict } })!;
+  expect(followed.map(({ value }) => value)).toEqual([9, 7]);
 });

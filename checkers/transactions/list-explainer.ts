@@ -4,12 +4,15 @@ import type { Explainer, Link } from './evidence.ts';
 import { type ListHistory, findLastObserved } from './list-graph.ts';
 import { type Transactions, micro } from './transaction.ts';
 import { noTransaction } from './version-order.ts';
+import type { Description } from './verdict.ts';
 
 /** Formats the elements, reads, transactions and dependencies of a list-append history. */
 export interface ListExplainer extends Explainer {
   readonly element: (element: number) => string;
   /** Formats a read's result: `[1, 2]`. A long list is shortened in the middle. */
   readonly list: (each: number) => string;
+  /** Adds to a sentence the elements that it is about, which belong to a micro-operation's key. */
+  readonly describe: (words: string, each: number, elements: readonly number[]) => Description;
 }
 
 /**
@@ -41,6 +44,10 @@ export function createListExplainer(history: ListHistory): ListExplainer {
     element,
     list,
     label,
+    describe(words, each, elements) {
+      const key = transactions.keys[transactions.microKey[each] ?? 0] ?? null;
+      return { words, list: { key, elements: elements.map((one) => lists.valueOf(one)) } };
+    },
     why: (link) => explainDependency(history, { element, list }, link),
   };
 }

@@ -3,6 +3,7 @@ import { describeTransaction } from './evidence.ts';
 import type { ListHistory } from './list-graph.ts';
 import { type ListExplainer, keyName } from './list-explainer.ts';
 import { micro } from './transaction.ts';
+import { maxExamples } from '../findings.ts';
 
 /**
  * Checks each transaction's internal consistency (axiom INT of Cerone, Bernardi & Gotsman 2015): a
@@ -64,18 +65,18 @@ function checkAgainstEarlier({
       anomalies.add('duplicate-elements', [at], () => {
         const name = keyName(transactions, each);
         const list = explainer.list(each);
-        return `${describeTransaction(transactions, at)} read ${name} as ${list}, with its own ${explainer.element(twice)} among the elements of others`;
+        const words = `${describeTransaction(transactions, at)} read ${name} as ${list}, with its own ${explainer.element(twice)} among the elements of others`;
+        return explainer.describe(words, each, [twice]);
       });
     }
     if (!agrees(history, known, each)) {
       const name = keyName(transactions, each);
       const list = explainer.list(each);
       const before = describeKeyState(explainer, known);
-      anomalies.add(
-        'internal',
-        [at],
-        () => `${describeTransaction(transactions, at)} read ${name} as ${list} after it ${before}`,
-      );
+      anomalies.add('internal', [at], () => {
+        const words = `${describeTransaction(transactions, at)} read ${name} as ${list} after it ${before}`;
+        return explainer.describe(words, each, known.own.slice(-maxExamples));
+      });
     }
     known.lastRead = each;
   }
@@ -132,7 +133,8 @@ function checkFutureReads({
     anomalies.add('future-read', [at], () => {
       const name = keyName(transactions, each);
       const list = explainer.list(each);
-      return `${describeTransaction(transactions, at)} read ${name} as ${list}, before it appended ${explainer.element(early)} itself`;
+      const words = `${describeTransaction(transactions, at)} read ${name} as ${list}, before it appended ${explainer.element(early)} itself`;
+      return explainer.describe(words, each, [early]);
     });
   }
 }

@@ -1,5 +1,5 @@
 import type { PlainAnomaly } from './anomaly.ts';
-import type { Anomalies } from './verdict.ts';
+import type { Anomalies, Description } from './verdict.ts';
 import { describeTransaction } from './evidence.ts';
 import { type ListHistory, findLastObserved } from './list-graph.ts';
 import type { Timeline } from './list-values.ts';
@@ -106,20 +106,25 @@ function reportDefects(context: ReadContext, faults: Defects): void {
   const { transactions, lists, versions } = history;
   const length = lists.readLength[read] ?? 0;
   const timeline = lists.timelines[lists.readTimeline[read] ?? -1];
-  const elementAt = (place: number): string =>
-    explainer.element(timeline?.elements[place - 1] ?? 0);
+  const idAt = (place: number): number => timeline?.elements[place - 1] ?? 0;
+  const elementAt = (place: number): string => explainer.element(idAt(place));
   if (length >= faults.garbage) {
-    report(context, 'garbage-read', `but ${elementAt(faults.garbage)} was never appended`);
+    report(context, 'garbage-read', `but ${elementAt(faults.garbage)} was never appended`, {
+      named: [idAt(faults.garbage)],
+    });
   }
   if (length >= faults.duplicate) {
     report(context, 'duplicate-elements', `which has ${elementAt(faults.duplicate)} twice`, {
-      element: timeline?.elements[faults.duplicate - 1],
+      named: [idAt(faults.duplicate)],
+      element: idAt(faults.duplicate),
     });
   }
   if (length >= faults.aborted) {
-    const by = versions.writer[timeline?.elements[faults.aborted - 1] ?? 0] ?? 0;
+    const by = versions.writer[idAt(faults.aborted)] ?? 0;
     const who = describeTransaction(transactions, by);
-    report(context, 'G1a', `but ${who}, which appended ${elementAt(faults.aborted)}, had failed`);
+    report(context, 'G1a', `but ${who}, which appended ${elementAt(faults.aborted)}, had failed`, {
+      named: [idAt(faults.aborted)],
+    });
   }
   if (length >= faults.incompatible) {
     const main = versions.main(timeline?.key ?? 0);
@@ -130,7 +135,10 @@ function reportDefects(context: ReadContext, faults: Defects): void {
       context,
       'incompatible-order',
       `but a longer read has ${theirs}, not ${mine}, at place ${faults.incompatible}`,
-      { rival: main === null ? undefined : context.getReader(main) },
+      {
+        named: [idAt(faults.incompatible), other],
+        rival: main === null ? undefined : context.getReader(main),
+      },
     );
   }
 }
@@ -145,8 +153,11 @@ function checkAppendOrder(context: ReadContext, { misplaced }: Defects): void {
   const timeline = lists.timelines[lists.readTimeline[read] ?? -1];
   const element = timeline?.elements[misplaced - 1] ?? 0;
   const who = describeTransaction(transactions, versions.writer[element] ?? 0);
-  const [shown, missing] = [element, versions.ownBefore[element] ?? 0].map(explainer.element);
-  report(context, 'incompatible-order', `but ${who} appended ${missing} before ${shown}`);
+  const named = [element, versions.ownBefore[element] ?? 0];
+  const [shown, missing] = named.map(explainer.element);
+  report(context, 'incompatible-order', `but ${who} appended ${missing} before ${shown}`, {
+    named,
+  });
 }
 
 /** Finds a list that ends between two appends of another transaction. */
@@ -156,10 +167,14 @@ function checkIntermediateRead(context: ReadContext): void {
   const last = findLastObserved(history, each);
   if (last === null || versions.isLast[last] === 1 || versions.writer[last] === transaction) return;
   const who = describeTransaction(transactions, versions.writer[last] ?? 0);
-  report(context, 'G1b', `but ${who} appended more after ${explainer.element(last)}`);
+  report(context, 'G1b', `but ${who} appended more after ${explainer.element(last)}`, {
+    named: [last],
+  });
 }
 
 interface Evidence {
+  /** The elements that the sentence names. */
+  readonly named: readonly number[];
   readonly element?: number | undefined;
   /** The transaction whose read contradicts this one. */
   readonly rival?: number | undefined;
@@ -169,13 +184,14 @@ function report(
   context: ReadContext,
   anomaly: PlainAnomaly,
   but: string,
-  { element, rival }: Evidence = {},
+  { named, element, rival }: Evidence,
 ): void {
   const { history, explainer, anomalies, transaction, each } = context;
-  const describe = (): string => {
+  const describe = (): Description => {
     const name = keyName(history.transactions, each);
     const who = describeTransaction(history.transactions, transaction);
-    return `${who} read ${name} as ${explainer.list(each)}, ${but}`;
+    const words = `${who} read ${name} as ${explainer.list(each)}, ${but}`;
+    return explainer.describe(words, each, named);
   };
   const members = rival === undefined || rival === transaction ? [] : [rival];
   anomalies.add(anomaly, [transaction, ...members], describe, element);

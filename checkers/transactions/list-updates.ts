@@ -1,5 +1,5 @@
 import { describeTransaction } from './evidence.ts';
-import type { Anomalies } from './verdict.ts';
+import type { Anomalies, Description } from './verdict.ts';
 import type { ListHistory } from './list-graph.ts';
 import { type ListExplainer, keyName, formatKey } from './list-explainer.ts';
 import { micro, outcome } from './transaction.ts';
@@ -110,16 +110,20 @@ function findInterveningAppend(
   return null;
 }
 
-function describeGCursor(history: ListHistory, explainer: ListExplainer, update: Update): string {
+function describeGCursor(
+  history: ListHistory,
+  explainer: ListExplainer,
+  update: Update,
+): Description {
   const { transactions, versions } = history;
   const other = findInterveningAppend(history, update) ?? 0;
   const name = keyName(transactions, update.each);
   const by = describeTransaction(transactions, versions.writer[other] ?? 0);
-  return (
+  const words =
     `${describeTransaction(transactions, update.transaction)} read ${name} as ` +
     `${explainer.list(update.each)} and appended ${explainer.element(update.element)}, ` +
-    `but ${by} had appended ${explainer.element(other)} in between`
-  );
+    `but ${by} had appended ${explainer.element(other)} in between`;
+  return explainer.describe(words, update.each, [other, update.element]);
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { TransactionCycle } from '../../core/evidence.ts';
-import type { JsonObject } from '../../core/json.ts';
+import type { Json, JsonObject } from '../../core/json.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { attempt } from '../attempt.ts';
 import { maxExamples } from '../findings.ts';
@@ -26,22 +26,28 @@ import { type Transactions, outcome } from './transaction.ts';
 /** Collects anomalies: counts all of them and describes the first few of each kind. */
 export interface Anomalies {
   /**
-   * Adds an anomaly with its transactions. `words` returns a sentence without a full stop, and is
+   * Adds an anomaly with its transactions. `describe` returns a sentence without a full stop, and is
    * called only if the example is kept. An `element` is counted once, however many reads show it.
    */
   readonly add: (
     anomaly: Anomaly,
     transactions: readonly number[],
-    words: () => string,
+    describe: () => string | Description,
     element?: number,
   ) => void;
   /** The anomalies so far, the worst kind first. */
   readonly found: () => ReadonlyMap<Anomaly, AnomalyFindings>;
 }
 
+/** An anomaly in a sentence, and the elements that an explanation should follow through the run. */
+export interface Description {
+  readonly words: string;
+  readonly list?: { readonly key: Json; readonly elements: Json[] };
+}
+
 export interface AnomalyFindings {
   count: number;
-  readonly examples: { readonly words: string; readonly transactions: readonly number[] }[];
+  readonly examples: (Description & { readonly transactions: readonly number[] })[];
 }
 
 const worstFirst: readonly Anomaly[] = [
@@ -57,13 +63,14 @@ export function createAnomalyCollector(): Anomalies {
   const found = new Map<Anomaly, AnomalyFindings>();
   const counted = new Set<number>();
   return {
-    add(anomaly, transactions, words, element) {
+    add(anomaly, transactions, describe, element) {
       if (element !== undefined && counted.size === counted.add(element).size) return;
       let own = found.get(anomaly);
       if (own === undefined) found.set(anomaly, (own = { count: 0, examples: [] }));
       own.count++;
       if (own.examples.length >= maxExamples) return;
-      own.examples.push({ words: attempt(words, describeMissingEvidence), transactions });
+      const text = attempt(describe, describeMissingEvidence);
+      own.examples.push({ ...(typeof text === 'string' ? { words: text } : text), transactions });
     },
     found: () =>
       new Map(
@@ -207,8 +214,8 @@ function describeFindings(
     means: describeAnomaly(anomaly),
     rulesOut: findWeakestLevels(findRuledOutLevels([anomaly])),
     count,
-    examples: examples.map(({ words, transactions: members }) => ({
-      words,
+    examples: examples.map(({ transactions: members, ...description }) => ({
+      ...description,
       transactions: members
         .slice(0, maxExamples)
         .map((at) => ({ ...transactionEvidence(transactions, at) })),

@@ -4,6 +4,7 @@ import {
   countOccurrences,
   isRead,
   isSameValue,
+  listKeys,
   listResults,
   listWrites,
 } from './accesses.ts';
@@ -70,8 +71,9 @@ const maxFollowed = 3;
 /** Finds the values that a violation is about, with the operations that wrote them. */
 function findFollowedValues(
   { named, culprits, neighbors }: Suspects,
-  { summary, value }: Violation,
+  violation: Violation,
 ): FollowedValue[] {
+  const { value, elements: stated = [] } = violation;
   const identify = (access: Access): string => JSON.stringify([access.key, access.value]);
   const writers = Map.groupBy(
     neighbors.flatMap((write) => listWrites(write).map((access) => ({ ...access, write }))),
@@ -85,23 +87,12 @@ function findFollowedValues(
       copies.length > 1 || writers.get(id)?.[0]?.write.complete?.phase === 'fail' ? copies : [],
     );
   });
-  const words = new Set(summary.match(/[\w.-]+/gu));
-  const isQuoted = (access: Access): boolean =>
-    words.has(JSON.stringify(access.value).replaceAll('"', ''));
-  // A transaction's finding names the elements that contradict a read after quoting that read.
-  const objections = new Set(summary.split(', but ')[1]?.match(/[\w.-]+/gu));
-  const rivals = [...writers.values()]
-    .flat()
-    .filter(
-      ({ key, value: own }) =>
-        summary.includes(`read ${key} as `) && objections.has(JSON.stringify(own)),
-    );
   const wanted =
     value === undefined
       ? [
+          ...stated,
           ...oddElements,
-          ...rivals,
-          ...named.toReversed().flatMap(listWrites).filter(isQuoted),
+          ...listConflictingWrites(violation, named).toReversed(),
           ...results,
           ...named.flatMap(listResults),
         ]
@@ -113,6 +104,33 @@ function findFollowedValues(
     .flatMap((id) => (writers.get(id)?.length === 1 ? (writers.get(id) ?? []) : []))
     .slice(0, maxFollowed)
     .map((each) => ({ ...each, isElement: collections.has(each.key) }));
+}
+
+/** Lists the writes through which the operations of a violation conflict with each other. */
+function listConflictingWrites(violation: Violation, named: readonly Operation[]): Access[] {
+  if (violation.kind === 'cycle') {
+    return violation.cycle.dependencies.flatMap(({ kind }, at) => {
+      const from = named[at];
+      const to = named[(at + 1) % named.length];
+      if (from === undefined || to === undefined) return [];
+      if (kind === 'ww' || kind === 'rw') return listSharedWrites(to, [from]);
+      const isObserved = (write: Access): boolean => (countOccurrences(to, write) ?? 0) > 0;
+      return kind === 'wr' ? listWrites(from).filter(isObserved) : [];
+    });
+  }
+  // The related operations of a failure come last, and only justify the name of its anomaly.
+  const related = violation.kind === 'failure' ? (violation.failure.related?.length ?? 0) : 0;
+  const writers = named.slice(0, named.length - related);
+  // A structured argument, such as a transfer, is not a value that a node stores.
+  return writers
+    .flatMap((each) => listSharedWrites(each, named))
+    .filter(({ value }) => typeof value !== 'object');
+}
+
+/** Lists an operation's writes to the keys that other operations use. */
+function listSharedWrites(writer: Operation, others: readonly Operation[]): Access[] {
+  const keys = new Set(others.filter((each) => each !== writer).flatMap(listKeys));
+  return listWrites(writer).filter(({ key }) => keys.has(key));
 }
 
 /** Finds the operations that the wrong result may depend on, or that bound the time of the damage. */

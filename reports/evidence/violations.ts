@@ -7,8 +7,10 @@ import type { Operation } from '../../core/history.ts';
 import type { InvariantViolation } from '../../core/invariant.ts';
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import { findQuotedExample } from '../../core/old-verdicts.ts';
 import { isCycle, isFailure, isInvariantViolation } from './guards.ts';
 import { filterItems, isFiniteNumber, isList, isString, parseName } from './json.ts';
+import type { Access } from './accesses.ts';
 
 /** One violation in the details of a verdict, in the same terms for every checker. */
 export type Violation = {
@@ -24,6 +26,8 @@ export type Violation = {
   readonly atNs?: number | null;
   /** The value that it is about, if it names one. */
   readonly value?: Json | undefined;
+  /** The elements of a list that it is about. */
+  readonly elements?: readonly Access[];
   readonly references: readonly Reference[];
 } & (
   | { readonly kind: 'failure'; readonly failure: LinearizabilityFailure }
@@ -54,25 +58,29 @@ export function listViolations({ checker, valid, details = {}, parts = [] }: Ver
   ];
 }
 
-/**
- * Selects the violation that all reports describe, from the deciding part of a verdict: the first of
- * its `worstKind`. Without that field, as in runs of earlier versions, it is the one that the summary quotes.
- */
-export function selectViolation(part: Verdict, all: readonly Violation[]): Violation {
-  const worst = all.find(({ field }) => field === part.details?.worstKind);
-  const quoted = all.filter(({ summary }) =>
-    worst ? summary === worst.summary : part.summary.includes(summary),
+/** The lists of checkers that have only one, and so name no `worstKind`. */
+const soleFields = ['breaches', 'failures', 'faultyReads'];
+
+/** Finds the violation that a verdict's summary is about: the first of its worst kind. */
+export function findWorstViolation(
+  part: Verdict,
+  all: readonly Violation[],
+): Violation | undefined {
+  return (
+    all.find(({ field }) => field === part.details?.worstKind) ??
+    all.find(({ field }) => soleFields.includes(field)) ??
+    findQuotedExample(part, all)
   );
-  const findings = quoted.filter(({ kind }) => kind === 'finding');
-  // One cycle can be an example of several anomalies. The summary names one of them.
-  const finding =
-    worst ??
-    findings.find(({ field, summary }) => part.summary.includes(`${field}: ${summary}`)) ??
-    findings[0];
-  const typed = quoted.find(({ kind }) => kind !== 'finding');
-  if (typed === undefined) return finding ?? fromSummary(part);
-  if (typed.kind === 'invariant') return { ...typed, summary: part.summary };
-  return { ...typed, anomaly: finding?.anomaly ?? typed.anomaly };
+}
+
+/** Selects the violation that all reports describe, from the deciding part of a verdict. */
+export function selectViolation(part: Verdict, all: readonly Violation[]): Violation {
+  const worst = findWorstViolation(part, all);
+  if (worst === undefined) return fromSummary(part);
+  if (worst.kind === 'invariant') return { ...worst, summary: part.summary };
+  // An example of an anomaly may also be listed as a cycle, which has its dependencies.
+  const cycle = all.find(({ kind, summary }) => kind === 'cycle' && summary === worst.summary);
+  return cycle === undefined ? worst : { ...cycle, anomaly: worst.anomaly };
 }
 
 function fromInvariant(brokenInvariant: InvariantViolation): Violation {
@@ -155,10 +163,17 @@ function listFindings(details: JsonObject): Violation[] {
         node: parseName(node),
         // A sum outside its bounds is not a value that anything wrote.
         value: least === undefined ? value : undefined,
+        elements: listElements(example),
         references: listFindingReferences(example),
       };
     }),
   );
+}
+
+function listElements({ list }: JsonObject): Access[] {
+  if (!isObject(list) || !isList(list.elements)) return [];
+  const key = isString(list.key) ? list.key : JSON.stringify(list.key);
+  return list.elements.map((value) => ({ key, value }));
 }
 
 function listFindingReferences({ events, transactions }: JsonObject): Reference[] {

@@ -16,7 +16,13 @@ import {
 } from './dependencies.ts';
 import { readRaw } from './guards.ts';
 import { isList, parseName } from './json.ts';
-import { type Reference, type Violation, listViolations, selectViolation } from './violations.ts';
+import {
+  type Reference,
+  type Violation,
+  findWorstViolation,
+  listViolations,
+  selectViolation,
+} from './violations.ts';
 import { selectFaults } from './witness-faults.ts';
 
 /** A witness, with the violation that it was resolved from. */
@@ -61,7 +67,7 @@ export function findCounterexample({ history, results }: CheckedHistory): Counte
 function findQuotedPart(verdict: Verdict): Verdict {
   const next = verdict.parts?.find(({ valid }) => valid === 'invalid');
   const own = listViolations({ ...verdict, parts: [] });
-  const hasEvidence = own.some(({ summary }) => verdict.summary.includes(summary));
+  const hasEvidence = findWorstViolation(verdict, own) !== undefined;
   return next === undefined || hasEvidence ? verdict : findQuotedPart(next);
 }
 

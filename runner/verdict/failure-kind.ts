@@ -1,7 +1,7 @@
 import type { Anomaly } from '../../checkers/transactions/anomaly.ts';
 import { type Level, findRuledOutLevels } from '../../checkers/transactions/levels.ts';
 import type { LinearizabilityFailure, TransactionCycle } from '../../core/evidence.ts';
-import { omitGuarantees } from '../../core/guarantee.ts';
+import { findFirstCountedKind, omitGuarantees } from '../../core/old-verdicts.ts';
 import type { InvariantViolation } from '../../core/invariant.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { type Verdict, findDecidingPart } from '../../core/verdict.ts';
@@ -86,9 +86,9 @@ function anomalyIn(_: Verdict, details: JsonObject): Classification | null {
 }
 
 /** A checker that counts findings by kind names the worst. In older runs, only its summary does. */
-function findingIn({ summary }: Verdict, details: JsonObject): Classification | null {
-  const [, counted] = /\(([\w-]+): \d+(?:, [\w-]+: \d+)*\)$/u.exec(summary) ?? [];
-  const worst = typeof details.worstKind === 'string' ? details.worstKind : counted;
+function findingIn(verdict: Verdict, details: JsonObject): Classification | null {
+  const worst =
+    typeof details.worstKind === 'string' ? details.worstKind : findFirstCountedKind(verdict);
   return worst === undefined || details[worst] === undefined
     ? null
     : { what: `: ${worst}`, atNs: null };

@@ -16,10 +16,7 @@ import type { ShardMachine } from '../shards/shard.ts';
 import type { ShardsState } from '../shards/state.ts';
 import { summarizePaxosState, summarizeRaftState, summarizeViewState } from './logs.ts';
 
-/**
- * Per-store summaries of a node's state, shown in explanations. Other stores show the raw state
- * fields.
- */
+/** Per-store summaries of a node's state, shown in explanations. */
 export const summarizeStoreState: Readonly<Record<StoreName, SummarizeState>> = {
   raft: summarizeReplica(summarizeRaftState),
   paxos: summarizeReplica(summarizePaxosState),
