@@ -40,6 +40,25 @@ describe('a system that recovers slowly', () => {
     expect(reason).toContain('made no progress for 30 s');
   });
 
+  it('gets the listed operations of a fault that is late only once it has begun', async () => {
+    const fault = { kind: 'kill', variant: 'one', draw: 0, isScheduled: true } as const;
+    const { execution, operations } = await runScript(createStore(), kills, (plan) => ({
+      ...plan,
+      rate: 0,
+      ops: 1,
+      operations: [{ atNs: 2.5e9, worker: 0, op: 'write', key: 0, value: 77 }],
+      // The serial one waits in vain until n2 is back.
+      faults: [
+        { ...fault, nodes: ['n1'], atMs: 500, durationMs: 100 },
+        { ...fault, nodes: ['n2'], atMs: 1000, durationMs: 9000 },
+        { ...fault, nodes: ['n3'], atMs: 2000, durationMs: 1000, isSerial: true },
+      ],
+    }));
+    const { beginNs } = listFaultWindows(execution.history)[2]!;
+    expect(beginNs).toBeGreaterThan(5e9);
+    expect(operations.find(({ value }) => value === 77)?.timeNs).toBeCloseTo(beginNs + 0.5e9, -8);
+  });
+
   it('does not postpone the faults of a schedule', async () => {
     const { execution } = await runScript(createSlowStore(18_000), kills, (plan) => ({
       ...plan,

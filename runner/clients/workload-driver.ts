@@ -1,6 +1,6 @@
 import type { OpGenerator } from '../../core/generator.ts';
 import type { Plan, PlannedOperation } from '../../core/run.ts';
-import { arrivals, timeLimit } from '../../workloads/generators/combinators.ts';
+import { arrivals, pending, timeLimit } from '../../workloads/generators/combinators.ts';
 import { recorded } from '../../workloads/generators/recorded.ts';
 import type { FaultLoop } from '../faults/fault-loop.ts';
 import { type OpSource, createOpSource } from './op-source.ts';
@@ -33,15 +33,17 @@ const maxPostponementNs = 60e9;
  * Creates the source of a run's workload operations, for the main phase and for resuming after
  * faults.
  */
-export function createWorkloadDriver(context: RunContext, faults: FaultProgress): WorkloadDriver {
+export function createWorkloadDriver(context: RunContext, faults: FaultLoop): WorkloadDriver {
   const { test, recorder } = context;
   const { plan } = test;
   let resumedUntilNs: number | undefined;
   let resumptions = 0;
   const endNs = (): number => resumedUntilNs ?? findMainEndNs(test, faults);
   const isRealTime = test.world.time === undefined;
+  const listed = listPlanned(plan);
+  const replayed = listed && isRealTime ? keepInStep(listed, faults.lagNs) : listed;
   const operations =
-    listPlanned(plan) ?? pace(plan, getGenerators(context).generator({ ...plan, isRealTime }), 0);
+    replayed ?? pace(plan, getGenerators(context).generator({ ...plan, isRealTime }), 0);
   // In the simulator, the order of the draws is part of what a seed reproduces.
   const isPaced = plan.rate > 0 && plan.operations === undefined && isRealTime;
   const createSource = isPaced ? createPacedSource : createOpSource;
@@ -84,6 +86,30 @@ export function findMainEndNs(
   if (serial.length > 0) return endNs + serial.length * maxOvertimePerSerialFaultNs;
   const graceNs = Math.max(timeNs / 2, minOvertimeNs);
   return endNs + Math.min(graceNs + faults.delayNs(), maxOvertimeNs);
+}
+
+/** Waiting for a fault that is only this late would keep operations from racing with it. */
+const toleratedLagNs = 20e6;
+
+/** Makes listed operations as late as the faults, or they would be over before their fault begins. */
+function keepInStep(inner: OpGenerator, measureLagNs: () => number): OpGenerator {
+  const self: OpGenerator = {
+    next(context) {
+      const lagNs = Math.max(0, measureLagNs() - toleratedLagNs);
+      const next = inner.next({ ...context, timeNs: context.timeNs - lagNs });
+      if (next.kind === 'done') return next;
+      const then = keepInStep(next.then, measureLagNs);
+      if (next.kind === 'op') return { ...next, then };
+      const untilNs = (next.untilNs ?? Infinity) + lagNs;
+      // The lag may shrink at the next fault.
+      return pending(
+        lagNs > 0 ? Math.min(untilNs, context.timeNs + toleratedLagNs) : untilNs,
+        then,
+      );
+    },
+    update: () => self,
+  };
+  return self;
 }
 
 /** With a rate, operations fall due at Poisson arrivals, whether or not a client is free. */

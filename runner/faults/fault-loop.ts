@@ -23,6 +23,8 @@ export interface FaultLoop {
   delayNs(): number;
   /** Returns by how much slow recoveries and slow steps have postponed the remaining faults. */
   postponedNs(): number;
+  /** Returns by how much the exact faults are behind their times. */
+  readonly lagNs: () => number;
   /** Resolves when no exact fault is left to begin. */
   readonly exactFaultsBegun: Promise<void>;
 }
@@ -70,7 +72,8 @@ export function createFaultLoop(options: FaultLoopOptions): FaultLoop {
     active: () => injector.listActive().map(({ fault }) => fault.summary),
     isKindPending: () => [...unfinished].some(isPending),
     delayNs: () => injector.measureBusyNs(),
-    postponedNs: () => (unfinished.size === 0 ? 0 : (pace?.delayNs() ?? timeline.lateNs)),
+    postponedNs: () => (unfinished.size === 0 ? 0 : (pace?.delayNs() ?? timeline.measureLagNs())),
+    lagNs: () => timeline.measureLagNs(),
     exactFaultsBegun: begun.promise,
   };
 }

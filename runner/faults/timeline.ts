@@ -51,7 +51,9 @@ export class Timeline {
   /** The healing that waits for the cluster's agreement, by kind of fault. */
   readonly #agreements = new Map<string, Promise<void>>();
   /** By how much the latest fault began after its time. */
-  lateNs = 0;
+  #lateNs = 0;
+  /** The planned times of the faults that have not begun, the next one last. */
+  #upcomingNs: number[] = [];
 
   constructor(injector: Injector, options: FaultLoopOptions) {
     this.#injector = injector;
@@ -59,10 +61,20 @@ export class Timeline {
     this.#placement = new Placement(options);
   }
 
+  /** Returns by how much the schedule is behind now. That grows while a fault is overdue. */
+  measureLagNs(): number {
+    const nextNs = this.#upcomingNs.at(-1) ?? Infinity;
+    return Math.max(this.#lateNs, this.#options.recorder.nowNs() - nextNs);
+  }
+
   /** Calls `onStep` after each step, also if it was skipped. After an error, it only heals. */
   async run(faults: readonly NumberedFault[], onStep: (step: Step) => void): Promise<void> {
     const errors: unknown[] = [];
-    for (const step of listSteps(faults)) {
+    const steps = listSteps(faults);
+    this.#upcomingNs = steps
+      .flatMap(({ phase, atNs }) => (phase === 'begin' ? atNs : []))
+      .reverse();
+    for (const step of steps) {
       try {
         if (step.phase === 'heal') await this.#heal(step);
         else if (errors.length === 0) await this.#begin(step);
@@ -88,7 +100,8 @@ export class Timeline {
     if (planned.nodes === undefined) await this.#waitForRejoin();
     if (isOver(signal)) return;
     const beginNs = recorder.nowNs();
-    this.lateNs = Math.max(0, beginNs - step.atNs);
+    this.#upcomingNs.pop();
+    this.#lateNs = Math.max(0, beginNs - step.atNs);
     const injected = await this.#injector.runAlone(() => this.#inject(step));
     if (injected === null) return;
     const holdMs = this.#computeHoldMs(planned, (recorder.nowNs() - beginNs) / 1e6);
