@@ -18,6 +18,10 @@ export interface RunControl {
 export interface ClientControl {
   /** Lets no client begin an operation. */
   suspend(): void;
+  /** Lets each client go on until its next operation is an update, which it then has ready. */
+  suspendUpdates(): void;
+  /** Counts the updates that have been acknowledged so far. */
+  countAcknowledged(): number;
   /**
    * Resumes only the clients of this node, or all if it has none. The first of them reads the latest
    * acknowledged update, before anything can overwrite it. They stop after `maxUpdates`.
@@ -25,7 +29,7 @@ export interface ClientControl {
   restrictTo(node: NodeId, maxUpdates?: number): void;
   /** Lets the clients of each node read what the latest updates wrote, and do nothing else. */
   readBack(): void;
-  /** Whether no operation of the workload is in progress. */
+  /** Whether no operation is in progress. */
   isIdle(): boolean;
   /**
    * Resumes the clients of all other nodes. Those of this node read what the others write from now

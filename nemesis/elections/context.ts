@@ -53,6 +53,15 @@ export async function repeatUntil(
   return true;
 }
 
+const clientPollMs = 20;
+
+/** Waits until no operation is in progress, for a limited time. */
+export async function waitForClients(withinMs: number, timing: Timing): Promise<void> {
+  const wait = (): Promise<void> => timing.clock.sleep(clientPollMs);
+  await wait();
+  await repeatUntil(() => timing.run.clients.isIdle(), wait, timing, withinMs);
+}
+
 /** Repeats a step for some time, or until the run is over. */
 export async function repeatFor(
   durationMs: number,

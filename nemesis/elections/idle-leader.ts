@@ -1,7 +1,7 @@
 // A write may be what tells a deposed leader that it has lost its quorum, or what blocks its reads.
 // Clients that always write would hide the stale reads of such a leader.
 import { linksBetween, requireNode } from '../targets.ts';
-import { type AmbushContext, repeatUntil } from './context.ts';
+import { type AmbushContext, repeatUntil, waitForClients } from './context.ts';
 
 const pollMs = 20;
 const maxDrainMs = 1000;
@@ -24,7 +24,7 @@ export async function deposeIdleLeader(
   // Followers may forward or redirect writes to the leader until they have another.
   run.clients.suspend();
   undo.defer(() => run.clients.resume());
-  await repeatUntil(() => run.clients.isIdle(), wait, context, maxDrainMs);
+  await waitForClients(maxDrainMs, context);
   await clock.sleep(settleMs);
   // A paused leader is also cut off, or it would learn of its successor before it reads a request.
   undo.defer(async () => {

@@ -29,6 +29,7 @@ export async function deliverVotesLate(context: AmbushContext, links: HeldLinks)
   const voters = nodes.filter((node) => node !== candidate);
   // Only the candidate is heard, so that no rival splits the vote.
   links.cutLinks(({ from }) => from !== candidate);
+  await advance();
   await repeatFor(votingMs, advance, context);
   // The former leader may vote, but must not carry on with its term.
   const isDeposed = (node: NodeId): boolean =>

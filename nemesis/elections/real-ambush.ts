@@ -7,7 +7,7 @@ import type { NodeId } from '../../core/node-id.ts';
 import type { Tally } from '../../core/real-node.ts';
 import { rngOf } from '../../core/rng.ts';
 import { startNodes } from '../targets.ts';
-import { type AmbushContext, repeatFor, repeatUntil } from './context.ts';
+import { type AmbushContext, repeatFor, repeatUntil, waitForClients } from './context.ts';
 import { HeldLinks } from './held-links.ts';
 import { deposeIdleLeader } from './idle-leader.ts';
 import { deliverAcksLate } from './late-acks.ts';
@@ -34,7 +34,7 @@ const stepsByFault = new WeakMap<Fault, { readonly afterMs: number; readonly ste
 const pollMs = 50;
 const oldMessagesMs = 60;
 const catchUpMs = 100;
-const readBackMs = 100;
+const maxDrainMs = 400;
 const maxStepsInSummary = 6;
 
 /** Rejects if this cluster lacks what a variant needs. */
@@ -113,10 +113,12 @@ function withHeldLinks(
     const hold = requireHold(cluster);
     try {
       // Other clients would be waiting for their timeouts when their node comes to lead.
-      run.clients.restrictTo(leader);
+      run.clients.suspendUpdates();
+      await waitForClients(maxDrainMs, context);
       await hold.begin(
         nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to }))),
       );
+      run.clients.restrictTo(leader);
       const links = new HeldLinks(hold, clock);
       await script(context, links);
       await reconnect(context, links);
@@ -136,11 +138,12 @@ async function reconnect(context: AmbushContext, links: HeldLinks): Promise<void
   const advance = (): Promise<unknown> => links.advance();
   run.clients.suspend();
   links.cut([standings.leaders.slice(-1)]);
+  await advance();
   await repeatFor(oldMessagesMs, advance, context);
   await requireHold(context.cluster).end();
   await clock.sleep(catchUpMs, run.signal);
   run.clients.readBack();
-  await clock.sleep(readBackMs, run.signal);
+  await waitForClients(maxDrainMs, context);
 }
 
 function requireHold({ network }: FaultCluster): TrafficHold {

@@ -5,9 +5,10 @@ import { getNode } from '../targets.ts';
 import { type AmbushContext, repeatFor, repeatUntil } from './context.ts';
 import type { HeldLinks } from './held-links.ts';
 
-/** The last leader serves clients for this long before its predecessor's messages arrive. */
-const servingMs = 200;
-/** Lets the operations of the other nodes' clients complete. */
+/** A leader that is to commit something is spared until it has acknowledged this many updates. */
+const minUpdates = 2;
+const maxServingMs = 800;
+/** Gives the first leader operations in every stage of replication. */
 const warmUpMs = 100;
 /** Lets the first requests of clients reach a new leader before its peers respond. */
 const requestMs = 25;
@@ -28,8 +29,7 @@ export class TriggeredAmbush implements ElectionContext {
   readonly #links: HeldLinks;
   #cutOff: readonly NodeId[] = [];
   #strikes = 0;
-  /** A leader with a bare majority needs time to commit something. */
-  #sparedUntilNs = 0;
+  #isSpared = (): boolean => false;
   #mayRestart = false;
   #restarts: Promise<void> = Promise.resolve();
 
@@ -58,7 +58,12 @@ export class TriggeredAmbush implements ElectionContext {
         () => this.#forward(),
         context,
       );
-      await repeatFor(servingMs, () => this.#links.advance(), context);
+      this.#spareLeader();
+      await repeatUntil(
+        () => !this.#isSpared(),
+        () => this.#links.advance(),
+        context,
+      );
     } finally {
       await this.#restarts;
     }
@@ -90,14 +95,14 @@ export class TriggeredAmbush implements ElectionContext {
   }
 
   delayMessages(nodes: readonly NodeId[]): void {
-    const { standings, clock } = this.#context;
+    const { standings } = this.#context;
     const leader = nodes.find((node) => node === standings.leaders.at(-1));
     if (leader === undefined) {
       this.#cut(
         nodes.map((node) => [node]),
         undefined,
       );
-      this.#sparedUntilNs = clock.nowNs() + servingMs * 1e6;
+      this.#spareLeader();
       return;
     }
     // A real run has few terms, so the next quorum always includes all that were left out.
@@ -107,6 +112,13 @@ export class TriggeredAmbush implements ElectionContext {
       side.map((node) => [node]),
       leader,
     );
+  }
+
+  #spareLeader(): void {
+    const { clock, run } = this.#context;
+    const wanted = run.clients.countAcknowledged() + minUpdates;
+    const endNs = clock.nowNs() + maxServingMs * 1e6;
+    this.#isSpared = () => run.clients.countAcknowledged() < wanted && clock.nowNs() < endNs;
   }
 
   #cut(sides: readonly (readonly NodeId[])[], leader: NodeId | undefined): void {
@@ -127,7 +139,7 @@ export class TriggeredAmbush implements ElectionContext {
     const links = this.#links;
     const { standings, run, clock } = this.#context;
     const sent = (await links.advance()).filter((link) => !links.isCut(link));
-    if (clock.nowNs() < this.#sparedUntilNs) return;
+    if (this.#isSpared()) return;
     const asking = standings.refresh(sent.map(({ from }) => from));
     // On a busy machine, the wait itself can make every election time out.
     const isVacant = this.#cutOff.includes(standings.leaders.at(-1) ?? '');

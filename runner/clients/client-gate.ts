@@ -20,12 +20,13 @@ export interface ClientGateOptions {
 }
 
 /** Decides whether a client of a node goes on, waits, or first performs an additional read. */
-type Rule = (node: NodeId, hasWaited: boolean) => 'go' | 'wait' | Op;
+type Rule = (node: NodeId, hasWaited: boolean, due: Op | undefined) => 'go' | 'wait' | Op;
 
 /** A worker is free for additional reads while it waits for the workload's next operation. */
 interface NextOperation {
   readonly draw: Promise<Draw | null>;
   state: 'pending' | 'due' | 'ended';
+  op?: Op | undefined;
   wake?: () => void;
 }
 
@@ -49,6 +50,7 @@ export class ClientGate implements ClientControl {
   #recent: readonly OpEvent[] = [];
   readonly #sentOps = new Set<string>();
   #sentUpdates = 0;
+  #acknowledged = 0;
   #rule = admitAll;
 
   constructor(options: ClientGateOptions) {
@@ -57,6 +59,15 @@ export class ClientGate implements ClientControl {
 
   suspend(): void {
     this.#setRule(() => 'wait');
+  }
+
+  suspendUpdates(): void {
+    const { reads } = this.#options;
+    this.#setRule((_node, _hasWaited, due) => (due && isUpdate(due, reads) ? 'wait' : 'go'));
+  }
+
+  countAcknowledged(): number {
+    return this.#acknowledged;
   }
 
   restrictTo(node: NodeId, maxUpdates = Infinity): void {
@@ -86,7 +97,7 @@ export class ClientGate implements ClientControl {
   }
 
   isIdle(): boolean {
-    return this.#working.size === 0;
+    return this.#working.size + this.#reading.size === 0;
   }
 
   sendOnlyReads(node: NodeId): () => number {
@@ -126,7 +137,7 @@ export class ClientGate implements ClientControl {
     const { clock, signal, nodeOf } = this.#options;
     const next = this.#next.get(worker) ?? this.#draw(worker, source);
     for (let hasWaited = false; !signal.aborted && next.state !== 'ended'; hasWaited = true) {
-      const decision = this.#rule(nodeOf(worker), hasWaited);
+      const decision = this.#rule(nodeOf(worker), hasWaited, next.op);
       if (typeof decision !== 'string') {
         this.#reading.add(worker);
         return { op: decision };
@@ -144,6 +155,7 @@ export class ClientGate implements ClientControl {
     const next: NextOperation = { draw: source.take(worker), state: 'pending' };
     const settle = (draw: Draw | null): void => {
       next.state = draw === null ? 'ended' : 'due';
+      next.op = draw?.op;
       next.wake?.();
     };
     // The worker gets the error.
@@ -165,6 +177,7 @@ export class ClientGate implements ClientControl {
       this.#recent = [event, ...this.#recent.slice(0, maxRecentUpdates - 1)];
       this.#sentUpdates++;
     } else if (event.phase === 'ok') {
+      this.#acknowledged++;
       const invocation = this.#invocations.get(worker);
       this.#latestUpdate = invocation && [invocation, event];
     }

@@ -9,7 +9,10 @@ export function listReads(reads: readonly string[] = []): ReadonlySet<string> {
 }
 
 /** Returns whether an operation may write. `reads` names the read-only operations. */
-export function isUpdate({ op, value }: OpEvent, reads: ReadonlySet<string>): boolean {
+export function isUpdate(
+  { op, value }: Pick<OpEvent, 'op' | 'value'>,
+  reads: ReadonlySet<string>,
+): boolean {
   return isTransaction(op, value) ? value.some(([kind]) => kind !== 'r') : !reads.has(op);
 }
 
