@@ -3,17 +3,18 @@ import type { HistoryOptions } from '../histories/history-options.ts';
 import { describeMachine } from '../machine.ts';
 import { readScriptFlags } from '../script-flags.ts';
 import { median } from '../statistics.ts';
-import { cases, describeCase } from './cases.ts';
+import { cases, describeCase, hardCases } from './cases.ts';
 import { type Measurement, measureCheck } from './measure.ts';
 
 const usage = `Usage: npm run bench:checkers -- [flags]
 
 Measures the CPU time and the memory of the checkers on generated histories, each in a new process.
+  --set NAME    ordinary (default), or hard: registers with few values and many timeouts
   --only TEXT   only the histories whose description contains TEXT, such as queue
   --runs N      runs for each history, of which the median is shown; default 3
 `;
 
-const flags = readScriptFlags(usage, { only: '', runs: 3 }, ['runs']);
+const flags = readScriptFlags(usage, { set: 'ordinary', only: '', runs: 3 }, ['runs']);
 
 const columns = [
   { title: 'history' },
@@ -23,9 +24,12 @@ const columns = [
   { title: 'decided by' },
 ];
 
-const selected = cases.filter((options) => describeCase(options).includes(flags.only));
+if (flags.set !== 'ordinary' && flags.set !== 'hard')
+  throw new Error(`expected --set to be ordinary or hard, got "${flags.set}"`);
+const available = flags.set === 'hard' ? hardCases : cases;
+const selected = available.filter((options) => describeCase(options).includes(flags.only));
 if (selected.length === 0) {
-  const known = cases.map(describeCase).join('\n');
+  const known = available.map(describeCase).join('\n');
   throw new Error(
     `expected --only to match one of these histories, got "${flags.only}":\n${known}`,
   );

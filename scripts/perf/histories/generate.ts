@@ -1,6 +1,6 @@
 import type { HistoryEvent } from '../../../core/event.ts';
 import type { HistoryOptions } from './history-options.ts';
-import { mutate } from './mutations.ts';
+import { createAlternatingReads, mutate } from './mutations.ts';
 import { type SimulatedEvent, simulate } from './simulate.ts';
 import type { SimulatedOperation } from './simulated.ts';
 
@@ -37,6 +37,15 @@ function simulateAndMutate(options: HistoryOptions): Iterable<SimulatedEvent> {
   if (options.mutation === undefined) return simulate(options);
   const moments = [...simulate(options)];
   const operations = moments.filter(({ isCall }) => isCall).map(({ operation }) => operation);
+  if (options.mutation === 'alternating-reads') {
+    const reads = createAlternatingReads(operations, moments.at(-1)?.atNs ?? 0);
+    return moments.concat(
+      reads.flatMap((operation) => [
+        { atNs: operation.calledAtNs, operation, isCall: true },
+        { atNs: operation.returnedAtNs, operation, isCall: false },
+      ]),
+    );
+  }
   mutate(options.mutation, operations, options.mutateAt ?? 0.95);
   return moments;
 }
@@ -52,7 +61,7 @@ function formatLine({ atNs, operation, isCall }: SimulatedEvent, hasTimes: boole
 
 /** An operation without a result echoes its input. */
 function resultOf({ phase, op, input, output }: SimulatedOperation): SimulatedOperation['output'] {
-  return phase === 'ok' && operationsWithResult.has(op) ? output : input;
+  return phase === 'ok' && (output !== null || operationsWithResult.has(op)) ? output : input;
 }
 
 const operationsWithResult = new Set(['read', 'dequeue', 'pop', 'txn', 'contains']);

@@ -1,10 +1,18 @@
 /** The data types for which histories can be generated. */
-export const kinds = ['register', 'kv', 'queue', 'stack', 'set', 'list-append'] as const;
+export const kinds = [
+  'register',
+  'versioned-register',
+  'kv',
+  'queue',
+  'stack',
+  'set',
+  'list-append',
+] as const;
 
 export type HistoryKind = (typeof kinds)[number];
 
-/** Ways to corrupt one result. See `mutations.ts`. */
-export type Mutation = 'stale-read' | 'fifo';
+/** Ways to make a history invalid. See `mutations.ts`. */
+export type Mutation = 'stale-read' | 'stale-version' | 'fifo' | 'alternating-reads';
 
 /** The options that fully determine a generated history. */
 export interface HistoryOptions {
@@ -19,7 +27,7 @@ export interface HistoryOptions {
   readonly values?: 'unique' | number;
   /** Number of indeterminate operations. Default: 0. */
   readonly crashed?: number;
-  /** Corrupts one result, at the fraction `mutateAt` of the history. Default position: 0.95. */
+  /** Corrupts one result at the fraction `mutateAt` of the history (default: 0.95), or appends reads. */
   readonly mutation?: Mutation;
   readonly mutateAt?: number;
   /** Whether events have timestamps. Default: true. */

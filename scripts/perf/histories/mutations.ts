@@ -1,3 +1,4 @@
+import { findMax } from '../../../core/arrays.ts';
 import type { Json } from '../../../core/json.ts';
 import type { Mutation } from './history-options.ts';
 import type { SimulatedOperation } from './simulated.ts';
@@ -7,11 +8,13 @@ import type { SimulatedOperation } from './simulated.ts';
  * checker. Operations must be in invocation order. Throws if no operation is suitable.
  */
 export function mutate(
-  mutation: Mutation,
+  mutation: Exclude<Mutation, 'alternating-reads'>,
   operations: readonly SimulatedOperation[],
   at: number,
 ): void {
-  const apply = mutation === 'fifo' ? swapDequeues : staleRead;
+  const apply = { fifo: swapDequeues, 'stale-read': staleRead, 'stale-version': staleVersion }[
+    mutation
+  ];
   if (apply(operations, at)) return;
   throw new Error(
     `expected a place for the mutation ${mutation}, found none; take a longer history or another seed`,
@@ -76,6 +79,51 @@ function latestBefore(lastReturn: ReadonlyMap<Json, number>, write: SimulatedOpe
 
 function getWrittenValue({ op, input }: SimulatedOperation): Json {
   return op === 'cas' ? ((input as Json[])[1] ?? null) : input;
+}
+
+/** Gives a read the result of an earlier read, although a write lies strictly between the two. */
+function staleVersion(operations: readonly SimulatedOperation[], at: number): boolean {
+  const findBefore = (op: string, later?: SimulatedOperation): SimulatedOperation | undefined =>
+    later && operations.findLast((each) => each.op === op && each.returnedAtNs < later.calledAtNs);
+  for (const index of indexesFrom(at, operations.length)) {
+    const read = operations[index];
+    if (read?.op !== 'read') continue;
+    const earlier = findBefore('read', findBefore('write', read));
+    if (earlier === undefined) continue;
+    read.output = earlier.output;
+    return true;
+  }
+  return false;
+}
+
+/**
+ * Creates sequential reads after the end of a history, as if two replicas of a register disagreed.
+ * They alternate between the two values with the most indeterminate updates, more often than those
+ * updates can explain.
+ */
+export function createAlternatingReads(
+  operations: readonly SimulatedOperation[],
+  endNs: number,
+): SimulatedOperation[] {
+  const indeterminate = operations.filter(({ phase }) => phase === 'info');
+  const [first, second] = [...Map.groupBy(indeterminate, getWrittenValue)]
+    .map(([value, { length }]) => ({ value, updates: length }))
+    .sort((one, other) => other.updates - one.updates);
+  if (first === undefined || second === undefined)
+    throw new Error('expected indeterminate updates of two values, found fewer; raise `crashed`');
+  const process = findMax(operations.map((each) => each.process)) + 1;
+  const latencyNs = 1e6;
+  return Array.from({ length: 2 * (second.updates + 1) }, (_, at) => ({
+    client: 0,
+    process,
+    op: 'read',
+    key: null,
+    input: null,
+    calledAtNs: endNs + (2 * at + 1) * latencyNs,
+    returnedAtNs: endNs + (2 * at + 2) * latencyNs,
+    output: (at % 2 === 0 ? first : second).value,
+    phase: 'ok',
+  }));
 }
 
 /** Swaps the results of two sequential dequeues that follow their sequential enqueues. */

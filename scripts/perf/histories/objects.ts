@@ -1,3 +1,4 @@
+import type { Versioned } from '../../../checkers/models/versioned-register.ts';
 import type { HistoryKind, HistoryOptions } from './history-options.ts';
 import { targetLength, readFraction, writeFraction } from './history-options.ts';
 import type { SimulatedObject } from './simulated.ts';
@@ -24,6 +25,7 @@ export function createObject(options: HistoryOptions, draw: () => number): Simul
   const value = createValueGenerator(draw, options);
   const makers: Record<HistoryKind, () => SimulatedObject> = {
     register: () => createRegisters(options, draw, value),
+    'versioned-register': () => createVersionedRegister(draw, value),
     kv: () => createRegisters(options, draw, value),
     queue: () => createContainer(draw, value, 'enqueue', 'dequeue'),
     stack: () => createContainer(draw, value, 'push', 'pop'),
@@ -71,6 +73,28 @@ function createRegisters(
       const next = op === 'cas' ? ((input as number[])[1] ?? 0) : (input as number);
       content.set(at, next);
       seen[client]?.set(at, next);
+    },
+  };
+}
+
+/** Creates a register whose results have versions. A cas expects the version at its invocation. */
+function createVersionedRegister(draw: () => number, value: ValueGenerator): SimulatedObject {
+  let state: Versioned = { value: null, version: 0 };
+  return {
+    propose() {
+      const choice = draw();
+      if (choice < readFraction) return { op: 'read', key: null, input: null };
+      if (choice < readFraction + writeFraction) return { op: 'write', key: null, input: value() };
+      return { op: 'cas', key: null, input: [state.version, value()] };
+    },
+    apply(operation) {
+      const { op, input } = operation;
+      const [expected, next = null] = op === 'cas' ? (input as number[]) : [state.version, input];
+      if (op === 'read') operation.output = { ...state };
+      else if (expected === state.version) {
+        state = { value: next, version: state.version + 1 };
+        operation.output = { version: state.version };
+      } else operation.phase = 'fail';
     },
   };
 }
