@@ -10,7 +10,8 @@ import './api/node-version.ts';
 export { type ModelDefinition, defineModel } from './checkers/models/define-model.ts';
 export type { MappedOutcome, MappingFunction } from './histories/mapping/mapping-function.ts';
 export type { Mapping } from './histories/mapping/mapping.ts';
-export type { Model, ModelEntry, ModelOperation } from './checkers/models/model.ts';
+export type { Model, ModelEntry, ModelOperation, Versioning } from './checkers/models/model.ts';
+export type { VersionHint, VersionedRead, VersionedWrite } from './checkers/models/versioning.ts';
 export { type Channel, channel, closed } from './core/concurrent/channel.ts';
 export { type Mutex, mutex } from './core/concurrent/mutex.ts';
 export {

@@ -4,6 +4,7 @@ import { createMonitor } from './monitors/index.ts';
 import type { Operations } from './operations.ts';
 import { createPorcupine } from './porcupine/porcupine.ts';
 import { createSearch } from './search/search.ts';
+import { createVersionOrder } from './versions/version-order.ts';
 
 /**
  * `auto` chooses the fastest applicable algorithm. `search` is the general search, which always
@@ -23,7 +24,10 @@ export function createDecider(
   maxMemoryMb?: number,
 ): Decider {
   if (algorithm === 'porcupine') return createPorcupine(model, operations);
-  const monitor = algorithm === 'auto' ? createMonitor(model, operations) : null;
-  if (monitor !== null) return monitor;
-  return createSearch(model, operations, maxMemoryMb === undefined ? {} : { maxMemoryMb });
+  const search = (): Decider =>
+    createSearch(model, operations, maxMemoryMb === undefined ? {} : { maxMemoryMb });
+  if (algorithm === 'search') return search();
+  return (
+    createMonitor(model, operations) ?? createVersionOrder(model, operations, search) ?? search()
+  );
 }

@@ -9,9 +9,11 @@ import type { KeyHistory } from './explain/key-history.ts';
 import { type LongestPrefix, cutAt, findLongestPrefix, minimize } from './minimize.ts';
 import { type Partition, filterPartition } from './partition.ts';
 import { createStateSpace } from './porcupine/state-space.ts';
+import { findVersionOrder } from './versions/version-order.ts';
 
 /** Steps of the search for the longest linearizable prefix. */
 const prefixSteps = 200_000;
+const versionStepsPerOperation = 50;
 
 export interface FailureContext {
   /** The operation at which the search stopped, if known. */
@@ -30,7 +32,8 @@ export function buildCounterexample(
   failed: Partition,
   { stuck, history, onProblem }: FailureContext,
 ): LinearizabilityFailure {
-  const minimal = findLongestOrder(model, minimize(model, failed, stuck));
+  const minimal =
+    followVersions(model, failed, stuck) ?? findLongestOrder(model, minimize(model, failed, stuck));
   const { explanation, witnessed, witness, isTimed } = explainCulprit(
     model,
     failed,
@@ -63,9 +66,9 @@ export function buildCounterexample(
     ...(explanation.proof !== '' && { proof: explanation.proof }),
     window: findTimeWindow(blocked, isTimed),
     operations,
-    linearization: placed
-      .map((at, step) => ({ operation: placeOf(at), state: order.states[step] ?? '' }))
-      .filter(({ operation }) => operation >= 0),
+    linearization: placed.flatMap((at, step) =>
+      places.has(at) ? { operation: placeOf(at), state: order.describeState(step) } : [],
+    ),
     stuck: order.stuck.map(placeOf).filter((place) => place >= 0),
     ...(witnessAt < 0 ? {} : { contradictedBy: placeOf(witnessAt) }),
     ...(related.length === 0 ? {} : { related }),
@@ -106,18 +109,43 @@ function describeOperations(
 /** The longest linearizable prefix of a partition, and the operation that cannot be linearized. */
 interface Order extends LongestPrefix {
   readonly part: Partition;
-  /** The state after each operation of the order. */
-  readonly states: readonly string[];
+  /** Describes the state after an operation of the order. */
+  readonly describeState: (step: number) => string;
   readonly culprit: number;
 }
 
 function findLongestOrder(model: Model, part: Partition): Order {
   const prefix = findLongestPrefix(model, part, prefixSteps);
+  const states = describeStates(model, part, prefix.placed);
   return {
     ...prefix,
     part,
-    states: describeStates(model, part, prefix.placed),
+    describeState: (step) => states[step] ?? '',
     culprit: prefix.stuck.at(-1) ?? part.operations.length - 1,
+  };
+}
+
+/**
+ * Orders the operations before the culprit by their versions, if there are too many to show. Such a
+ * history is not minimized: its versions depend on every update, and its reads guide the search.
+ */
+function followVersions(model: Model, failed: Partition, stuck: number | null): Order | null {
+  if (model.versioning === undefined || stuck === null) return null;
+  // A prefix keeps the indexes of its operations.
+  const part = cutAt(failed, stuck);
+  const { length, returns } = part.operations;
+  if (length <= maxShownOperations) return null;
+  const others = { ...part.operations, returns: returns.with(stuck, Infinity) };
+  const order = findVersionOrder(model, others, prefixSteps + versionStepsPerOperation * length);
+  if (order === null) return null;
+  const describeState = (step: number): string => model.describeState(order.states[step]);
+  return {
+    part,
+    placed: order.placed,
+    stuck: [stuck],
+    culprit: stuck,
+    isKnown: true,
+    describeState,
   };
 }
 

@@ -88,8 +88,8 @@ export async function decidePartitions(
   function jobFor(wanted: Job['algorithm'], maxSteps: number): (at: number) => Job {
     return (at) => {
       const { operations } = parts[at] as Partition;
-      // A partition without a decision has no monitor.
-      const isLeft = wanted === 'auto' && decisions[at] === null;
+      // A partition without a decision has no monitor, so only versions could replace the search.
+      const isLeft = wanted === 'auto' && decisions[at] === null && model.versioning === undefined;
       return { at, operations, algorithm: isLeft ? 'search' : wanted, maxSteps, maxMemoryMb };
     };
   }

@@ -1,4 +1,5 @@
 import type { Validity } from '../../core/verdict.ts';
+import type { Operations } from './operations.ts';
 
 /**
  * An algorithm that decides whether one partition is linearizable. It can be paused and resumed at
@@ -44,4 +45,9 @@ export function toDecision(decider: Decider, result: 'valid' | 'invalid' | null)
     stuck: result === 'valid' ? null : decider.stuck(),
     isFull: result === null && decider.isFull?.() === true,
   };
+}
+
+/** Creates the decider of operations that one pass has already shown not to be linearizable. */
+export function createRefutation(name: string, { length }: Operations, culprit: number): Decider {
+  return { name, steps: () => length, stuck: () => culprit, run: () => 'invalid' };
 }

@@ -7,6 +7,7 @@ import type { Partition } from './partition.ts';
 import { pause } from './pause.ts';
 import { createPorcupine } from './porcupine/porcupine.ts';
 import { createStateSpace } from './porcupine/state-space.ts';
+import { findVersionOrder } from './versions/version-order.ts';
 
 export interface LinearizationRequest {
   /** `preview` returns only the first operations of the first keys: as much as a page can draw. */
@@ -39,11 +40,13 @@ export async function findLinearizations(
   // If no operation on a key completed, the empty order explains it.
   const completed = parts.filter(({ operations }) => operations.returns.some(Number.isFinite));
   for (const part of completed.slice(0, limits.keys)) {
-    const order = await searchOrder(model, part, Math.min(maxSteps, limits.steps), signal);
+    const steps = Math.min(maxSteps, limits.steps);
+    const versioned = signal.aborted ? null : findVersionOrder(model, part.operations, steps);
+    const order = versioned?.placed ?? (await searchOrder(model, part, steps, signal));
     const shown = order?.slice(0, limits.operations) ?? [];
     linearizations.push({
       key: part.key,
-      order: order === null ? null : describeSteps(model, part, shown),
+      order: order === null ? null : describeSteps(model, part, shown, versioned?.states),
       omitted: (order ?? part.operations).length - shown.length,
     });
   }
@@ -70,23 +73,25 @@ async function searchOrder(
   return null;
 }
 
+/** If the states along the order are not known, it describes all that are possible. */
 function describeSteps(
   model: Model,
   part: Partition,
   order: readonly number[],
+  knownStates: readonly unknown[] | undefined,
 ): LinearizationStep[] {
   const records = part.records();
   const isTimed = hasUsableTimes(records);
   const states = createStateSpace(model);
   let state = states.initial;
-  return order.map((position) => {
+  return order.map((position, step) => {
     const operation = part.operations.operation(position);
     const record = records[position] as Operation;
-    state = states.next(state, operation);
+    if (knownStates === undefined) state = states.next(state, operation);
     return {
       index: record.invoke.index,
       ...toEvidenceOperation(model, operation, record, isTimed),
-      state: states.describe(state),
+      state: knownStates ? model.describeState(knownStates[step]) : states.describe(state),
     };
   });
 }

@@ -29,7 +29,7 @@ export interface EtcdStep {
 }
 
 /** The revision in responses that carry no ordering information. */
-const noRevision = -1;
+export const noRevision = -1;
 
 /** Applies a request to the etcd model, and returns the next state and the expected response. */
 export function applyEtcdRequest(state: EtcdState, request: JsonObject): EtcdStep {

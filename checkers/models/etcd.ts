@@ -8,7 +8,9 @@ import {
   getNumber,
   applyEtcdRequest,
   getString,
+  noRevision,
 } from './etcd-store.ts';
+import { findRevisions, listChanges } from './etcd-versions.ts';
 import type { Model, ModelOperation } from './model.ts';
 import { toCanonicalJson, formatValue } from './value.ts';
 
@@ -33,7 +35,12 @@ export function etcdModel(init: Json | undefined, name: string): Model<EtcdState
     step,
     stateKey: (state) => toCanonicalJson(state as unknown as Json),
     partition: () => null,
-    readOnly: ({ input }) => isReadOnly(asObject(input)),
+    readOnly: isReadOnly,
+    versioning: {
+      ofState: ({ revision }) => revision,
+      ofOperation: findRevisions,
+      isGuaranteed: true,
+    },
     describeOperation: ({ input, output, phase }) =>
       `${describeRequest(asObject(input))} → ${phase === 'ok' ? describeResponse(asObject(output)) : 'unknown'}`,
     describeState: ({ revision, keys }) =>
@@ -55,7 +62,9 @@ function matches(expected: JsonObject, got: JsonObject): boolean {
   const error = getString(got, 'ClientError');
   if (expected.Error !== undefined) return false;
   if (expected.ClientError !== undefined) return error.includes(getString(expected, 'ClientError'));
-  if (error !== '' || getNumber(got, 'Revision') !== expected.Revision) return false;
+  if (error !== '') return false;
+  if (expected.Revision !== noRevision && !matchesIfRecorded(expected, got, 'Revision'))
+    return false;
   if (expected.Range !== undefined) return sameRange(asObject(expected.Range), asObject(got.Range));
   if (expected.Txn === undefined) return true;
   const wanted = asObject(expected.Txn);
@@ -69,30 +78,36 @@ function matches(expected: JsonObject, got: JsonObject): boolean {
   );
 }
 
-function sameRange(one: JsonObject, other: JsonObject): boolean {
-  const isSame = (name: string): boolean => getNumber(one, name) === getNumber(other, name);
-  const values = getObjects(one, 'KVs');
-  const others = getObjects(other, 'KVs');
+function sameRange(expected: JsonObject, got: JsonObject): boolean {
+  const values = getObjects(expected, 'KVs');
+  const others = getObjects(got, 'KVs');
   return (
-    isSame('Count') &&
-    isSame('Deleted') &&
+    matchesIfRecorded(expected, got, 'Count') &&
+    // Go omits a zero, and nothing else tells whether a key was deleted.
+    getNumber(expected, 'Deleted') === getNumber(got, 'Deleted') &&
     values.length === others.length &&
     values.every((each, at) => sameValue(each, others[at] ?? {}))
   );
 }
 
-function sameValue(one: JsonObject, other: JsonObject): boolean {
-  const isSame = (name: string): boolean => getNumber(one, name) === getNumber(other, name);
-  if (one.Key !== other.Key || !isSame('ModRevision') || !isSame('Version')) return false;
-  return sameData(asObject(one.Value), asObject(other.Value));
+function sameValue(expected: JsonObject, got: JsonObject): boolean {
+  return (
+    expected.Key === got.Key &&
+    matchesIfRecorded(expected, got, 'ModRevision') &&
+    matchesIfRecorded(expected, got, 'Version') &&
+    sameData(asObject(expected.Value), asObject(got.Value))
+  );
 }
 
-function isReadOnly({ Type: type, Txn: txn }: JsonObject): boolean {
+/** An absent number is unknown, not zero. For example, older reports have no `Version`. */
+function matchesIfRecorded(expected: JsonObject, got: JsonObject, name: string): boolean {
+  return (got[name] ?? null) === null || getNumber(expected, name) === getNumber(got, name);
+}
+
+function isReadOnly(operation: ModelOperation): boolean {
+  const type = asObject(operation.input).Type;
   if (type === 'range' || type === 'defragment') return true;
-  if (type !== 'txn') return false;
-  return ['OperationsOnSuccess', 'OperationsOnFailure'].every((name) =>
-    getObjects(asObject(txn), name).every((operation) => operation.Type === 'range-operation'),
-  );
+  return type === 'txn' && listChanges(operation).length === 0;
 }
 
 const plainValue = (value: JsonObject): Json =>
@@ -127,6 +142,8 @@ function describeRange(options: JsonObject): string {
   return to === '' ? `get ${from}` : `range ${from} to ${to}`;
 }
 
+const maxListedKeys = 3;
+
 function describeResponse(response: JsonObject): string {
   const error = getString(response, 'ClientError');
   if (error !== '') return error;
@@ -134,6 +151,7 @@ function describeResponse(response: JsonObject): string {
   const found = [asObject(response.Range), ...getObjects(txn, 'Results')]
     .flatMap((each) => getObjects(each, 'KVs'))
     .map((each) => `${getString(each, 'Key')} ${formatValue(plainValue(asObject(each.Value)))}`);
-  const parts = [...(txn.Failure === true ? ['not so'] : []), ...found];
+  const listed = found.length > maxListedKeys ? [`${found.length} keys`] : found;
+  const parts = [...(txn.Failure === true ? ['not so'] : []), ...listed];
   return [...parts, `revision ${getNumber(response, 'Revision')}`].join(', ');
 }

@@ -1,5 +1,6 @@
 import type { Key, OpName } from '../../core/event.ts';
 import type { Json } from '../../core/json.ts';
+import type { VersionHint } from './versioning.ts';
 import type { ObjectView, RegisterView } from './view.ts';
 
 /**
@@ -49,7 +50,7 @@ export interface Model<State = unknown> {
    * Horn and Kroening 2015, "Faster linearizability checking via P-compositionality").
    */
   partition(operation: ModelOperation): string | null;
-  /** True if the operation changes no state, whatever its output is. */
+  /** True if the operation changes none of the states in which it is possible. */
   readOnly?(operation: ModelOperation): boolean;
   /**
    * True if the operation is possible in every state, and its next states do not depend on the
@@ -80,6 +81,8 @@ export interface Model<State = unknown> {
    * depend on other operations.
    */
   view?(operation: ModelOperation): ObjectView | null;
+  /** Lets the checker follow the versions or revisions in the results, instead of trying all orders. */
+  readonly versioning?: Versioning<State>;
   /** For explanations only: the initial value and the view of a key that is used as a plain register. */
   readonly asRegister?: {
     readonly init: Json;
@@ -87,6 +90,22 @@ export interface Model<State = unknown> {
   };
   describeOperation(operation: ModelOperation): string;
   describeState(state: State): string;
+}
+
+/**
+ * Describes an object whose updates are numbered. The checker verifies each order that it derives from
+ * this with `step`, so a wrong hint can cost time, but cannot give a wrong verdict.
+ */
+export interface Versioning<State = unknown> {
+  /** Returns the version of a state. Every step keeps it, or adds one to it. */
+  ofState(state: State): number;
+  /** Returns null for an operation that breaks this rule, such as one that resets the version. */
+  ofOperation(operation: ModelOperation): VersionHint | null;
+  /**
+   * Makes the hints a part of the specification, so that a history that contradicts them is invalid
+   * without a search. They must then hold for every `step`. Default: false.
+   */
+  readonly isGuaranteed?: boolean;
 }
 
 /** How to use a model, for `dtest list` and docs/reference/models.md. */

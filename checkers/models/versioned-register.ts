@@ -1,6 +1,7 @@
 import { type Json, isObject } from '../../core/json.ts';
 import type { Model, ModelOperation } from './model.ts';
 import { formatValue, parseCasInput, partitionByKey, sameValue, toCanonicalJson } from './value.ts';
+import type { VersionHint } from './versioning.ts';
 
 /** A value, and the number of writes that led to it. */
 export interface Versioned {
@@ -30,6 +31,11 @@ export function versionedRegisterModel(init: Json | undefined, name: string): Mo
     partition: partitionByKey,
     readOnly: (operation) => isRead(operation) || operation.phase === 'fail',
     effect: ({ op, phase, input, output }) => `${phase} ${op} ${toCanonicalJson([input, output])}`,
+    versioning: {
+      ofState: ({ version }) => version,
+      ofOperation: findVersions,
+      isGuaranteed: true,
+    },
     describeOperation,
     describeState,
   };
@@ -54,6 +60,22 @@ function step(state: Versioned, operation: ModelOperation): readonly Versioned[]
 function write(state: Versioned, value: Json, operation: ModelOperation): readonly Versioned[] {
   const version = state.version + 1;
   return (findNewVersion(operation) ?? version) === version ? [{ value, version }] : [];
+}
+
+function findVersions(operation: ModelOperation): VersionHint | null {
+  const { op, input, output, phase } = operation;
+  if (op === 'delete') return null;
+  if (isRead(operation) && phase === 'ok') {
+    const read = parseVersioned(output, `the result of ${op}`);
+    return { version: read.version, reads: [read] };
+  }
+  if (isRead(operation) || phase === 'fail') return {};
+  if (op === 'cas') {
+    const [expected, value] = parseCondition(operation);
+    return { version: expected + 1, isUpdate: true, writes: [{ value }] };
+  }
+  const version = findNewVersion(operation) ?? undefined;
+  return { version, isUpdate: true, writes: [{ value: input }] };
 }
 
 /** An update may return `{"version": n}`. Any other output is its input or an acknowledgement. */

@@ -1,6 +1,7 @@
 import type { AnomalyName } from '../../../core/anomaly.ts';
 import { findRespondingNode } from '../../../core/history.ts';
 import type { Model } from '../../models/model.ts';
+import { valueKey } from '../../models/value.ts';
 import type { ObjectName } from '../../models/view.ts';
 import type { Partition } from '../partition.ts';
 import { describeResponder, formatOperationAt, createTimeFormatter } from '../format.ts';
@@ -17,6 +18,7 @@ import { contradictCounter } from './counter.ts';
 import { type RelatedOperation, diagnose } from './diagnose.ts';
 import type { KeyHistory, KeyOperation } from './key-history.ts';
 import { contradictMutex, contradictRegister, contradictSet } from './register.ts';
+import { contradictVersions } from './versions.ts';
 
 /** Why an operation cannot be linearized. */
 export interface Explanation {
@@ -60,7 +62,8 @@ export function explain(
   const record = part.records()[culprit.at];
   if (record === undefined) throw new Error(`expected an operation at index ${culprit.at}`);
   const view = model.view?.(part.operations.operation(culprit.at)) ?? null;
-  const found = view && contradictions[view.object]?.(createPrefix(model, part, culprit));
+  const prefix = createPrefix(model, part, culprit);
+  const found = (view && contradictions[view.object]?.(prefix)) ?? contradictVersions(prefix);
   const register = found ? null : reinterpretAsRegister(model, history);
   if (register !== null) {
     return explain(register.model, part, culprit, register.history);
@@ -124,5 +127,6 @@ function reinterpretAsRegister(
     const lacksResult = each.isRead && each.record.complete?.phase !== 'ok';
     operations.push({ ...each, view: lacksResult ? null : intended });
   }
-  return { model: { ...others, ...asRegister }, history: { ...history, operations } };
+  const register = { ...others, ...asRegister, stateKey: valueKey };
+  return { model: register, history: { ...history, operations } };
 }

@@ -1,8 +1,10 @@
 import { findMax } from '../../../core/arrays.ts';
+import type { Operation } from '../../../core/history.ts';
 import type { Json } from '../../../core/json.ts';
 import { formatValue, sameValue, valueKey } from '../../models/value.ts';
 import { viewsAs } from '../../models/view-as.ts';
-import { formatOperationAt } from '../format.ts';
+import { createTimeFormatter, formatOperationAt } from '../format.ts';
+import { findUnexplainedValue } from '../monitors/register-contradiction.ts';
 import { type Contradiction, type Prefix, missedWrite, unwritten } from './contradiction.ts';
 
 /** The value that an operation observed (`found`) and the value that it stored (`left`), if any. */
@@ -21,13 +23,28 @@ export function contradictRegister(prefix: Prefix): Contradiction | null {
   const { found, left } = accesses[culprit] ?? {};
   if (found === undefined) return null;
   const against = findOverwrite(prefix, accesses, model.init as Json);
-  if (against === undefined) return findSuperseding(prefix, accesses);
+  if (against === undefined)
+    return findSuperseding(prefix, accesses) ?? countChanges(prefix, found);
   if (against !== 'unwritten') return { violation: missedWrite, ...cite(against) };
   return {
     violation: left === undefined ? unwritten : 'replaced a value that was never written',
     unwritten: found,
     moment: 'ended',
     reason: `no write of ${formatValue(found)} had begun`,
+  };
+}
+
+/** Detects a value that came back more often than it was written. */
+function countChanges({ model, part, culprit }: Prefix, value: Json): Contradiction | null {
+  const { at, shortage } = findUnexplainedValue(model, part.operations) ?? {};
+  if (at !== culprit || shortage === undefined || shortage.updates === 0) return null;
+  const { since, changes, updates } = shortage;
+  const first = part.records()[part.operations.calls.indexOf(since)] as Operation;
+  const start = createTimeFormatter(part).at(first.invoke);
+  return {
+    violation: 'returned to a value too often',
+    moment: 'ended',
+    reason: `${changes} of the changes to ${formatValue(value)}, starting ${start}, have only ${updates} ${updates === 1 ? 'update' : 'updates'} to explain them`,
   };
 }
 

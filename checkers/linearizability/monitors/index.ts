@@ -2,6 +2,7 @@ import type { Model } from '../../models/model.ts';
 import type { ObjectName } from '../../models/view.ts';
 import type { Decider } from '../decider.ts';
 import type { Operations } from '../operations.ts';
+import { findCounterContradiction } from './counter-contradiction.ts';
 import { findRegisterContradiction } from './register-contradiction.ts';
 import { createMutexMonitor } from './mutex.ts';
 import { createSetElement } from './set-element.ts';
@@ -27,7 +28,8 @@ const monitorFor: Readonly<Record<ObjectName, Monitor>> = {
   stack: createUniqueStack,
   'priority-queue': createUniquePriorityQueue,
   set: createSetElement,
-  counter: createUnitCounter,
+  counter: (model, operations) =>
+    createUnitCounter(model, operations) ?? findCounterContradiction(model, operations),
   mutex: createMutexMonitor,
 };
 

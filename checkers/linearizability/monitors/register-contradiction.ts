@@ -1,19 +1,37 @@
 import type { Model } from '../../models/model.ts';
-import type { Decider } from '../decider.ts';
+import { type Decider, createRefutation } from '../decider.ts';
 import { type ExchangeCursor, createExchangeCursor } from '../exchange-cursor.ts';
 import { nothing } from '../exchanges.ts';
 import type { Operations } from '../operations.ts';
 import { upperBound, lowerBound } from './points.ts';
 import { sortByReturn } from './sweep.ts';
+import { type Shortage, ValueChanges } from './value-changes.ts';
 
 /**
  * Detects direct contradictions on a register whose values may repeat. Returns null if there is
  * none, which leaves the decision to the search. An observed value must come from a write that had
  * begun by then. It also cannot be observed if all its writes completed before another operation
- * began that stored or observed a different value and has itself completed. This takes O(n log n),
- * whereas a search may try all orders of a hundred indeterminate operations.
+ * began that stored or observed a different value and has itself completed. Finally, each change to a
+ * value needs an update of its own. This takes O(n log n), whereas a search may try all orders of a
+ * hundred indeterminate operations.
  */
 export function findRegisterContradiction(model: Model, operations: Operations): Decider | null {
+  const found = findUnexplainedValue(model, operations);
+  return found && createRefutation('contradicted-register', operations, found.at);
+}
+
+/** An operation that observed an impossible value. */
+export interface UnexplainedValue {
+  readonly at: number;
+  /** Present if only the count of changes shows it. */
+  readonly shortage?: Shortage;
+}
+
+/** Finds the first operation to return that `findRegisterContradiction` rejects. */
+export function findUnexplainedValue(
+  model: Model,
+  operations: Operations,
+): UnexplainedValue | null {
   const exchange = createExchangeCursor(model, 'register', operations);
   const writers = indexWriters(exchange, operations, exchange.numberOf(model.stateKey(model.init)));
   if (writers === null) return null;
@@ -24,15 +42,12 @@ export function findRegisterContradiction(model: Model, operations: Operations):
     if (exchange.found === nothing) continue;
     const calledAt = operations.calls[at] as number;
     const returnedAt = operations.returns[at] as number;
-    const doneBy = writers.get(exchange.found)?.doneBy(returnedAt) ?? null;
+    const own = writers.get(exchange.found);
+    const doneBy = own?.doneBy(returnedAt) ?? null;
     const lastConflictingCall = completed.lastBefore(calledAt, exchange.found);
-    if (doneBy !== null && lastConflictingCall <= doneBy) continue;
-    return {
-      name: 'contradicted-register',
-      steps: () => operations.length,
-      stuck: () => at,
-      run: () => 'invalid',
-    };
+    if (doneBy === null || lastConflictingCall > doneBy) return { at };
+    if (own?.changes?.add(lastConflictingCall, returnedAt) === false)
+      return { at, shortage: own.changes.findShortage() };
   }
   return null;
 }
@@ -41,6 +56,8 @@ export function findRegisterContradiction(model: Model, operations: Operations):
 interface Writers {
   /** The latest completion among the writes invoked by the given time; null if there are none. */
   doneBy(time: number): number | null;
+  /** Null unless one of them is indeterminate: a completed write rarely overlaps several changes. */
+  readonly changes: ValueChanges | null;
 }
 
 /** Indexes the writes by value. Returns null if an operation is not on a register. */
@@ -50,19 +67,23 @@ function indexWriters(
   initial: number,
 ): ReadonlyMap<number, Writers> | null {
   // The initial value was written before any call.
-  const found = new Map([[initial, { calls: [-Infinity], ends: [-Infinity] }]]);
+  const found = new Map([
+    [initial, { calls: [-Infinity], ends: [-Infinity], updates: [] as number[] }],
+  ]);
   for (let at = 0; at < operations.length; at++) {
     if (!exchange.goTo(at)) return null;
     if (exchange.left === nothing) continue;
     let own = found.get(exchange.left);
-    if (own === undefined) found.set(exchange.left, (own = { calls: [], ends: [] }));
+    if (own === undefined) found.set(exchange.left, (own = { calls: [], ends: [], updates: [] }));
     own.calls.push(operations.calls[at] as number);
     own.ends.push(Math.max(operations.returns[at] as number, own.ends.at(-1) ?? -Infinity));
+    if (exchange.left !== exchange.found) own.updates.push(at);
   }
   return new Map(
-    [...found].map(([value, { calls, ends }]) => {
+    [...found].map(([value, { calls, ends, updates }]) => {
       const times = Float64Array.from(calls);
-      return [value, { doneBy: (time) => ends[upperBound(times, time) - 1] ?? null }];
+      const changes = ends.at(-1) === Infinity ? new ValueChanges(operations, updates) : null;
+      return [value, { doneBy: (time) => ends[upperBound(times, time) - 1] ?? null, changes }];
     }),
   );
 }
