@@ -138,3 +138,9 @@ describe.skipIf(!hasCorpus)('published runs (skipped without the corpus)', () =>
     expect(bank({ total: 100 }).check(history)).toMatchObject({ valid: expected });
   });
 });
+
+it('rejects a read of no accounts only if it began after another read had returned some', () => {
+  const read = '0 invoke read \n 0 ok read {"a":4,"b":6}';
+  expect(check(`${read} \n 1 invoke read \n ${read} \n 1 ok read {}`).valid).toBe('invalid');
+  expect(check(`1 invoke read \n ${read} \n ${read} \n 1 ok read {}`).valid).toBe('unknown');
+});

@@ -120,14 +120,18 @@ function checkReads(
   given: BankOptions,
 ): number {
   const reads = operations
-    .flatMap((each) => successOf(each) ?? [])
-    .filter(({ op }) => readOps.includes(op));
+    .flatMap((each) => {
+      const read = successOf(each);
+      return read && readOps.includes(read.op) ? { read, calledAt: each.invoke.index } : [];
+    })
+    .sort((one, other) => one.read.index - other.read.index);
   const readable: { read: OpEvent; balances: Balances; total: number }[] = [];
-  for (const read of reads.toSorted((one, other) => one.index - other.index)) {
+  for (const { read, calledAt } of reads) {
     const balances = parseBalances(read.value);
     const total = balances?.reduce((sum, [, balance]) => sum + balance, 0) ?? NaN;
     // Without a given total, a read of no accounts may have come before they were opened.
-    const isUnclear = balances?.length === 0 && given.total === undefined;
+    const wereOpen = (readable[0]?.read.index ?? Infinity) < calledAt;
+    const isUnclear = balances?.length === 0 && given.total === undefined && !wereOpen;
     if (balances === null || isUnclear || !Number.isSafeInteger(total))
       analysis.unreadable.push(read);
     else readable.push({ read, balances, total });

@@ -4,7 +4,7 @@ import type { ReadOptions } from '../events/read-options.ts';
 import { FieldAudit } from '../mapping/field-audit.ts';
 import { Findings } from '../mapping/findings.ts';
 import { reportFindings } from '../events/report-findings.ts';
-import { FileTotals, type RecordContext } from '../mapping/unknown-field.ts';
+import { FileTotals, type RecordContext } from '../mapping/file-totals.ts';
 
 /** Every field of an `OpEvent`. The type makes a new field a compile error here. */
 const eventFields: Readonly<Record<keyof OpEvent, true>> = {

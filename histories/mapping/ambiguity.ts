@@ -4,7 +4,7 @@ import type { Json } from '../../core/json.ts';
 import { type Mapping, formatValue, mergeMappings } from './mapping.ts';
 
 /** A way to understand a history, as the flags that select it. */
-export interface Reading extends Pick<Mapping, 'fields' | 'values'> {
+export interface Reading extends Pick<Mapping, 'fields' | 'values' | 'ignore'> {
   readonly sort?: 'time' | 'no';
   readonly rename?: readonly string[];
   readonly results?: readonly string[];
@@ -51,12 +51,13 @@ export function translate(field: string, value: Json | undefined, meaning: strin
 }
 
 export function mergeReadings(base: Reading, added: Reading): Reading {
-  const { fields, values } = mergeMappings(base, added);
+  const { fields, values, ignore } = mergeMappings(base, added);
   return {
     ...base,
     ...added,
     fields,
     values,
+    ignore,
     rename: [...(base.rename ?? []), ...(added.rename ?? [])],
     results: [...(base.results ?? []), ...(added.results ?? [])],
     options: { ...base.options, ...added.options },

@@ -213,14 +213,15 @@ export const porcupineOperations = { 0: 'get', 1: 'put', 2: 'append' } as const;
 export const porcupineKinds = { false: 'invoke', true: 'return' } as const;
 
 /** Every field of the requests and responses of etcd's robustness tests. */
-export const etcdNames: ReadonlySet<string> = new Set(
-  splitWords(
+export const etcdNames: ReadonlySet<string> = new Set([
+  'member-id',
+  ...splitWords(
     'Type Range Txn LeaseGrant LeaseRevoke Defragment Compact Start End Limit KeysOnly Revision',
     'Conditions ExpectedRevision ExpectedVersion OperationsOnSuccess OperationsOnFailure Put Delete',
     'Key Value Hash LeaseID Failure Results KVs Count Deleted ModRevision Version ClientError Error',
     'PartialResponse Persisted PersistedRevision',
   ),
-);
+]);
 
 /** Looks a value up regardless of letter case and punctuation, but keeps the sign of a number. */
 export function lookUpValue<Meaning>(

@@ -1,8 +1,9 @@
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
 import { etcdNames, irrelevantNames, normalizeName } from './conventions.ts';
+import type { FileTotals, RecordContext } from './file-totals.ts';
 import { type Findings, quote } from './findings.ts';
 import { type Field, type Layout, isBlank } from './layout.ts';
-import { type FileTotals, type RecordContext, UnknownField } from './unknown-field.ts';
+import { UnknownField, lacksKey } from './unknown-field.ts';
 
 interface AuditOptions {
   readonly dialect: Layout['dialect'];
@@ -84,6 +85,9 @@ export class FieldAudit {
     const harmless = [...this.irrelevant];
     const paths = [...this.unknown.keys()];
     for (const [path, field] of this.unknown) {
+      if (this.options.dialect !== 'etcd' && field.canBeKey(totals))
+        findings.proposeKey(path, { ignore: [path] });
+      if (this.irrelevant.has(path)) continue;
       const problem = field.assess(totals, this.options.dialect);
       if (problem !== null) findings.report(`unknown ${path}`, problem);
       // An object that is sometimes null is listed by its fields.
@@ -108,7 +112,12 @@ export class FieldAudit {
     const isContainer = this.containers.has(path);
     if (!isContainer && !this.unknown.has(path) && irrelevantNames.has(normalizeName(name))) {
       this.irrelevant.add(path);
-      this.settled.add(path);
+      // Its name says that it is a diagnostic, but its values may still show that it is the key.
+      if (context.isInvocation && lacksKey(context) && typeof value !== 'object')
+        this.observe(path, value, context);
+      else this.settled.add(path);
+    } else if (this.irrelevant.has(path)) {
+      this.observe(path, value, context);
     } else if (isContainer ? typeof value === 'object' && value !== null : this.hasFields(value)) {
       const object = value as JsonObject;
       for (const inner in object) this.visit(`${path}.${inner}`, inner, object[inner], context);

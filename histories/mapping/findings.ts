@@ -44,6 +44,17 @@ export class Findings {
     if (!this.ambiguities.has(id)) this.ambiguities.set(id, ambiguity);
   }
 
+  /** In a file without keys, a violation may come from checking several objects as one. */
+  proposeKey(path: string, assumed: Reading): void {
+    this.addAmbiguity({
+      question: `no field is named as the key; is it ${quote(path)}?`,
+      assumed,
+      alternatives: ifSo({ fields: { key: path } }),
+      threatens: 'invalid',
+      kind: 'independent',
+    });
+  }
+
   /** Recorders also write a plain negative, such as `"ok": false`, after a timeout. */
   doubtFailure(path: string, value: Json | undefined, line: number, op?: string): void {
     const field = op === undefined ? path : `${path}@${op}`;

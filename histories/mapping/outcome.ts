@@ -34,7 +34,7 @@ import {
 import { formatValue } from './mapping.ts';
 import { type Ambiguity, type Reading, ifSo, translate } from './ambiguity.ts';
 import { ReadErrors, maxPatterns, toErrorPattern } from './read-errors.ts';
-import type { FileTotals } from './unknown-field.ts';
+import type { FileTotals } from './file-totals.ts';
 import { parseReason } from '../../core/reason.ts';
 
 export interface DecodedOutcome {

@@ -30,7 +30,7 @@ import {
 import { type Role, formatValue, roles } from './mapping.ts';
 import { type DecodedOutcome, OutcomeDecoder } from './outcome.ts';
 import { expandField } from './shorthand.ts';
-import { FileTotals, type RecordContext } from './unknown-field.ts';
+import { FileTotals, type RecordContext } from './file-totals.ts';
 import { ValueAudit } from './value-audit.ts';
 
 /** `whole` is a completed operation in one record, and `pending` one that never returned. */
@@ -195,13 +195,7 @@ export class RecordDecoder {
     const [node] = this.layout.fields.node;
     if (node === undefined || node.source === 'given' || this.totals.hasKeys) return;
     if (this.layout.dialect !== 'custom' || this.nodes.size < 2) return;
-    this.findings.addAmbiguity({
-      question: `no field is named as the key; is it ${quote(node.path)}?`,
-      assumed: { fields: { node: node.path } },
-      alternatives: ifSo({ fields: { key: node.path } }),
-      threatens: 'invalid',
-      kind: 'independent',
-    });
+    this.findings.proposeKey(node.path, { fields: { node: node.path } });
   }
 
   /** A recorder that never reports an indeterminate outcome may call a timeout a failure. */

@@ -12,78 +12,10 @@ import {
   scopeNames,
   statusValues,
 } from './conventions.ts';
+import { Counts, type FileTotals, type RecordContext } from './file-totals.ts';
 import { type Unrecognized, quote } from './findings.ts';
-import { type Layout, isZero } from './layout.ts';
+import type { Layout } from './layout.ts';
 import { type Role, formatValue } from './mapping.ts';
-
-/** The values of the recognized fields of a record. Undefined means that no field has that role. */
-export interface RecordContext {
-  readonly line: number;
-  /** A whole operation is both an invocation and a completion. */
-  readonly isInvocation: boolean;
-  readonly isCompletion: boolean;
-  readonly isOk: boolean;
-  readonly isOutcomeAssumed: boolean;
-  readonly process: Json | undefined;
-  readonly op: string | undefined;
-  readonly key: Json | undefined;
-  readonly input: Json | undefined;
-  readonly output: Json | undefined;
-  /** The role of the time that the record lacks. */
-  readonly missingTime: 'time' | 'end' | 'duration' | undefined;
-}
-
-/** Counts the records of one kind of operation, or those among them that have some field. */
-class Tally {
-  invocations = 0;
-  completions = 0;
-  /** Whether an input or an output was not null, and whether one was. */
-  readonly input = { isFilled: false, isMissing: false };
-  readonly output = { isFilled: false, isMissing: false };
-}
-
-/** Counts all records of a file, or those that have some field. */
-class Counts {
-  records = 0;
-  invocations = 0;
-  readonly byOperation = new Map<string, Tally>();
-
-  /** Returns the tally of the record's operation. */
-  add({ op = 'txn', isInvocation, isCompletion }: RecordContext): Tally {
-    let tally = this.byOperation.get(op);
-    if (tally === undefined) this.byOperation.set(op, (tally = new Tally()));
-    this.records++;
-    if (isInvocation) this.invocations++;
-    if (isInvocation) tally.invocations++;
-    if (isCompletion) tally.completions++;
-    return tally;
-  }
-}
-
-/** Totals over all records of a file. */
-export class FileTotals extends Counts {
-  hasTimes = false;
-  hasResults = false;
-  hasEmptyResults = false;
-  hasNumberKeys = false;
-  hasStringKeys = false;
-
-  get hasKeys(): boolean {
-    return this.hasNumberKeys || this.hasStringKeys;
-  }
-
-  count(context: RecordContext): void {
-    const { op, key, input = null, output = null } = context;
-    const tally = this.add(context);
-    if (typeof key === 'number') this.hasNumberKeys = true;
-    else if (key !== undefined) this.hasStringKeys = true;
-    if (context.missingTime !== 'time') this.hasTimes = true;
-    if (input !== null) tally.input.isFilled = true;
-    if (output !== null) tally.output.isFilled = true;
-    this.hasResults ||= queries.has(op ?? '') && !isZero(output);
-    this.hasEmptyResults ||= context.isOk && isZero(output) && queries.has(op ?? '');
-  }
-}
 
 /** With the right field in one of these roles, reads agree with writes. */
 const testableRoles: ReadonlySet<Role> = new Set(['key', 'input', 'output', 'time']);
@@ -91,6 +23,27 @@ const testableRoles: ReadonlySet<Role> = new Set(['key', 'input', 'output', 'tim
 /** With this many records, distinct values or a dependency on another field are not chance. */
 const minEvidence = 20;
 const maxTrackedValues = 1_000;
+
+/** What a field's values show about it. A field can have several traits, and each counts by itself. */
+type Trait =
+  /** Every operation has the same value. */
+  | 'constant'
+  /** The value follows from the operation's name, key or process. */
+  | 'derived'
+  /** Most operations have their own value, as with a measurement. */
+  | 'diverse'
+  /** Every operation has its own value, and not by chance. */
+  | 'serial'
+  /** It is named `id`, and no value repeats. */
+  | 'id';
+
+const excludedRoles: Readonly<Record<Trait, readonly Role[]>> = {
+  constant: ['key', 'process'],
+  derived: [],
+  diverse: ['outcome'],
+  serial: ['key', 'process'],
+  id: ['output', 'outcome', 'end', 'duration'],
+};
 
 /**
  * Summarizes the occurrences of a field that has no role, and decides whether it could change the
@@ -108,6 +61,9 @@ export class UnknownField {
     (['op', 'key', 'process'] as const).map((by) => [by, new Map<Json | undefined, string>()]),
   );
   private readonly openRoles = new Set<Role>();
+  /** The first operation with each value, until an operation of another kind has that value too. */
+  private readonly firstOperations = new Map<string, string | undefined>();
+  private linksOperations = false;
   private hasFailure = false;
   private isInRead = false;
   private repeatsInput = false;
@@ -157,6 +113,7 @@ export class UnknownField {
     };
     if (context.isInvocation) {
       this.findOpenRoles(value, context);
+      this.findLink(text, op);
       if (isCustom || operationsWithInput.has(op ?? '')) compare('input');
     }
     if (context.isOutcomeAssumed) this.openRoles.add('outcome');
@@ -166,74 +123,133 @@ export class UnknownField {
     this.repeatsInput ||= value === context.input;
   }
 
-  /** Returns null if the field cannot change the verdict. */
+  /** Returns null if the history can be checked without the field. */
   assess(totals: FileTotals, dialect: Layout['dialect']): Unrecognized | null {
-    const { name, texts, example } = this;
-    const { records: count, invocations, byOperation } = this.counts;
-    if (count === 0) return null;
-    // A field that only some operations of a kind have varies by its presence.
-    const isRegular = [...byOperation].every(([op, own]) =>
-      (['invocations', 'completions'] as const).every(
-        (side) => own[side] === 0 || own[side] === totals.byOperation.get(op)?.[side],
-      ),
-    );
-    const isInAll = isRegular && byOperation.size === totals.byOperation.size;
-    const isConstant = isRegular && texts.size === 1;
-    const mayBeRequest = dialect !== 'jepsen' || invocations > 0;
-    if (mayBeRequest && conditionNames.test(name))
-      return this.describe('may be a version or a condition, which dtest does not check');
-    if (mayBeRequest && scopeNames.has(name) && !(isConstant && isInAll))
-      return this.describe('may be a part of the key');
-    const sampled = Math.min(count, maxTrackedValues);
-    // An invocation and its completion may have the same value.
-    const operations = (sampled * Math.min(count, totals.invocations)) / count;
-    const isUnique = isInAll && invocations > 0 && texts.size >= 0.98 * operations;
-    const isId = name === 'id' && isUnique && !this.isOutcomeWord();
-    // An id or a measurement.
-    const isDiverse = isInAll && operations >= minEvidence && texts.size > operations / 2;
-    const isDerived =
-      isRegular && [...this.determinants.values()].some(({ size }) => count >= size + minEvidence);
-    const isPlain = typeof example === 'string' || texts.size > 2 || isConstant;
-    const isNoOutcome =
-      isId || isDiverse || ((isConstant || isDerived) && isPlain && !this.hasFailure);
-    const isSerial = isUnique && (operations >= minEvidence || (isId && this.isTime));
-    const identifies = !(isConstant && isInAll) && !isSerial;
-    const isEverywhere = count === totals.records;
-    const fillsTime =
-      this.untimed === count &&
-      (totals.hasTimes || isEverywhere || (count >= totals.invocations && !this.isSorted));
-    // If every read seems to return a zero value, its result may be in this field instead.
-    const replacesZeros = this.isInRead && !totals.hasResults && (!isInAll || this.repeatsInput);
-    // A flag or a count that only deletes have may say what they found.
-    const reportsDeletion =
-      byOperation.size === 1 &&
-      (byOperation.get('delete')?.completions ?? 0) > 0 &&
-      typeof example !== 'string';
-    const conditions: Partial<Record<Role, boolean>> = {
-      operation: this.openRoles.has('operation'),
-      input: this.fillsGap('input', totals),
-      output: !isId && (this.fillsGap('output', totals) || replacesZeros || reportsDeletion),
-      outcome: this.openRoles.has('outcome') && !isNoOutcome,
-      time: this.isTime && !isConstant && fillsTime && !(isId && this.max - this.min < count),
-      end: this.openRoles.has('end') && !isId,
-      duration: this.openRoles.has('duration') && !isId,
-      key: this.openRoles.has('key') && identifies,
-      process: this.openRoles.has('process') && identifies,
-      index: isEverywhere && !this.isSorted && this.max - this.min + 1 === count,
-    };
-    const namesake = findRedundantRole(name);
-    const redundant = namesake === 'process' || this.isTime ? namesake : undefined;
-    const roles = (Object.keys(conditions) as Role[])
-      .filter((role) => conditions[role])
-      .filter((role) => (redundant ?? role) === role || role === 'input' || role === 'output');
-    const isOccasional = invocations < totals.invocations && !totals.hasKeys;
-    if (commentNames.has(name) && roles.every((role) => role === 'key' && isOccasional))
-      return null;
+    const { name, counts } = this;
+    if (counts.records === 0) return null;
+    const traits = this.listTraits(totals);
+    if (dialect !== 'jepsen' || counts.invocations > 0) {
+      if (conditionNames.test(name))
+        return this.describe('may be a version or a condition, which dtest does not check');
+      if (scopeNames.has(name) && !traits.includes('constant'))
+        return this.describe('may be a part of the key');
+    }
+    const roles = this.listOpenRoles(totals, traits)
+      .filter((role) => !traits.some((trait) => excludedRoles[trait].includes(role)))
+      .filter((role) => this.nameAllows(role, totals));
     if (roles.length > 0) return this.describe(`could be the ${roles.join(' or the ')}`, roles);
-    if (redundant !== undefined || dialect === 'jepsen' || isId) return null;
-    if (dialect !== 'etcd' && (isConstant || isDerived || (isDiverse && totals.hasResults)))
-      return null;
+    if (this.isHarmless(totals, traits, dialect)) return null;
     return this.describe('could change the meaning of an operation');
+  }
+
+  /** Whether its values, whatever its name, divide the operations into objects that can be checked. */
+  canBeKey(totals: FileTotals): boolean {
+    const isAlwaysPresent = this.counts.invocations === totals.invocations;
+    return !totals.hasKeys && isAlwaysPresent && this.texts.size > 1 && this.linksOperations;
+  }
+
+  private listTraits(totals: FileTotals): readonly Trait[] {
+    const { records, invocations } = this.counts;
+    const distinct = this.texts.size;
+    const traits: Trait[] = [];
+    const presence = this.findPresence(totals);
+    if (presence === 'irregular') return traits;
+    const groups = Math.min(...Array.from(this.determinants.values(), ({ size }) => size));
+    if (distinct === 1 || records >= groups + minEvidence) traits.push('derived');
+    if (presence === 'some kinds') return traits;
+    if (distinct === 1) traits.push('constant');
+    // An invocation and its completion may have the same value.
+    const sampled = Math.min(records, maxTrackedValues);
+    const operations = (sampled * Math.min(records, totals.invocations)) / records;
+    if (operations >= minEvidence && distinct > operations / 2) traits.push('diverse');
+    if (invocations === 0 || distinct < 0.98 * operations) return traits;
+    if (this.name === 'id' && !this.isOutcomeWord()) traits.push('id');
+    if (operations >= minEvidence || (traits.includes('id') && this.isTime)) traits.push('serial');
+    return traits;
+  }
+
+  /** Which kinds of operations have it. If only some operations of a kind do, its presence is information. */
+  private findPresence(totals: FileTotals): 'all kinds' | 'some kinds' | 'irregular' {
+    const { byOperation } = this.counts;
+    for (const [op, own] of byOperation) {
+      for (const side of ['invocations', 'completions'] as const) {
+        if (own[side] !== 0 && own[side] !== totals.byOperation.get(op)?.[side]) return 'irregular';
+      }
+    }
+    return byOperation.size === totals.byOperation.size ? 'all kinds' : 'some kinds';
+  }
+
+  /** Lists the roles that the recognized fields leave open, and that its values fit. */
+  private listOpenRoles(totals: FileTotals, traits: readonly Trait[]): readonly Role[] {
+    const { openRoles } = this;
+    const fits: Partial<Record<Role, boolean>> = {
+      operation: openRoles.has('operation'),
+      input: this.fillsGap('input', totals),
+      output:
+        this.fillsGap('output', totals) || this.replacesZeros(totals) || this.reportsDeletion(),
+      outcome: openRoles.has('outcome') && (!traits.includes('derived') || this.looksLikeOutcome()),
+      time: this.fitsTime(totals, traits),
+      end: openRoles.has('end'),
+      duration: openRoles.has('duration'),
+      key: openRoles.has('key'),
+      process: openRoles.has('process'),
+      index: this.fitsIndex(totals),
+    };
+    return (Object.keys(fits) as Role[]).filter((role) => fits[role]);
+  }
+
+  /** If every read seems to return a zero value, its result may be in this field instead. */
+  private replacesZeros(totals: FileTotals): boolean {
+    if (!this.isInRead || totals.hasResults) return false;
+    return this.repeatsInput || this.findPresence(totals) !== 'all kinds';
+  }
+
+  /** A flag or a count that only deletes have may say what they found. */
+  private reportsDeletion(): boolean {
+    const { byOperation } = this.counts;
+    const deletes = byOperation.get('delete')?.completions ?? 0;
+    return byOperation.size === 1 && deletes > 0 && typeof this.example !== 'string';
+  }
+
+  private looksLikeOutcome(): boolean {
+    return this.hasFailure || (typeof this.example !== 'string' && this.texts.size === 2);
+  }
+
+  private fitsTime(totals: FileTotals, traits: readonly Trait[]): boolean {
+    const { records } = this.counts;
+    if (!this.isTime || this.untimed < records) return false;
+    if (traits.includes('derived') && this.texts.size === 1) return false;
+    if (traits.includes('id') && this.max - this.min < records) return false;
+    if (totals.hasTimes || records === totals.records) return true;
+    return records >= totals.invocations && !this.isSorted;
+  }
+
+  private fitsIndex({ records }: FileTotals): boolean {
+    return this.counts.records === records && !this.isSorted && this.max - this.min + 1 === records;
+  }
+
+  private nameAllows(role: Role, totals: FileTotals): boolean {
+    if (role === 'key' && commentNames.has(this.name))
+      return totals.hasKeys || this.counts.invocations === totals.invocations;
+    return role === 'input' || role === 'output' || role === (this.findNamedRole() ?? role);
+  }
+
+  /** Returns the role that its name suggests, unless its values contradict that. */
+  private findNamedRole(): Role | undefined {
+    const role = findRedundantRole(this.name);
+    return role === 'process' || this.isTime ? role : undefined;
+  }
+
+  /** Whether a field that fits no open role is known to add nothing to an operation. */
+  private isHarmless(
+    totals: FileTotals,
+    traits: readonly Trait[],
+    dialect: Layout['dialect'],
+  ): boolean {
+    if (commentNames.has(this.name) || this.findNamedRole() !== undefined) return true;
+    if (dialect === 'jepsen' || traits.includes('id')) return true;
+    if (dialect === 'etcd') return false;
+    return traits.includes('derived') || (traits.includes('diverse') && totals.hasResults);
   }
 
   private describe(risk: string, roles: readonly Role[] = []): Unrecognized {
@@ -252,12 +268,19 @@ export class UnknownField {
     );
   }
 
-  private findOpenRoles(value: Json, { process, op, key, input }: RecordContext): void {
+  private findOpenRoles(value: Json, context: RecordContext): void {
+    const { process, op, input } = context;
     if (op === undefined && !Array.isArray(input)) this.openRoles.add('operation');
     if (typeof value !== 'string' && typeof value !== 'number') return;
     if (process === undefined) this.openRoles.add('process');
-    // Arrays have their keys inside: [key value] pairs and transactions.
-    if (key === undefined && (!Array.isArray(input) || op === 'cas')) this.openRoles.add('key');
+    if (lacksKey(context)) this.openRoles.add('key');
+  }
+
+  private findLink(text: string, op: string | undefined): void {
+    const { firstOperations } = this;
+    if (this.linksOperations || !this.openRoles.has('key')) return;
+    if (firstOperations.has(text)) this.linksOperations = firstOperations.get(text) !== op;
+    else if (firstOperations.size < maxTrackedValues) firstOperations.set(text, op);
   }
 
   /** Whether it appears only where a value is missing. A custom operation may have none at all. */
@@ -268,4 +291,9 @@ export class UnknownField {
         gap.isMissing && !gap.isFilled && (findStandardOpName(op) !== null || !isEverFilled),
     );
   }
+}
+
+/** Arrays have their keys inside: [key value] pairs and transactions. */
+export function lacksKey({ key, op, input }: RecordContext): boolean {
+  return key === undefined && (!Array.isArray(input) || op === 'cas');
 }

@@ -20,7 +20,7 @@ import {
   nameField,
 } from './layout.ts';
 import type { Role } from './mapping.ts';
-import type { FileTotals, RecordContext } from './unknown-field.ts';
+import type { FileTotals, RecordContext } from './file-totals.ts';
 import { hasInterpretedResult } from './result-meanings.ts';
 
 /** Finds inputs and outputs that the built-in checkers would drop or misread. */

@@ -214,9 +214,10 @@ it.each<[string, readonly Row[], string, string]>([
   [
     'encoded results',
     [['write', 'a1'], read('YTE='), read('YTE9')],
-    'invalid',
+    'unknown',
     'no read returned a written value',
   ],
+  ['one wrong result', [['write', 'a1'], read('YTE=')], 'invalid', 'no read returned a written'],
   ['an early value', [put(1), get(2), put(2)], 'invalid', 'different clocks'],
   [
     'a marker for an empty queue',
@@ -406,5 +407,60 @@ describe('a valid verdict', () => {
     ['a read saw a deletion', [put(4), remove, get(null)], 'valid'],
   ])('needs a read that saw a write: %s', async (_, rows, valid) => {
     expect((await checkRows(rows)).verdict.valid).toBe(valid);
+  });
+});
+
+describe('results that match no write', () => {
+  const stamped: readonly Row[] = [['write', [null, 'red']], read([31, 'red'])];
+
+  it.each<[string, readonly Row[], CheckOptions]>([
+    ['a structure', stamped, { model: 'register' }],
+    ['scaled numbers', [put(1), get(100), put(2), get(200)], { model: 'kv' }],
+    ['elements', [['append', 1], ['append', 2], read(['e1', 'e2'])], { model: 'append-list' }],
+  ])('are a violation only if the model was not guessed: %s', async (_, rows, options) => {
+    expect((await checkRows(rows)).verdict.summary).toMatch(/^no read returned a written value/);
+    expect((await checkRows(rows, options)).verdict.valid).toBe('invalid');
+  });
+
+  it('are a violation only if the fields were not guessed', async () => {
+    const events = [put(1), get(100), put(2), get(200)].map(([op, input, res = null], at) => {
+      return { client: at % 2, op, input, res, start: at, end: at + 0.5 };
+    });
+    const guessed = await checkOne({ events, model: 'kv' });
+    expect(guessed.verdict.summary).toMatch(/use --write-mapping or --map output=res/);
+    const stated = await checkOne({ events, model: 'kv', map: ['output=res'] });
+    expect(stated.verdict.valid).toBe('invalid');
+  });
+
+  it('do not hide a lost write', async () => {
+    expect((await checkRows([...stamped, read(null)])).verdict.valid).toBe('invalid');
+  });
+});
+
+describe.each(['session', 'thread_id', 'endpoint', 'run'])('an unused field named %s', (name) => {
+  const check = async (values: string, options?: CheckOptions) => {
+    const rows = [put('x1'), put('x2'), get('x1'), get('x2')];
+    const events = rows.map(([op, input, output = null], at) => {
+      return {
+        process: at % 2,
+        op,
+        [name]: `s${values[at]}`,
+        input,
+        output,
+        start: at,
+        end: at + 0.5,
+      };
+    });
+    return (await checkOne({ ...options, events })).verdict;
+  };
+
+  it('is proposed as the key if that removes the violation', async () => {
+    expect((await check('1212')).summary).toContain(`--map key=${name} or --ignore-field ${name}`);
+    expect((await check('1212', { map: [`key=${name}`] })).valid).toBe('valid');
+    expect((await check('1212', { ignoreField: [name] })).valid).toBe('invalid');
+  });
+
+  it.each(['1112', '1234', '1111'])('leaves the violation if its values are %s', async (values) => {
+    expect((await check(values)).valid).toBe('invalid');
   });
 });

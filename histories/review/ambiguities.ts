@@ -4,6 +4,7 @@ import type { OpenedHistory } from '../check/opened-history.ts';
 import { type Ambiguity, ifSo } from '../mapping/ambiguity.ts';
 import type { CheckedHistory } from './checked-history.ts';
 import { listModelAmbiguities } from './model-ambiguities.ts';
+import { doubtUnmatchedResults } from './unmatched-results.ts';
 import { listValueAmbiguities } from './value-ambiguities.ts';
 
 /** Lists the questions that could overturn a verdict: the reader's, and those about values and the model. */
@@ -35,7 +36,7 @@ export function listAmbiguities(
     if (ambiguity.kind !== 'dominant' || found.every(({ kind }) => kind !== 'dominant'))
       found.push(ambiguity);
   }
-  return [...found, ...listModelAmbiguities(history)];
+  return [...found, ...listModelAmbiguities(history), ...doubtUnmatchedResults(history)];
 }
 
 /** If a mapping function gives only cas operations the outcome `fail`, that may be their answer and not an error. */

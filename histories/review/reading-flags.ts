@@ -13,6 +13,7 @@ export function listFlags(reading: Reading): readonly string[] {
       const pairs = Object.entries(meanings).map(([from, to]) => `${from}=${formatValue(to)}`);
       return `${field}:${pairs.join()}`;
     }),
+    'ignore-field': reading.ignore?.join(),
     sort: reading.sort,
     rename: reading.rename?.join(),
     results: reading.results?.join(),
