@@ -120,7 +120,7 @@ describe('input that could change the verdict', () => {
     [
       'pairs in only some values',
       [
-        ...jepsen(write([1, 5])),
+        ...jepsen(write([2, 5]), write([1, 5])),
         { process: 0, type: 'invoke', f: 'read', value: [1, null] },
         { process: 0, type: 'ok', f: 'read', value: [2, 5] },
       ],
