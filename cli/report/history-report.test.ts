@@ -40,6 +40,15 @@ describe('a history from another tool', () => {
     }
   });
 
+  it("gets a report if it is a directory of etcd's robustness tests", async () => {
+    const Input = { Type: 'range', Range: { Start: 'k' }, Txn: null, LeaseGrant: null };
+    const Output = { Range: {}, Revision: 5, 'member-id': 'a1' };
+    const operation = { ClientId: 1, Input, Output, Call: 1, Return: 2 };
+    write('robustness/client-1/operations.json', JSON.stringify(operation));
+    expect((await dtest('report', 'robustness')).stdout).toMatch(/^INVALID robustness/u);
+    expect(read('robustness.report.html')).toContain('✗ Invalid');
+  });
+
   it('gets a report from dtest check --html, with the given checker options', async () => {
     const line = 'check history.edn --model register --html pages/own.html';
     expect((await dtest(line)).exitCode).toBe(1);

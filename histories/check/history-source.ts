@@ -108,6 +108,11 @@ function* toJsonLines(events: Iterable<object>): Iterable<string> {
 /** The history file names in a run directory: dtest's, then Jepsen's. */
 const historyFiles = [historyFile, 'history.edn', 'history.txt'];
 
+/** Whether a path is the directory of a report of etcd's robustness tests. */
+export function isEtcdReport(path: string): boolean {
+  return listClientHistories(path).length > 0;
+}
+
 /** Lists the per-client histories in a report of etcd's robustness tests. */
 function listClientHistories(argument: string): readonly string[] {
   return listClientDirectories(argument)
