@@ -125,6 +125,12 @@ function fromFailure(failure: LinearizabilityFailure, checker: string): Violatio
   };
 }
 
+/** Returns the model's description of an operation, if the counterexample includes it. */
+export function findModelLabel(violation: Violation, record: Operation): string | undefined {
+  if (violation.kind !== 'failure') return undefined;
+  return violation.failure.operations.find((each) => matchByStart(each)(record))?.label;
+}
+
 function fromCycle(cycle: TransactionCycle): Violation {
   const { anomaly, summary, transactions, dependencies } = cycle;
   const references = transactions.map((each, at): Reference => {

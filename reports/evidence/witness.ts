@@ -19,6 +19,7 @@ import { isList, parseName } from './json.ts';
 import {
   type Reference,
   type Violation,
+  findModelLabel,
   findWorstViolation,
   listViolations,
   selectViolation,
@@ -78,7 +79,11 @@ function resolve(part: Verdict, history: History): Counterexample {
   const faultEvents: FaultEvent[] = [];
   const referenced = findReferenced(history, violation.references, faultEvents);
   const neighbors = collectNeighbors(history, referenced);
-  const { members, followed } = addDependencies(violation, referenced, neighbors);
+  const { members: selected, followed } = addDependencies(violation, referenced, neighbors);
+  const members = selected.map((each) => ({
+    ...each,
+    label: each.label ?? findModelLabel(violation, each.record),
+  }));
   const operations = members.map(toWitnessOperation);
   const ends = operations.flatMap((each) => (each.isCulprit ? (each.returnNs ?? each.callNs) : []));
   const atNs = ends.length === 0 ? (violation.atNs ?? null) : Math.max(...ends);
