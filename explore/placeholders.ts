@@ -64,7 +64,15 @@ function listCodes(text: string): readonly string[] {
 }
 
 /** These hold names that dtest or the user looks up. */
-const exactFields = new Set(['name', 'pin', 'id', 'requests', 'order', 'subjects', 'ignored']);
+const exactFields = new Set([
+  'name',
+  'pin',
+  'id',
+  'requests',
+  'order',
+  'subjects',
+  'ignored',
+]).union(new Set(['valid', 'result', 'kind', 'level', 'phase', 'caller', 'callee']));
 
 /** Gives equal strings the same placeholder throughout an exploration. */
 export class Placeholders {
