@@ -115,12 +115,16 @@ function createBlock(): Block {
   };
 }
 
-function fitsRow({ index, dueNs, timedOutNs, stage, raw }: OpEvent, place: number): boolean {
+function fitsRow(
+  { index, dueNs, timedOutNs, stage, raw, mayBeRefusal }: OpEvent,
+  place: number,
+): boolean {
   return (
     index === place &&
     dueNs === undefined &&
     timedOutNs === undefined &&
     stage === undefined &&
-    raw === undefined
+    raw === undefined &&
+    mayBeRefusal === undefined
   );
 }

@@ -46,6 +46,7 @@ export type Outcome = (
       readonly reason: Reason;
       readonly error: string;
       readonly value?: Json;
+      readonly mayBeRefusal?: true;
     }
   | { readonly phase: 'info'; readonly reason: IndeterminateReason; readonly error: string }
 ) & { readonly raw?: RawExchange };
@@ -77,6 +78,8 @@ export interface OpEvent {
   readonly value: Json;
   /** Set for `fail` and `info`, if the history records it. */
   readonly reason?: Reason;
+  /** Marks the `mismatch` of a cas whose response may also mean contention or a refusal, as a 409 may. */
+  readonly mayBeRefusal?: true;
   readonly error?: string;
   readonly node?: NodeId;
   /**

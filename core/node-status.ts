@@ -21,6 +21,8 @@ export interface NodeStatus {
   readonly members?: readonly NodeId[];
   readonly commitIndex?: number;
   readonly appliedIndex?: number;
+  /** A hash of its state at `appliedIndex`. */
+  readonly stateHash?: string;
   /** @internal Whether the system is restoring its redundancy, and may not survive another failure yet. */
   readonly isDegraded?: boolean;
   /** Counters by name (elections, messages, fsyncs, …). */
@@ -28,4 +30,7 @@ export interface NodeStatus {
 }
 
 /** A node's role in one shard, and the leader that it follows there. */
-export type ShardStatus = Pick<NodeStatus, 'role' | 'term' | 'leader'>;
+export type ShardStatus = Pick<
+  NodeStatus,
+  'role' | 'term' | 'leader' | 'appliedIndex' | 'stateHash'
+>;

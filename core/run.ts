@@ -78,6 +78,8 @@ export interface Plan {
   readonly revision?: number;
   /** Options of the workload's checker, as `check` takes them; absent if the defaults apply. */
   readonly checkerOptions?: PlannedCheckerOptions;
+  /** Whether a cas that definitely reports a mismatch is checked as a read, unless `--failed-cas` is given. Default: false. */
+  readonly checksMismatches?: boolean;
   /** Performance limits, such as `p99<50ms`. */
   readonly thresholds: readonly string[];
   /** The values of `--expected-exit`; absent if there are none. */

@@ -116,6 +116,10 @@ export interface SystemTraits {
   readonly hasNoLeader?: boolean;
   /** A former leader may go on claiming to lead until an operator demotes it. */
   readonly mayKeepFormerLeader?: boolean;
+  /** Whether two leaders of one term are a violation. Default: `Driver.reportsLeader`. */
+  readonly hasUniqueTerms?: boolean;
+  /** A cas may report a mismatch from a stale replica or snapshot, even if reads are linearizable. */
+  readonly mayCompareStaleValues?: boolean;
   /** Its clients speak HTTP/1.1, so a load balancer can route each request separately. */
   readonly isHttp?: boolean;
   /** Its clients choose the nodes themselves, so the node that served an operation is unknown. */

@@ -136,6 +136,8 @@ export interface WorkloadOptions {
   /** The system's settings. Some of them state its guarantee. */
   readonly settings?: Settings;
   readonly checkerOptions?: PlannedCheckerOptions;
+  /** @internal As in the plan. */
+  readonly checksMismatches?: boolean;
 }
 
 /** A custom workload. It may have any field of a bundled one, and has short forms for some. */

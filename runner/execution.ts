@@ -24,6 +24,7 @@ import {
 } from './phases/outcomes.ts';
 import type { Aftermath } from './phases/after-faults.ts';
 import type { Measurements, Recording } from './phases/recording.ts';
+import { checkLeaderReports } from './leader-reports/check.ts';
 
 /** Everything that a test recorded, before it is checked. */
 export interface Execution extends Measurements {
@@ -112,14 +113,8 @@ export function collectFailedStart(
 }
 
 /** Returns what was recorded before the harness failed, which may already prove a violation. */
-export async function collectAfterError({
-  test,
-  cluster,
-  recorder,
-  observer,
-  stopConditions,
-  monitor,
-}: Recording): Promise<Execution> {
+export async function collectAfterError(run: Recording): Promise<Execution> {
+  const { test, cluster, recorder, observer, stopConditions, monitor } = run;
   // Rejects if the disk is full, for which no node is to blame.
   await recorder.flush();
   const monitoring = await monitor.finish().catch((): Monitoring => ({}));
@@ -127,6 +122,7 @@ export async function collectAfterError({
   return {
     ...createEmptyExecution(cluster, stopConditions, ''),
     ...monitoring,
+    leaderReports: await checkLeaderReports(run).catch(() => undefined),
     // The faults may not have been healed.
     crashes: (monitoring.crashes ?? []).map((crash) =>
       crash.failedAfterHealing ? { ...crash, excuse: 'refusing to start' } : crash,

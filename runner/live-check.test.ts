@@ -6,7 +6,7 @@ import { historyOf } from '../core/history.ts';
 import type { Checker } from '../core/checker.ts';
 import type { OpEvent } from '../core/event.ts';
 import type { Verdict } from '../core/verdict.ts';
-import { startLiveCheck } from './live-check.ts';
+import { startLiveCheck } from './stop-conditions.ts';
 import { type Script, createStore, runScript } from './testing/scripted-cluster.ts';
 
 const invalid: Verdict = { checker: 'no-seven', valid: 'invalid', summary: 'there was a 7' };
@@ -80,6 +80,17 @@ describe('a run with a violation', () => {
       expect(execution.mainEndNs).toBeGreaterThanOrEqual(30e9);
     },
   );
+
+  it('ends with --fail-fast although its stream has no result yet', async () => {
+    const checker: Checker = {
+      ...noSeven(),
+      isIrrevocable: () => true,
+      check: () => invalid,
+      stream: () => ({ next: () => null, end: () => invalid }),
+    };
+    const { operations } = await runScript(withChecker(checker), { failFast: true });
+    expect(operations.at(-1)?.timeNs).toBeLessThan(1e9);
+  });
 
   it('is not valid if it ended early and the final check finds nothing', async () => {
     const script = withChecker({

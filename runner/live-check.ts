@@ -1,41 +1,75 @@
 import { models } from '../checkers/models/index.ts';
-import type { Checker } from '../core/checker.ts';
-import type { HistoryEvent } from '../core/event.ts';
 import { historyOf } from '../core/history.ts';
-import type { Recorder } from './recorder.ts';
-import type { Test } from './test.ts';
+import { isMonitored } from '../core/incarnation.ts';
+import { worldTraits } from '../core/world-traits.ts';
+import { listFaultWindows } from './faults/fault-windows.ts';
+import { checkLeaderReports } from './leader-reports/check.ts';
+import { hasCrashed } from './monitor.ts';
+import type { RunContext } from './run-context.ts';
+import { startLiveCheck } from './stop-conditions.ts';
 
 // These checks run between operations, so a hard history must not delay the load for long. The
 // final check has a separate budget.
-const maxStreamSteps = 2_000_000;
+
 /** A longer search yields to the event loop, which virtual time does not allow. */
 export const maxStepsPerCheck = 40_000;
 const minIntervalMs = 500;
+const nodeIntervalMs = 1000;
 /** The share of the run's time that periodic checks should take. */
 const checkingShare = 0.03;
 
 /**
- * Returns a function that checks events as they are recorded, and returns true once the history can
- * no longer become valid. It never does if the checker has no stream.
+ * Watches the history and the nodes until `signal` aborts, if the plan may stop early. Calls
+ * `onViolation` at a violation that nothing later can excuse.
  */
-export function startLiveCheck(checker: Checker): (event: HistoryEvent) => boolean {
-  const stream = checker.stream?.({ maxSteps: maxStreamSteps });
-  let isViolated = false;
-  return (event) => (isViolated ||= stream !== undefined && stream.next(event) !== null);
+export function watchForViolation(
+  context: RunContext,
+  signal: AbortSignal,
+  onViolation: () => void,
+): void {
+  const { plan } = context.test;
+  if (plan.stopsEarly !== true && plan.failFast !== true) return;
+  for (const watch of [watchHistory, watchNodes]) {
+    watch(context, signal).then(
+      (isViolated) => isViolated && !signal.aborted && onViolation(),
+      // A check that throws does so again at the end of the run.
+      () => undefined,
+    );
+  }
 }
 
-/**
- * Checks the history so far at intervals until `signal` aborts, if the plan may stop early. Resolves
- * with true at a violation that nothing later can excuse. Open operations count as indeterminate.
- */
-export async function watchForViolation(
-  { plan, workload, clock }: Test,
-  recorder: Recorder,
+async function watchNodes(context: RunContext, signal: AbortSignal): Promise<boolean> {
+  const { test, cluster, observer } = context;
+  if (observer.reports === undefined && !cluster.nodes.some(isMonitored)) return false;
+  for (;;) {
+    await test.clock.sleep(nodeIntervalMs, signal);
+    if (signal.aborted) return false;
+    if (await hasSilentNodeCrashed(context)) return true;
+    if ((await checkLeaderReports(context))?.valid === 'invalid') return true;
+  }
+}
+
+/** Asking a container for its exits is slow, so only a node that does not respond is examined. */
+async function hasSilentNodeCrashed(context: RunContext): Promise<boolean> {
+  const { statuses = {} } = context.observer.statusSamples.at(-1) ?? {};
+  const silent = Object.keys(statuses).filter((node) => statuses[node] === null);
+  if (silent.length === 0 || !(await hasCrashed(silent, context))) return false;
+  // A fault can excuse an exit only after its injection has been verified.
+  return listFaultWindows(context.recorder.history()).every(
+    ({ activeNs, endNs }) => activeNs !== undefined || endNs < Infinity,
+  );
+}
+
+/** Open operations count as indeterminate. */
+async function watchHistory(
+  { test: { plan, workload, clock }, recorder }: RunContext,
   signal: AbortSignal,
 ): Promise<boolean> {
-  if (plan.stopsEarly !== true && plan.failFast !== true) return false;
   const checker = workload.checker(plan);
-  if (!checker.isIrrevocable || (plan.failFast === true && checker.stream)) return false;
+  // The stream of --fail-fast waits for open operations, which takes long only in real time.
+  const isStreamEnough =
+    plan.failFast === true && checker.stream && worldTraits[plan.world].hasVirtualTime;
+  if (!checker.isIrrevocable || isStreamEnough) return false;
   // A user's model may lack a rule for indeterminate operations. A stream waits for their results.
   const model = workload.checkerSpec?.model;
   const needsStream = model !== undefined && !(model in models);

@@ -64,19 +64,9 @@ export function monitorCluster(
       const history = recorder.history();
       const windows = listFaultWindows(history);
       const wentDown = [...findNodesThatWentDown(history, windows, lifetimes)];
-      // If the start could not be read, any exception may belong to it.
-      const seen = {
-        lifetimes,
-        startupLogs: startupLogs.isWhole ? startupLogs : final,
-        logs: final,
-        wentDown,
-      };
-      const crashes = findCrashes(seen, { ...test, nemeses: start.nemeses, windows });
-      const logs = {
-        gaps: startupLogs.isWhole ? final.gaps : startupLogs.gaps,
-        warnings: final.warnings,
-      };
-      return { links, lifetimes, crashes, wentDown, logs };
+      const seen = { lifetimes, startupLogs, logs: final, wentDown };
+      const found = examineNodes(seen, { ...test, nemeses: start.nemeses, windows });
+      return { links, lifetimes, wentDown, ...found };
     },
     [Symbol.dispose]: () => sampler?.stop(),
   };
@@ -128,16 +118,16 @@ export async function unlessCrashed<Result>(
   }
 }
 
-/** Whether a node has exited in a way that makes the run invalid, whatever it does from now on. */
+/** Whether one of the nodes has exited in a way that makes the run invalid, whatever it does from now on. */
 export async function hasCrashed(
-  node: NodeId,
+  nodes: readonly NodeId[],
   { test, cluster, recorder, start }: MonitorContext,
 ): Promise<boolean> {
   const lifetimes = await listLifetimes(cluster.nodes, recorder.nowNs);
   const windows = listFaultWindows(recorder.history());
   return listExits(lifetimes, { ...test, nemeses: start.nemeses, windows }).some(
     (crash) =>
-      crash.node === node && crash.excuse === undefined && crash.failedAfterHealing !== true,
+      nodes.includes(crash.node) && crash.excuse === undefined && crash.failedAfterHealing !== true,
   );
 }
 
@@ -178,6 +168,20 @@ interface NodeObservations {
   readonly startupLogs?: Logs | undefined;
   readonly logs: Logs;
   readonly wentDown: readonly NodeId[];
+}
+
+/** Finds the crashes of a cluster whose logs were read before and after its load, and the gaps in them. */
+export function examineNodes(
+  seen: NodeObservations & { readonly startupLogs: Logs },
+  context: ExcuseContext,
+): { readonly crashes: readonly Crash[]; readonly logs: Pick<Logs, 'gaps' | 'warnings'> } {
+  const { startupLogs, logs } = seen;
+  const { isWhole } = startupLogs;
+  return {
+    // If the start could not be read, any exception may belong to it.
+    crashes: findCrashes(isWhole ? seen : { ...seen, startupLogs: logs }, context),
+    logs: { gaps: isWhole ? logs.gaps : startupLogs.gaps, warnings: logs.warnings },
+  };
 }
 
 /** Returns the exits in the order of time, then the crashes that only a log shows. */

@@ -2,9 +2,10 @@ import type { Clock } from '../core/clock.ts';
 import type { Cluster, Node } from '../core/cluster.ts';
 import type { StatusSample } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
-import { sameData } from '../core/same-data.ts';
+import type { ShardStatus } from '../core/node-status.ts';
 import type { NodeStatus, System } from '../core/system.ts';
 import { isSharded, listShardSeries, splitByShard } from './shards.ts';
+import type { ReportLog } from './leader-reports/report-log.ts';
 
 /** Polls the status of the nodes: which one leads, in which term, and which respond. */
 export interface Observer extends AsyncDisposable {
@@ -12,6 +13,8 @@ export interface Observer extends AsyncDisposable {
   readonly statusSamples: readonly StatusSample[];
   /** Whether a node that does not respond may be a standby that the system did not declare. */
   readonly presumesStandbys?: boolean;
+  /** Receives every response, if the system's reports are evidence. */
+  readonly reports?: ReportLog | undefined;
   /** Returns the leaders in the latest sample: at most one, unless the cluster has shards. */
   leaders(): readonly NodeId[];
   /** Counts the shards on which these nodes have reported so far. */
@@ -27,7 +30,7 @@ export interface Observer extends AsyncDisposable {
   look(): Promise<StatusSample>;
 }
 
-export interface ObserverOptions extends Pick<Observer, 'presumesStandbys'> {
+export interface ObserverOptions extends Pick<Observer, 'presumesStandbys' | 'reports'> {
   readonly cluster: Cluster;
   readonly system: System;
   readonly clock: Clock;
@@ -42,7 +45,7 @@ const ignore = (): void => undefined;
 
 /** Starts polling the status of the nodes. */
 export function observe(options: ObserverOptions): Observer {
-  const { cluster, system, clock, nowNs, intervalMs } = options;
+  const { cluster, system, clock, nowNs, intervalMs, reports } = options;
   const statusSamples: StatusSample[] = [];
   let isEnded = false;
   let wake = (): void => undefined;
@@ -53,7 +56,13 @@ export function observe(options: ObserverOptions): Observer {
   const query = (node: Node): Promise<NodeStatus | null> => {
     // A late response must not be credited to the node's next process.
     const start = node.getStart?.();
+    const askedNs = nowNs();
     const asking = system.driver.inspect(node);
+    if (reports !== undefined) {
+      const add = (status: NodeStatus | null): void =>
+        reports.add({ node: node.id, status, askedNs, answeredNs: nowNs() });
+      asking.then(add, () => add(null));
+    }
     if (start !== undefined) asking.then(() => start.recordResponse(), ignore);
     return asking.catch((error: unknown) => {
       silences.set(node.id, error);
@@ -97,6 +106,7 @@ export function observe(options: ObserverOptions): Observer {
 
   return {
     statusSamples,
+    reports,
     presumesStandbys: options.presumesStandbys ?? false,
     leaders: () => (latest === undefined ? [] : listLeaders(latest)),
     countShards: (nodes) => new Set(nodes.flatMap((node) => shardsByNode.get(node) ?? [])).size,
@@ -204,8 +214,22 @@ function hasChanged({ statuses }: StatusSample, { statuses: before }: StatusSamp
 
 function differs(one: NodeStatus | null, other: NodeStatus | null): boolean {
   if (one === null || other === null) return one !== other;
-  if (one.role !== other.role || one.term !== other.term || one.leader !== other.leader)
-    return true;
-  if (one.shards !== other.shards && !sameData(one.shards, other.shards)) return true;
+  if (differsInRole(one, other)) return true;
+  if (one.shards !== other.shards && differsInShards(one, other)) return true;
   return one.members !== other.members && String(one.members) !== String(other.members);
+}
+
+function differsInRole(one: ShardStatus, other: ShardStatus | undefined): boolean {
+  return one.role !== other?.role || one.term !== other.term || one.leader !== other.leader;
+}
+
+function differsInShards(
+  { shards = {} }: NodeStatus,
+  { shards: others = {} }: NodeStatus,
+): boolean {
+  const own = Object.entries(shards);
+  return (
+    own.length !== Object.keys(others).length ||
+    own.some(([name, shard]) => differsInRole(shard, others[name]))
+  );
 }

@@ -81,6 +81,7 @@ export function createRecorder(
         event.reason = outcome.reason;
         event.error = outcome.error;
       }
+      if (outcome.phase === 'fail' && outcome.mayBeRefusal) event.mayBeRefusal = true;
       if (timedOutNs !== undefined) event.timedOutNs = timedOutNs;
       if (outcome.raw !== undefined) event.raw = outcome.raw;
       count(event);

@@ -1,6 +1,6 @@
+import type { Checker } from '../core/checker.ts';
 import type { HistoryEvent } from '../core/event.ts';
 import type { InvariantViolation, ReportedViolation } from '../core/invariant.ts';
-import { startLiveCheck } from './live-check.ts';
 import type { Test, RunListener } from './test.ts';
 
 /** The conditions that can end a run early, and their state. */
@@ -13,6 +13,8 @@ export interface StopConditions {
   why(): string | null;
   /** Receives every event as it is recorded. */
   readonly see: (event: HistoryEvent) => void;
+  /** Ends the run at a violation that a periodic check has found. */
+  readonly onViolation: () => void;
   readonly onInvariantViolation: (violation: ReportedViolation) => void;
   /** Adds a remark to every later invariant violation, about a cause that the history does not show. */
   annotateViolations(remark: string): void;
@@ -53,6 +55,7 @@ export function createStopConditions(
       startNs ??= clock.nowNs() - event.timeNs;
       if (checkLive?.(event) === true) violationSeen.abort();
     },
+    onViolation: () => violationSeen.abort(),
     onInvariantViolation(violation) {
       const timeNs = startNs === null ? 0 : clock.nowNs() - startNs;
       invariantViolations.push({ timeNs, ...violation, summary: violation.summary + suffix });
@@ -66,4 +69,17 @@ export function createStopConditions(
       controlLost.signal.aborted ? String(controlLost.signal.reason) : null,
     invariantViolations,
   };
+}
+
+/** The stream runs between operations, so a hard history must not delay the load for long. */
+const maxStreamSteps = 2_000_000;
+
+/**
+ * Returns a function that checks events as they are recorded, and returns true once the history can
+ * no longer become valid. It never does if the checker has no stream.
+ */
+export function startLiveCheck(checker: Checker): (event: HistoryEvent) => boolean {
+  const stream = checker.stream?.({ maxSteps: maxStreamSteps });
+  let isViolated = false;
+  return (event) => (isViolated ||= stream !== undefined && stream.next(event) !== null);
 }

@@ -58,7 +58,7 @@ describe('a cluster with a leader per shard', () => {
     const { execution, exercised } = await runScript(
       { ...createStore(), inspect: createShardReports() },
       { time: '20s' },
-      (plan) => ({ ...plan, faults: plan.faults.slice(0, 1) }),
+      (plan) => ({ ...plan, faults: plan.faults.filter(({ until }) => until === 'failover') }),
     );
     const [isolation] = listFaultWindows(execution.history);
     expect(isolation?.failover?.to).toBe('n3');

@@ -1,3 +1,4 @@
+import { checkMismatches } from '../checkers/cas-mismatches.ts';
 import { defaultSettleMs } from '../checkers/final-reads.ts';
 import { hasFindings } from '../checkers/findings.ts';
 import { type CheckerEntry, type CheckerOptions, checkers } from '../checkers/index.ts';
@@ -81,12 +82,23 @@ export function checkedByModel(
 
 /** Checks registers for linearizability or, with `staleReads: 'allow'`, only for lost and invented values. */
 export function checkedAsRegisters(model: string): Checking {
-  return linearizableOr(
+  const checking = linearizableOr(
     model,
     convergentRegisters,
     (strict, { settleMs = defaultSettleMs, init = null }) =>
       allowStaleReads(strict, { settleMs, init }),
   );
+  return {
+    ...checking,
+    checker(options) {
+      const { checksMismatches = false, checkerOptions: given = {} } = options;
+      const checker = checking.checker(options);
+      // A mismatch is a read, and so may be stale if reads may.
+      if (!checksMismatches || 'failedCas' in given || given.staleReads === 'allow') return checker;
+      const checkerOptions = { ...given, failedCas: 'assert' } as const;
+      return checkMismatches(checker, checking.checker({ ...options, checkerOptions }));
+    },
+  };
 }
 
 /** Checks grow-only sets for lost elements and, unless the run allows them, stale reads. */

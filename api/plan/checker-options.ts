@@ -1,6 +1,8 @@
 import { collectFinalEvidence, isConclusive } from '../../checkers/final-evidence.ts';
 import type { Checker } from '../../core/checker.ts';
 import { suggestWeakerGuarantee } from '../../core/guarantee.ts';
+import type { JsonObject } from '../../core/json.ts';
+import { type Verdict, findDecidingPart } from '../../core/verdict.ts';
 import type { Plan } from '../../core/run.ts';
 import type { System, SystemTraits } from '../../core/system.ts';
 import type { PlannedCheckerOptions, Workload, WorkloadOptions } from '../../core/workload.ts';
@@ -62,7 +64,11 @@ export const runCheckerOptions = {
   reading: describeRunFlag('reading'),
   readings: { ...describeRunFlag('readings'), kind: 'several', campaign: 'none' },
   order: describeRunFlag('order'),
-  failedCas: describeRunFlag('failed-cas'),
+  failedCas: {
+    ...describeRunFlag('failed-cas'),
+    description:
+      'Meaning of a cas that reports a mismatch: nothing (drop), or that the register had another value (assert). Default: assert, unless the response may also mean contention.',
+  },
   init: { ...describeRunFlag('init'), accepts: 'json', campaign: 'none' },
 } as const satisfies RunOptionTable;
 
@@ -188,6 +194,7 @@ export function createChecker(plan: Plan, workload: Workload): Checker {
       const verdict = await checker.check(history, context);
       if (verdict.valid !== 'invalid') return verdict;
       for (const [flag, options] of listWeakerOptions(plan, workload)) {
+        if (flag === '--stale-reads allow' && !mayBeLag(verdict, plan)) continue;
         const weaker = workload.checker({ ...plan, checkerOptions: options });
         const { valid } = await weaker.check(history, context);
         if (context?.signal?.aborted === true) break;
@@ -200,6 +207,14 @@ export function createChecker(plan: Plan, workload: Workload): Checker {
       return verdict;
     },
   };
+}
+
+/** A single node has no replica that could lag, so there the history must prove that a read was only stale. */
+function mayBeLag(verdict: Verdict, { nodes }: Plan): boolean {
+  const failures = (findDecidingPart(verdict)?.details?.failures ?? []) as readonly JsonObject[];
+  return failures.every(
+    ({ anomaly }) => anomaly === 'stale read' || (nodes > 1 && anomaly !== 'duplicate'),
+  );
 }
 
 /** Lists the plan's checker options with one of them weakened, each with the flag that does that. */

@@ -98,6 +98,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     nemesisIntervalMs: named.nemesisIntervalMs ?? nemesisIntervalMs,
     seed,
     revision: 4,
+    checksMismatches: system.traits?.mayCompareStaleValues !== true,
     faults,
     thresholds: options.threshold ?? [],
     ...(options.expectedExit?.length ? { expectedExits: options.expectedExit } : {}),

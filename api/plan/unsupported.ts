@@ -1,6 +1,9 @@
 import type { JsonObject } from '../../core/json.ts';
 import type { Plan } from '../../core/run.ts';
-import type { Parts } from '../registry/parts.ts';
+import { listSupportingWorlds } from '../../core/nemesis.ts';
+import { listFaultableRoles } from '../../core/roles.ts';
+import type { System } from '../../core/system.ts';
+import { type Parts, getNemeses } from '../registry/parts.ts';
 import { whyFaultUnsupported } from '../worlds/compatibility.ts';
 import { listUnaimedElections } from './aimed-elections.ts';
 
@@ -20,6 +23,7 @@ export function listUnsupported(
     return fault === 'partition' && isOmitted ? 'partition (not requested)' : [];
   });
   faults.push(...listUnaimedElections(plan, system));
+  faults.push(...describeMissedPowerLoss(plan, system));
   const { networkFallback, networkRemedy, sharedMounts } = facts;
   if (typeof networkFallback === 'string' && plan.faults.some(({ kind }) => kind === 'partition')) {
     const remedy = typeof networkRemedy === 'string' ? `; ${networkRemedy}` : '';
@@ -35,4 +39,16 @@ export function listUnsupported(
   // `rw` is the default workload only for a client that cannot run `register`.
   const lacksCas = workload.name === 'rw' && !system.driver.operations.includes('cas');
   return [...faults, ...(lacksCas ? ['cas (the client has no such operation)'] : [])];
+}
+
+/** A kill leaves the page cache intact, so a run with kills can be mistaken for a test of fsync. */
+function describeMissedPowerLoss(plan: Plan, system: System): string[] {
+  const kinds = new Set(plan.nemesis.map((name) => name.split(':')[0]));
+  const isStateless = listFaultableRoles(plan).every(({ kind }) => kind === 'replicas');
+  if (!kinds.has('kill') || kinds.has('power') || isStateless) return [];
+  const { power } = getNemeses(system);
+  const isAvailable =
+    power !== undefined && listSupportingWorlds(power)?.includes(plan.world) !== false;
+  const remedy = `--nemesis power${isAvailable ? '' : ' in --world local or docker'}`;
+  return [`power loss (a kill keeps unsynced writes; ${remedy} finds a missing fsync)`];
 }

@@ -53,7 +53,15 @@ export function moveToSystem(repetition: Repetition, system: System): Repetition
   const { roles: savedRoles, upgrade: _upgrade, hasOpaqueNodes: _opaque, ...rest } = saved;
   const roles = system.traits?.roles;
   const nodes = chooseNodeCount(system, saved.nodes);
-  const moved = { ...rest, ...planNodes(system, saved.world), nodes, ...(roles && { roles }) };
+  const checksMismatches =
+    saved.checksMismatches === true && system.traits?.mayCompareStaleValues !== true;
+  const moved = {
+    ...rest,
+    ...planNodes(system, saved.world),
+    checksMismatches,
+    nodes,
+    ...(roles && { roles }),
+  };
   const supported = removeUnsupportedFaults({ ...repetition, plan: moved }, system);
   if (nodes === saved.nodes && JSON.stringify(roles) === JSON.stringify(savedRoles))
     return supported;

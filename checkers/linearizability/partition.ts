@@ -173,7 +173,9 @@ function pairEvents(history: History, model: Model, failedCas: FailedCas): Pairs
       crashes.set(call, place);
       continue;
     }
-    const part = partOf(toModelOperation(invocations[process] as OpEvent, event), call, place);
+    const part = isRefusal(event)
+      ? nothing
+      : partOf(toModelOperation(invocations[process] as OpEvent, event), call, place);
     links[call] = part === nothing ? nothing : place;
     links[place] = part;
   }
@@ -205,7 +207,7 @@ export function toTimedOperation(
   failedCas: FailedCas,
 ): TimedOperation | null {
   const operation = toModelOperation(invoke, complete);
-  if (isDropped(operation, failedCas)) return null;
+  if (isDropped(operation, failedCas) || (complete && isRefusal(complete))) return null;
   const isKnown = complete !== undefined && complete.phase !== 'info';
   return { operation, calledAt: invoke.index, returnedAt: isKnown ? complete.index : Infinity };
 }
@@ -216,6 +218,11 @@ function toModelOperation(invoke: OpEvent, complete: OpEvent | undefined): Model
   if (phase === 'invoke') throw new Error(`expected a completion at event ${invoke.index}`);
   const output = phase === 'ok' && complete !== undefined ? complete.value : null;
   return { process, op, key, input, output, phase };
+}
+
+/** An operation that failed with an error, for example on a node that was down, compared nothing. */
+function isRefusal({ phase, reason }: OpEvent): boolean {
+  return phase === 'fail' && reason !== undefined && reason !== 'mismatch';
 }
 
 function isDropped({ op, phase }: ModelOperation, failedCas: FailedCas): boolean {

@@ -21,6 +21,7 @@ export function isLinearizable(
     const candidate = toCandidate(record);
     if (candidate.operation.phase === 'fail') {
       if (candidate.operation.op !== 'cas' || failedCas === 'drop') continue;
+      if ((record.complete?.reason ?? 'mismatch') !== 'mismatch') continue;
     }
     const key = model.partition(candidate.operation);
     groups.set(key, [...(groups.get(key) ?? []), candidate]);

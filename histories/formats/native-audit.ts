@@ -18,6 +18,7 @@ const eventFields: Readonly<Record<keyof OpEvent, true>> = {
   key: true,
   value: true,
   reason: true,
+  mayBeRefusal: true,
   error: true,
   node: true,
   raw: true,

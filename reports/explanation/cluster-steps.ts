@@ -7,7 +7,7 @@ import {
 import { type Operation, findRespondingNode } from '../../core/history.ts';
 import { isObject } from '../../core/json.ts';
 import { isRead } from '../evidence/accesses.ts';
-import { isList } from '../evidence/json.ts';
+import { filterItems, isFiniteNumber, isList, isString } from '../evidence/json.ts';
 import { visitOperations } from '../evidence/witness.ts';
 import { plural } from '../format.ts';
 import { type Candidate, decay, formatSeconds, weights } from './explanation.ts';
@@ -20,6 +20,14 @@ function getRestartNs({ heal, end }: FaultSpan): number | undefined {
   return isObject(seen) && isList(seen.running) ? heal?.timeNs : undefined;
 }
 
+/** The node that took over while dtest kept the leader isolated; undefined for any other fault. */
+function getSuccessor({ end }: FaultSpan): string | undefined {
+  const seen = end === undefined ? undefined : readFaultField(end, 'seen');
+  return isObject(seen) && isObject(seen.failover) && isString(seen.failover.to)
+    ? seen.failover.to
+    : undefined;
+}
+
 /** An injection that takes longer than this has two times, because operations can succeed meanwhile. */
 const slowInjectionNs = 5e6;
 
@@ -29,8 +37,8 @@ function mayHoldData({ plan }: Scene, node: string): boolean {
 }
 
 /**
- * The faults that shrinking found necessary, those of the witness, and the earlier restarts of nodes
- * with data, which may leave damage behind.
+ * The faults that shrinking found necessary, those of the witness, and the earlier forced failovers
+ * and restarts of nodes with data, which may leave damage behind.
  */
 export function listFaultSteps(scene: Scene): Candidate[] {
   const { faults, toNs, witness, facts, plan } = scene;
@@ -44,11 +52,15 @@ export function listFaultSteps(scene: Scene): Candidate[] {
     const isNecessary = passes > 0 && begin.faultId in (plan?.faults ?? []);
     const isRestart = getRestartNs(span) !== undefined;
     const isNear = isNecessary || witness.faults.some(({ faultId }) => faultId === begin.faultId);
-    if (begin.timeNs > toNs || !(isNear || (isOnData && isRestart))) return [];
+    const successor = getSuccessor(span);
+    const isLasting = (isOnData && isRestart) || successor !== undefined;
+    if (begin.timeNs > toNs || !(isNear || isLasting)) return [];
+    const ownWeight = successor === undefined ? weights.context : weights.suspect;
     const isSlow = active !== undefined && active.timeNs - begin.timeNs > slowInjectionNs;
     const clauses = [
       `${begin.fault} fault: ${describeFault(begin)}`,
       isSlow ? ` (in effect by ${formatSeconds(active.timeNs)})` : '',
+      successor === undefined ? '' : `; ${successor} took over`,
       heal ? `; ${isRestart ? 'restarted' : 'healed'} at ${formatSeconds(heal.timeNs)}` : '',
       isNecessary
         ? `; shrinking found this fault necessary (0 of ${passes} runs failed without it)`
@@ -64,7 +76,7 @@ export function listFaultSteps(scene: Scene): Candidate[] {
       caption: isRestart ? 'until the restart' : describeFault(begin),
       text: clauses.join(''),
       events: [begin, active, heal].flatMap((each) => each?.index ?? []),
-      weight: isNecessary || (isNear && isOnData) ? weights.cause : weights.context,
+      weight: isNecessary || (isNear && isOnData) ? weights.cause : ownWeight,
     };
   });
   // Repetitions of one fault must not displace another.
@@ -75,13 +87,37 @@ export function listFaultSteps(scene: Scene): Candidate[] {
   );
 }
 
+/** The two status reports that contradict each other. */
+export function listReportSteps({ part }: Scene): Candidate[] {
+  if (part.checker !== 'leader-reports') return [];
+  return filterItems(part.details?.reports, isObject).flatMap(
+    ({ node, timeNs, text }, at): Candidate | [] =>
+      isString(node) && isFiniteNumber(timeNs) && isString(text)
+        ? {
+            kind: 'observation',
+            timeNs,
+            nodes: [node],
+            label: text,
+            text: `${node} reports: ${text}`,
+            weight: at === 0 ? weights.named : weights.culprit,
+            ...(at > 0 && { isBlamed: true }),
+          }
+        : [],
+  );
+}
+
 /** The nodes that became leader while the damage occurred, and those that led before it. */
-export function listLeaderSteps({ fromNs, toNs, roles, trace }: Scene): Candidate[] {
+export function listLeaderSteps(scene: Scene): Candidate[] {
+  const { fromNs, toNs, roles, trace } = scene;
+  const reports = listReportSteps(scene);
   const before = new Set(findRolesAt(roles, fromNs).values());
   const steps = roles
     .filter(({ role, timeNs }) => role.startsWith('leader') && timeNs <= toNs)
     // The steps of the operations name the first leader.
     .slice(1)
+    .filter(
+      ({ node, role }) => !reports.some(({ nodes, label }) => nodes[0] === node && label === role),
+    )
     .filter(
       (each, at, all) =>
         each.timeNs >= fromNs || before.has(each) || (fromNs === toNs && at >= all.length - 2),

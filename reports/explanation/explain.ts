@@ -1,6 +1,11 @@
 import { findMax } from '../../core/arrays.ts';
 import { formatInstant } from '../../core/format-instant.ts';
-import { listFaultSteps, listLeaderSteps, listWriterSteps } from './cluster-steps.ts';
+import {
+  listFaultSteps,
+  listLeaderSteps,
+  listReportSteps,
+  listWriterSteps,
+} from './cluster-steps.ts';
 import {
   type Candidate,
   type ExplainedStep,
@@ -42,6 +47,7 @@ export function explain(records: Records): Explanation | null {
   const candidates = [
     ...operations,
     ...listCrashSteps(scene),
+    ...listReportSteps(scene),
     // Without times, operations cannot be related to anything else.
     ...(isTimed ? timedSources.flatMap((list) => list(scene)) : []),
     ...listLogSteps(scene),

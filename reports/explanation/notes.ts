@@ -1,5 +1,6 @@
 import { labelInvariant } from '../../core/display-labels.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import type { Member } from '../evidence/dependencies.ts';
 import { filterItems, isString } from '../evidence/json.ts';
 import { jsonText } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
@@ -16,16 +17,29 @@ const expectedExitHint =
 const failedWriteHint =
   'The client reported the write as failed. If its error does not guarantee that the write had no effect, the client must report it as indeterminate.';
 
+const mismatchHint =
+  'A cas that reports a mismatch is checked as a read. If the response may also mean contention or a refusal, use --failed-cas drop.';
+
+function describeReportedFailure({ members, followed }: Scene): string[] {
+  if (members.some(isFalseMismatch)) return [mismatchHint];
+  return followed.some(({ write }) => write.complete?.phase === 'fail') ? [failedWriteHint] : [];
+}
+
+function isFalseMismatch({ relevance, record: { complete } }: Member): boolean {
+  return relevance === 'culprit' && complete?.op === 'cas' && complete.phase === 'fail';
+}
+
 /** Sentences about the run as a whole, which rule causes in or out. */
 export function listNotes(scene: Scene, steps: readonly ExplainedStep[]): string[] {
-  const { part, violation, followed, rule, settings = [], results } = scene;
+  const { part, violation, rule, settings = [], results } = scene;
   const invariant = violation.kind === 'invariant' ? violation.brokenInvariant.invariant : '';
   return [
     ...(rule === undefined ? [] : [`The invariant "${labelInvariant(invariant)}" states: ${rule}`]),
     ...describeVerdict(scene),
     ...(isLocated(scene) ? describeOtherFaults(scene, steps) : describeUnlocated(scene)),
     ...describeFaultFreedom(scene),
-    ...(followed.some(({ write }) => write.complete?.phase === 'fail') ? [failedWriteHint] : []),
+    ...describeReportedFailure(scene),
+    ...(isString(part.details?.advice) ? [part.details.advice] : []),
     ...(listCrashes(scene).length > 0 ? [expectedExitHint] : []),
     ...filterItems(part.details?.problems, isString)
       .slice(0, 3)

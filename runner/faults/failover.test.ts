@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { Json } from '../../core/json.ts';
 import { getBundledParts } from '../../api/registry/parts.ts';
 import { type Script, apply, rejected, runScript } from '../testing/scripted-cluster.ts';
+import { explain } from '../../reports/explanation/explain.ts';
 
 /** n3 is the primary and never steps down. n1 takes over after `failoverMs`, with or without the data. */
 function primaryBackup(failoverMs: number, { keepsData }: { keepsData: boolean }): Script {
@@ -30,6 +31,18 @@ it('the default faults find a split brain that takes 20 s to develop', async () 
   const run = await runScript(primaryBackup(20_000, { keepsData: false }));
   expect(listIsolations(run)).toEqual([{ targets: ['n3'], to: 'n1', afterS: 20 }]);
   expect(run.valid).toBe('invalid');
+});
+
+it('an explanation has the forced failover, even if the damage shows only after other faults', async () => {
+  const correct = primaryBackup(1000, { keepsData: true });
+  const results = await runScript({
+    respond: (node, op, scene) =>
+      op.op === 'read' && scene.nowMs > 28_000
+        ? { phase: 'ok', value: null }
+        : correct.respond(node, op, scene),
+  });
+  const { story = [] } = explain({ history: results.execution.history, results }) ?? {};
+  expect(story).toContainEqual(expect.stringContaining('n1 took over'));
 });
 
 it('no other fault overlaps the isolation, and a kill still follows it', async () => {

@@ -26,7 +26,7 @@ export async function recoverWithRestarts(context: RunContext): Promise<string |
     for (let restarts = 0; !done.signal.aborted;) {
       let delayMs = pollIntervalMs;
       if (!(await node.isRunning())) {
-        if (restarts >= maxRestartsAfterCrash && (await hasCrashed(node.id, context))) {
+        if (restarts >= maxRestartsAfterCrash && (await hasCrashed([node.id], context))) {
           done.abort(`${node.id} did not stay up after ${restarts} restarts`);
           return;
         }

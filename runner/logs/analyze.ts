@@ -7,6 +7,8 @@ import {
   logPatterns,
 } from '../../checkers/log-patterns.ts';
 import type { Checker } from '../../core/checker.ts';
+import { historyOf } from '../../core/history.ts';
+import type { Verdict } from '../../core/verdict.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { RunWarning } from '../../core/run.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
@@ -59,6 +61,23 @@ export function analyzeLogs(logs: readonly NodeLog[], options: LogCheckerOptions
     checkers: [...checkers, logPatterns({ logs: () => sorted.map(({ log }) => log), patterns })],
     warnings: sorted.flatMap(({ warnings }) => warnings),
   };
+}
+
+/** Analyzes and checks logs that are not saved, as those of a benchmark or an exploration. */
+export async function checkExcerpts(
+  excerpts: ReadonlyMap<NodeId, string>,
+  options: LogCheckerOptions,
+): Promise<Pick<LogAnalysis, 'warnings'> & { readonly verdicts: readonly Verdict[] }> {
+  const file = 'its recent output';
+  const logs = [...excerpts].map(([node, log]) => ({
+    node,
+    file,
+    lines: maskSecrets(log).split('\n'),
+  }));
+  const { checkers, warnings } = analyzeLogs(logs, options);
+  const verdicts: Verdict[] = [];
+  for (const checker of checkers) verdicts.push(await checker.check(historyOf([])));
+  return { verdicts, warnings };
 }
 
 /** Returns the log without the lines that are no violation, and a warning for each kind of them. */

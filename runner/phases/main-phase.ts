@@ -27,7 +27,7 @@ export interface MainPhase {
   /** Set if a fault waited in vain for the system to serve. */
   readonly stall: string | undefined;
   readonly driver: WorkloadDriver;
-  /** Whether a violation in the history ended the phase. */
+  /** Whether a violation ended the phase. */
   readonly isDecided: boolean;
 }
 
@@ -73,11 +73,17 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   if (stopConditions.signal.aborted) stop();
   meter.enter('running', { recorder, observer, faults });
   void warnOfIdleLinks(context, ended.signal).catch(() => undefined);
-  // A checker that throws does so again in the final check.
-  const watching = watchForViolation(test, recorder, ended.signal).catch(() => false);
   let isDecided = false;
-  void watching.then((isViolated) => {
-    if (!isViolated || ended.signal.aborted) return;
+  watchForViolation(context, ended.signal, () => {
+    // Without its final operations, a queue would seem to have lost every element.
+    if (
+      plan.failFast === true &&
+      test.workload.finalGenerator === undefined &&
+      test.world.time === undefined
+    ) {
+      stopConditions.onViolation();
+      return;
+    }
     isDecided = true;
     listener.onNote?.('found a violation; healing and reading back (--full-run would continue)');
     stop();

@@ -1,5 +1,7 @@
 import type { NodeId } from '../../core/node-id.ts';
 import type { RunStats } from '../../core/run.ts';
+import type { Verdict } from '../../core/verdict.ts';
+import { checkLeaderReports, createReportLog, sampleStates } from '../leader-reports/check.ts';
 import { type Observer, observe } from '../observer.ts';
 import { areLinksUsed } from '../faults/link-use.ts';
 import { type Monitor, type Monitoring, monitorCluster } from '../monitor.ts';
@@ -19,6 +21,8 @@ export interface Recording extends RunContext, Clients {
 
 /** What was counted and monitored until the end of the recovery check. */
 export interface Measurements extends Monitoring {
+  /** The verdict on the terms and hashes that the nodes reported, if they reported any. */
+  readonly leaderReports?: Verdict | undefined;
   /** The number of messages between nodes, if the world counts them. */
   readonly messages?: number | undefined;
   /** The number of requests that each node served, if they are counted. */
@@ -51,6 +55,7 @@ export function startRecording(
     nowNs: recorder.nowNs,
     intervalMs: inspectIntervalMs,
     presumesStandbys: start.presumesStandbys,
+    reports: createReportLog(test),
     onSample: listener.onSample,
   });
   cleanup.use(observer);
@@ -60,22 +65,18 @@ export function startRecording(
 }
 
 /** Saves the history and reads the counters, before the final checks disturb the cluster. */
-export async function finishRecording({
-  cluster,
-  recorder,
-  observer,
-  balancer,
-  monitor,
-  meter,
-}: Recording): Promise<Measurements> {
+export async function finishRecording(run: Recording): Promise<Measurements> {
+  const { cluster, recorder, observer, balancer, monitor, meter } = run;
   meter.say("reading the nodes' counters and logs");
   await recorder.flush();
   const shares = await (balancer?.shares() ?? countRequestsByNode(observer));
   const inDoubt = await countInDoubt(observer);
   const messages = await cluster.network.messages?.();
   const areLinksIdle = !(await areLinksUsed(cluster.network));
+  await sampleStates(run);
+  const leaderReports = await checkLeaderReports(run);
   const monitoring = await monitor.finish();
-  return { shares, inDoubt, messages, areLinksIdle, ...monitoring };
+  return { shares, inDoubt, messages, areLinksIdle, leaderReports, ...monitoring };
 }
 
 /**

@@ -21,6 +21,7 @@ import {
 } from './settle.ts';
 import type { RunContext } from '../run-context.ts';
 import type { WorkloadDriver } from '../clients/workload-driver.ts';
+import { sampleStates } from '../leader-reports/check.ts';
 
 /** The result of the recovery check. */
 export interface Recovery {
@@ -146,6 +147,7 @@ async function restartAllNodes(context: RunContext, driver: WorkloadDriver): Pro
   const { plan } = test;
   meter.say('restarting all nodes');
   await readKeysOnEveryNode(context, { stage: 'readback', retry: true });
+  await sampleStates(context);
   const kill = createRestart(context);
   let killing: Promise<string | null> | undefined;
   const startKilling = (): Promise<string | null> => (killing ??= kill.run());

@@ -4,7 +4,7 @@ import type { Op, Outcome } from '../../core/event.ts';
 import { operationsOf } from '../../core/history.ts';
 import type { Json } from '../../core/json.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
-import { type Script, runScript } from '../testing/scripted-cluster.ts';
+import { type Script, apply, runScript } from '../testing/scripted-cluster.ts';
 import { findDecidingPart } from '../../core/verdict.ts';
 
 const quiet = { nemesis: 'none', time: '2s' };
@@ -225,3 +225,23 @@ describe('a queue', () => {
     expect(run.reason).toContain('1 elements were lost');
   });
 });
+
+it.each([
+  [3, '--stale-reads allow'],
+  [1, undefined],
+])(
+  'a missed write that is then overwritten, on %i nodes, gets the advice %s',
+  async (nodes, advice) => {
+    const data = new Map<unknown, Json>();
+    const respond: Script['respond'] = (_, op, { nowMs }) =>
+      op.op === 'write' && nowMs > 1500 && nowMs < 1900
+        ? { phase: 'ok', value: op.value }
+        : apply(data, op);
+    const options = { nemesis: 'none', time: '3s', keys: 1, opsPerKey: 10_000 };
+    const { verdict } = await runScript({ respond }, options, (plan) => ({ ...plan, nodes }));
+    expect([verdict.valid, findDecidingPart(verdict)?.details?.weakerGuarantee]).toEqual([
+      'invalid',
+      advice,
+    ]);
+  },
+);

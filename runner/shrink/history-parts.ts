@@ -116,6 +116,9 @@ function listObservedValues({ invoke, complete }: Operation): readonly string[] 
     (op === 'delete' || op === 'append') && isObject(complete?.value) && !isObject(invoke.value);
   if (hasResult) return named(invoke, [anyValue]);
   const asked = op === 'read' ? [] : valuesIn(invoke);
+  // Any other value explains a mismatch.
+  if (op === 'cas' && complete?.phase === 'fail')
+    return named(invoke, [...asked.slice(0, 1), anyValue]);
   if (op === 'cas') return named(invoke, asked.slice(0, 1));
   const lines = complete?.phase === 'ok' ? valuesIn(complete) : [];
   const needed = blind.has(op)

@@ -64,6 +64,7 @@ const cases: Readonly<Record<string, readonly [Validity, Change]>> = {
     'invalid',
     { crashes: [{ node: 'n1', atNs: 1, code: 1, signal: null, cause: '', log: [] }] },
   ],
+  'leader-reports-agree': ['invalid', { leaderReports: part('invalid') }],
   'history-is-correct': ['unknown', { historyVerdict: part('unknown') }],
   'no-data-was-lost': [
     'invalid',

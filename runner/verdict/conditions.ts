@@ -62,6 +62,8 @@ export const runConditions: readonly RunCondition[] = [
   defineCheck('invariants-hold', checkInvariants),
   // Before the history, because a crash, and dtest's restart after it, can be the cause of an anomaly.
   noNodeOfRunCrashed,
+  // Two leaders or diverged replicas are the cause of what the clients saw.
+  defineCheck('leader-reports-agree', ({ execution }) => execution.leaderReports ?? null),
   defineCheck('history-is-correct', checkHistory),
   // No client of a simulated protocol reports a loss.
   defineCheck('no-data-was-lost', ({ plan, execution, reads }) =>

@@ -12,6 +12,7 @@ import { worldTraits } from '../../core/world-traits.ts';
 import { computeRunStats } from './stats.ts';
 import { checkThreshold, parseThreshold } from './thresholds.ts';
 import { assessFaults } from './fault-effects.ts';
+import { describeDivergence } from './divergence.ts';
 
 export interface EvaluationContext
   extends CheckContext, Partial<Omit<ExercisedOptions, 'assessment' | 'reads'>> {
@@ -57,6 +58,7 @@ export async function evaluateRun(
     ...listExitWarnings(execution.crashes ?? []),
     ...logWarnings,
     ...listDelayWarnings({ plan, history }),
+    ...listCaveats(verdict).map((summary) => ({ summary, log: [] })),
     ...(execution.logs?.warnings ?? []).map((summary) => ({ summary, log: [] })),
   ];
   return {
@@ -64,7 +66,7 @@ export async function evaluateRun(
     reason: addSettling(
       verdict.valid === 'valid'
         ? describeValidRun(plan, historyVerdict, execution)
-        : describeProblem(verdict, execution),
+        : describeProblem(verdict, execution, decidedBy),
       historyVerdict,
       decidedBy === 'history-is-correct' ? execution.settling : undefined,
     ),
@@ -84,6 +86,12 @@ export async function evaluateRun(
   };
 }
 
+/** Lists what the checkers found suspicious but could not prove, or had to leave out. */
+function listCaveats({ valid, details, parts = [] }: Verdict): string[] {
+  const own = valid === 'valid' && typeof details?.caveat === 'string' ? [details.caveat] : [];
+  return [...own, ...parts.flatMap(listCaveats)];
+}
+
 function computeStats(execution: Execution): RunStats {
   const { history, mainEndNs, unissued, messages, shares, inDoubt } = execution;
   return {
@@ -100,8 +108,16 @@ function describeValidRun({ nodes }: Plan, { summary }: Verdict, { cutShort }: E
   return [summary, cutShort, singleNode].filter((part) => part !== null).join('; ');
 }
 
-function describeProblem({ summary }: Verdict, { outside }: Execution): string {
-  return outside.length === 0 ? summary : `outside assumptions (${outside.join(', ')}): ${summary}`;
+function describeProblem(
+  { valid, summary }: Verdict,
+  execution: Execution,
+  decidedBy: string,
+): string {
+  const { outside, history } = execution;
+  const divergence =
+    valid === 'invalid' && decidedBy === 'history-is-correct' ? describeDivergence(history) : null;
+  const problem = divergence === null ? summary : `${summary}; ${divergence}`;
+  return outside.length === 0 ? problem : `outside assumptions (${outside.join(', ')}): ${problem}`;
 }
 
 /** Adds how the wait for convergence ended to the reason for a run's verdict. */

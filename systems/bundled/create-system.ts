@@ -32,7 +32,9 @@ import { transactionNames } from '../resp/transactions.ts';
 import { scaleDefaults } from './distance-defaults.ts';
 
 export interface BundledOptions
-  extends Pick<Constraints, 'violatedAssumption'>, Pick<SystemTraits, 'defaultNodes'> {
+  extends
+    Pick<Constraints, 'violatedAssumption'>,
+    Pick<SystemTraits, 'defaultNodes' | 'hasUniqueTerms'> {
   /** Default: every key-value operation and transactions. */
   readonly operations?: Driver['operations'];
   /** The name of the system, and of its store in the server's registry. */
@@ -101,6 +103,7 @@ export function createBundledSystem(options: BundledOptions): System {
     traits: {
       scaleDefaults: (rttMs) => scaleDefaults(store.settings, rttMs),
       hasNoLeader: store.hasNoLeader === true,
+      hasUniqueTerms: options.hasUniqueTerms ?? false,
       targetsLeaderFirst: store.hasNoLeader !== true,
       ...(defaultNodes === undefined ? {} : { defaultNodes }),
     },

@@ -3,6 +3,7 @@ import { createBundledSystem } from './create-system.ts';
 export const raft = createBundledSystem({
   name: 'raft',
   summary: 'A key-value store on Raft (Ongaro and Ousterhout 2014).',
+  hasUniqueTerms: true,
   campaign: {
     workloads: ['kv-cas', 'txn-list-append', 'lock'],
     roundTrips: 3,

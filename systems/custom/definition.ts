@@ -332,10 +332,14 @@ type LeaderName = string | boolean | null | undefined;
 /** A leader with its term and shard. */
 interface LeaderReport {
   readonly leader: LeaderName;
-  /** The term, view or epoch, which distinguishes a stale leader from the current one. Default: 0. */
+  /** The term, view, epoch or ballot. Two leaders of the same one are a violation. Default: 0, for none. */
   readonly term?: number;
   /** A name of the shard that survives a failover. Default: the report's position in the array. */
   readonly shard?: string | number;
+  /** The index of the last entry that the node has applied. */
+  readonly appliedIndex?: number;
+  /** A hash of the node's state at `appliedIndex`. Equal indexes must have equal hashes. */
+  readonly stateHash?: string | number | bigint;
 }
 
 /**

@@ -148,15 +148,18 @@ function createQueries({ ready, leader }: Pick<SystemDefinition, 'ready' | 'lead
 
 /**
  * Converts a request template to a function. The fields that it selects are the leader or an array of
- * leaders, the term, and the shard. Without fields, the whole body is the leader.
+ * leaders, the term, and then the shard, the applied index with the state's hash, or all three.
+ * Without fields, the whole body is the leader.
  */
 function toQuery(given: string | NodeQuery | undefined): NodeQuery | null {
   if (typeof given !== 'string') return given ?? null;
   const { length } = parseRequest(given).answers;
   return async (node) => {
     const selected = await node.request(given);
-    const [leader, term, shard] = length > 1 ? (selected as readonly unknown[]) : [selected];
-    return Array.isArray(leader) ? (leader as unknown[]) : { leader, term, shard };
+    const [leader, term, ...rest] = length > 1 ? (selected as readonly unknown[]) : [selected];
+    if (Array.isArray(leader)) return leader as unknown[];
+    const [shard, appliedIndex, stateHash] = rest.length === 2 ? [undefined, ...rest] : rest;
+    return { leader, term, shard, appliedIndex, stateHash };
   };
 }
 

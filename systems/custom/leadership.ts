@@ -6,6 +6,8 @@ interface Report {
   readonly leader?: unknown;
   readonly term?: unknown;
   readonly shard?: unknown;
+  readonly appliedIndex?: unknown;
+  readonly stateHash?: unknown;
 }
 
 /**
@@ -22,7 +24,7 @@ export function parseLeadership(
     : [toReport(reported)];
   const [first] = reports;
   if (first !== undefined && (first.shard ?? null) === null) {
-    return { id, ...parseReport(id, first, resolveNode) };
+    return { id, ...parseReport(id, first, resolveNode), ...parseState(first) };
   }
 
   const shards = new Map<string, ShardStatus>();
@@ -31,7 +33,7 @@ export function parseLeadership(
     if (shards.has(name)) {
       throw new Error(`expected \`leader\` to report each shard once, got shard "${name}" twice`);
     }
-    shards.set(name, parseReport(id, report, resolveNode));
+    shards.set(name, { ...parseReport(id, report, resolveNode), ...parseState(report) });
   }
   return { id, ...summarizeShards([...shards.values()]), shards: Object.fromEntries(shards) };
 }
@@ -69,6 +71,24 @@ function parseReport(
   if (leader === null || leader === undefined || leader === '') return { term, role: 'candidate' };
   const named = leader === true ? id : resolveNode(stringify(leader));
   return { term, role: named === id ? 'leader' : 'follower', leader: named };
+}
+
+/** A node that has applied nothing may have no hash yet. */
+function parseState({
+  appliedIndex,
+  stateHash = null,
+}: Report): Pick<ShardStatus, 'appliedIndex' | 'stateHash'> {
+  if (stateHash === null || stateHash === '') return {};
+  const index = Number(appliedIndex);
+  if (!Number.isSafeInteger(index)) {
+    throw new Error(
+      `expected \`leader\` to report an integer \`appliedIndex\` with its \`stateHash\`, got ${stringify(appliedIndex)}`,
+    );
+  }
+  return {
+    appliedIndex: index,
+    stateHash: typeof stateHash === 'bigint' ? String(stateHash) : stringify(stateHash),
+  };
 }
 
 /** The role of a node as a whole is the first of these that it has in any shard. */

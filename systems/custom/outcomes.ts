@@ -55,11 +55,12 @@ export function failOutcome(reason: Reason, why: string): Outcome {
 }
 
 /**
- * Creates the outcome of an operation that was definitely rejected. The reason is `mismatch` (a
- * failed comparison) for a cas, and `refused` otherwise.
+ * Creates the outcome of an operation that was definitely rejected. For a cas, the likely reason is
+ * a failed comparison, but the response does not prove that.
  */
 export function rejectedOutcome({ op }: Op, why: string): Outcome {
-  return failOutcome(op === 'cas' ? 'mismatch' : 'refused', why);
+  if (op !== 'cas') return failOutcome('refused', why);
+  return { phase: 'fail', reason: 'mismatch', error: why, mayBeRefusal: true };
 }
 
 /**

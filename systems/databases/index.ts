@@ -82,6 +82,10 @@ function createSystem(definition: (typeof definitions)[number]): System {
       mayHoldOldKeys: false,
       needsBaseline: false,
       mayKeepFormerLeader: true,
+      // They report timelines and the epochs of their last writes, which only order the leaders.
+      hasUniqueTerms: false,
+      // An update that matches nothing is not replicated, so no quorum confirms it.
+      mayCompareStaleValues: true,
     },
   };
   const library = librariesBySystem[system.name];

@@ -3,7 +3,7 @@ import { isLargeInteger } from '../../core/exact-json.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { Client } from '../../core/system.ts';
-import { indeterminateOutcome, failOutcome } from '../custom/outcomes.ts';
+import { indeterminateOutcome, rejectedOutcome, failOutcome } from '../custom/outcomes.ts';
 import { attachExchange } from '../custom/raw-exchange.ts';
 import type { Caller, Reply } from './callers.ts';
 import { getMapping } from './operations.ts';
@@ -13,6 +13,7 @@ const definiteCodes: ReadonlySet<unknown> = new Set([1, 10, 11, 12, 14, 20, 21, 
 
 /** The definite errors that are caused by the state of the object. */
 const mismatchCodes: ReadonlySet<unknown> = new Set([20, 21, 22, 30]);
+const preconditionFailed = 22;
 const missingKey = 20;
 
 export interface ClientOptions {
@@ -88,5 +89,7 @@ function classifyError(op: Op, { code, text }: JsonObject): Outcome {
     return { phase: 'ok', value: null };
   const description = `error ${JSON.stringify(code)}${typeof text === 'string' ? `: ${text}` : ''}`;
   if (!definiteCodes.has(code)) return indeterminateOutcome(op, 'unclear', description);
+  if (op.op === 'cas' && code !== preconditionFailed && mismatchCodes.has(code))
+    return rejectedOutcome(op, description);
   return failOutcome(mismatchCodes.has(code) ? 'mismatch' : 'refused', description);
 }

@@ -78,6 +78,13 @@ describe('the name of an anomaly', () => {
     expect(failures).toMatchObject([{ anomaly: 'duplicate' }]);
   });
 
+  it('is "duplicate" if the value of an unusually slow write comes back', async () => {
+    const { failures } = await check('register', comesBack, (events) =>
+      events.map((event, index) => ({ ...event, timeNs: index === 0 ? 0 : 300e6 + index * 1e6 })),
+    );
+    expect(failures).toMatchObject([{ anomaly: 'duplicate' }]);
+  });
+
   it.each([
     ['stale read', 'the write is returned later', `${twoWrites}; n2 read 1; n1 read 2`],
     ['stale read', 'a cas builds on the write', `${twoWrites}; n2 read 1; n1 cas [2,3]`],

@@ -109,13 +109,14 @@ function diagnoseUnwritten({ history, culprit, name, end }: Case, value: Json): 
 }
 
 /**
- * The value of an indeterminate or timed-out write came back after it was overwritten. The history
+ * The value of a write that may have been retried came back after it was overwritten. The history
  * cannot tell a retry that was not deduplicated from the loss of the newer write, nor from lag unless one node
  * returned the newer value and then the older.
  */
-function findRepeatedWrite({ culprit, previous, observed, name }: MissCase): Diagnosis | null {
-  const hasTimedOut = previous?.record.complete?.timedOutNs !== undefined;
-  if (previous === undefined || (previous.operation.phase !== 'info' && !hasTimedOut)) return null;
+function findRepeatedWrite(miss: MissCase): Diagnosis | null {
+  const { culprit, previous, observed, name } = miss;
+  const sign = previous && findSignOfRetry(previous, miss);
+  if (previous === undefined || sign === undefined) return null;
   const seen = observed.flatMap(({ kind, operation }) => (kind === 'present' ? operation : []));
   if (seen.some(({ calledAt }) => calledAt > culprit.returnedAt)) return null;
   const precedesOnNode = ({ record, returnedAt, isRead }: KeyOperation): boolean =>
@@ -124,9 +125,33 @@ function findRepeatedWrite({ culprit, previous, observed, name }: MissCase): Dia
   return {
     anomaly: mayLag ? 'not linearizable' : 'duplicate',
     title: `${mayLag ? 'stale read, ' : ''}write applied twice or a later one lost`,
-    proof: `the ${hasTimedOut ? 'timed-out' : 'indeterminate'} ${name(previous)} had already taken effect once`,
+    proof: `the ${sign} ${name(previous)} had already taken effect once`,
     related: [{ operation: previous, note: 'its value came back after it was overwritten' }],
   };
+}
+
+/** A retry follows a timeout, which is far longer than a usual response. */
+const minRetryNs = 50e6;
+const minRetryFactor = 10;
+
+/** Returns an adjective that says why the client or the system may have sent a write again. */
+function findSignOfRetry(write: KeyOperation, miss: MissCase): string | undefined {
+  const { history, culprit, write: newer } = miss;
+  if (write.record.complete?.timedOutNs !== undefined) return 'timed-out';
+  if (write.operation.phase === 'info') return 'indeterminate';
+  // Such a fault may have lost the newer write, which is the simpler explanation.
+  const hasFault = history.faults.some((fault) =>
+    overlapsSpan(fault, newer.calledAt, culprit.returnedAt),
+  );
+  if (hasFault || write.view?.kind !== 'write') return undefined;
+  const measureNs = ({ record: { invoke, complete = invoke } }: KeyOperation): number =>
+    complete.timeNs - invoke.timeNs;
+  const latenciesNs = history.operations
+    .filter((each) => !each.isRead && hasSucceeded(each))
+    .map(measureNs)
+    .sort((one, other) => one - other);
+  const medianNs = latenciesNs[(latenciesNs.length - 1) >> 1] ?? Infinity;
+  return measureNs(write) > Math.max(minRetryNs, minRetryFactor * medianNs) ? 'slow' : undefined;
 }
 
 /** A rival that shows the divergence itself comes first, because it needs no further operation. */

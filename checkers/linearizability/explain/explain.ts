@@ -68,10 +68,13 @@ export function explain(
   if (register !== null) {
     return explain(register.model, part, culprit, register.history);
   }
+  const isMismatch = record.complete?.phase === 'fail';
   const contradiction: Contradiction = found ?? {
-    violation: unordered,
+    violation: isMismatch ? 'reported a false mismatch' : unordered,
     moment: 'ended',
-    reason: 'no order of the operations allows that',
+    reason: isMismatch
+      ? 'its comparison succeeds in every order of the operations'
+      : 'no order of the operations allows that',
   };
   const { violation, moment, reason, witness = null, others = [] } = contradiction;
   const findOperation = (at: number | null): KeyOperation | undefined =>

@@ -80,11 +80,18 @@ export function needsCondition(outcome: Outcome): boolean {
   return 'needsCondition' in outcome;
 }
 
-function askForCondition({ op, response, summarize }: Classification, advice: string): Outcome {
-  const outcome = indeterminateOutcome(op, 'unclear', `${summarize()}; ${advice}`);
+function askForCondition(exchange: Classification, advice: string): Outcome {
+  const { op, response, summarize } = exchange;
   // A follower's refusal is certainly neither a success nor a missing key, so a run can do without.
-  if (isNotLeaderText(response.text)) return outcome;
-  return Object.assign(outcome, { needsCondition: true });
+  const isFollower = isNotLeaderText(response.text);
+  if (isFollower && lookups.has(op.op)) return reportNotLeader(exchange);
+  const outcome = indeterminateOutcome(op, 'unclear', `${summarize()}; ${advice}`);
+  return isFollower ? outcome : Object.assign(outcome, { needsCondition: true });
+}
+
+/** An `absent` condition for this response would turn each refusal into a lost write. */
+function reportNotLeader({ op, summarize }: Classification): Outcome {
+  return indeterminateOutcome(op, 'unclear', `${summarize()}; the node is not the leader`);
 }
 
 /** Finds the first of these conditions that matches: among the operation's, then the client's. */
@@ -153,6 +160,9 @@ function applyDefaults(exchange: Classification): Outcome {
   if (suggestsIndeterminate(response.text) || (!isMismatch && mentionsReplication(response.text))) {
     return reportPossibleCommit(exchange);
   }
+  // Unlike 409, this status means only that a condition was false (RFC 9110, section 15.5.13).
+  if (op.op === 'cas' && response.status === 412 && !isNotLeaderText(response.text))
+    return failOutcome('mismatch', summarize());
   if (isMismatch || op.op === 'read') return rejectedOutcome(op, summarize());
   // If the service misuses the status, this failure is the evidence of a false violation.
   const assumption = `counted as failed because of its status; if it can still take effect, add \`indeterminate: ${status}\``;
@@ -268,7 +278,7 @@ function readValue({ op, request, response, json }: Classification): Json {
   try {
     return extractValues(json, request, getKey(op))[0] ?? null;
   } catch (error) {
-    const condition = lookups.has(op.op) ? 'an `absent`' : 'a `fail`';
+    const condition = lookups.has(op.op) && !isNotLeaderText(text) ? 'an `absent`' : 'a `fail`';
     throw new Error(
       `${formatError(error)}; check the request's \`->\`, or add ${condition} condition`,
     );
@@ -283,5 +293,15 @@ function isRefusal({ op, request }: Classification, value: Json): boolean {
 function createResult(exchange: Classification, value: Json): Outcome {
   const { op, summarize } = exchange;
   if (!isRefusal(exchange, value)) return okOutcome(op, value);
+  if (op.op === 'cas' && mayBeRefusal(exchange)) return rejectedOutcome(op, summarize());
   return failOutcome(isConditional(op) ? 'mismatch' : 'refused', summarize());
+}
+
+/** Whether the `false` of a cas may have another cause than its comparison. */
+function mayBeRefusal({ request, response, json }: Classification): boolean {
+  if (request.mayRefuseWrites === true || isNotLeaderText(response.text)) return true;
+  const declaredPaths = request.answers.map(({ path }) => path.join('.'));
+  return (
+    typeof json === 'object' && findFailureSignal(json, { declaredPaths, kind: 'other' }) !== null
+  );
 }

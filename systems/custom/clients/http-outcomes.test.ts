@@ -92,8 +92,8 @@ describe('without conditions', () => {
     ['write', '409 {"code":10,"message":"aborted"}', '`fail: 409`'],
     ['cas', '200 {"ok":true,"swapped":false}', 'add `fail: { body: { "swapped": false } }`'],
     ['cas', '200 {"rows":0} -> rows', 'add `fail: { body: { "rows": 0 } }`'],
-    ['dequeue', '200 {"error":"no leader"} -> item?', 'add `absent:'],
-    ['read', '200 {"error":"no leader"} -> value?', 'add `absent:'],
+    ['dequeue', '200 {"error":"busy"} -> item?', 'add `absent:'],
+    ['read', '200 {"error":"busy"} -> value?', 'add `absent:'],
     [
       'read',
       '200 {"value":0,"found":false} -> value',
@@ -303,4 +303,32 @@ describe('integers beyond 2^53', () => {
       expect(first.asked.at(-1)).toBe(`POST /say/200 {"token": ${token}}`);
     },
   );
+});
+
+it.each([
+  ['200 false', '200', false],
+  ['200 {"swapped":false} -> swapped', '200', false],
+  ['412', '200', false],
+  ['409', '200', true],
+  ['404', '200', true],
+  ['200 {"swapped":false,"error":"busy"} -> swapped', '200', true],
+  ['200 {"done":false} -> done', '200 {"done":true} -> done', true],
+])(
+  'a cas answered by %s, beside writes answered by %s, may be a refusal: %s',
+  async (cas, write, expected) => {
+    const client = http({ cas: respondWith(cas), write: respondWith(write) });
+    const [outcome = {}] = await invokeAll(client, [{ op: 'cas', key: 3, value: [1, 2] }]);
+    expect(outcome).toMatchObject({ phase: 'fail', reason: 'mismatch' });
+    expect('mayBeRefusal' in outcome).toBe(expected);
+  },
+);
+
+it.each([
+  '200 {"not_leader":true,"value":null} -> value',
+  '200 {"error":"wrong leader"} -> value',
+  '404 not the leader',
+])('a read that a follower refuses with %s gets no advice to call it absent', async (response) => {
+  const outcome = await invoke('read', respondWith(response));
+  expect(outcome.phase).toBe('fail');
+  expect(JSON.stringify(outcome)).not.toContain('absent');
 });

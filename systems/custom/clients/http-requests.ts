@@ -130,8 +130,12 @@ export function parseOperations(
   const isCounter = names.includes('increment') && !names.includes('write');
   const sendsStrings = isCounter || parsed.some(([, request]) => request.sendsStrings);
   const codec = createJsonCodec();
+  const mayRefuseWrites = parsed.some(
+    ([name, { answers, conditions }]) =>
+      name === 'write' && (answers.length > 0 || Object.keys(conditions).length > 0),
+  );
   return Object.fromEntries(
-    parsed.map(([name, request]) => [name, { ...request, sendsStrings, codec }]),
+    parsed.map(([name, request]) => [name, { ...request, sendsStrings, mayRefuseWrites, codec }]),
   );
 }
 
@@ -147,6 +151,8 @@ export interface ParsedRequest {
   readonly sendsStrings: boolean;
   /** Set if the body is not JSON, and has the key, which then gets no quotes. */
   readonly isPlainBody?: boolean;
+  /** Whether the client looks for refusals in the responses to writes. If so, the `false` of a cas need not be a mismatch. */
+  readonly mayRefuseWrites?: boolean;
   readonly conditions: Conditions;
   readonly codec: JsonCodec;
 }

@@ -89,6 +89,7 @@ function classifyReply(op: Op, reply: Reply): Outcome {
       : rejectedOutcome(op, stringify(why));
   }
   if (isRejection(op, ok) && !suggestsIndeterminate(reply.response)) {
+    if (op.op === 'cas' && (why || error)) return rejectedOutcome(op, reply.response);
     return failOutcome('mismatch', 'its state does not allow it');
   }
   if (why && (ok === null || ok === false)) return rejectedOutcome(op, stringify(why));

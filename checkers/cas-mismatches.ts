@@ -1,0 +1,79 @@
+import type { CheckContext, Checker } from '../core/checker.ts';
+import { type HistoryEvent, type OpEvent, isFaultEvent } from '../core/event.ts';
+import { type History, historyOf } from '../core/history.ts';
+import type { Verdict } from '../core/verdict.ts';
+
+/** A mismatch rules out the fast algorithms, so this limits what the second check adds to a run. */
+const maxSteps = 2_000_000;
+
+/**
+ * Extends the check of a run's registers to each cas that reported a mismatch, which is a read of
+ * another value. `dropping` ignores every failed cas. It runs first, because it is faster and names
+ * more anomalies. `asserting` is the same checker with `failedCas: 'assert'`.
+ *
+ * If only doubtful mismatches are contradicted, or the search gives up, the verdict remains valid,
+ * and `details.caveat` says so.
+ */
+export function checkMismatches(dropping: Checker, asserting: Checker): Checker {
+  return {
+    ...dropping,
+    async check(history, context = {}) {
+      const verdict = await dropping.check(history, context);
+      if (verdict.valid !== 'valid') return verdict;
+      const mismatches = [...history.events()].filter(isMismatch);
+      const definite = mismatches.filter(isDefinite);
+      const check = async (asserted: readonly OpEvent[]): Promise<Verdict> =>
+        asserted.length === 0
+          ? verdict
+          : asserting.check(selectKeys(history, asserted), limitSearch(history, context));
+
+      const hasDoubts = definite.length < mismatches.length && context.isPrefix !== true;
+      const all = await check(hasDoubts ? mismatches : definite);
+      const proven = hasDoubts && all.valid !== 'valid' ? await check(definite) : all;
+      if (proven.valid === 'invalid') return proven;
+      if (proven.valid === 'unknown' && context.signal?.aborted === true) return proven;
+      const caveat = describeCaveat(proven, all);
+      return caveat === null ? verdict : { ...verdict, details: { ...verdict.details, caveat } };
+    },
+  };
+}
+
+function isFailedCas(event: HistoryEvent): event is OpEvent {
+  return !isFaultEvent(event) && event.op === 'cas' && event.phase === 'fail';
+}
+
+function isMismatch(event: HistoryEvent): event is OpEvent {
+  return isFailedCas(event) && event.reason === 'mismatch';
+}
+
+/** Many services cannot compare with an absent key, and refuse every cas from null. */
+function isDefinite({ mayBeRefusal, value }: OpEvent): boolean {
+  return mayBeRefusal !== true && Array.isArray(value) && value[0] !== null;
+}
+
+/** Returns the history of the keys of these mismatches, in which any other failed cas is a refusal. */
+function selectKeys(history: History, asserted: readonly OpEvent[]): History {
+  const keys = new Set(asserted.map(({ key }) => key));
+  const indexes = new Set(asserted.map(({ index }) => index));
+  return historyOf(
+    [...history.events()]
+      .filter((event) => isFaultEvent(event) || keys.has(event.key))
+      .map((event) =>
+        isFailedCas(event) && !indexes.has(event.index) ? { ...event, reason: 'refused' } : event,
+      ),
+  );
+}
+
+function limitSearch(history: History, context: CheckContext): CheckContext {
+  const { linearization: _, ...rest } = context;
+  return { maxSteps, unfiltered: history, ...rest };
+}
+
+function describeCaveat(proven: Verdict, all: Verdict): string | null {
+  if (all.valid === 'invalid') {
+    return `a cas failed although its key had the expected value, which contention or a refusal may explain; if a cas fails only on a mismatch, --failed-cas assert makes this a violation (${all.summary})`;
+  }
+  return proven.valid === 'unknown'
+    ? `some cas mismatches were not checked as reads; --failed-cas assert searches longer, and requires a result (${proven.summary})`
+    : null;
+}
