@@ -23,6 +23,7 @@ import {
   createTimeoutDigest,
 } from './digest.ts';
 import { merge } from './merge/merge.ts';
+import { createNamedChecker } from '../workloads/checked-by.ts';
 
 const store = createSuiteDirectory();
 
@@ -113,6 +114,15 @@ it.each(campaignConditions)('a campaign is not valid without $id', async ({ id }
   const summary = await merge({ folders: [await save(digests)], store });
   expectInEveryOutput(summary, valid);
   expect(summary.reason).toContain(reason);
+});
+
+it('a run whose search gave up is incomplete', async () => {
+  const checker = createNamedChecker('linearizable', {
+    model: 'cas-register',
+    algorithm: 'search',
+  });
+  const results = await evaluateRun(plan, run.execution, checker, { maxSteps: 1 });
+  expect(createDigest({ ...ended, results }, null).gap).toBe('incomplete-run');
 });
 
 it('a seed that merely proved too little leaves a campaign valid', async () => {

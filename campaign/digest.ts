@@ -107,6 +107,8 @@ const chanceConditions: ReadonlySet<unknown> = new Set([
 /** Whether a part of a verdict says that evidence was not collected, and so may hide a failure. */
 function isIncomplete({ checker, valid, details }: Verdict): boolean {
   if (checker === 'baseline') return valid === 'unknown';
+  // The keys on which a search gives up are the likeliest to have a violation.
+  if (Array.isArray(details?.unknownKeys) && details.unknownKeys.length > 0) return true;
   const unmet = details?.unmet;
   return (
     checker === 'vacuity' && Array.isArray(unmet) && unmet.some((id) => !chanceConditions.has(id))

@@ -19,6 +19,8 @@ export interface Bench {
   readonly warmUpRule: string;
   /** Present if the number of rounds depended on the results, which needs wider intervals. */
   readonly isStaged?: true;
+  /** Present if the benchmark was interrupted or killed, or is still running. */
+  readonly isUnfinished?: true;
   /** Absent from older benchmarks, which were not pinned. */
   readonly pinning?: Pinning;
   readonly cells: readonly BenchCell[];

@@ -1,10 +1,8 @@
 import type { Node } from '../core/cluster.ts';
-import { historyOf } from '../core/history.ts';
 import type { LogCursor } from '../core/incarnation.ts';
-import { maskSecrets } from '../core/secrets/mask.ts';
 import type { Problem } from '../reports/exploration/exploration.ts';
 import { createNodeNamer } from '../reports/node-names.ts';
-import { analyzeLogs } from '../runner/logs/analyze.ts';
+import { checkExcerpts } from '../runner/logs/analyze.ts';
 import { type Logs, readLogs } from '../runner/logs/read.ts';
 import { findCrashes, findExits, listLifetimes } from '../runner/monitor.ts';
 import type { Declarations } from '../runner/verdict/crash-excuses.ts';
@@ -55,15 +53,11 @@ export class NodeWatch {
     const logged = crashes.find(({ atNs, excuse }) => atNs === null && excuse === undefined);
     let problem: Problem | undefined = logged && { ...this.#describe(logged), kind: 'log' };
 
-    const file = 'its recent output';
-    const recent = [...logs.excerpts].map(([node, log]) => ({
-      node,
-      file,
-      lines: maskSecrets(log).split('\n'),
-    }));
-    const { checkers, warnings } = analyzeLogs(recent, { ...this.#declarations, crashes });
-    for (const checker of checkers) {
-      const { valid, summary } = await checker.check(historyOf([]));
+    const { verdicts, warnings } = await checkExcerpts(logs.excerpts, {
+      ...this.#declarations,
+      crashes,
+    });
+    for (const { valid, summary } of verdicts) {
       if (valid !== 'invalid') continue;
       problem ??= { kind: 'log', message: this.#nameNodes(summary), log: [] };
     }

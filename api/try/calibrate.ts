@@ -15,7 +15,7 @@ import { formatOutcome } from './deviation.ts';
 import { type Change, type Finding } from './finding.ts';
 import { type RoundTrip, marker } from './first-write.ts';
 import { adviseOnDroppedWrites } from './other-nodes.ts';
-import { containsNumber, isAlike, listAnswers, parseResponse } from './responses.ts';
+import { containsNumber, isAlike, listAnswers, isRefusal, parseResponse } from './responses.ts';
 import {
   type Attempt,
   type Trial,
@@ -256,10 +256,13 @@ async function checkAbsence(trial: Trial, { key, read }: RoundTrip): Promise<Mis
       ? hasValue(marker)(each.outcome)
       : !hasValue(null)(each.outcome) ||
         toSamples(each.outcome, read.outcome).every(mayMeanAbsence);
+  const adviceOnFailure = isRefusal(outcome)
+    ? `${noLine}. The node refused the read, which says nothing about the key`
+    : `${noLine}, so such a read counts as failed. Only if the service never responds like this for a key that has a value, describe it with an \`absent\` condition: \`read: { request: '…', absent: { status: …, body: … } }\``;
   const consequence =
     outcome.phase === 'ok'
       ? `the client must return null for a key without a value. ${noLine}`
-      : `${noLine}, so such a read counts as failed. Only if the service never responds like this for a key that has a value, describe it with an \`absent\` condition: \`read: { request: '…', absent: { status: …, body: … } }\``;
+      : adviceOnFailure;
   return {
     did: 'read a key that was never written',
     came: formatOutcome(outcome),

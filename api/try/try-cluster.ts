@@ -33,6 +33,7 @@ import { withdrawUnsafeProposals } from './stopped-cluster.ts';
 import { DockerFailed } from '../run/local-fallback.ts';
 import { createRunId } from '../run/run-id.ts';
 import { type Trial, highKeys, readMissing, sortLeaderFirst } from './trial.ts';
+import { tryNodeHealth } from './node-health.ts';
 
 export interface ClusterTrial {
   readonly system: System;
@@ -186,6 +187,7 @@ async function runChecks(
   serving: Node,
   onProgress: ClusterTrial['onProgress'],
 ): Promise<readonly Finding[]> {
+  const startNs = calibrated.clock.nowNs();
   const keys = await findUnusedKeys({
     ...calibrated,
     workload: listSupportedWorkloads(calibrated.system)[0],
@@ -224,6 +226,7 @@ async function runChecks(
       'killing all nodes, and starting them again',
       () => tryRestart(trial, listBundled(), afterRestart),
     ],
+    ['reading the logs', () => tryNodeHealth(trial, startNs)],
   ] as const;
   for (const [doing, work] of parts) {
     trial.signal?.throwIfAborted();

@@ -1,11 +1,11 @@
 import { errorPercent } from '../../core/errors.ts';
 import type { Bench, BenchCell, BenchRound, FailedRound } from '../../core/bench.ts';
-import { type Validity, mergeValidity } from '../../core/verdict.ts';
 import { describeCell, describeSubjectCell } from '../../reports/benchmark/cell-labels.ts';
 import { findLimit } from '../../reports/benchmark/cells.ts';
 import { decodeLatencies } from '../../reports/benchmark/latencies.ts';
 import { quantiles } from './metrics.ts';
 import type { Rounds, Side } from './sides.ts';
+import { decideBench } from '../analysis/conditions.ts';
 
 export interface BenchSideOptions {
   readonly label: string;
@@ -21,13 +21,15 @@ export function benchToSide(bench: Bench, { label, path, subject, named }: Bench
   const cells = bench.cells.filter((cell) => subject === undefined || cell.subject === subject);
   const cellIds = new Set(cells.map(({ id }) => id));
   const rounds = bench.rounds.filter(({ cell }) => cellIds.has(cell));
+  const failures = (bench.failures ?? []).filter(({ cell }) => cellIds.has(cell));
   const lastRound = Math.max(0, ...bench.rounds.map(({ round }) => round));
   return {
     label,
     paths: [path],
     startedAt: bench.startedAt,
     command: bench.command,
-    valid: mergeRoundValidity(rounds),
+    valid: decideBench({ ...bench, rounds, failures }).valid,
+    lacksRounds: bench.isUnfinished === true || failures.length > 0,
     cells: cells.map((cell) => {
       const own = rounds.filter((round) => round.cell === cell.id);
       return {
@@ -37,20 +39,13 @@ export function benchToSide(bench: Bench, { label, path, subject, named }: Bench
         rounds: metricsByRound(own, lastRound),
         caveats: collectCaveats(
           own,
-          (bench.failures ?? []).filter((each) => each.cell === cell.id),
+          failures.filter((each) => each.cell === cell.id),
         ),
         isGeneratorLimited: findLimit(own) !== null,
         isDelayLimited: own.some(({ network }) => network?.limitedBy != null),
       };
     }),
   };
-}
-
-/** Returns the worst verdict of the rounds. Without rounds nothing was checked, so it is unknown. */
-export function mergeRoundValidity(rounds: readonly BenchRound[]): Validity {
-  return rounds.length === 0
-    ? 'unknown'
-    : mergeValidity(rounds.map(({ verdict }) => verdict.valid));
 }
 
 /** Lists the distinct subjects (systems with their settings) of a benchmark. */

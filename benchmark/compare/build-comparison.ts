@@ -55,6 +55,11 @@ export function buildComparison(request: ComparisonRequest): Comparison {
   const outcomes = gates.map((gate) => evaluateGate(gate, analyzed));
   const warnings = [
     ...request.warnings,
+    ...candidates.flatMap(({ label, lacksRounds }) =>
+      lacksRounds === true && gates.length > 0
+        ? `${label} did not finish all its rounds, so it cannot pass a gate`
+        : [],
+    ),
     ...formatCaveats(
       baseline,
       baseline.cells.map(({ key }) => key),
@@ -64,7 +69,7 @@ export function buildComparison(request: ComparisonRequest): Comparison {
   const comparison = {
     schema: 1,
     kind,
-    things: sides.map(({ cells: _, ...thing }) => thing),
+    things: sides.map(({ cells: _, lacksRounds: _lacks, ...thing }) => thing),
     basis: basis.description,
     confidence: 1 - falseAlarmRate,
     marginPercent,
@@ -114,6 +119,9 @@ function chooseExitCode(
   if (gates.length === 0) return exitCodes.valid;
   if (mergeValidity(candidates.map(({ valid }) => valid)) === 'invalid') return exitCodes.invalid;
   if (gates.some(({ outcome }) => outcome === 'missed')) return exitCodes.thresholdMissed;
+  const lacksEvidence = ({ valid, lacksRounds = false }: Side): boolean =>
+    lacksRounds || (failInconclusive && valid === 'unknown');
+  if (candidates.some(lacksEvidence)) return exitCodes.unknown;
   const isUndecided = ({ outcome, isInconclusive }: GateOutcome): boolean =>
     outcome === 'nothing to judge' || (failInconclusive && isInconclusive);
   return gates.some(isUndecided) ? exitCodes.unknown : exitCodes.valid;

@@ -149,6 +149,17 @@ describe('a comparison of benchmarks', () => {
     expect(compareBenches(pair({ noise: 0.005 }), strict).exitCode).toBe(0);
   });
 
+  it('treats a gate on unchecked rounds as inconclusive', () => {
+    const [saved] = pair({ noise: 0.005 });
+    const verdict = { valid: 'unknown', reason: 'not checked' } as const;
+    const bench = {
+      ...saved.bench,
+      rounds: saved.bench.rounds.map((round) => ({ ...round, verdict })),
+    };
+    const strict = { gates: parseGates('throughput<-5%'), metrics: [], failInconclusive: true };
+    expect(compareBenches([{ ...saved, bench }], strict).exitCode).toBe(2);
+  });
+
   it('keeps cells that the load generator limited out of the headline', () => {
     const [{ bench }] = pair({ speeds: { paxos: 0.5 } });
     const limit = (clients: string): [SavedBench] => {

@@ -23,4 +23,6 @@ export interface Cell {
 /** The baseline or a candidate of a comparison. */
 export interface Side extends ComparedResult {
   readonly cells: readonly Cell[];
+  /** Whether a signal or an error left rounds out, which might have shown a regression. */
+  readonly lacksRounds?: boolean;
 }

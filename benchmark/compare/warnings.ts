@@ -17,7 +17,13 @@ export function listPlanDifferences(before: Plan, after: Plan): readonly string[
   return listDifferences([...names], one, other);
 }
 
-const ignoredFields: ReadonlySet<string> = new Set(['seed', 'faults', 'operations', 'thresholds']);
+const ignoredFields: ReadonlySet<string> = new Set([
+  'seed',
+  'faults',
+  'operations',
+  'thresholds',
+  'checksMismatches',
+]);
 
 /** Moves the settings to the top level. */
 function flatten({ settings, ...rest }: Plan): JsonObject {

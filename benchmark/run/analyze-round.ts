@@ -8,7 +8,6 @@ import type {
 } from '../../core/bench.ts';
 import type { FaultEvent } from '../../core/event.ts';
 import type { Fault } from '../../core/nemesis.ts';
-import type { Crash } from '../../runner/verdict/crashes.ts';
 import { summarizeHealth } from '../load/metrics/generator-health.ts';
 import { type Latencies } from '../load/metrics/latencies.ts';
 import { measurePeriod } from '../load/metrics/measurement.ts';
@@ -23,6 +22,7 @@ import { detectWarmUpMs } from '../analysis/warm-up.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { decideRound } from './conditions.ts';
 import type { CpuUsage } from './server-cpu.ts';
+import type { NodeFindings } from './node-findings.ts';
 
 /** The raw record of a round. Times are nanoseconds on the round's clock. */
 export interface RoundRecord {
@@ -31,7 +31,7 @@ export interface RoundRecord {
   readonly cpuUsage: CpuUsage | null;
   readonly network?: Omit<RoundNetwork, 'clientRegions'> | undefined;
   readonly events: readonly FaultEvent[];
-  readonly exits: readonly Crash[];
+  readonly findings: NodeFindings;
   /** Start of the load. */
   readonly fromNs: number;
   readonly roundMs: number;
@@ -94,7 +94,8 @@ export async function analyzeRound(options: AnalyzeRoundOptions): Promise<BenchR
     faults,
     verdict: decideRound({
       ...measured,
-      exits: options.exits,
+      ...options.findings,
+      missedFault: injected.length === 0 ? cell.fault : null,
       shares: cell.mix.shares,
       history: await checkHistory(options),
     }),

@@ -45,6 +45,7 @@ export interface BenchState {
   readonly objectives: ObjectiveFound[];
   readonly clusters: Record<string, Json>;
   clustersStarted: number;
+  isFinished: boolean;
 }
 
 /** Creates the state of a benchmark before its first round. */
@@ -56,6 +57,7 @@ export function emptyState(): BenchState {
     objectives: [],
     clusters: {},
     clustersStarted: 0,
+    isFinished: false,
   };
 }
 
@@ -71,6 +73,7 @@ export function buildBench(context: BenchContext, state: BenchState): Bench {
     seed: request.seed,
     warmUpRule,
     ...(request.budgetMs !== null && { isStaged: true }),
+    ...(!state.isFinished && { isUnfinished: true }),
     pinning: context.pinner.getPinning(),
     cells,
     rounds,

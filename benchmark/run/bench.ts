@@ -6,7 +6,7 @@ import type { Bench } from '../../core/bench.ts';
 import type { Json } from '../../core/json.ts';
 import { sameData } from '../../core/same-data.ts';
 import type { Validity } from '../../core/verdict.ts';
-import { mergeRoundValidity } from '../compare/bench-side.ts';
+import { decideBench } from '../analysis/conditions.ts';
 import { createLoadGenerator } from '../load/generator.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { computeRoundMs } from '../analysis/warm-up.ts';
@@ -41,7 +41,7 @@ export interface BenchOptions extends Given<typeof benchOptions>, ProgressOption
 export interface BenchResult extends Bench {
   /** The benchmark's directory. */
   readonly path: string;
-  /** The worst verdict of all rounds. */
+  /** The worst verdict of all rounds, and at best `unknown` if some were not measured. */
   readonly valid: Validity;
   /** The comparison with the baseline or between the systems, or `null` if there is none. */
   readonly comparison: Comparison | null;
@@ -79,7 +79,7 @@ async function benchInWorld(call: BenchOptions, chooseWorld: WorldChooser): Prom
   return {
     ...measured,
     path: directory.path,
-    valid: mergeRoundValidity(measured.rounds),
+    valid: decideBench(measured).valid,
     ...(await baseline.compare(measured, directory.path)),
     notDrawn: await renderReport(measured, directory, options.margin),
     interrupted,

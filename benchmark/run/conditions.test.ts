@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { decide } from '../../core/decision.ts';
 import { type RoundFacts, decideRound, roundConditions } from './conditions.ts';
+import { listDocumentedConditions } from '../../core/testing/documented-conditions.ts';
 
 const facts: RoundFacts = {
   counts: { ok: 90, fail: 10, info: 0 },
@@ -9,6 +10,9 @@ const facts: RoundFacts = {
   shares: { read: 0.5, write: 0.5 },
   history: { valid: 'valid', reason: 'every value had been put', isLinearizable: false },
   exits: [],
+  logVerdicts: [],
+  logGaps: [],
+  missedFault: null,
 };
 
 const exit = { node: 'n2', atNs: 1e9, code: 1, signal: null, cause: '', log: [] };
@@ -17,6 +21,9 @@ const withoutEvidence: Readonly<Record<string, Partial<RoundFacts>>> = {
   'load-was-served': { counts: { ok: 0, fail: 3, info: 0 }, latencies: {} },
   'history-is-correct': { history: { valid: 'unknown', reason: 'not checked' } },
   'no-node-crashed': { exits: [{ ...exit, failedAfterHealing: true }] },
+  'logs-show-no-bug': { logVerdicts: [{ checker: 'logs', valid: 'unknown', summary: 'no log' }] },
+  'fault-was-injected': { missedFault: 'pause' },
+  'logs-were-read': { logGaps: ['it was deleted'] },
   'every-kind-was-served': { latencies: { write: { count: 90 } } },
 };
 
@@ -33,4 +40,8 @@ it.each(roundConditions)('a round is unknown without the evidence for $id', ({ i
 it.each(roundConditions)('a violation counts even without the evidence for $id', ({ id }) => {
   const history = { valid: 'invalid', reason: 'stale read' } as const;
   expect(decideRound({ ...facts, ...withoutEvidence[id], history })).toEqual(history);
+});
+
+it('the manual lists the conditions of a round', () => {
+  expect(listDocumentedConditions('Benchmark rounds')).toEqual(roundConditions.map(({ id }) => id));
 });

@@ -1,23 +1,33 @@
 import {
   type Assessment,
   type Condition,
+  adaptCondition,
   decide,
+  requireEvidence,
   met,
   notEstablished,
   violated,
 } from '../../core/decision.ts';
-import { type Crash, checkCrashes } from '../../runner/verdict/crashes.ts';
+import type { Verdict } from '../../core/verdict.ts';
+import { checkCrashes } from '../../runner/verdict/crashes.ts';
+import {
+  logsShowNoBug,
+  logsWereRead,
+  noNodeCrashed,
+} from '../../runner/verdict/shared-conditions.ts';
 import type { RoundVerdict } from '../load/check/check-columns.ts';
 import type { Measurement } from '../load/metrics/measurement.ts';
+import type { NodeFindings } from './node-findings.ts';
 
-export interface RoundFacts extends Pick<Measurement, 'counts' | 'commonestError'> {
+export interface RoundFacts extends NodeFindings, Pick<Measurement, 'counts' | 'commonestError'> {
   /** The successes of each kind of operation. */
   readonly latencies: Readonly<Record<string, { readonly count: number }>>;
   /** The intended fraction of each kind of operation. */
   readonly shares: Readonly<Record<string, number>>;
   /** The verdict on the history, including the warm-up. */
   readonly history: RoundVerdict;
-  readonly exits: readonly Crash[];
+  /** The fault of the round's cell, if it never began. */
+  readonly missedFault: string | null;
 }
 
 /** With this many expected attempts, an operation is not missing by chance. */
@@ -36,16 +46,8 @@ export const roundConditions: readonly Condition<RoundFacts>[] = [
       return valid === 'invalid' ? violated(reason) : notEstablished(reason);
     },
   },
-  {
-    id: 'no-node-crashed',
-    assess({ exits }) {
-      // A round does not retry a restart that failed, so it cannot tell whether the node would recover.
-      const crash = checkCrashes(exits.filter(({ failedAfterHealing }) => !failedAfterHealing));
-      if (crash !== null) return violated(crash.summary);
-      const failedStart = checkCrashes(exits);
-      return failedStart === null ? met : notEstablished(failedStart.summary);
-    },
-  },
+  adaptCondition(noNodeCrashed, checkExits),
+  adaptCondition(logsShowNoBug, ({ logVerdicts }) => logVerdicts),
   {
     // A history without reads is trivially correct.
     id: 'every-kind-was-served',
@@ -59,11 +61,24 @@ export const roundConditions: readonly Condition<RoundFacts>[] = [
       return missing === undefined ? met : reportNoSuccess(missing[0], facts);
     },
   },
+  requireEvidence('fault-was-injected', ({ missedFault }) =>
+    missedFault === null
+      ? []
+      : [`the fault "${missedFault}" was not injected before the round ended`],
+  ),
+  adaptCondition(logsWereRead, ({ logGaps }) => logGaps),
 ];
 
 export function decideRound(facts: RoundFacts): RoundVerdict {
   const { valid, unmet } = decide(roundConditions, facts);
   return unmet[0] === undefined ? facts.history : { valid, reason: unmet[0].reason };
+}
+
+/** A round does not retry a restart that failed, so it cannot tell whether the node would recover. */
+function checkExits({ exits }: RoundFacts): Verdict | null {
+  const crash = checkCrashes(exits.filter(({ failedAfterHealing }) => !failedAfterHealing));
+  const failedStart = checkCrashes(exits);
+  return crash ?? (failedStart && { ...failedStart, valid: 'unknown' });
 }
 
 function reportNoSuccess(name: string, { commonestError }: RoundFacts): Assessment {

@@ -28,6 +28,8 @@ export async function executeBench(context: BenchContext): Promise<Bench> {
       await searchAll(objective, context, state);
       await saveBenchState(context, state);
     }
+    state.isFinished = true;
+    await saveBenchState(context, state);
   } catch (error) {
     if (!(error instanceof BenchInterruptedError)) throw error;
   }

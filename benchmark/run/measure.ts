@@ -17,7 +17,7 @@ import { type Statuses, computeOperationCosts } from '../analysis/node-costs.ts'
 import { minWarmUpFraction } from '../analysis/warm-up.ts';
 import { type FaultLoop, createFaultLoop } from '../../runner/faults/fault-loop.ts';
 import { listFaultWindows } from '../../runner/faults/fault-windows.ts';
-import { findExits } from '../../runner/monitor.ts';
+import { readLogs } from '../../runner/logs/read.ts';
 import { observe } from '../../runner/observer.ts';
 import { waitUntilReady } from '../../runner/phases/prepare-cluster.ts';
 import { type Recorder, createRecorder } from '../../runner/recorder.ts';
@@ -33,6 +33,7 @@ import type { RoundFault } from './fault-choices.ts';
 import { placeLeader, watchNetwork } from './round-network.ts';
 import { measureCpuUsage } from './server-cpu.ts';
 import { needsIntegers } from './value-probe.ts';
+import { collectNodeFindings } from './node-findings.ts';
 
 /** The inputs of one round. Its `runId` is unique to its cluster. */
 export interface MeasureContext extends BenchContext {
@@ -179,6 +180,8 @@ async function runLoad(cluster: Cluster, context: LoadContext): Promise<RoundRec
   signal.addEventListener('abort', stop, { once: true });
   try {
     progress.stage('loading');
+    const declarations = { system, plan: { settings: job.settings } };
+    const startupLogs = await readLogs(cluster.nodes, declarations);
     await generator.prepare(job, epochNs);
     // The delay begins only now, because it would make the start and the preload slow.
     const watch = cell.geography && (await watchNetwork(cluster, cell.geography));
@@ -206,15 +209,15 @@ async function runLoad(cluster: Cluster, context: LoadContext): Promise<RoundRec
     if (events.length > 0 && job.journalDir !== null) {
       await writeJson(join(job.journalDir, faultsFile), events);
     }
-    const excuses = {
-      system,
-      plan: { settings: job.settings },
+    const findings = await collectNodeFindings(cluster, {
+      ...declarations,
+      startupLogs,
+      nowNs: recorder.nowNs,
       nemeses: new Map(fault === null ? [] : [[fault.planned.kind, fault.nemesis]]),
       windows: listFaultWindows(recorder.history()),
-    };
-    const exits = await findExits(excuses, cluster.nodes, recorder.nowNs);
+    });
     const network = await watch?.summarize([before, after]);
-    return { generated, network, costs, cpuUsage, events, exits, fromNs, roundMs };
+    return { generated, network, costs, cpuUsage, events, findings, fromNs, roundMs };
   } finally {
     ended.abort();
     signal.removeEventListener('abort', stop);

@@ -135,7 +135,7 @@ it('Ctrl-C keeps what was measured, and leaves no process behind', async () => {
   });
   child.kill('SIGINT');
   const { stdout, exitCode } = await child;
-  expect({ stdout, exitCode }).toMatchObject({ exitCode: 0 });
+  expect({ stdout, exitCode }).toMatchObject({ exitCode: 2 });
   const { rounds } = await savedBench();
   expect(rounds).toHaveLength(2);
   expect(stdout).toContain('ended early, after 2 rounds');

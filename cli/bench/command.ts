@@ -20,7 +20,7 @@ export default class Bench extends BaseCommand {
     'All operations are recorded, and every round is checked for linearizability (a distributed hash table may return stale values). ' +
       'The system "null" measures the load generator itself. A system may be named several times, with the same or different settings: raft raft:reads=lease.',
     'Exit codes: 0 all rounds valid, 1 a round was invalid, 2 a round was inconclusive (or a gate, with --fail-inconclusive), 3 a --fail-on regression, 254 invalid arguments, 255 harness error.',
-    'Ctrl-C removes the cluster, stops the benchmark and keeps the results so far.',
+    'Ctrl-C removes the cluster, stops the benchmark and keeps the results so far. The exit code is then 2, unless a round was invalid.',
   ].join('\n\n');
 
   static override readonly examples = [

@@ -39,13 +39,11 @@ export async function outputBench(
 
 /** An invalid round takes precedence over a failed measurement, and that over the comparison. */
 function chooseExitCode(
-  { valid, failures = [], comparison, interrupted }: BenchResult,
+  { valid, failures = [], comparison }: BenchResult,
   isGated: boolean,
 ): number {
   if (failures.length > 0 && valid !== 'invalid') return exitCodes.error;
   if (valid !== 'valid') return exitCodeOf(valid, true);
   if (comparison === null) return isGated ? exitCodes.unknown : exitCodes.valid;
-  // The missing rounds might have shown a regression.
-  if (isGated && interrupted && comparison.exitCode === exitCodes.valid) return exitCodes.unknown;
   return comparison.exitCode;
 }

@@ -29,6 +29,7 @@ import {
 } from '../../api/run/open-run.ts';
 import { openExploration, writeReports } from '../../explore/save.ts';
 import { outputExploration } from '../explore/output.ts';
+import { loadParts } from '../../api/registry/parts.ts';
 
 export interface ReportRequest extends HistoryReportRequest {
   readonly store: string;
@@ -108,18 +109,24 @@ export async function checkAbortedRun(saved: SavedRun): Promise<Results> {
   let lastNs = 0;
   for (const { timeNs } of saved.history.events()) lastNs = timeNs;
   const { plan } = saved.test;
+  const parts = await loadParts(plan);
+  const { workload } = parts;
+  // Bundled checkers know that the final reads are missing. A custom one may take lag for a loss.
+  const mayLag =
+    workload.hasCustomChecker === true && workload.guarantee?.(plan).mayHoldLater !== undefined;
   const execution: Execution = {
     history: saved.history,
     statusSamples: await readStatusSamples(saved.directory),
     mainEndNs: Math.min(lastNs, plan.timeMs * 1e6),
     facts: saved.test.facts,
     phases: noPhaseFinished,
+    settling: mayLag ? { outcome: 'interrupted', afterMs: 0, polls: 0 } : undefined,
     outside: [],
     unissued: 0,
     cutShort: abortedReason,
     invariantViolations: [],
   };
-  const checked = await checkRun(plan, execution, { directory: saved.directory });
+  const checked = await checkRun(plan, execution, { directory: saved.directory, parts });
   const results = { ...checked, isAborted: true } as const;
   await writeJson(join(saved.directory.path, resultsFile), { schema: 1, ...results });
   return results;

@@ -81,6 +81,13 @@ export function renderBenchJunit({ bench, path, comparison }: BenchReport): stri
     const { valid, reason } = worst.verdict;
     return { name: id, problem: { kind: 'failure', type: valid, message: reason, text } };
   });
+  if (bench.isUnfinished) {
+    const message = `interrupted after ${plural(bench.rounds.length, 'round')}`;
+    cells.push({
+      name: 'all rounds',
+      problem: { kind: 'failure', type: 'unknown', message, text: message },
+    });
+  }
   return junitDocument({
     name: bench.name,
     className: 'dtest.bench',

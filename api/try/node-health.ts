@@ -1,0 +1,65 @@
+import { type Condition, adaptCondition, decide } from '../../core/decision.ts';
+import { isMonitored } from '../../core/incarnation.ts';
+import type { Verdict } from '../../core/verdict.ts';
+import { checkExcerpts } from '../../runner/logs/analyze.ts';
+import { readLogs } from '../../runner/logs/read.ts';
+import { findCrashes, listLifetimes } from '../../runner/monitor.ts';
+import { type Crash, checkCrashes, hasStarted } from '../../runner/verdict/crashes.ts';
+import {
+  logsShowNoBug,
+  logsWereRead,
+  noNodeCrashed,
+} from '../../runner/verdict/shared-conditions.ts';
+import type { Finding } from './finding.ts';
+import type { Trial } from './trial.ts';
+
+interface NodeFacts {
+  readonly crashes: readonly Crash[];
+  readonly verdicts: readonly Verdict[];
+  readonly gaps: readonly string[];
+}
+
+const conditions: readonly Condition<NodeFacts>[] = [
+  adaptCondition(noNodeCrashed, ({ crashes }) => checkCrashes(crashes)),
+  adaptCondition(logsShowNoBug, ({ verdicts }) => verdicts),
+  adaptCondition(logsWereRead, ({ gaps }) => gaps),
+];
+
+/** Reports the exits and logs that would keep a run from being valid. The checks began at `startNs`. */
+export async function tryNodeHealth(
+  { system, settings, cluster: { nodes }, clock }: Trial,
+  startNs: number,
+): Promise<Finding[]> {
+  if (!nodes.some(isMonitored)) return [];
+  const context = { system, plan: { settings }, nemeses: new Map(), windows: [] };
+  const logs = await readLogs(nodes, context);
+  const lifetimes = await listLifetimes(nodes, () => clock.nowNs() - startNs);
+  // A node may refuse to start until its peers are back, which the check of the restart assesses.
+  const failedStarts = lifetimes.filter(
+    (each) => nodes.length > 1 && each.startNs > 0 && !hasStarted(each),
+  );
+  const crashes = findCrashes({ lifetimes, logs, startupLogs: logs, wentDown: [] }, context).map(
+    (crash) =>
+      failedStarts.some(({ endNs }) => endNs === crash.atNs)
+        ? { ...crash, excuse: 'refusing to start' }
+        : crash,
+  );
+  const { verdicts } = await checkExcerpts(logs.excerpts, { ...context, crashes });
+  const [problem] = decide(conditions, { crashes, verdicts, gaps: logs.gaps }).unmet;
+  if (problem === undefined) return [];
+  const finding = {
+    did: 'watch the processes and their logs',
+    came: problem.reason,
+    expected: 'no crash, and readable logs without a violation',
+  };
+  return problem.status === 'violated'
+    ? [
+        {
+          ...finding,
+          result: 'wrong',
+          concernsService: true,
+          next: 'a run reports this as a violation; `expectedExits` declares the exits that are intended',
+        },
+      ]
+    : [{ ...finding, result: 'unclear' }];
+}
