@@ -24,6 +24,7 @@ import {
 } from './digest.ts';
 import { merge } from './merge/merge.ts';
 import { createNamedChecker } from '../workloads/checked-by.ts';
+import { nemeses } from '../runner/testing/finished-run.ts';
 
 const store = createSuiteDirectory();
 
@@ -53,7 +54,7 @@ const cutOff = await evaluateRun(
   plan,
   { ...run.execution, phases: noPhaseFinished },
   getBundledParts(plan.workload, plan.system).workload.checker(plan),
-  {},
+  { nemeses },
 );
 const incomplete = createDigest({ ...ended, results: cutOff }, null);
 const unrepeated = createNondeterminismDigest(failed, 'event 7 differs');
@@ -121,7 +122,7 @@ it('a run whose search gave up is incomplete', async () => {
     model: 'cas-register',
     algorithm: 'search',
   });
-  const results = await evaluateRun(plan, run.execution, checker, { maxSteps: 1 });
+  const results = await evaluateRun(plan, run.execution, checker, { nemeses, maxSteps: 1 });
   expect(createDigest({ ...ended, results }, null).gap).toBe('incomplete-run');
 });
 

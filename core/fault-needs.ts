@@ -28,11 +28,8 @@ export interface FaultNeeds {
 export type Upgrade = Readonly<{ settings: Settings; image?: string }>;
 
 /** Whether a fault works only on links that are streams of bytes. */
-export function isStreamFault({
-  kind,
-  variant,
-}: Readonly<Record<'kind' | 'variant', string>>): boolean {
-  return kind === 'congestion' && variant === 'drip';
+export function isStreamFault(nemesis: Nemesis | undefined, variant: string): boolean {
+  return nemesis?.requires?.streamVariants?.includes(variant) === true;
 }
 
 /** Determines what a world must prepare so that these nemeses can inject their faults. */

@@ -8,6 +8,7 @@ import type { Rng } from './rng.ts';
 import type { RunControl } from './run-control.ts';
 import type { StatementRoute } from './statement.ts';
 import type { NodeStatus } from './node-status.ts';
+import type { FaultEvidence } from './fault-evidence.ts';
 
 /** The state of the cluster when a fault's targets are chosen. */
 export interface FaultContext {
@@ -106,6 +107,7 @@ export interface Nemesis {
   readonly selection?: FaultSelection;
   readonly requires?: FaultRequirements;
   readonly effects?: FaultEffects;
+  readonly evidence?: FaultEvidence;
   /** Returns why this cluster does not support the fault, or null if it does. */
   unsupportedReason(cluster: FaultCluster): string | null;
   /**
@@ -148,6 +150,10 @@ export interface FaultSelection {
    * either `ends` that update, or `suspends` it until the fault is healed.
    */
   readonly interruptsUpdates?: 'ends' | 'suspends';
+  /** A schedule may name the `file` on which it acts. */
+  readonly takesFile?: boolean;
+  /** Returns the variant for which a name stands, if variants have synonyms. */
+  readonly resolveVariant?: (name: string, variants: readonly string[]) => string;
   /** The variant that targets the leader. */
   readonly leaderVariant?: string;
   /** @internal The variants that wait for an election. Default: none. */
@@ -182,6 +188,12 @@ export interface FaultRequirements {
   readonly cutsClients?: boolean;
   /** It intercepts the statements of nodes, or also those of clients; see `FaultCluster.statements`. */
   readonly intercepts?: 'nodes' | 'all';
+  /** The variants that work only on links that are streams of bytes. */
+  readonly streamVariants?: readonly string[];
+  /** It needs more than one node: links between nodes, or a replica to recover from. */
+  readonly needsPeers?: boolean;
+  /** What it changes through the system's administrative API. */
+  readonly administers?: 'members' | 'leader';
   /** The part of a real node that it changes. */
   readonly changes?: 'disk' | 'files' | 'clock' | 'wall-clock';
 }

@@ -40,6 +40,7 @@ export const ambush: Nemesis = {
       ...onlyReal.variants,
     ],
   },
+  evidence: { unrecordedRestarts: 'all' },
   requires: {
     mechanisms: {
       sim: 'a hook on every step of the nodes',

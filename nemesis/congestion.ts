@@ -21,7 +21,10 @@ export const congestion: Nemesis = {
     'slows down the links of some nodes: adds latency, limits bandwidth, or delivers a few bytes at a time',
   variants,
   selection: { minorityVariants: variants, betweenRoles: { variants, defaults: variants } },
+  evidence: { counter: 'impairments', sparesClients: true },
   requires: {
+    needsPeers: true,
+    streamVariants: ['drip'],
     mechanisms: impairmentMechanisms,
     prerequisites: 'nodes that connect to each other',
     unavailableVariants: {

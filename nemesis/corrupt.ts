@@ -16,7 +16,10 @@ export const corrupt: Nemesis = {
   name: 'corrupt',
   summary: 'kills nodes, flips a few bits on their disks or truncates a file, and restarts them',
   variants: ['one', 'minority', 'truncate'],
+  evidence: { endangers: 'stored', restartsWith: 'damaged' },
+  selection: { takesFile: true },
   requires: {
+    needsPeers: true,
     unavailableVariants: {
       sim: { variants: ['truncate'], why: 'in the simulator only `power` truncates files' },
     },

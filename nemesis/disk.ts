@@ -25,6 +25,7 @@ export const disk: Nemesis = {
   name: 'disk',
   summary: 'makes the disk of a node slow, full, read-only, or unable to sync',
   variants: ['slow', 'full', 'sync-error', 'read-only'],
+  evidence: { endangers: 'until-healed', unrecordedRestarts: 'all' },
   requires: {
     mechanisms: diskMechanisms,
     prerequisites: `${diskPrerequisites}; to slow down the loop device of a container, also root on the Docker host`,

@@ -21,7 +21,9 @@ export const flaky: Nemesis = {
   name: 'flaky',
   summary: 'makes links drop, corrupt, duplicate, delay or reorder messages',
   variants: ['loss', 'duplication', 'slow', 'lag', 'corruption'],
+  evidence: { counter: 'impairments', sparesClients: true },
   requires: {
+    needsPeers: true,
     mechanisms: { sim: 'the simulated network', ...impairmentMechanisms },
     prerequisites: 'nodes that connect to each other',
     unavailableVariants: {

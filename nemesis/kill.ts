@@ -13,6 +13,7 @@ export const kill: Nemesis = {
     leaderVariant: 'leader',
     minorityVariants: [...nodeVariants, 'follower'],
   },
+  evidence: { restartsWith: 'intact' },
   requires: {
     mechanisms: {
       sim: 'terminating the simulated process',

@@ -29,6 +29,8 @@ export const membership: Nemesis = {
   variants: [...nodeVariants, 'swap', 'torn', 'halfway', 'churn'],
   selection: { optInVariants: ['halfway', 'churn'] },
   requires: {
+    needsPeers: true,
+    administers: 'members',
     mechanisms: requestMechanisms,
     prerequisites: 'a system that supports membership changes',
     cutsLinks: true,

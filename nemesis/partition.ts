@@ -35,7 +35,9 @@ export const partition: Nemesis = {
     leaderVariant: 'isolate-leader',
     minorityVariants: ['isolate-one', 'isolate-leader', 'majority', 'bridge', 'ring', 'one-way'],
   },
+  evidence: { counter: 'cut-links', sparesClients: true },
   requires: {
+    needsPeers: true,
     mechanisms: {
       sim: 'the simulated network',
       local: 'firewall rules in network namespaces, or proxies between the nodes',

@@ -27,6 +27,11 @@ export const power: Nemesis = {
     optInVariants: ['in-the-act', 'torn'],
     minorityVariants: nodeVariants,
   },
+  evidence: {
+    endangers: 'unsynced',
+    restartsWith: 'intact',
+    unrecordedRestarts: simulatorOnly.variants,
+  },
   requires: {
     mechanisms: diskMechanisms,
     prerequisites: diskPrerequisites,

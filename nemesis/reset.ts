@@ -28,7 +28,9 @@ export const reset: Nemesis = {
     minorityVariants: ['rare', 'frequent', 'fin'],
     betweenRoles: { variants: ['rare', 'frequent', 'fin'], defaults: ['frequent', 'fin'] },
   },
+  evidence: { counter: 'impairments' },
   requires: {
+    needsPeers: true,
     mechanisms: impairmentMechanisms,
     prerequisites: 'nodes that connect to each other',
     cutsLinks: true,

@@ -3,7 +3,7 @@ import type { Fault, FaultTime, Nemesis } from '../core/nemesis.ts';
 import type { NodeId } from '../core/node-id.ts';
 import type { Statement, StatementAction, StatementMoment } from '../core/statement.ts';
 import { chooseAllowance, chooseAmount } from './intensity.ts';
-import { findStatementAction } from './statement-actions.ts';
+import { findStatementAction, resolveStatementFault } from './statement-actions.ts';
 import { countHits, recordHit, reportHits } from './statement-log.ts';
 import { chooseOne, formatNodes, getNode } from './targets.ts';
 
@@ -34,6 +34,7 @@ export const statement: Nemesis = {
     'before or after the statements of a node to a database or another service: ends the connection, fails or delays the statement, or kills or pauses the node',
   variants,
   selection: {
+    resolveVariant: resolveStatementFault,
     minorityVariants: variants,
     betweenRoles: { variants, defaults: variants },
   },

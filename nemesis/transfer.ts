@@ -18,6 +18,8 @@ export const transfer: Nemesis = {
   variants: ['healthy', 'afflicted'],
   effects: { needsQuorumToHeal: true },
   requires: {
+    needsPeers: true,
+    administers: 'leader',
     mechanisms: requestMechanisms,
     prerequisites: 'a system that supports leader transfer',
   },

@@ -7,6 +7,7 @@ export const unreachable: Nemesis = {
   summary: 'cuts the links between clients and nodes, while the nodes still reach each other',
   variants: nodeVariants,
   selection: { leaderVariant: 'leader', minorityVariants: nodeVariants },
+  evidence: { counter: 'cut-clients' },
   requires: {
     mechanisms: {
       local: 'firewall rules in network namespaces, or proxies between clients and nodes',

@@ -15,7 +15,12 @@ export const wipe: Nemesis = {
   name: 'wipe',
   summary: 'kills nodes, erases their disks, and restarts them with the same identity',
   variants: nodeVariants,
-  requires: { mechanisms: fileMechanisms, changes: 'files' },
+  evidence: { endangers: 'stored', restartsWith: 'damaged' },
+  requires: {
+    needsPeers: true,
+    mechanisms: fileMechanisms,
+    changes: 'files',
+  },
   effects: { mayCrashNodes: true, violatesAssumption: 'disks lose everything that was synced' },
   unsupportedReason: (cluster) =>
     !isReal(cluster) && !hasSimulatedDisks(cluster)

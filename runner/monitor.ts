@@ -63,7 +63,7 @@ export function monitorCluster(
       const lifetimes = await listLifetimes(nodes, recorder.nowNs);
       const history = recorder.history();
       const windows = listFaultWindows(history);
-      const wentDown = [...findNodesThatWentDown(history, windows, lifetimes)];
+      const wentDown = [...findNodesThatWentDown(history, windows, lifetimes, test.nemeses)];
       const seen = { lifetimes, startupLogs, logs: final, wentDown };
       const found = examineNodes(seen, { ...test, nemeses: start.nemeses, windows });
       return { links, lifetimes, wentDown, ...found };

@@ -17,7 +17,6 @@ import {
 } from '../../core/roles.ts';
 import type { Mode } from '../../core/run.ts';
 import { faultAliases, faultGroups, faultsInAll, findFaultGroup } from '../../nemesis/catalog.ts';
-import { resolveStatementFault } from '../../nemesis/statement-actions.ts';
 import { nemeses } from '../../nemesis/index.ts';
 import type { NemesisChoice } from '../../runner/faults/fault-plan.ts';
 import { UsageError } from '../../core/failure.ts';
@@ -156,7 +155,7 @@ export function chooseFaultOfRole(named: NamedFault, scope: NemesisScope): Nemes
   const variants =
     variant === undefined
       ? listDefaultVariants(nemesis, aim, scope)
-      : [kind === 'statement' ? resolveStatementFault(variant, nemesis.variants) : variant];
+      : [nemesis.selection?.resolveVariant?.(variant, nemesis.variants) ?? variant];
   for (const each of variants) assertVariantAvailable(nemesis, each, scope);
   const choice = { nemesis, variants, ...aim };
   assertFitsRoles(choice, scope);

@@ -8,7 +8,7 @@ import type { EventSink, RunListener } from '../../runner/test.ts';
 import type { Trace } from '../../worlds/simulator/trace.ts';
 import { createSimulatedWorld } from '../../worlds/simulator/world.ts';
 import { createTest } from './create-test.ts';
-import { type Parts, loadParts } from '../registry/parts.ts';
+import { type Parts, getNemeses, loadParts } from '../registry/parts.ts';
 
 /** The result of a simulated run. Nothing is written to disk. */
 export interface SimulationResult {
@@ -54,6 +54,7 @@ export async function simulate(
     (onRecorded) => time.run(() => executeTest(test, sink, { ...listener, onRecorded })),
     (recorded) =>
       evaluateRun(plan, recorded, found.workload.checker(plan), {
+        nemeses: new Map(Object.entries(getNemeses(test.system))),
         hasNoLeader: test.system.traits?.hasNoLeader,
         workload: test.workload,
       }),

@@ -110,7 +110,9 @@ export function isPath(text: string): boolean {
 const sharedNames = new Set(['consul', 'mongodb', 'valkey-cluster']);
 
 /** Faults that depend on a system's own API, so that a custom system supplies them. */
-const suppliedFaults = new Set(['membership', 'transfer']);
+const suppliedFaults = new Set(
+  Object.keys(nemeses).filter((name) => nemeses[name]?.requires?.administers !== undefined),
+);
 
 /** Masking these words would change a command or a verdict. */
 const vocabulary = [

@@ -30,7 +30,7 @@ import { executeIntoDirectory } from './execute-into-directory.ts';
 import { createChecker } from '../plan/checker-options.ts';
 import { analyzeSavedLogs } from './log-checkers.ts';
 import { describeMachine } from '../machine-facts.ts';
-import { type Parts, loadParts } from '../registry/parts.ts';
+import { type Parts, getNemeses, loadParts } from '../registry/parts.ts';
 import { findCounterexample } from '../../reports/evidence/witness.ts';
 import type { WithStatusSamples } from '../../reports/records.ts';
 import { renderReports } from './render-reports.ts';
@@ -257,6 +257,7 @@ export async function checkRun(
     others: logs.checkers,
     logWarnings: logs.warnings,
     unsupported: listUnsupported(plan, found, execution.facts),
+    nemeses: new Map(Object.entries(getNemeses(system))),
     hasNoLeader: system.traits?.hasNoLeader,
     workload,
   });

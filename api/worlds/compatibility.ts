@@ -8,6 +8,7 @@ import { explainUnsupportedFault } from '../../worlds/existing/fault-actions.ts'
 import { adviseOnProblem, findNamespaceSupport } from '../../worlds/local/network-mode.ts';
 import { UsageError } from '../../core/failure.ts';
 import { worldTraits } from '../../core/world-traits.ts';
+import { nemeses } from '../../nemesis/index.ts';
 
 /** Why a system cannot run in a world, as a clause; null if it can. */
 export function whyWorldUnsupported(system: System, world: WorldName): string | null {
@@ -71,15 +72,6 @@ export function assertSettingsEffective(
   );
 }
 
-/** Faults that use the system's administrative API. */
-const adminFaults = new Set(['membership', 'transfer']);
-
-/** Faults on connections and packets. */
-const socketFaults = new Set(['flaky', 'congestion', 'reset', 'unreachable']);
-
-/** Faults that need links that dtest controls. */
-const linkFaults = new Set(['partition', ...socketFaults]);
-
 /** Why a fault cannot be injected into a system in this world, as a clause; null if it can. */
 export function whyFaultUnsupported(
   system: System,
@@ -92,40 +84,46 @@ export function whyFaultUnsupported(
     return others.flatMap((each) => whyFaultUnsupported(system, each, world) ?? [])[0] ?? null;
   }
   if (system.existing !== undefined) return explainUnsupportedFault(fault, system.existing.actions);
-  if (fault === 'ambush' && !worldTraits[world].hasVirtualTime) {
+  const needs = nemeses[fault]?.requires ?? {};
+  const needsSockets = needs.impairsLinks === true || needs.cutsClients === true;
+  const needsLinks = needsSockets || needs.setsCuts === true;
+  if (needs.holdsTraffic === true && !worldTraits[world].hasVirtualTime) {
     return whyFaultUnsupported(system, 'reset', world) ?? whyLeaderUnknown(system);
   }
   const { ports, sharesAddresses } = system.launch;
   const isConnected = system.launch.exchange === undefined;
-  if (!isConnected && socketFaults.has(fault)) {
+  if (!isConnected && needsSockets) {
     return 'its nodes have no connections: their messages go through dtest, which can cut links';
   }
-  if (linkFaults.has(fault) && world === 'local' && sharesAddresses === true) {
+  if (needsLinks && world === 'local' && sharesAddresses === true) {
     const { problem } = findNamespaceSupport();
     if (problem !== undefined) {
       return `its nodes advertise their addresses and ${problem.reason}; to cut links, ${adviseOnProblem(system, problem)}`;
     }
   }
   const isSilent = isConnected && ports.every(({ reachedBy }) => reachedBy === 'clients');
-  if (linkFaults.has(fault) && fault !== 'unreachable' && isSilent) {
+  if (needsLinks && needs.cutsClients !== true && isSilent) {
     return 'its nodes do not talk to each other';
   }
-  if (fault === 'statement' && !listRoutes(system).some(({ caller }) => caller !== clientCaller)) {
+  if (
+    needs.intercepts === 'nodes' &&
+    !listRoutes(system).some(({ caller }) => caller !== clientCaller)
+  ) {
     return 'it has no role that calls a database or another role';
   }
-  if (fault === 'duplicate' && system.launch.mayBypassProxies !== true) {
+  if (needs.intercepts === 'all' && system.launch.mayBypassProxies !== true) {
     return 'its nodes do not serve HTTP';
   }
   if (
-    fault === 'clock' &&
+    needs.changes === 'clock' &&
     !worldTraits[world].hasVirtualTime &&
     system.launch.usesServerClockAndDisk !== true
   ) {
     return 'only the bundled server has a monotonic clock that dtest can set; use wall-clock';
   }
-  if (system.traits?.hasNoLeader === true && fault === 'transfer')
+  if (system.traits?.hasNoLeader === true && needs.administers === 'leader')
     return 'the system has no leader';
-  return system.driver.administer === undefined && adminFaults.has(fault)
+  return system.driver.administer === undefined && needs.administers !== undefined
     ? `the system has no API to change its members or its leader${system.file === undefined ? '' : `; add \`${fault}\` to its file`}`
     : null;
 }
@@ -140,19 +138,9 @@ function listRoutes(system: System): readonly StatementRoute[] {
   return listStatementRoutes(system, system.traits?.roles?.flatMap(({ nodes }) => nodes) ?? []);
 }
 
-/** Faults that need more than one node: links between nodes, or a replica to recover from. */
-const multiNodeFaults = new Set([
-  'partition',
-  'flaky',
-  'congestion',
-  'reset',
-  'membership',
-  'transfer',
-  'corrupt',
-  'wipe',
-]);
-
 /** Why a fault cannot be injected into a cluster of this size, as a clause; null if it can. */
 export function whyTooFewNodes(fault: string, nodes: number): string | null {
-  return nodes === 1 && multiNodeFaults.has(fault) ? 'the cluster has one node only' : null;
+  return nodes === 1 && nemeses[fault]?.requires?.needsPeers
+    ? 'the cluster has one node only'
+    : null;
 }

@@ -83,7 +83,7 @@ export async function measureRound(
       signal,
       ...collectFaultNeeds([fault?.nemesis]),
       ...(cell.geography && { linkFaults: true, linkImpairments: true, hasDistances: true }),
-      needsStreams: fault !== null && isStreamFault(fault.planned),
+      needsStreams: fault !== null && isStreamFault(fault.nemesis, fault.planned.variant),
     });
     const cluster = withAdministration(started, system, realClock);
     assertFaultSupported(fault, cluster);

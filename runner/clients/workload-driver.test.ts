@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { findMainEndNs } from './workload-driver.ts';
+import { nemeses } from '../testing/finished-run.ts';
 
 it.each<[string, object, boolean, number, number]>([
   ['at the planned time if every kind of fault was injected', {}, false, 0, 10],
@@ -21,5 +22,5 @@ it.each<[string, object, boolean, number, number]>([
 it('the main phase waits up to 15 s for each serial fault', () => {
   const plan = { timeMs: 10_000, faults: [{ isSerial: true }, { isSerial: true }, {}] };
   const faults = { isKindPending: () => true, delayNs: () => 0, postponedNs: () => 0 };
-  expect(findMainEndNs({ plan, world: {} } as never, faults)).toBe(40e9);
+  expect(findMainEndNs({ plan, nemeses, world: {} } as never, faults)).toBe(40e9);
 });

@@ -71,7 +71,7 @@ export function createWorkloadDriver(context: RunContext, faults: FaultLoop): Wo
  * continues until that fault is over, within a limit.
  */
 export function findMainEndNs(
-  { plan, world }: Pick<Test, 'plan' | 'world'>,
+  { plan, world, nemeses }: Pick<Test, 'plan' | 'world' | 'nemeses'>,
   faults: FaultProgress,
 ): number {
   const timeNs = plan.timeMs * 1e6;
@@ -81,7 +81,10 @@ export function findMainEndNs(
   if (world.time !== undefined || !faults.isKindPending()) return endNs;
   // Ambushes get only the grace period, because each of them would wait in vain for a slow failover.
   const serial = plan.faults.filter(
-    ({ isSerial, kind, until }) => isSerial === true && kind !== 'ambush' && until === undefined,
+    ({ isSerial, kind, until }) =>
+      isSerial === true &&
+      nemeses.get(kind)?.selection?.isStateTriggered !== true &&
+      until === undefined,
   );
   if (serial.length > 0) return endNs + serial.length * maxOvertimePerSerialFaultNs;
   const graceNs = Math.max(timeNs / 2, minOvertimeNs);

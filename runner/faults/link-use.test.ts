@@ -3,6 +3,7 @@ import type { Network } from '../../core/cluster.ts';
 import type { Plan } from '../../core/run.ts';
 import { createSimulation } from '../../worlds/simulator/virtual-time.ts';
 import { sampleLinks } from './link-use.ts';
+import { nemeses } from '../testing/finished-run.ts';
 
 const plan = { world: 'local', faults: [{ kind: 'partition' }] } as unknown as Plan;
 const link = { from: 'n1', to: 'n2' };
@@ -16,7 +17,7 @@ function sample(changes: (sleep: (ms: number) => Promise<void>) => Partial<Netwo
     ...changes((ms) => clock.sleep(ms)),
   } as Network;
   return time.run(async () => {
-    const sampler = sampleLinks(network, { plan, clock }, () => clock.nowNs());
+    const sampler = sampleLinks(network, { plan, clock, nemeses }, () => clock.nowNs());
     await clock.sleep(1000);
     return sampler?.finish();
   });

@@ -1,5 +1,6 @@
 import { type Link, type LinkTraffic, type Network, formatLink } from '../../core/cluster.ts';
 import { messageOf } from '../../core/message-of.ts';
+import { blocksPeers } from '../../core/fault-evidence.ts';
 import type { Test } from '../test.ts';
 
 export const idleLinks =
@@ -45,11 +46,11 @@ const bypassScanIntervalMs = 1000;
 /** Starts to sample the traffic between nodes. Returns undefined if the run has no use for it. */
 export function sampleLinks(
   network: Network,
-  { plan, clock }: Pick<Test, 'plan' | 'clock'>,
+  { plan, clock, nemeses }: Pick<Test, 'plan' | 'clock' | 'nemeses'>,
   nowNs: () => number,
 ): LinkSampler | undefined {
   const readTraffic = network.traffic?.bind(network);
-  if (readTraffic === undefined || !plan.faults.some(({ kind }) => kind === 'partition')) {
+  if (readTraffic === undefined || !plan.faults.some(({ kind }) => blocksPeers(nemeses, kind))) {
     return undefined;
   }
   const intervalMs = ['docker', 'kubernetes'].includes(plan.world)

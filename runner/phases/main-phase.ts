@@ -1,5 +1,6 @@
 import { isFaultEvent } from '../../core/event.ts';
 import { settleAll } from '../../core/settle-all.ts';
+import { blocksPeers } from '../../core/fault-evidence.ts';
 import { listReads } from '../clients/operation-kinds.ts';
 import type { WorkSource } from '../clients/workers.ts';
 import { type WorkloadDriver, createWorkloadDriver } from '../clients/workload-driver.ts';
@@ -135,12 +136,12 @@ function createTrackers({
 
 /** Warns before the first partition if there is nothing to cut, so that the user need not wait for UNKNOWN. */
 async function warnOfIdleLinks(
-  { test: { plan, clock }, cluster: { network }, listener }: RunContext,
+  { test: { plan, clock, nemeses }, cluster: { network }, listener }: RunContext,
   signal: AbortSignal,
 ): Promise<void> {
   // Idle links are normal on shared storage.
   if (plan.roles?.some((role) => role.hasStandbys) === true) return;
-  const first = plan.faults.find(({ kind }) => kind === 'partition');
+  const first = plan.faults.find(({ kind }) => blocksPeers(nemeses, kind));
   if (first === undefined || network.carried === undefined) return;
   await clock.sleep(first.atMs / 2, signal);
   if (!signal.aborted && !(await areLinksUsed(network))) listener.onNote?.(idleLinks);

@@ -58,7 +58,9 @@ function startNodes(
     ...collectFaultNeeds(planned),
     ...(plan.geography && { linkFaults: true, linkImpairments: true, hasDistances: true }),
     ...(hasOptionalProxies && { statements: true }),
-    needsStreams: plan.faults.some(isStreamFault),
+    needsStreams: plan.faults.some(({ kind, variant }) =>
+      isStreamFault(nemeses.get(kind), variant),
+    ),
     ...(plan.upgrade && { upgrade: plan.upgrade }),
     onProgress: (message) => meter.say(message),
     signal: listener.signal,

@@ -2,6 +2,9 @@ import { historyOf } from '../../core/history.ts';
 import type { Plan } from '../../core/run.ts';
 import type { Execution } from '../execute.ts';
 import { type PhaseOutcomes, finishPhase } from '../phases/outcomes.ts';
+import { nemeses as bundledNemeses } from '../../nemesis/index.ts';
+
+export const nemeses = new Map(Object.entries(bundledNemeses));
 
 const passed = finishPhase(null);
 

@@ -170,7 +170,10 @@ export async function runScript(
   const execution = await time.run(() =>
     executeTest({ ...test, clock }, noSink, { signal: script.signal }),
   );
-  const results = await evaluateRun(plan, execution, createChecker(plan, workload), { workload });
+  const results = await evaluateRun(plan, execution, createChecker(plan, workload), {
+    workload,
+    nemeses: test.nemeses,
+  });
   const events = [...execution.history.events()];
   return {
     ...results,

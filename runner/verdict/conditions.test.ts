@@ -6,7 +6,7 @@ import { listDocumentedConditions } from '../../core/testing/documented-conditio
 import type { Validity } from '../../core/verdict.ts';
 import type { Execution } from '../execute.ts';
 import { finishPhase, unfinished } from '../phases/outcomes.ts';
-import { calmPlan, emptyExecution, everyPhasePassed } from '../testing/finished-run.ts';
+import { calmPlan, emptyExecution, everyPhasePassed, nemeses } from '../testing/finished-run.ts';
 import { type RunFacts, decideRun, runConditions } from './conditions.ts';
 import { computeRunStats } from './stats.ts';
 
@@ -44,6 +44,7 @@ function decideAfter({
   const execution = { ...emptyExecution, history: createHistory(write, {}), ...seen };
   const stats = computeRunStats(execution.history, execution.mainEndNs, 0);
   return decideRun({
+    nemeses,
     plan,
     faults,
     historyVerdict,

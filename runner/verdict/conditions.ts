@@ -9,6 +9,7 @@ import { labelInvariant } from '../../core/display-labels.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { getNodeTraits, worldTraits } from '../../core/world-traits.ts';
+import type { FaultKinds } from '../../core/fault-evidence.ts';
 import { detectBlindReads } from './blind-reads.ts';
 import { findMostCommonError } from './most-common-error.ts';
 import type { Execution } from '../execute.ts';
@@ -35,6 +36,7 @@ import {
 /** The facts about a finished run that the conditions read. */
 export interface RunFacts extends Pick<Results, 'faults' | 'stats'> {
   readonly plan: Plan;
+  readonly nemeses: FaultKinds;
   readonly execution: Execution;
   /** The verdict of the workload's checker on the history. */
   readonly historyVerdict: Verdict;
@@ -74,7 +76,9 @@ export const runConditions: readonly RunCondition[] = [
     countsExceptionsAsCrashes(plan) ? null : checkExceptions(thrown, outside),
   ),
   adaptCondition(logsShowNoBug, ({ logVerdicts }) => logVerdicts),
-  defineCheck('cluster-made-progress', ({ plan, execution }) => checkLiveness(plan, execution)),
+  defineCheck('cluster-made-progress', ({ plan, execution, nemeses }) =>
+    checkLiveness(plan, execution, nemeses),
+  ),
   defineCheck('operations-succeeded-again', ({ execution }) => execution.recovery ?? null),
   baselinePassed,
   adaptCondition(
@@ -101,8 +105,8 @@ export const runConditions: readonly RunCondition[] = [
     ({ plan, execution: { history, cutShort, mainEndNs } }) =>
       findDeviations({ plan, history }, cutShort === null ? Infinity : mainEndNs),
   ),
-  requireEvidence('faults-had-effect', ({ plan, faults, execution }) =>
-    explainIneffectiveFaults(plan, faults, execution),
+  requireEvidence('faults-had-effect', ({ plan, faults, execution, nemeses }) =>
+    explainIneffectiveFaults(plan, faults, execution, nemeses),
   ),
   requireEvidence('written-keys-were-read', ({ plan, execution }) =>
     unlessSimulated(plan, execution.phases.finalReads),

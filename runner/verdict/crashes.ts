@@ -5,6 +5,7 @@ import { findFirstError } from '../../core/log-summary.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { RunWarning } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
+import { type FaultKinds, getEvidence } from '../../core/fault-evidence.ts';
 import { type FaultWindow, covers } from '../faults/fault-windows.ts';
 import {
   type UncaughtException,
@@ -97,16 +98,14 @@ export function findLoggedCrashes({ node, log, known, wentDown }: LoggedCrashOpt
   return crashes;
 }
 
-/** These faults leave the connections between clients and nodes alone. */
-const faultsBetweenNodes = new Set(['partition', 'flaky', 'congestion']);
-
 /** Finds the nodes that responded to a client and later refused a connection, with no fault to explain it. */
 export function findNodesThatWentDown(
   history: History,
   windows: readonly FaultWindow[],
   lifetimes: readonly Lifetime[],
+  nemeses: FaultKinds,
 ): ReadonlySet<NodeId> {
-  const disruptive = windows.filter(({ fault }) => !faultsBetweenNodes.has(fault));
+  const disruptive = windows.filter(({ fault }) => !getEvidence(nemeses, fault).sparesClients);
   const lastResponseNs = new Map<NodeId, number>();
   const wentDown = new Set<NodeId>();
   for (const event of history.events()) {

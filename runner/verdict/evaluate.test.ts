@@ -5,7 +5,7 @@ import { historyOf } from '../../core/history.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { type PhaseOutcomes, unfinished } from '../phases/outcomes.ts';
-import { everyPhasePassed, calmPlan, emptyExecution } from '../testing/finished-run.ts';
+import { calmPlan, emptyExecution, everyPhasePassed, nemeses } from '../testing/finished-run.ts';
 import { evaluateRun } from './evaluate.ts';
 
 const content: Checker = {
@@ -20,7 +20,7 @@ function evaluate(
   { others = [], phases = everyPhasePassed }: { others?: Checker[]; phases?: PhaseOutcomes } = {},
 ): Promise<Results> {
   const execution = { ...emptyExecution, history: historyOf(events), phases };
-  return evaluateRun({ ...calmPlan, ...more }, execution, content, { others });
+  return evaluateRun({ ...calmPlan, ...more }, execution, content, { nemeses, others });
 }
 
 function operation(op: string, phase: OpEvent['phase'], at: number): HistoryEvent[] {

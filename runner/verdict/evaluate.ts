@@ -9,6 +9,7 @@ import type { Execution } from '../execute.ts';
 import { type ExercisedOptions, summarizeExercised } from './exercised.ts';
 import { exitCodeOf } from '../../core/exit-codes.ts';
 import { worldTraits } from '../../core/world-traits.ts';
+import type { FaultKinds } from '../../core/fault-evidence.ts';
 import { computeRunStats } from './stats.ts';
 import { checkThreshold, parseThreshold } from './thresholds.ts';
 import { assessFaults } from './fault-effects.ts';
@@ -16,6 +17,7 @@ import { describeDivergence } from './divergence.ts';
 
 export interface EvaluationContext
   extends CheckContext, Partial<Omit<ExercisedOptions, 'assessment' | 'reads'>> {
+  readonly nemeses: FaultKinds;
   /** Checkers of the nodes' logs. */
   readonly others?: readonly Checker[];
   /** The handled errors in the nodes' logs. */
@@ -31,6 +33,7 @@ export async function evaluateRun(
   execution: Execution,
   checker: Checker,
   {
+    nemeses,
     others = [],
     logWarnings = [],
     unsupported = [],
@@ -44,13 +47,13 @@ export async function evaluateRun(
   const stats = computeStats(execution);
   const kinds = new Set(plan.nemesis.map((name) => name.split(':')[0] ?? name));
   const isSimulated = worldTraits[plan.world].hasVirtualTime;
-  const assessment = assessFaults(execution, { kinds: [...kinds], isSimulated, reads });
+  const assessment = assessFaults(execution, { nemeses, kinds: [...kinds], isSimulated, reads });
   const { faults } = assessment;
   const historyVerdict = await checker.check(history, context);
   const logVerdicts: Verdict[] = [];
   for (const other of others) logVerdicts.push(await other.check(history, context));
 
-  const facts = { plan, execution, stats, faults, reads, historyVerdict, logVerdicts };
+  const facts = { plan, nemeses, execution, stats, faults, reads, historyVerdict, logVerdicts };
   const { verdict, decidedBy = 'history-is-correct' } = decideRun(facts);
   const thresholds = plan.thresholds.map((text) => checkThreshold(parseThreshold(text), stats));
   const areThresholdsMet = thresholds.every(({ met }) => met);
@@ -73,6 +76,7 @@ export async function evaluateRun(
     verdict,
     faults,
     exercised: summarizeExercised(plan, execution, {
+      nemeses,
       assessment,
       reads,
       unsupported,

@@ -6,7 +6,7 @@ import type { StatusSample } from '../../core/nemesis.ts';
 import type { Exercised, Plan } from '../../core/run.ts';
 import { lock } from '../../workloads/lock.ts';
 import type { Execution } from '../execute.ts';
-import { calmPlan, emptyExecution } from '../testing/finished-run.ts';
+import { calmPlan, emptyExecution, nemeses } from '../testing/finished-run.ts';
 import { summarizeExercised } from './exercised.ts';
 import { assessFaults } from './fault-effects.ts';
 
@@ -30,8 +30,9 @@ function summarize(steps: readonly Step[], scenario: Scenario = {}): Exercised {
   }));
   const execution = { history: historyOf(events), statusSamples } as unknown as Execution;
   const kinds = [...new Set(nemesis.map((name) => name.replace(/:.*/, '')))];
-  const assessment = assessFaults(execution, { kinds, isSimulated: false });
+  const assessment = assessFaults(execution, { nemeses, kinds, isSimulated: false });
   return summarizeExercised(plan, execution, {
+    nemeses,
     assessment,
     reads: [],
     unsupported: [],
@@ -132,7 +133,13 @@ it.each([
   const { notTried } = summarizeExercised(
     { ...calmPlan, checkerOptions: { fencing: 'none' } },
     { ...emptyExecution, history, lifetimes },
-    { assessment: { faults: [], effective: [] }, reads: [], unsupported: [], workload: lock },
+    {
+      nemeses,
+      assessment: { faults: [], effective: [] },
+      reads: [],
+      unsupported: [],
+      workload: lock,
+    },
   );
   expect(notTried.join().includes('a lock held across a restart')).toBe(!isTested);
 });

@@ -4,6 +4,7 @@ import type { NodeId } from '../../core/node-id.ts';
 import { listRoles } from '../../core/roles.ts';
 import type { Exercised, Plan } from '../../core/run.ts';
 import type { Workload } from '../../core/workload.ts';
+import { type FaultKinds, getEvidence } from '../../core/fault-evidence.ts';
 import { listReads } from '../clients/operation-kinds.ts';
 import type { Execution } from '../execute.ts';
 import type { Lifetime } from './crashes.ts';
@@ -14,6 +15,7 @@ import { listUntried } from './untried.ts';
 import type { FaultAssessment } from './fault-effects.ts';
 
 export interface ExercisedOptions {
+  readonly nemeses: FaultKinds;
   readonly assessment: FaultAssessment;
   /** The workload's read operations, if they are not named `read`. */
   readonly reads: readonly string[] | undefined;
@@ -28,15 +30,18 @@ export interface ExercisedOptions {
 export function summarizeExercised(
   plan: Plan,
   execution: Execution,
-  { assessment, reads, unsupported, hasNoLeader = false, workload }: ExercisedOptions,
+  { nemeses, assessment, reads, unsupported, hasNoLeader = false, workload }: ExercisedOptions,
 ): Exercised {
   const { history, lifetimes, crashes = [], recovery, kubeletRestarts } = execution;
   const windows = listFaultWindows(history);
   const observed = observeFailovers(execution, reads);
   const { failovers, failoverEvidence } = observed;
-  const restarts = lifetimes ? listProcessRestarts(lifetimes) : listRestartedTargets(windows);
+  const restarts = lifetimes
+    ? listProcessRestarts(lifetimes)
+    : listRestartedTargets(windows, nemeses);
   const mayHaveRestarted =
-    restarts.length > 0 || (lifetimes === undefined && windows.some(restartsAtUnknownTimes));
+    restarts.length > 0 ||
+    (lifetimes === undefined && windows.some((each) => restartsAtUnknownTimes(each, nemeses)));
   const stateful = listRoles(plan).flatMap(({ kind, nodes }) => (kind === 'replicas' ? [] : nodes));
   const outages = restarts.filter(({ node }) => stateful.includes(node));
   const untried = listUntried({
@@ -78,22 +83,23 @@ function listProcessRestarts(lifetimes: readonly Lifetime[]): Restart[] {
   });
 }
 
-const restartingFaults = new Set(['kill', 'power', 'wipe', 'corrupt']);
-
 /** For the simulator and for existing clusters, which have no record of processes. */
-function listRestartedTargets(windows: readonly FaultWindow[]): Restart[] {
+function listRestartedTargets(windows: readonly FaultWindow[], nemeses: FaultKinds): Restart[] {
   return windows
-    .filter((window) => restartingFaults.has(window.fault) && !restartsAtUnknownTimes(window))
+    .filter(({ fault }) => getEvidence(nemeses, fault).restartsWith !== undefined)
+    .filter((window) => !restartsAtUnknownTimes(window, nemeses))
     .filter(({ activeNs, endNs }) => activeNs !== undefined && endNs < Infinity)
     .flatMap(({ targets, beginNs, healNs = Infinity }) =>
       targets.map((node) => ({ node, stopNs: beginNs, startNs: healNs })),
     );
 }
 
-/** These faults restart a node whenever it reaches some state, which the history does not record. */
-function restartsAtUnknownTimes({ fault, variant = '' }: FaultWindow): boolean {
-  const isTriggered = variant.startsWith('after-') || variant === 'in-the-act';
-  return fault === 'ambush' || fault === 'disk' || (fault === 'power' && isTriggered);
+function restartsAtUnknownTimes(
+  { fault, variant = '' }: FaultWindow,
+  nemeses: FaultKinds,
+): boolean {
+  const { unrecordedRestarts = [] } = getEvidence(nemeses, fault);
+  return unrecordedRestarts === 'all' || unrecordedRestarts.includes(variant);
 }
 
 function countSuccesses(history: History): Pick<Exercised, 'operations' | 'nodes'> {

@@ -3,13 +3,14 @@ import type { FaultEvent, HistoryEvent, OpEvent } from '../../core/event.ts';
 import { type History, historyOf } from '../../core/history.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import { assessFaults } from './fault-effects.ts';
+import { nemeses } from '../testing/finished-run.ts';
 
 function faultEffects(
   history: History,
   statusSamples: readonly StatusSample[],
   kinds: readonly string[],
 ) {
-  return assessFaults({ history, statusSamples }, { kinds, isSimulated: false }).faults;
+  return assessFaults({ history, statusSamples }, { nemeses, kinds, isSimulated: false }).faults;
 }
 
 const second = 1e9;

@@ -12,10 +12,11 @@ import type { FaultEffect } from '../../core/run.ts';
 import { classifyBlockedTraffic } from './blocked-traffic.ts';
 import { type FaultWindow, covers, listFaultWindows } from '../faults/fault-windows.ts';
 import { createLatencies } from '../../core/latencies.ts';
+import { type FaultKinds, blocksPeers, getEvidence } from '../../core/fault-evidence.ts';
 import type { Monitoring } from '../monitor.ts';
 import { findLeader, findMembers } from '../observer.ts';
 import { listShardSeries } from '../shards.ts';
-import { type RiskCounter, createRiskCounter, isStorageFault } from './writes-at-risk.ts';
+import { type RiskCounter, createRiskCounter } from './writes-at-risk.ts';
 
 /** What a run recorded. */
 export interface Observations extends Monitoring {
@@ -32,6 +33,7 @@ export interface FaultAssessment {
 }
 
 export interface AssessmentOptions {
+  readonly nemeses: FaultKinds;
   /** The requested kinds of faults. */
   readonly kinds: readonly string[];
   /**
@@ -46,15 +48,16 @@ export interface AssessmentOptions {
 /** Assesses the effect of each fault, compared with the periods without faults. */
 export function assessFaults(
   observations: Observations,
-  { kinds, isSimulated, reads }: AssessmentOptions,
+  options: AssessmentOptions,
 ): FaultAssessment {
+  const { nemeses, kinds, isSimulated } = options;
   const windows = listFaultWindows(observations.history);
   const operations = listCompletions(observations.history, isSimulated);
   const normal = measureNormal(
     operations.filter(({ timeNs }) => !windows.some((window) => covers(window, timeNs))),
   );
-  const countAtRisk = createRiskCounter(observations.history, windows, { reads, isSimulated });
-  const run: RunRecord = { ...observations, windows, operations, normal, isSimulated, countAtRisk };
+  const countAtRisk = createRiskCounter(observations.history, windows, options);
+  const run: RunRecord = { ...observations, ...options, windows, operations, normal, countAtRisk };
   const effective: FaultWindow[] = [];
   const faults = kinds.map((kind): FaultEffect => {
     const all = windows.filter((window) => window.fault === kind);
@@ -71,7 +74,7 @@ export function assessFaults(
       failed: all.length - injected.length,
       bit: own.length,
       effective: own.length,
-      ...(isStorageFault(kind) ? { writesAtRisk: countAtRisk(own) } : {}),
+      ...(getEvidence(nemeses, kind).endangers ? { writesAtRisk: countAtRisk(own) } : {}),
       effects: sumTallies(injected.map((window) => ({ ...measureChanges(window, run) }))),
       ...(own.length > 0 || whyNoEffect === undefined ? {} : { whyNoEffect }),
     };
@@ -79,26 +82,24 @@ export function assessFaults(
   return { faults, effective };
 }
 
-interface RunRecord extends Observations {
+interface RunRecord extends Observations, AssessmentOptions {
   readonly windows: readonly FaultWindow[];
   readonly operations: readonly Completion[];
   readonly normal: Normal;
   readonly countAtRisk: RiskCounter;
-  readonly isSimulated: boolean;
 }
 
 /** Whether a fault had an effect. A string is a specific reason why it had none. */
 type Finding = boolean | string;
 
-const linkImpairments = new Set(['flaky', 'congestion', 'reset']);
-
 /** Prefers counts taken where the fault acts. Symptoms that clients see are the last resort. */
 function assessFault(window: FaultWindow, run: RunRecord): Finding {
   const { fault, hasData, tally, dropped, impaired } = window;
+  const { counter, endangers } = getEvidence(run.nemeses, fault);
   if (hasData === false) {
     return "the node's volume held no data. Store the data in `dataDir`, or in a named volume of the Compose service";
   }
-  if (isStorageFault(fault) && run.countAtRisk([window]) === 0) {
+  if (endangers !== undefined && run.countAtRisk([window]) === 0) {
     return 'no acknowledged write was at risk. Inject it later in the run, after writes have succeeded';
   }
   if (tally?.evictedPods === 0) {
@@ -108,13 +109,15 @@ function assessFault(window: FaultWindow, run: RunRecord): Finding {
     return 'the proxies saw no statement to which it applies. Nodes must call other roles at the addresses in `roles` or `nodes`, without TLS';
   }
   if (tally !== null) return hasPositiveCount(tally) || haveTargetsSuffered(window, run);
-  if (fault === 'partition' && !run.isSimulated) return assessPartition(window, run);
-  if ((fault === 'partition' || fault === 'unreachable') && dropped !== null) {
+  if (counter === 'cut-links' && !run.isSimulated) return assessPartition(window, run);
+  if ((counter === 'cut-links' || counter === 'cut-clients') && dropped !== null) {
     // All cuts share one counter.
-    const isShared = findOverlapping(window, run).some((other) => other.fault === 'partition');
+    const isShared = findOverlapping(window, run).some((other) =>
+      blocksPeers(run.nemeses, other.fault),
+    );
     return dropped > 0 && (!isShared || haveTargetsSuffered(window, run));
   }
-  if (linkImpairments.has(fault) && impaired !== null) return hasPositiveCount(impaired);
+  if (counter === 'impairments' && impaired !== null) return hasPositiveCount(impaired);
   if (window.reportsEffect) return true;
   if (run.isSimulated) return hasPositiveCount(measureChanges(window, run));
   const own = keepOwnEvidence(window, run);
@@ -195,14 +198,15 @@ function keepOwnEvidence(window: FaultWindow, run: RunRecord): RunRecord {
 
 function haveTargetsSuffered(window: FaultWindow, run: RunRecord): boolean {
   // `unreachable` is assessed here only if a partition overlaps it, which would leave no operations.
-  const { operations } = window.fault === 'unreachable' ? run : keepOwnEvidence(window, run);
+  const cutsClients = getEvidence(run.nemeses, window.fault).counter === 'cut-clients';
+  const { operations } = cutsClients ? run : keepOwnEvidence(window, run);
   const own = operations.filter(({ node }) => node !== undefined && window.targets.includes(node));
   return hasPositiveCount(measureSymptoms(window, { ...run, operations: own, statusSamples: [] }));
 }
 
 function haveTargetsGoneSilent(window: FaultWindow, run: RunRecord): boolean {
   const otherTargets = findOverlapping(window, run)
-    .filter(({ fault }) => fault !== 'partition')
+    .filter(({ fault }) => !blocksPeers(run.nemeses, fault))
     .flatMap(({ targets }) => targets);
   return run.statusSamples
     .filter(({ timeNs }) => covers(window, timeNs))
@@ -319,7 +323,7 @@ function measureChanges(
   return {
     ...measureSymptoms(window, run),
     dropped: window.dropped ?? 0,
-    ...(linkImpairments.has(window.fault) ? window.impaired : {}),
+    ...(getEvidence(run.nemeses, window.fault).counter === 'impairments' ? window.impaired : {}),
     ...window.tally,
   };
 }

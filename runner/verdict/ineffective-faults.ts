@@ -1,5 +1,6 @@
 import type { FaultEffect, Plan } from '../../core/run.ts';
 import { worldTraits } from '../../core/world-traits.ts';
+import { type FaultKinds, blocksPeers } from '../../core/fault-evidence.ts';
 import type { Execution } from '../execute.ts';
 import { isOptionalKind } from '../faults/fault-plan.ts';
 import { idleLinks } from '../faults/link-use.ts';
@@ -13,15 +14,17 @@ export function explainIneffectiveFaults(
   plan: Plan,
   faults: readonly FaultEffect[],
   { areLinksIdle = false, standbyRoles = [] }: Pick<Execution, 'areLinksIdle' | 'standbyRoles'>,
+  nemeses: FaultKinds,
 ): string[] {
   // A primary and its standbys may share only storage, which leaves nothing to partition.
   const sharesOnlyStorage = areLinksIdle && standbyRoles.length > 0;
   const isPartitionExempt = sharesOnlyStorage && faults.some(({ bit }) => bit > 0);
   const ineffective = findIneffectiveFaults(plan, faults).filter(
-    ({ fault }) => fault !== 'partition' || !isPartitionExempt,
+    ({ fault }) => !blocksPeers(nemeses, fault) || !isPartitionExempt,
   );
   const reasons = ineffective.map((effect) => explainNoEffect(plan, effect));
-  const hasIdlePartition = areLinksIdle && ineffective.some(({ fault }) => fault === 'partition');
+  const hasIdlePartition =
+    areLinksIdle && ineffective.some(({ fault }) => blocksPeers(nemeses, fault));
   return hasIdlePartition ? [...reasons, idleLinks] : reasons;
 }
 

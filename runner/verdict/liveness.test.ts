@@ -5,7 +5,7 @@ import type { StatusSample } from '../../core/nemesis.ts';
 import type { Plan } from '../../core/run.ts';
 import type { Execution } from '../execute.ts';
 import { type RecoveryPhase, finishPhase } from '../phases/outcomes.ts';
-import { everyPhasePassed, calmPlan, emptyExecution } from '../testing/finished-run.ts';
+import { calmPlan, emptyExecution, everyPhasePassed, nemeses } from '../testing/finished-run.ts';
 import { checkLiveness } from './liveness.ts';
 
 const plan: Plan = { ...calmPlan, world: 'sim', mode: 'liveness', concurrency: 3, timeMs: 60_000 };
@@ -40,7 +40,7 @@ function evaluate(
     .sort(([one], [other]) => one - other)
     .map(([at, event], index) => ({ ...event, index, timeNs: at * 1e9 }) as HistoryEvent);
   const execution = { ...emptyExecution, history: historyOf(history), mainEndNs, ...more };
-  return checkLiveness({ ...plan, ...changed }, execution);
+  return checkLiveness({ ...plan, ...changed }, execution, nemeses);
 }
 
 function failing(phase: RecoveryPhase): Partial<Execution> {

@@ -4,6 +4,7 @@ import type { History } from '../../core/history.ts';
 import type { Plan } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { worldTraits } from '../../core/world-traits.ts';
+import { type FaultKinds, getEvidence } from '../../core/fault-evidence.ts';
 import type { Execution } from '../execute.ts';
 import { findLeader } from '../observer.ts';
 import { listFailure } from '../phases/outcomes.ts';
@@ -14,7 +15,11 @@ import { listFailure } from '../phases/outcomes.ts';
  * must catch up. In `liveness` mode faults never affect a majority, so in every period with
  * unchanged faults, operations must continue and the leader must be stable.
  */
-export function checkLiveness(plan: Plan, execution: Execution): Verdict | null {
+export function checkLiveness(
+  plan: Plan,
+  execution: Execution,
+  nemeses: FaultKinds,
+): Verdict | null {
   if (!worldTraits[plan.world].hasVirtualTime) return null;
   const { phases, outside } = execution;
   const wrong = [
@@ -23,7 +28,7 @@ export function checkLiveness(plan: Plan, execution: Execution): Verdict | null 
     findNoFinalSuccess(execution),
     ...listFailure(phases.finalReads),
   ].filter((each) => each !== null);
-  const periods = plan.mode === 'liveness' ? listPeriods(plan, execution) : [];
+  const periods = plan.mode === 'liveness' ? listPeriods(plan, execution, nemeses) : [];
   wrong.push(
     ...periods.flatMap((period) => [
       ...findGaps(period, plan),
@@ -82,12 +87,10 @@ export function progressBoundMs({
   return 3000 + timeoutMs + 5 * Number(settings.electionMs ?? 0);
 }
 
-const deaths = new Set(['kill', 'power']);
-
 /**
  * Lists the periods with an active fault that are long enough to check, if every node has clients.
  */
-function listPeriods(plan: Plan, execution: Execution): Period[] {
+function listPeriods(plan: Plan, execution: Execution, nemeses: FaultKinds): Period[] {
   const { history, statusSamples, mainEndNs } = execution;
   if (plan.concurrency < plan.nodes || (plan.rate > 0 && plan.rate < plan.nodes)) return [];
   const operations = operationsOf(history);
@@ -109,7 +112,8 @@ function listPeriods(plan: Plan, execution: Execution): Period[] {
         statusSamples: statusSamples.filter(isIn),
       };
       const owesAnswers =
-        firstProblem?.phase !== 'info' && faults.every(({ fault }) => deaths.has(fault));
+        firstProblem?.phase !== 'info' &&
+        faults.every(({ fault }) => getEvidence(nemeses, fault).restartsWith === 'intact');
       periods.push({ fromNs, toNs, faults: faults.map(describeFault), owesAnswers, ...seen });
     }
     fromNs = toNs;

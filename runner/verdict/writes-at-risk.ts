@@ -1,28 +1,29 @@
 /* A fault on storage tests durability only if there were acknowledged writes that it could destroy. */
 import { isFaultEvent } from '../../core/event.ts';
 import type { History } from '../../core/history.ts';
+import { type FaultKinds, getEvidence } from '../../core/fault-evidence.ts';
 import { isUpdate, listReads } from '../clients/operation-kinds.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
-
-const storageFaults = new Set(['power', 'disk', 'corrupt', 'wipe']);
 
 /** Counts the distinct acknowledged writes that these faults put at risk. */
 export type RiskCounter = (windows: readonly FaultWindow[]) => number;
 
-export function isStorageFault(kind: string): boolean {
-  return storageFaults.has(kind);
+interface RiskOptions {
+  readonly nemeses: FaultKinds;
+  readonly reads?: readonly string[] | undefined;
+  readonly isSimulated: boolean;
 }
 
 /** `all` has every fault of the run. The history is read only if a count is needed. */
 export function createRiskCounter(
   history: History,
   all: readonly FaultWindow[],
-  options: { readonly reads?: readonly string[] | undefined; readonly isSimulated: boolean },
+  options: RiskOptions,
 ): RiskCounter {
   let acknowledgedNs: readonly number[] | undefined;
   return (windows) => {
     acknowledgedNs ??= listAcknowledgments(history, listReads(options.reads));
-    const periods = windows.map((window) => findPeriodAtRisk(window, all, options.isSimulated));
+    const periods = windows.map((window) => findPeriodAtRisk(window, all, options));
     return acknowledgedNs.filter((timeNs) =>
       periods.some(({ fromNs, toNs }) => timeNs > fromNs && timeNs <= toNs),
     ).length;
@@ -42,14 +43,15 @@ function listAcknowledgments(history: History, reads: ReadonlySet<string>): numb
 function findPeriodAtRisk(
   window: FaultWindow,
   all: readonly FaultWindow[],
-  isSimulated: boolean,
+  { nemeses, isSimulated }: RiskOptions,
 ): { readonly fromNs: number; readonly toNs: number } {
   const { fault, targets, beginNs, activeNs = beginNs, healNs = Infinity } = window;
+  const { endangers } = getEvidence(nemeses, fault);
   // A failing disk, and a power cut that the simulator triggers, act for as long as the fault lasts.
-  if (fault === 'disk' || isSimulated) return { fromNs: -Infinity, toNs: healNs };
+  if (endangers === 'until-healed' || isSimulated) return { fromNs: -Infinity, toNs: healNs };
   // What survived one power cut is on the disk.
   const earlierCuts = all
-    .filter((other) => fault === 'power' && other.fault === fault && other.beginNs < beginNs)
+    .filter((other) => endangers === 'unsynced' && other.fault === fault && other.beginNs < beginNs)
     .filter((other) => targets.every((target) => other.targets.includes(target)))
     .map((other) => other.activeNs ?? -Infinity);
   return { fromNs: Math.max(-Infinity, ...earlierCuts), toNs: activeNs };
