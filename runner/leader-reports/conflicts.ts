@@ -67,7 +67,7 @@ function listRivals(shard: ShardLog, where: string, updates: Updates | undefined
  */
 function isOfOwnTerm(claim: Claim, shard: ShardLog, updates: Updates | undefined): boolean {
   const { term, sinceNs, untilNs = sinceNs, hasRaisedTerm } = claim;
-  if (hasRaisedTerm || shard.hasElectionTerms) return true;
+  if (!shard.hasLaggingTerms && (hasRaisedTerm || shard.hasElectionTerms)) return true;
   if (updates === undefined) return false;
   return operationsOf(updates.history).some((operation) => {
     const { invoke, complete } = operation;

@@ -29,7 +29,7 @@ export interface AppliedState {
   readonly sinceNs: number;
 }
 
-/** Many replicas are idle at the same few indexes, so the oldest can be forgotten. */
+/** Bounds the memory of a long run. The oldest indexes are forgotten first. */
 const maxIndexes = 10_000;
 
 /**
@@ -43,6 +43,8 @@ export class ShardLog {
   divergence: readonly [AppliedState, AppliedState] | undefined;
   /** Whether a node raised its term without a leader, so terms count elections and not commits. */
   hasElectionTerms = false;
+  /** Whether a term rose while its node kept leading, as that of the last applied entry does. */
+  hasLaggingTerms = false;
   /** Whether any report had a hash. */
   hasHashes = false;
   /** The number of indexes at which the hashes of two nodes were compared. */
@@ -81,6 +83,7 @@ export class ShardLog {
     const own = claims.find((claim) => claim.node === node);
     if (own === undefined) {
       const hasRaisedTerm = previous !== undefined && previous.term > 0 && previous.term < term;
+      this.hasLaggingTerms ||= hasRaisedTerm && previous.role === 'leader';
       claims.push({ node, term, sinceNs: answeredNs, hasRaisedTerm });
     } else if (previous?.role === 'leader' && previous.term === term) own.untilNs = askedNs;
   }
