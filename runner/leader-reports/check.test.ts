@@ -65,6 +65,11 @@ describe('the reports of nodes', () => {
       '7:a - -, 7:a - -, - - -, 7:b - -, 7:b - -',
       ['diverged replicas'],
     ],
+    [
+      'a new leader is still applying older entries',
+      'L3 o2 o3, L3 o2 o3, - L2 o3, - L3 o3, - L3 o3',
+      ['doubt'],
+    ],
     ['a node lags', '7:a 6:c 0:x, 7:a 6:c 0:x, 7:a 7:a 0:y, 7:a 7:a 0:y', []],
     ['one report has an old index and a new hash', '7:a 7:a 7:a, 7:a 7:b 7:a, 8:b 8:b 8:b', []],
   ])('if %s', (_, rounds, expected) => {
