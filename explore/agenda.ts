@@ -24,6 +24,8 @@ export interface AgendaOptions {
   readonly pair?: 'same' | 'different' | undefined;
   /** Adds the tables that a statement uses without naming them. */
   readonly reveal?: (statement: Statement) => Statement;
+  /** Whether a statement writes something that is not ignored. Default: whether it writes. */
+  readonly isCompared?: (statement: Statement) => boolean;
 }
 
 /** What one or several essential cases cover. */
@@ -40,8 +42,8 @@ interface Essential {
   readonly last?: Alternative | undefined;
   attemptsLeft: number;
   isReached: boolean;
-  /** Whether an attempt had a new statement with the same verb and table in place of the missed one. */
-  wasReplaced?: boolean;
+  /** How many attempts had a new, similar statement in place of the missed one. */
+  replacements: number;
 }
 
 /** What a case sends may depend on timing, such as which of two requests wins. */
@@ -176,12 +178,15 @@ export class Agenda {
     const known = new Set(this.#orders.flatMap((order) => order.sites.map(({ label }) => label)));
     const isSimilar = ({ statement: { access } }: Site): boolean =>
       access.verb === verb && (writes.length > 0 || access.target === target);
-    essential.wasReplaced ||= sites.some(
+    const isReplaced = sites.some(
       (site) =>
         site.request && site.moment === 'before' && !known.has(site.label) && isSimilar(site),
     );
-    const isUsualWrite = writes.length > 0 && this.#usual.has(last.position);
-    if (essential.attemptsLeft > 0 || essential.wasReplaced || isUsualWrite) return;
+    if (isReplaced) essential.replacements++;
+    // A late job of an earlier case may also send a new statement, but not in most attempts.
+    const varies = essential.replacements > maxAttempts.required / 2;
+    const isWrite = this.#options.isCompared?.(last.statement) ?? writes.length > 0;
+    if (essential.attemptsLeft > 0 || varies || (isWrite && this.#usual.has(last.position))) return;
     this.#essentials.delete(plan);
     this.occasional.push(plan);
   }
@@ -239,6 +244,13 @@ export class Agenda {
 
   #add(plan: Case, point: Point, last?: Alternative): void {
     const attemptsLeft = point.isRequired === true ? maxAttempts.required : maxAttempts.other;
-    this.#essentials.set(plan, { plan, point, last, attemptsLeft, isReached: false });
+    this.#essentials.set(plan, {
+      plan,
+      point,
+      last,
+      attemptsLeft,
+      isReached: false,
+      replacements: 0,
+    });
   }
 }

@@ -196,6 +196,24 @@ describe('the essential interleavings', () => {
     expect(await listResults([request, request], 'same')).toHaveLength(3);
   });
 
+  it.each([
+    ['a read that is no longer sent', 'aB', 0],
+    ['a write whose text has changed', 'abC', 1],
+  ])('after %s (%s), count %i as unreached', async (_, later, expected) => {
+    const agenda = new Agenda({ faults: [], pairs: false, preemptions: 1 });
+    agenda.plan([], [], 2);
+    const missed = expected === 0 ? 'sends b' : 'sends B';
+    for (let [plan] = agenda.listEssential(); plan; [plan] = agenda.listEssential()) {
+      const isReached = !formatPin(plan).endsWith(missed);
+      const run = await (isReached
+        ? interleave(['abB', 'abB'], plan.switches)
+        : interleave([later, later]));
+      agenda.record(plan, { ...run, id: 1, concurrency: 2, isReached } as unknown as CaseRun);
+    }
+    expect(agenda.listUnreached()).toHaveLength(expected);
+    expect(agenda.occasional).toHaveLength(1 - expected);
+  });
+
   it('leave out mirror images, and statements that commute', async () => {
     expect(await listEssentialOrders(['baA', 'baA'])).toEqual([
       '111222',

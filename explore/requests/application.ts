@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError, messageOf } from '../../core/failure.ts';
+import type { Statement } from '../../core/statement.ts';
 import type { Failure, Problem } from '../../reports/exploration/exploration.ts';
 import { withoutFaults } from '../cases.ts';
 import { awaitJobs, isAssertion, runOnNode } from '../context.ts';
@@ -128,6 +129,10 @@ export class Application implements AsyncDisposable {
       for (const name of names) await this.#learnAlone(name);
     }
     for (const [name, run] of this.runsAlone) await this.#checkLogin(name, run);
+  }
+
+  isCompared(statement: Statement): boolean {
+    return this.#sideEffects.isCompared(statement);
   }
 
   /** Gives each request its own node if there are several. It has that node in races and in serial runs. */
