@@ -129,9 +129,12 @@ function collectCaveats(
   };
   const isLimited = (round: BenchRound): boolean => findLimit([round]) !== null;
   const isInvalid = ({ verdict }: BenchRound): boolean => verdict.valid === 'invalid';
+  const isUnknown = ({ verdict, counts }: BenchRound): boolean =>
+    verdict.valid === 'unknown' && counts.ok > 0;
   const result = [
     ...describe(isLimited, `limited by ${findLimit(rounds) ?? ''}`),
     ...describe(isInvalid, `failed the check (${rounds.find(isInvalid)?.verdict.reason ?? ''})`),
+    ...describe(isUnknown, `had no verdict (${rounds.find(isUnknown)?.verdict.reason ?? ''})`),
     ...describe(
       ({ unissued }) => unissued > 0,
       'did not send all operations that were due, so their real latencies are worse than shown',
