@@ -27,7 +27,7 @@ export interface UnexplainedValue {
   readonly shortage?: Shortage;
 }
 
-/** Finds the first operation to return that `findRegisterContradiction` rejects. */
+/** Finds the operation that `findRegisterContradiction` rejects. */
 export function findUnexplainedValue(
   model: Model,
   operations: Operations,
@@ -42,12 +42,36 @@ export function findUnexplainedValue(
     if (exchange.found === nothing) continue;
     const calledAt = operations.calls[at] as number;
     const returnedAt = operations.returns[at] as number;
-    const own = writers.get(exchange.found);
-    const doneBy = own?.doneBy(returnedAt) ?? null;
+    const doneBy = writers.get(exchange.found)?.doneBy(returnedAt) ?? null;
     const lastConflictingCall = completed.lastBefore(calledAt, exchange.found);
     if (doneBy === null || lastConflictingCall > doneBy) return { at };
-    if (own?.changes?.add(lastConflictingCall, returnedAt) === false)
-      return { at, shortage: own.changes.findShortage() };
+  }
+  // Counting pays only with indeterminate updates: a completed one rarely overlaps several changes.
+  if (order.length === operations.length) return null;
+  return findExcessChange(exchange, operations, order, completed);
+}
+
+/** Between holding another value and an observation of this one, the register changed to it. */
+function findExcessChange(
+  exchange: ExchangeCursor,
+  operations: Operations,
+  order: Int32Array,
+  completed: CompletedOperations,
+): UnexplainedValue | null {
+  const updates = Map.groupBy(operations.calls.keys(), (at) => {
+    exchange.goTo(at);
+    return exchange.left === exchange.found ? nothing : exchange.left;
+  });
+  updates.delete(nothing);
+  const byValue = new Map<number, ValueChanges>();
+  for (const [value, own] of updates) byValue.set(value, new ValueChanges(operations, own));
+  for (const at of order) {
+    exchange.goTo(at);
+    const changes = byValue.get(exchange.found);
+    if (changes === undefined) continue;
+    const start = completed.lastBefore(operations.calls[at] as number, exchange.found);
+    if (!changes.add(start, operations.returns[at] as number))
+      return { at, shortage: changes.findShortage() };
   }
   return null;
 }
@@ -56,8 +80,6 @@ export function findUnexplainedValue(
 interface Writers {
   /** The latest completion among the writes invoked by the given time; null if there are none. */
   doneBy(time: number): number | null;
-  /** Null unless one of them is indeterminate: a completed write rarely overlaps several changes. */
-  readonly changes: ValueChanges | null;
 }
 
 /** Indexes the writes by value. Returns null if an operation is not on a register. */
@@ -67,23 +89,19 @@ function indexWriters(
   initial: number,
 ): ReadonlyMap<number, Writers> | null {
   // The initial value was written before any call.
-  const found = new Map([
-    [initial, { calls: [-Infinity], ends: [-Infinity], updates: [] as number[] }],
-  ]);
+  const found = new Map([[initial, { calls: [-Infinity], ends: [-Infinity] }]]);
   for (let at = 0; at < operations.length; at++) {
     if (!exchange.goTo(at)) return null;
     if (exchange.left === nothing) continue;
     let own = found.get(exchange.left);
-    if (own === undefined) found.set(exchange.left, (own = { calls: [], ends: [], updates: [] }));
+    if (own === undefined) found.set(exchange.left, (own = { calls: [], ends: [] }));
     own.calls.push(operations.calls[at] as number);
     own.ends.push(Math.max(operations.returns[at] as number, own.ends.at(-1) ?? -Infinity));
-    if (exchange.left !== exchange.found) own.updates.push(at);
   }
   return new Map(
-    [...found].map(([value, { calls, ends, updates }]) => {
+    [...found].map(([value, { calls, ends }]) => {
       const times = Float64Array.from(calls);
-      const changes = ends.at(-1) === Infinity ? new ValueChanges(operations, updates) : null;
-      return [value, { doneBy: (time) => ends[upperBound(times, time) - 1] ?? null, changes }];
+      return [value, { doneBy: (time) => ends[upperBound(times, time) - 1] ?? null }];
     }),
   );
 }
