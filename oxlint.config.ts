@@ -3,8 +3,8 @@ import { defineConfig } from 'oxlint';
 // Only these directories may do I/O. All others take a Clock and an Rng, so that the simulator can
 // control both.
 const outside = [
-  // Only real processes have starts.
   'core/node-start.ts',
+  'core/go-build.ts',
   'core/open-file.ts',
   'core/platform.ts',
   'core/watchdog.ts',
@@ -13,6 +13,8 @@ const outside = [
   'checkers/linearizability/search-thread.ts',
   // Between two events, it waits for all pending promises.
   'worlds/simulator/virtual-time.ts',
+  // Go programs are real processes, with which it talks in blocking calls.
+  'worlds/simulator/go/',
   'reports/package-files.ts',
   'bundled/server/',
   'bundled/async-node/',

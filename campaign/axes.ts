@@ -7,23 +7,30 @@ import {
 } from './combinations.ts';
 import { type CampaignChoices, campaignPlanOptions, variedNames } from './options.ts';
 import { worldTraits } from '../core/world-traits.ts';
+import type { ProgressOptions } from '../api/progress-options.ts';
 
 /**
  * Creates a planner for each combination of the options of a new campaign. Systems vary slowest,
  * then workloads, faults, settings and the remaining options.
  */
-export function planCombinations(options: CampaignChoices): Promise<Expansion> {
-  return expandCombinations([
-    createAxis('system', options.systems),
-    ...(options.workloads === undefined ? [] : [createAxis('workload', options.workloads)]),
-    ...(options.world === 'sim' ? [] : [createAxis('world', [options.world])]),
-    createAxis('nemesis', options.nemesis, campaignPlanOptions.nemesis.separator),
-    ...(options.set ?? []).map(createSettingAxis),
-    ...variedNames.flatMap((name) => {
-      const values = options[name] ?? defaultValues(options)[name];
-      return values === undefined ? [] : [createAxis(toFlagName(name), values)];
-    }),
-  ]);
+export function planCombinations(
+  options: CampaignChoices,
+  onNote?: ProgressOptions['onNote'],
+): Promise<Expansion> {
+  return expandCombinations(
+    [
+      createAxis('system', options.systems),
+      ...(options.workloads === undefined ? [] : [createAxis('workload', options.workloads)]),
+      ...(options.world === 'sim' ? [] : [createAxis('world', [options.world])]),
+      createAxis('nemesis', options.nemesis, campaignPlanOptions.nemesis.separator),
+      ...(options.set ?? []).map(createSettingAxis),
+      ...variedNames.flatMap((name) => {
+        const values = options[name] ?? defaultValues(options)[name];
+        return values === undefined ? [] : [createAxis(toFlagName(name), values)];
+      }),
+    ],
+    onNote,
+  );
 }
 
 /**

@@ -10,6 +10,8 @@ import { parseArguments } from '../api/options/arguments.ts';
 import { runOptions } from '../api/plan/options.ts';
 import { isWorldName } from '../api/worlds/worlds.ts';
 import { type Parent, chooseAncestors } from './breeding.ts';
+import { announceBuild } from '../api/plan/program.ts';
+import type { ProgressOptions } from '../api/progress-options.ts';
 
 /** One configuration of a campaign: a `dtest run` command line without the seed. */
 export interface Combination {
@@ -53,7 +55,10 @@ const maxCombinations = 1000;
  * without its operations. If a value that the user named occurs in no supported combination, throws
  * the first error for that value.
  */
-export async function expandCombinations(axes: readonly Axis[]): Promise<Expansion> {
+export async function expandCombinations(
+  axes: readonly Axis[],
+  onNote?: ProgressOptions['onNote'],
+): Promise<Expansion> {
   const size = axes.reduce((product, { values }) => product * values.length, 1);
   if (size > maxCombinations) {
     throw new UsageError(
@@ -68,7 +73,9 @@ export async function expandCombinations(axes: readonly Axis[]): Promise<Expansi
     const keys = [...choice].map(choiceKey);
     for (const workload of listWorkloads(choice)) {
       try {
-        planners.push(await createPlanner(await toCombination(choice, workload)));
+        planners.push(
+          await createPlanner(await toCombination(choice, workload), undefined, onNote),
+        );
         for (const key of keys) supported.add(key);
       } catch (error) {
         if (!(error instanceof Error)) throw error;
@@ -93,13 +100,18 @@ export async function expandCombinations(axes: readonly Axis[]): Promise<Expansi
  * for any seed. Throws the same errors as `dtest run`. It loads the combination's system, or `system`
  * instead, so a combination that the user did not type needs `createSavedPlanner`.
  */
-export async function createPlanner(combination: Combination, system?: string): Promise<Planner> {
+export async function createPlanner(
+  combination: Combination,
+  system?: string,
+  onNote?: ProgressOptions['onNote'],
+): Promise<Planner> {
   const { workload, words, parents = [] } = combination;
   const options = parseArguments(runOptions, words);
   const parts = resolveParts(workload, await findSystem(system ?? options.system));
   const world = isWorldName(options.world) ? options.world : 'sim';
   const planFor = (seed: number): Plan =>
     createPlan(parts, world, { ...options, seed, ancestors: chooseAncestors(seed, parents) });
+  announceBuild(parts.system, onNote);
   planFor(0);
   return { combination, parts, planFor };
 }

@@ -40,6 +40,8 @@ export interface Digest {
   readonly virtualMs: number;
   /** Number of simulator events. Together with the counts, it fingerprints the execution. */
   readonly events: number;
+  /** The checksum of every byte that a simulated Go program sent or printed, with its time. */
+  readonly checksum?: string;
   /** The coverage points that the nodes reached, if recorded. */
   readonly reached?: readonly string[];
   /** Why no seed can have a verdict, for example because the program needs the real machine. */

@@ -104,7 +104,7 @@ async function createCampaign(
 ): Promise<OpenedCampaign> {
   const text = options.seeds.join(',');
   const seeds = parseSeeds(text);
-  const { planners: fresh, skipped } = await planCombinations(options);
+  const { planners: fresh, skipped } = await planCombinations(options, progress.onNote);
   for (const planner of fresh) assertUnmasked(planner.planFor(0).settings);
   const size = `${plural(fresh.length, 'combination')} of ${plural(countSeeds(seeds), 'seed')}`;
   if (countSeeds(seeds) * fresh.length > maxRuns) {

@@ -41,7 +41,11 @@ async function simulateOnce(plan: Plan): Promise<Digest> {
   try {
     const run = await simulate(plan, { onThrow: ({ stack }) => void (threw ??= stack) });
     const ended = { ...run, history: run.execution.history };
-    return createDigest(ended, threw ?? null);
+    const { checksum } = run.execution.facts;
+    return {
+      ...createDigest(ended, threw ?? null),
+      ...(typeof checksum === 'string' && { checksum }),
+    };
   } catch (error) {
     if (error instanceof UnsupportedUse)
       return { ...createHarnessErrorDigest(error), endsCampaign: error.message };

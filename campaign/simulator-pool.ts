@@ -7,6 +7,7 @@ import type { Plan } from '../core/run.ts';
 import { type Digest, createHarnessErrorDigest, createTimeoutDigest } from './digest.ts';
 import type { SaveResult, Task, TaskResponse } from './thread.ts';
 import { watchTimeBudget } from './time-budget.ts';
+import { listBuilds } from '../worlds/simulator/go/build.ts';
 
 /** CPU time limit per run. A simulated minute normally takes less than a second. */
 const deadlineMs = 120_000;
@@ -150,6 +151,6 @@ function runTask(worker: Worker, task: Task): Promise<TaskOutcome> {
     const budgetMs = task.kind === 'save' ? saveDeadlineMs : deadlineMs;
     const cancelDeadline = watchTimeBudget(worker, budgetMs, () => settle({ kind: 'overdue' }));
     worker.on('message', settle).on('error', onError).on('exit', onExit);
-    worker.postMessage(task);
+    worker.postMessage({ ...task, builds: listBuilds() });
   });
 }

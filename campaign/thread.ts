@@ -6,6 +6,7 @@ import { messageOf } from '../core/failure.ts';
 import { loadParts } from '../api/registry/parts.ts';
 import type { Digest } from './digest.ts';
 import { simulateToDigest } from './simulate-to-digest.ts';
+import { type Builds, adoptBuilds } from '../worlds/simulator/go/build.ts';
 
 /** A task for a worker thread, which handles one at a time. */
 export type Task =
@@ -31,7 +32,8 @@ export type TaskResponse =
   | ({ readonly kind: 'saved' } & SaveResult)
   | { readonly kind: 'unsaved'; readonly message: string };
 
-parentPort?.on('message', (task: Task) => {
+parentPort?.on('message', (task: Task & { readonly builds: Builds }) => {
+  adoptBuilds(task.builds);
   void handleTask(task).then((response) => parentPort?.postMessage(response));
 });
 

@@ -3,6 +3,7 @@ import type { NodeId } from './node-id.ts';
 import type { NodeStart } from './node-start.ts';
 import type { Administration } from './protocol.ts';
 import type { StatementProxies } from './statement.ts';
+import type { VirtualNetwork } from './virtual-network.ts';
 
 /** The environment in which nodes run. `there` is an existing cluster that dtest did not start. */
 export type WorldName = 'docker' | 'kubernetes' | 'local' | 'sim' | 'there';
@@ -42,6 +43,8 @@ export interface Cluster extends AsyncDisposable {
    * connections. Absent if clients connect to the nodes.
    */
   readonly openEntry?: () => Promise<Node>;
+  /** @internal Returns a checksum of all that simulated programs have sent and printed so far. */
+  readonly getChecksum?: () => string;
   /** Describes each time that Kubernetes has restarted a container of a node. */
   readonly listKubeletRestarts?: () => readonly string[];
 }
@@ -59,6 +62,8 @@ export interface Node {
   readonly id: NodeId;
   /** Addresses by port name (`client`, `http`, …), as this process reaches them. */
   readonly addresses: Readonly<Record<string, Address>>;
+  /** @internal Present if the addresses exist only in the simulator. */
+  readonly virtualNetwork?: VirtualNetwork | undefined;
   /** It is a load balancer, so the node that serves a request is unknown. */
   readonly isBalancer?: boolean;
   /**
@@ -66,7 +71,7 @@ export interface Node {
    * a restart it may already have exited again, which is recorded and is not an error.
    */
   start(): Promise<void>;
-  /** @internal Returns the latest start, or undefined if dtest has seen none. Absent in the simulator. */
+  /** @internal Returns the latest start, or undefined if dtest has seen none. Absent for a simulated protocol. */
   getStart?(): NodeStart | undefined;
   /** @internal Notes that the node's data was erased, which its next start is told. */
   recordWipe?(): void;

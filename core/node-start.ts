@@ -7,19 +7,21 @@ export type StartKind = 'first' | 'restart' | 'wiped';
 /** One start of a node. The object is the same for as long as that process is the latest. */
 export class NodeStart {
   readonly kind: StartKind;
-  /** When the process first responded to a status request, by `performance.now()`. */
+  /** When the process first responded to a status request, on its clock. */
   respondedMs: number | undefined;
+  readonly #nowMs: () => number;
 
-  constructor(kind: StartKind) {
+  constructor(kind: StartKind, nowMs = (): number => performance.now()) {
+    this.#nowMs = nowMs;
     this.kind = kind;
   }
 
   /** The time since its first response, or 0 before. */
   get uptimeMs(): number {
-    return this.respondedMs === undefined ? 0 : performance.now() - this.respondedMs;
+    return this.respondedMs === undefined ? 0 : this.#nowMs() - this.respondedMs;
   }
 
   recordResponse(): void {
-    this.respondedMs ??= performance.now();
+    this.respondedMs ??= this.#nowMs();
   }
 }

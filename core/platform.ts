@@ -135,3 +135,12 @@ export function getHomeDirectory(): string {
     return '/';
   }
 }
+
+/** The directory that caches slow build artifacts between runs. */
+export function getCacheDirectory(): string {
+  const home = process.env.XDG_CACHE_HOME;
+  return join(
+    home === undefined || home === '' ? join(getHomeDirectory(), '.cache') : home,
+    'dtest',
+  );
+}

@@ -28,6 +28,8 @@ export interface Plan {
   readonly world: WorldName;
   /** The simulator runs this system's nodes as whole programs, and cannot inspect them. */
   readonly hasOpaqueNodes?: true;
+  /** The hash of the program that dtest built from the system's `go`. */
+  readonly programSha256?: string;
   readonly nodes: number;
   /** The roles of the nodes. Absent if the system declares none. */
   readonly roles?: readonly Role[];

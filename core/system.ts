@@ -266,6 +266,8 @@ export interface Launch {
   readonly ports: readonly PortSpec[];
   /** The image that contains the program, for the `docker` world. */
   readonly image: ImageSpec;
+  /** The package from which dtest builds the program. Such a program can also be simulated. */
+  readonly go?: GoPackage;
   /** The program keeps its time and data in the bundled server, which can inject faults into both. */
   readonly usesServerClockAndDisk?: boolean;
   /** The image of a node that does not run in `image`. The launch command starts it. */
@@ -323,6 +325,9 @@ export interface Launch {
   readonly startIntervalMs?: number;
 }
 
+/** A main package, by its import path or by its path from `directory`. */
+export type GoPackage = Readonly<Record<'path' | 'directory', string>>;
+
 export interface PortSpec {
   readonly name: string;
   /** The port number in worlds that give every node a separate address. */
@@ -375,6 +380,8 @@ export interface NodeConfig {
   readonly dataDir: string;
   /** The data directories of all nodes, as each sees its own. Default: the same path as `dataDir`. */
   readonly dataDirs?: Readonly<Record<NodeId, string>>;
+  /** The path of the program of `Launch.go`. Default: that of an ordinary build. */
+  readonly program?: string;
   /** Default: `first`. */
   readonly start?: StartKind;
   /**

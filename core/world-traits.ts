@@ -60,3 +60,11 @@ export function getNodeTraits(plan: Pick<Plan, 'world' | 'hasOpaqueNodes'>): Nod
   const hasVisibleState = !hasRealProcesses && plan.hasOpaqueNodes !== true;
   return { hasVisibleState, hasLogs: startsNodes && !hasVisibleState };
 }
+
+/**
+ * Whether a cluster that does not recover in time is at fault. In real time a slow machine could be
+ * the cause, and a program may back off for longer than dtest waits.
+ */
+export function requiresProgress({ world, hasOpaqueNodes, mode }: Plan): boolean {
+  return worldTraits[world].hasVirtualTime && (hasOpaqueNodes !== true || mode === 'liveness');
+}

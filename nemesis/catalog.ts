@@ -22,7 +22,17 @@ const onRealNodes = [...everywhere, 'restart', 'flaky', 'congestion', 'reset', '
  * are left out.
  */
 export const faultsInAll: Readonly<Record<WorldName, readonly string[]>> = {
-  sim: [...everywhere, 'power', 'clock', 'disk', 'flaky', 'membership', 'transfer', 'ambush'],
+  sim: [
+    ...everywhere,
+    'stop',
+    'power',
+    'clock',
+    'disk',
+    'flaky',
+    'membership',
+    'transfer',
+    'ambush',
+  ],
   local: [...onRealNodes, 'membership', 'transfer'],
   docker: [...onRealNodes, 'membership', 'transfer', 'starve'],
   kubernetes: [...onRealNodes, 'delete-pod', 'evict'],

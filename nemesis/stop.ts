@@ -24,6 +24,7 @@ export const stop: Nemesis = {
   },
   requires: {
     mechanisms: {
+      sim: 'a simulated SIGTERM, for a Go program',
       local: mechanism,
       docker: mechanism,
       kubernetes: 'a graceful deletion, and a new pod that waits until the fault is healed',

@@ -19,7 +19,11 @@ export const wallClock: Nemesis = {
   variants: ['one', 'minority', 'all', 'back', 'strobe', 'drift'],
   selection: { optInVariants: ['back', 'strobe', 'drift'] },
   requires: {
-    mechanisms: { local: mechanism, docker: mechanism },
+    mechanisms: {
+      sim: 'the simulated wall clock, for a Go program',
+      local: mechanism,
+      docker: mechanism,
+    },
     prerequisites:
       'Linux on x86-64 (for containers, also root on the Docker host), or libfaketime installed where the node runs',
     changes: 'wall-clock',

@@ -27,6 +27,7 @@ import type { RunChoices } from './options.ts';
 import { planSchedule } from './plan-schedule.ts';
 import { hasFaultsByRole, listRoleFaults, planRoleFaults } from './role-faults.ts';
 import type { Swarm } from './swarm.ts';
+import { whySimulatedFaultUnsupported } from '../../worlds/simulator/go/support.ts';
 
 /** The user's fault options. */
 export interface FaultOptions extends Partial<RunChoices> {
@@ -190,6 +191,8 @@ function createScope(context: FaultPlanContext): NemesisScope {
     hasPacketLinks: () => world === 'local' && usesNamespaces(system),
     outside: (kind) => system.constraints?.violatedAssumption?.(kind, settings) ?? null,
     impossible: (kind) => whyFaultUnsupported(system, kind, world) ?? whyTooFewNodes(kind, nodes),
+    whyVariantImpossible: (fault) =>
+      world === 'sim' ? whySimulatedFaultUnsupported(system, fault) : null,
     usual: workload.defaultFaults,
   };
 }

@@ -4,6 +4,7 @@ import { toFlagName } from '../options/accept.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
 import { runOptions } from './options.ts';
 import type { RunOption } from './run-option.ts';
+import { getDefaultLoad } from './swarm-ranges.ts';
 
 /** The shortest command that reproduces a plan. It is printed at the end of every run. */
 export function formatRunCommand(plan: Plan, system: System): string {
@@ -14,7 +15,8 @@ export function formatRunCommand(plan: Plan, system: System): string {
 export function listRunArguments(plan: Plan, system: System): readonly string[] {
   const flags = Object.entries<RunOption>(runOptions).flatMap(([name, option]) => {
     const value = option.format?.(plan, system);
-    if (value === undefined || value === false || value === option.fallback) return [];
+    const fallback = name === 'rate' ? getDefaultLoad(plan).rate : option.fallback;
+    if (value === undefined || value === false || value === fallback) return [];
     const flag = `--${toFlagName(name)}`;
     if (value === true) return [flag];
     // A separate argument that begins with a dash would be read as a flag.

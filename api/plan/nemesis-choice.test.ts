@@ -34,7 +34,8 @@ describe('fault selection', () => {
 
   it('are unchanged in the simulator, so that `all` gives a seed the same faults', () => {
     const all = ['partition', 'kill', 'pause', 'power', 'clock', 'disk', 'flaky'];
-    expect(chosen('all', 'sim')).toEqual([...all, 'membership', 'transfer']);
+    // Only Go programs support the last one.
+    expect(chosen('all', 'sim')).toEqual([...all, 'membership', 'transfer', 'stop']);
   });
 
   it.each([

@@ -44,6 +44,8 @@ export interface NemesisScope {
   outside(fault: string): string | null;
   /** Why a fault cannot be injected, as a clause, or null. */
   impossible(fault: string): string | null;
+  /** The same for `KIND:VARIANT`, if the reason lies in the system. Default: null. */
+  whyVariantImpossible?(fault: string): string | null;
   /** The workload's default faults, if it has any. */
   readonly usual?: readonly string[] | undefined;
 }
@@ -338,7 +340,11 @@ function needsLeader(nemesis: Nemesis, variant: string): boolean {
 
 function listAllowedVariants(nemesis: Nemesis, scope: NemesisScope): readonly string[] {
   const world = findVariantWorld(nemesis, scope);
-  const available = nemesis.variants.filter((variant) => isAvailableIn(world, nemesis, variant));
+  const available = nemesis.variants.filter(
+    (variant) =>
+      isAvailableIn(world, nemesis, variant) &&
+      !scope.whyVariantImpossible?.(`${nemesis.name}:${variant}`),
+  );
   return restrictToMode(available, nemesis, scope);
 }
 
@@ -380,6 +386,9 @@ function assertVariantAvailable(nemesis: Nemesis, variant: string, scope: Nemesi
       `expected a variant of ${name} (${variants.join(', ')})${orRole}, got "${variant}"`,
     );
   }
+  const reason = scope.whyVariantImpossible?.(`${name}:${variant}`) ?? null;
+  if (reason !== null)
+    throw new UsageError(`the fault "${name}:${variant}" is impossible: ${reason}`);
   const absent = unavailable?.[scope.world];
   const isAvailable = isAvailableIn(findVariantWorld(nemesis, scope), nemesis, variant);
   if (absent?.variants.includes(variant) === true && !isAvailable) {

@@ -120,7 +120,7 @@ export const runOptions = describeFallbacks({
     min: 0,
     group: 'Workload',
     description:
-      'Operations per second, sent on schedule even if responses are late (open loop). With 0, each client waits for its previous response (closed loop).',
+      'Operations per second, sent on schedule even if responses are late (open loop). With 0, each client waits for its previous response (closed loop). A simulated Go program gets 50 by default.',
     fallback: defaultLoad.rate,
     campaign: 'varied',
     format: ({ rate }) => rate,

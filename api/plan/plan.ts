@@ -21,13 +21,14 @@ import { type Parts, listSupportedWorkloads } from '../registry/parts.ts';
 import { type RunChoices, mayStopEarly, runOptions } from './options.ts';
 import { parseGeography } from './geography.ts';
 import { getDistanceDefaults, parseSetting, resolveSettings } from './settings.ts';
-import { type Load, defaultLoad } from './swarm-ranges.ts';
+import { type Load, getDefaultLoad } from './swarm-ranges.ts';
 import { type Swarm, createSwarm } from './swarm.ts';
 import {
   assertSettingsEffective,
   assertValidSettings,
   assertWorldSupported,
 } from '../worlds/compatibility.ts';
+import { planProgram } from './program.ts';
 
 /** The run options after the system and workload have been resolved. */
 type Choices = Omit<RunChoices, 'system'> &
@@ -85,7 +86,12 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     nodes,
     ...(system.traits?.roles === undefined ? {} : { roles: system.traits.roles }),
     ...(geography && { geography }),
-    ...planLoad(options, pace, system, system.driver.dialect === 'maelstrom' ? nodes : 1),
+    ...planLoad(
+      options,
+      pace?.isWide ? pace.load : getDefaultLoad(planNodes(system, world)),
+      system,
+      system.driver.dialect === 'maelstrom' ? nodes : 1,
+    ),
     timeMs,
     ops:
       options.ops ??
@@ -119,11 +125,10 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
 
 /** Returns the fields of a plan that determine what dtest can see of the nodes. */
 export function planNodes(
-  { simulation }: System,
+  system: System,
   world: WorldName,
-): Pick<Plan, 'world' | 'hasOpaqueNodes'> {
-  const hasOpaqueNodes = simulation !== undefined && simulation.createProtocol === undefined;
-  return { world, ...(hasOpaqueNodes && { hasOpaqueNodes }) };
+): Pick<Plan, 'world' | 'hasOpaqueNodes' | 'programSha256'> {
+  return { world, ...planProgram(system, world) };
 }
 
 /** Large clusters are chosen only in the simulator, where nodes need no processes. */
@@ -166,11 +171,10 @@ function chooseSize(system: System, swarm: Swarm | null): number {
 /** Maelstrom's workloads check what each node shows, so by default every node needs a client. */
 function planLoad(
   options: Choices,
-  swarm: Swarm | null,
+  { concurrency, rate, keys, readRatio }: Load,
   { traits, driver }: System,
   minClients: number,
 ): Load {
-  const { concurrency, rate, keys, readRatio } = swarm?.load ?? defaultLoad;
   // With one key, an async node has no baseline.
   const minKeys = traits?.needsBaseline === true && driver.ignoresKeys === undefined ? 2 : 1;
   return {

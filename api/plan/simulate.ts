@@ -9,6 +9,8 @@ import type { Trace } from '../../worlds/simulator/trace.ts';
 import { createSimulatedWorld } from '../../worlds/simulator/world.ts';
 import { createTest } from './create-test.ts';
 import { type Parts, getNemeses, loadParts } from '../registry/parts.ts';
+import type { NodeLog } from '../../checkers/log-patterns.ts';
+import { analyzeRunLogs } from './log-checkers.ts';
 
 /** The result of a simulated run. Nothing is written to disk. */
 export interface SimulationResult {
@@ -50,11 +52,18 @@ export async function simulate(
     ...noSink,
     append: (event) => trace?.note('the history', 'gets', JSON.stringify(event)),
   };
+  const logs: NodeLog[] = [];
+  const onLog: RunListener['onLog'] = async (node, log) => {
+    logs.push({ node, file: 'node.log', lines: log.split('\n') });
+    await listener.onLog?.(node, log);
+  };
+  const listening = plan.hasOpaqueNodes ? { ...listener, onLog } : listener;
   const { execution, results } = await evaluateDespiteError(
-    (onRecorded) => time.run(() => executeTest(test, sink, { ...listener, onRecorded })),
+    (onRecorded) => time.run(() => executeTest(test, sink, { ...listening, onRecorded })),
     (recorded) =>
       evaluateRun(plan, recorded, found.workload.checker(plan), {
         nemeses: new Map(Object.entries(getNemeses(test.system))),
+        others: plan.hasOpaqueNodes ? analyzeRunLogs(logs, recorded, test).checkers : [],
         hasNoLeader: test.system.traits?.hasNoLeader,
         workload: test.workload,
       }),

@@ -8,6 +8,11 @@ export type Load = Pick<Plan, 'concurrency' | 'rate' | 'keys' | 'readRatio'>;
 
 export const defaultLoad: Load = { concurrency: 10, rate: 0, keys: 5, readRatio: 0.5 };
 
+/** A simulated program computes in no time, so a closed loop would send millions of operations. */
+export function getDefaultLoad({ hasOpaqueNodes }: Pick<Plan, 'hasOpaqueNodes'>): Load {
+  return hasOpaqueNodes ? { ...defaultLoad, rate: 50 } : defaultLoad;
+}
+
 /** The ranges from which a swarm seed chooses. */
 export interface SwarmRange {
   readonly nodes: readonly number[];

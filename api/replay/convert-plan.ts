@@ -27,7 +27,7 @@ export function moveToWorld(plan: Plan, world: WorldName, system: System, drop: 
     drop('the distances between the nodes');
     return moveToWorld({ ...plan, geography: undefined }, world, system, drop);
   }
-  const { conditions, hasOpaqueNodes: _, ...rest } = plan;
+  const { conditions, hasOpaqueNodes: _, programSha256: _program, ...rest } = plan;
   const settings = { ...plan.settings };
   for (const spec of listIneffectiveSettings(system, plan.settings, world)) {
     drop(`the setting ${spec.name}=${settings[spec.name]}`);
@@ -50,7 +50,13 @@ export function chooseNodeCount(system: System, wanted: number): number {
 /** Converts a plan for another system. Recorded targets mean nothing among other nodes. */
 export function moveToSystem(repetition: Repetition, system: System): Repetition {
   const saved = repetition.plan;
-  const { roles: savedRoles, upgrade: _upgrade, hasOpaqueNodes: _opaque, ...rest } = saved;
+  const {
+    roles: savedRoles,
+    upgrade: _upgrade,
+    hasOpaqueNodes: _opaque,
+    programSha256: _program,
+    ...rest
+  } = saved;
   const roles = system.traits?.roles;
   const nodes = chooseNodeCount(system, saved.nodes);
   const checksMismatches =

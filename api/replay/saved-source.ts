@@ -19,6 +19,7 @@ import { type Drop, moveToSystem, moveToWorld, removeUnsupportedFaults } from '.
 import { type ReplayChoices, rejectHistoryOptions } from './options.ts';
 import { countMainOperations, planRepetition, readRecordedRun } from './repetition.ts';
 import { applySchedule } from './schedule-file.ts';
+import { planProgram } from '../plan/program.ts';
 
 /** What is replayed: a saved run or a history file. */
 export interface ReplaySource extends Repetition {
@@ -66,8 +67,9 @@ export async function openSaved(
   if (nemesisFile !== undefined) changes.push(`the faults of ${nemesisFile}`);
   if (isOtherSystem) changes.unshift(system.name);
   const notes = changes.length > 0 ? [maskSecrets(`changed to ${changes.join(', ')}`)] : [];
-  const hasFileChanged = !isOtherSystem && plan.systemFile?.sha256 !== system.file?.sha256;
-  if (hasFileChanged) notes.push(`${system.file?.path} has changed since that run`);
+  const edited = isOtherSystem ? [] : listEdits(plan, system, world.name);
+  const hasFileChanged = edited.length > 0;
+  notes.push(...edited.map((what) => `${what} has changed since that run`));
   if (!isFinished(saved))
     notes.push('the saved run was aborted; this verdict is only that of the replay');
 
@@ -89,6 +91,19 @@ export async function openSaved(
   }
   const sent = countMainOperations(listSentOperations(recorded));
   return { ...listed, parts, seeded, sent, notes, saved, isChanged, hasFileChanged };
+}
+
+/** Names the parts of a system that differ from those that a plan recorded. */
+function listEdits(plan: Plan, system: System, world: Plan['world']): string[] {
+  // Each world has its own build.
+  const isRebuilt =
+    world === plan.world && planProgram(system, world).programSha256 !== plan.programSha256;
+  return [
+    ...(plan.systemFile?.sha256 === system.file?.sha256 ? [] : [String(system.file?.path)]),
+    ...(isRebuilt
+      ? ['the Go program (its source, its build flags, or the version of Go or dtest)']
+      : []),
+  ];
 }
 
 function changeSettings(plan: Plan, system: System, options: ReplayChoices, drop: Drop): Plan {

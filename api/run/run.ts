@@ -23,6 +23,7 @@ import { type RunResult, cleanAndRun } from './run-result.ts';
 import { type RunFlags, runOptions } from '../plan/options.ts';
 import { createPlan } from '../plan/plan.ts';
 import type { RunRequest } from './saved-run.ts';
+import { announceBuild } from '../plan/program.ts';
 
 /** The options of `run`: the flags of `dtest run` in camel case, and progress callbacks. */
 export interface RunOptions extends Omit<RunFlags, 'system' | 'nemesis'>, ProgressOptions {
@@ -76,6 +77,7 @@ export async function createRunRequest(
   // A requested world is contacted only after the options have been found valid.
   const choose = (): Promise<ChosenWorld> => chooser(options.world, parts.system, options);
   const automatic = isWorldName(options.world) ? undefined : await choose();
+  announceBuild(parts.system, onNote);
   const plan = createPlan(parts, automatic?.world.name ?? expected, options);
   blameInput(`the workload "${plan.workload}"`, () => assertGeneratorsWork(parts.workload, plan));
   const { world, why } = automatic ?? (await choose());

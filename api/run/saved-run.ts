@@ -14,6 +14,7 @@ import type { RunListener } from '../../runner/test.ts';
 import {
   type RunDirectory,
   createRunDirectory,
+  historyFile,
   operationsFile,
   planFile,
   resultsFile,
@@ -28,7 +29,7 @@ import { formatRunCommand } from '../plan/command-line.ts';
 import { shellQuote } from '../../core/shell-quote.ts';
 import { executeIntoDirectory } from './execute-into-directory.ts';
 import { createChecker } from '../plan/checker-options.ts';
-import { analyzeSavedLogs } from './log-checkers.ts';
+import { analyzeRunLogs } from '../plan/log-checkers.ts';
 import { describeMachine } from '../machine-facts.ts';
 import { type Parts, getNemeses, loadParts } from '../registry/parts.ts';
 import { findCounterexample } from '../../reports/evidence/witness.ts';
@@ -39,6 +40,9 @@ import { type PortablePlan, makePortable } from '../saved-data/saved-paths.ts';
 import type { TestRequest } from '../plan/create-test.ts';
 import { listUnsupported } from '../plan/unsupported.ts';
 import { assertUnmasked, maskPlan } from '../plan/masked-settings.ts';
+import { readNodeLogs } from '../../histories/check/run-logs.ts';
+import { assertRepeatable } from './verify.ts';
+import { planProgram } from '../plan/program.ts';
 
 export interface RunRequest extends TestRequest {
   readonly store: string;
@@ -121,16 +125,22 @@ export async function addReports(saved: ExecutedRun): Promise<ExecutedRun> {
   };
 }
 
+function registerSecrets(plan: Plan, parts: Parts): void {
+  for (const settings of [plan.settings, plan.upgrade?.settings ?? {}]) {
+    assertUnmasked(settings);
+    discoverInSettings(parts.system.settings, settings);
+  }
+}
+
 /** Performs a run and saves its plan, history and results, without rendering reports. */
 export async function recordRun(
   request: RunRequest,
   listener: RunListener,
 ): Promise<ExecutedRun & { readonly run: Run & WithStatusSamples }> {
-  const { plan, parts } = request;
-  for (const settings of [plan.settings, plan.upgrade?.settings ?? {}]) {
-    assertUnmasked(settings);
-    discoverInSettings(parts.system.settings, settings);
-  }
+  const { parts } = request;
+  // A replayed plan has the hash of the program that first ran it.
+  const plan = { ...request.plan, ...planProgram(parts.system, request.plan.world) };
+  registerSecrets(plan, parts);
   const startedAt = new Date();
   const name = `${plan.workload}-${toFileName(plan.system)}`;
   const directory = await createRunDirectory(request.store, name, startedAt);
@@ -182,6 +192,8 @@ export async function recordRun(
       executeIntoDirectory(directory, request, { ...listener, onRecorded }).catch(abort),
     evaluate,
   );
+  if (checked.valid === 'invalid' && listener.signal?.aborted !== true)
+    await assertRepeatable(plan, parts, execution).catch(abort);
   const saved = describeTest();
   const unwritten = await tryWriteArtifacts(directory, [
     jsonArtifact(resultsFile, { schema: 1, ...checked }),
@@ -250,7 +262,10 @@ export async function checkRun(
 ): Promise<Results> {
   const found = parts ?? (await loadParts(plan));
   const { workload, system } = found;
-  const logs = analyzeSavedLogs(directory, execution, { plan, system });
+  const logs = analyzeRunLogs(readNodeLogs(join(directory.path, historyFile)), execution, {
+    plan,
+    system,
+  });
   const results = await evaluateRun(plan, execution, createChecker(plan, workload), {
     ...context,
     threads: availableParallelism(),

@@ -1,7 +1,6 @@
 import { operationsOf } from '../../core/history.ts';
 import type { Plan } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import type { Workload } from '../../core/workload.ts';
 import { createScene, getEndNs } from '../../reports/explanation/scene.ts';
 import type { Clue } from '../../runner/shrink/big-cuts.ts';
 import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
@@ -13,7 +12,7 @@ import type { Rerun } from '../../runner/shrink/rerun-search.ts';
 import { type Shrunk, type Test, shrink } from '../../runner/shrink/search.ts';
 import { type Setup, extractSetup } from '../../runner/shrink/setup.ts';
 import { defaultConditions } from '../../worlds/simulator/conditions.ts';
-import { loadParts } from '../registry/parts.ts';
+import { type Parts, loadParts } from '../registry/parts.ts';
 import { simulate } from '../plan/simulate.ts';
 import type { Budget } from './budget.ts';
 import { type Cause, findCause, hasSameCause } from './cause.ts';
@@ -37,9 +36,11 @@ export async function searchPlan(
   recorded: RecordedRun,
   { signature, verdict, budget, onAttempt }: PlanSearch,
 ): Promise<(Shrunk<Plan> & { readonly necessity: Necessity }) | null> {
-  const { system, workload } = await loadParts(recorded.plan);
+  // Once for all attempts, because loading a system builds its Go program.
+  const parts = await loadParts(recorded.plan);
+  const { system, workload } = parts;
   const setup = extractSetup(createExplicitPlan(recorded).plan, workload.setup ?? []);
-  const rules = { setup, workload };
+  const rules = { setup, parts };
   // The first plan that fails again sets the cause, since only a repetition has status samples.
   let original: Cause | undefined;
   const isSame = (cause: Cause | null): boolean => {
@@ -65,7 +66,7 @@ export async function searchPlan(
   return {
     best: smallest,
     isMinimal,
-    necessity: await measureOnNewSeeds(smallest, budget, isSame),
+    necessity: await measureOnNewSeeds(smallest, parts, budget, isSame),
   };
 }
 
@@ -75,13 +76,14 @@ const firstNewSeed = 10_000;
 /** Removing a fault shifts all later random choices, so one seed cannot show that it is necessary. */
 function measureOnNewSeeds(
   plan: Plan,
+  parts: Parts,
   budget: Budget,
   isSame: (cause: Cause | null) => boolean,
 ): Promise<Necessity> {
   let seed = plan.seed + firstNewSeed;
   const rerun: Rerun<object> = async (candidate) => {
     budget.spend();
-    const simulated = await simulate({ ...candidate, seed: seed++ }).catch(() => null);
+    const simulated = await simulate({ ...candidate, seed: seed++ }, { parts }).catch(() => null);
     if (simulated === null) return 'inconclusive';
     const { execution, results } = simulated;
     if (results.valid === 'valid') return 'passed';
@@ -132,7 +134,7 @@ const seedsFor = (share: number): number => Math.ceil(40 * share ** 4);
 /** The conditions that a candidate must meet for its failure to be the system's fault. */
 interface Rules {
   readonly setup: Setup;
-  readonly workload: Workload;
+  readonly parts: Parts;
 }
 
 function createCandidateTest(
@@ -164,10 +166,10 @@ function fractionRemoved(plan: Plan, best: Plan): number {
  * The cause of a candidate's failure. Null if the harness itself fails, for example because no
  * leader is elected.
  */
-async function findFailure(plan: Plan, { setup, workload }: Rules): Promise<Cause | null> {
-  const simulated = await simulate(setup.with(plan)).catch(() => null);
+async function findFailure(plan: Plan, { setup, parts }: Rules): Promise<Cause | null> {
+  const simulated = await simulate(setup.with(plan), { parts }).catch(() => null);
   if (simulated === null || !setup.wasDone(simulated.execution.history)) return null;
-  if (workload.isMisused?.(plan, simulated.execution.history) === true) return null;
+  if (parts.workload.isMisused?.(plan, simulated.execution.history) === true) return null;
   const { history, statusSamples } = simulated.execution;
   return findCause(history, simulated.results.verdict, statusSamples);
 }

@@ -9,6 +9,10 @@ import { adviseOnProblem, findNamespaceSupport } from '../../worlds/local/networ
 import { UsageError } from '../../core/failure.ts';
 import { worldTraits } from '../../core/world-traits.ts';
 import { nemeses } from '../../nemesis/index.ts';
+import {
+  whyOsUnsupported,
+  whySimulatedFaultUnsupported,
+} from '../../worlds/simulator/go/support.ts';
 
 /** Why a system cannot run in a world, as a clause; null if it can. */
 export function whyWorldUnsupported(system: System, world: WorldName): string | null {
@@ -19,8 +23,10 @@ export function whyWorldUnsupported(system: System, world: WorldName): string | 
   if (world === 'kubernetes' && system.kubernetes === undefined) {
     return 'it needs a system file with `kubernetes: { manifest, nodes }`';
   }
+  if (world === 'sim' && system.launch.go !== undefined)
+    return whyOsUnsupported() ?? system.constraints?.checkWorld?.(world) ?? null;
   if (world === 'sim' && system.simulation?.createProtocol === undefined) {
-    return 'it is an external program, which cannot be simulated; use --world docker or local';
+    return 'it is an external program, which cannot be simulated; use --world docker or local, or `go` in the file of a Go program';
   }
   return system.constraints?.checkWorld?.(world) ?? null;
 }
@@ -78,6 +84,8 @@ export function whyFaultUnsupported(
   fault: string,
   world: WorldName,
 ): string | null {
+  const notSimulated = world === 'sim' ? whySimulatedFaultUnsupported(system, fault) : null;
+  if (notSimulated !== null) return notSimulated;
   const custom = system.extensions?.nemeses?.find(({ name }) => name === fault);
   if (custom !== undefined) {
     const others = custom.requires?.like?.filter((each) => each !== fault) ?? [];

@@ -7,6 +7,8 @@ import { ownerMark } from '../owner.ts';
 import { readPackageJson } from '../package-root.ts';
 import type { Finding } from './finding.ts';
 import { loadWorld } from './worlds.ts';
+import { findToolchain } from '../../core/go-build.ts';
+import { whyOsUnsupported, whyToolchainUnsupported } from '../../worlds/simulator/go/support.ts';
 
 /**
  * Reports what works on this machine: worlds, images, and mechanisms for link, disk and clock
@@ -20,7 +22,7 @@ export async function diagnoseMachine({
     const { diagnoseKubernetes } = await import('./diagnose-kubernetes.ts');
     return [...machine(), ...(await diagnoseKubernetes(context, helperImage))];
   }
-  return [...machine(), ...(await localFindings()), ...(await dockerFindings())];
+  return [...machine(), describeGo(), ...(await localFindings()), ...(await dockerFindings())];
 }
 
 function machine(): Finding[] {
@@ -34,6 +36,27 @@ function machine(): Finding[] {
       found: `${getOs()} ${getArch()}, ${availableParallelism()} cores, ${gib} GiB`,
     },
   ];
+}
+
+function describeGo(): Finding {
+  const what = 'Go';
+  try {
+    const toolchain = findToolchain({ directory: process.cwd(), path: '.' });
+    const help = whyOsUnsupported() ?? whyToolchainUnsupported(toolchain);
+    if (help !== null) return { what, state: 'info', found: toolchain.version, help };
+    return {
+      what,
+      state: 'good',
+      found: `${toolchain.version}; its programs can run in --world sim`,
+    };
+  } catch (error) {
+    return {
+      what,
+      state: 'info',
+      found: 'not available; only systems with `go` need it',
+      help: messageOf(error),
+    };
+  }
 }
 
 async function localFindings(): Promise<Finding[]> {

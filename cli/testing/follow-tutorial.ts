@@ -1,5 +1,5 @@
 // Follows a tutorial in a new project: the files, edits and commands are read from its page.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -15,14 +15,22 @@ interface Expected {
   readonly output: RegExp;
 }
 
+/** With `example`, the project starts as a copy of that directory of examples/, with dtest installed. */
 export async function followTutorial(
   name: string,
   expectedResults: readonly Expected[],
+  example?: string,
 ): Promise<void> {
   const page = readFileSync(join(root, 'docs/tutorials', name), 'utf8');
   const cwd = mkdtempSync(join(tmpdir(), 'dtest-tutorial-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   writeFileSync(join(cwd, 'package.json'), '{"private": true}');
+  const env = { NO_COLOR: '1', npm_config_audit: 'false', npm_config_prefer_offline: 'true' };
+  const install = () => execa('npm', ['install', resolveInstalled('dtest.tgz')], { cwd, env });
+  if (example !== undefined) {
+    cpSync(join(root, 'examples', example), cwd, { recursive: true });
+    await install();
+  }
   const remaining = [...expectedResults];
 
   for (const [, language, block = ''] of page.matchAll(/^```(\w+)\n([^]*?)^```/gm)) {
@@ -35,13 +43,11 @@ export async function followTutorial(
     const expected = remaining.shift();
     if (expected === undefined) throw new Error(`add a result for \`${command}\``);
     const [program = '', ...args] = command.split(' ');
-    const env = { NO_COLOR: '1', npm_config_audit: 'false', npm_config_prefer_offline: 'true' };
     const { exitCode, stdout, stderr } = await execa(program, args, { cwd, env, reject: false });
     expect(exitCode, `${command}\n${stdout}\n${stderr}`).toBe(expected.exitCode);
     expect(stdout).toMatch(expected.output);
     expect(shownOutput).toMatch(expected.output);
-    if (program === 'npm')
-      await execa('npm', ['install', resolveInstalled('dtest.tgz')], { cwd, env });
+    if (program === 'npm') await install();
   }
   expect(remaining).toEqual([]);
 }

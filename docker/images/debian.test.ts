@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { isLinux } from '../../core/platform.ts';
-import { explainNoBootstrap, cacheDirectory } from './debian.ts';
+import { explainNoBootstrap } from './debian.ts';
+import { getCacheDirectory } from '../../core/platform.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 
@@ -19,9 +20,9 @@ describe('a base image built from packages', () => {
 describe('a slow build artifact', () => {
   it('is stored in the user’s cache directory', () => {
     vi.stubEnv('XDG_CACHE_HOME', '/somewhere/cache');
-    expect(cacheDirectory()).toBe('/somewhere/cache/dtest');
+    expect(getCacheDirectory()).toBe('/somewhere/cache/dtest');
     vi.stubEnv('XDG_CACHE_HOME', '');
     vi.stubEnv('HOME', '/home/me');
-    expect(cacheDirectory()).toBe('/home/me/.cache/dtest');
+    expect(getCacheDirectory()).toBe('/home/me/.cache/dtest');
   });
 });

@@ -4,7 +4,7 @@ import { addAbortListener } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { getArch, getHomeDirectory, isLinux, isRootUser } from '../../core/platform.ts';
+import { getArch, getCacheDirectory, isLinux, isRootUser } from '../../core/platform.ts';
 import type { Report } from './events.ts';
 import { imageId, importImage } from './pull-and-build.ts';
 import { killAfterExit } from '../../core/watchdog.ts';
@@ -36,22 +36,13 @@ tar -C "$root" --numeric-owner -cf "$tar.part.$$" .
 mv "$tar.part.$$" "$tar"
 `;
 
-/** The directory that caches slow build artifacts between runs. */
-export function cacheDirectory(): string {
-  const home = process.env.XDG_CACHE_HOME;
-  return join(
-    home === undefined || home === '' ? join(getHomeDirectory(), '.cache') : home,
-    'dtest',
-  );
-}
-
 /**
  * Ensures that Docker has the Debian base image, building it with debootstrap and importing it if
  * necessary, and returns its reference. Rejects with what is missing if it cannot be built.
  */
 export async function ensureDebian(docker: Docker, report: Report): Promise<string> {
   if ((await imageId(docker, debianReference)) !== undefined) return debianReference;
-  const tar = join(cacheDirectory(), `debian-bookworm-${getArch()}.tar`);
+  const tar = join(getCacheDirectory(), `debian-bookworm-${getArch()}.tar`);
   if (!existsSync(tar)) {
     const missing = await explainNoBootstrap();
     if (missing !== null) throw new Error(missing);
@@ -64,7 +55,7 @@ export async function ensureDebian(docker: Docker, report: Report): Promise<stri
 }
 
 async function bootstrap(tar: string, signal: AbortSignal | undefined): Promise<void> {
-  await mkdir(cacheDirectory(), { recursive: true });
+  await mkdir(getCacheDirectory(), { recursive: true });
   const child = execa('sh', ['-c', bootstrapScript, 'sh', tar], {
     detached: true,
     reject: false,

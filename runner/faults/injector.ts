@@ -8,6 +8,7 @@ import { worldTraits } from '../../core/world-traits.ts';
 import { type FaultLoopOptions, type NumberedFault, getNemesis } from './loop-options.ts';
 import { type ChosenFault, healBeside, injectBeside } from './overlap.ts';
 import { listFailedStarts, restartCrashedTargets, sustainFault } from './sustain.ts';
+import { isMonitored } from '../../core/incarnation.ts';
 
 /** A fault that is currently injected. */
 export interface ActiveFault extends ChosenFault {
@@ -109,7 +110,11 @@ export class Injector {
   /** Whether a fault keeps acting while it is active. */
   isSustained({ nemesis }: ActiveFault): boolean {
     const { hasRealProcesses } = worldTraits[this.#options.cluster.world];
-    return nemesis.sustain !== undefined && hasRealProcesses;
+    // The simulator sustains its other faults itself.
+    return (
+      nemesis.sustain !== undefined &&
+      (hasRealProcesses || nemesis.requires?.changes === 'wall-clock')
+    );
   }
 
   /** Keeps a fault active for a time, and resolves with what it did meanwhile. Never rejects. */
@@ -163,15 +168,16 @@ export class Injector {
     const { id, fault, nemesis } = injected;
     const { cluster, recorder, observer, pace, listExited } = this.#options;
     const { hasRealProcesses } = worldTraits[cluster.world];
+    const mayExit = hasRealProcesses || cluster.nodes.some(isMonitored);
     const listOthers = (): ActiveFault[] => this.listActive().filter((other) => other.id !== id);
-    const refusing = hasRealProcesses ? await listFailedStarts(cluster.nodes) : [];
+    const refusing = mayExit ? await listFailedStarts(cluster.nodes) : [];
     this.#record(injected, 'heal', {});
     pace?.recordChange(this.#active.size - 1);
     const healed = await healBeside(injected, listOthers(), cluster);
     if (nemesis.effects?.mayCrashNodes === true && hasRealProcesses) {
       await restartCrashedTargets(fault, this.#options);
     }
-    const exited = hasRealProcesses ? await listExited?.() : [];
+    const exited = mayExit ? await listExited?.() : [];
     // This fault may be what kept a node from running. Another one may have to keep it down.
     for (const node of new Set([...refusing, ...(exited ?? [])])) {
       if (listOthers().some((other) => other.fault.targets.includes(node.id))) continue;

@@ -22,6 +22,7 @@ import {
 import type { RunContext } from '../run-context.ts';
 import type { WorkloadDriver } from '../clients/workload-driver.ts';
 import { sampleStates } from '../leader-reports/check.ts';
+import { requiresProgress } from '../../core/world-traits.ts';
 
 /** The result of the recovery check. */
 export interface Recovery {
@@ -242,7 +243,7 @@ interface Findings {
 
 function createVerdict({ test }: Pick<RunContext, 'test'>, findings: Findings): Verdict {
   const { resumed, reads, restarted, settling } = findings;
-  const { plan, world, system } = test;
+  const { plan, system } = test;
   const namesNodes = system.traits?.asksAllNodes !== true;
   // A shrunk plan may send too few operations to show that one kind cannot succeed.
   const failing = resumed.failing.filter(
@@ -279,9 +280,8 @@ function createVerdict({ test }: Pick<RunContext, 'test'>, findings: Findings): 
       details,
     };
   }
-  // In real time, a slow machine looks the same as a cluster that makes no progress.
   const isViolation =
-    worst.isPersistent && world.time !== undefined && listViolatedAssumptions(test).length === 0;
+    worst.isPersistent && requiresProgress(plan) && listViolatedAssumptions(test).length === 0;
   return {
     checker: 'recovery',
     valid: isViolation ? 'invalid' : 'unknown',

@@ -29,7 +29,7 @@ export async function waitForReplicas({
   stopConditions,
 }: Pick<RunContext, 'test' | 'cluster' | 'observer' | 'stopConditions'>): Promise<PhaseOutcome> {
   if (stopConditions.violated()) return unfinished;
-  if (!hasQuiescence(cluster)) return finishPhase(null);
+  if (!hasQuiescence(cluster) || test.plan.hasOpaqueNodes) return finishPhase(null);
   const { clock } = test;
   // A node with a damaged disk may never catch up.
   const needsAll = listViolatedAssumptions(test).length === 0;

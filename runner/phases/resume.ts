@@ -8,6 +8,7 @@ import type { ResumeStage, WorkloadDriver } from '../clients/workload-driver.ts'
 import { listViolatedAssumptions } from '../faults/violated-assumptions.ts';
 import { observeStandbyRoles } from '../standbys.ts';
 import { type FailingNode, NodeService } from './node-service.ts';
+import { requiresProgress } from '../../core/world-traits.ts';
 
 export interface ResumeOptions {
   readonly stage: ResumeStage;
@@ -119,7 +120,7 @@ function listNodesThatMustServe({
   observer,
   workers,
 }: Pick<RunContext, 'test' | 'cluster' | 'observer' | 'workers'>): readonly NodeId[] {
-  if (test.world.time !== undefined || listViolatedAssumptions(test).length > 0) return [];
+  if (requiresProgress(test.plan) || listViolatedAssumptions(test).length > 0) return [];
   const roles = observeStandbyRoles({ cluster, observer, traits: test.system.traits });
   return workers.nodes.filter((node) => !roles.some(({ nodes }) => nodes.includes(node)));
 }

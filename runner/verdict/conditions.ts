@@ -8,7 +8,7 @@ import {
 import { labelInvariant } from '../../core/display-labels.ts';
 import type { Plan, Results } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import { getNodeTraits, worldTraits } from '../../core/world-traits.ts';
+import { getNodeTraits, requiresProgress } from '../../core/world-traits.ts';
 import type { FaultKinds } from '../../core/fault-evidence.ts';
 import { detectBlindReads } from './blind-reads.ts';
 import { findMostCommonError } from './most-common-error.ts';
@@ -87,7 +87,7 @@ export const runConditions: readonly RunCondition[] = [
     'every-phase-finished',
   ),
   requireEvidence('cluster-recovered', ({ plan, execution }) =>
-    unlessSimulated(plan, execution.phases.healing),
+    unlessViolation(plan, execution.phases.healing),
   ),
   requireEvidence('every-operation-succeeded', findOperationsWithoutSuccess),
   requireEvidence('served-between-faults', ({ execution: { stall } }) =>
@@ -109,7 +109,7 @@ export const runConditions: readonly RunCondition[] = [
     explainIneffectiveFaults(plan, faults, execution, nemeses),
   ),
   requireEvidence('written-keys-were-read', ({ plan, execution }) =>
-    unlessSimulated(plan, execution.phases.finalReads),
+    unlessViolation(plan, execution.phases.finalReads),
   ),
   adaptCondition(logsWereRead, ({ execution }) => execution.logs?.gaps ?? []),
 ];
@@ -152,9 +152,9 @@ function summarizeEvidence(
   };
 }
 
-/** In the simulator a slow machine cannot be the cause, so `cluster-made-progress` reports the problem. */
-function unlessSimulated({ world }: Plan, outcome: PhaseOutcome): string[] {
-  return worldTraits[world].hasVirtualTime ? [] : listFailure(outcome);
+/** If the plan requires progress, `cluster-made-progress` reports the problem. */
+function unlessViolation(plan: Plan, outcome: PhaseOutcome): string[] {
+  return requiresProgress(plan) ? [] : listFailure(outcome);
 }
 
 /** Replicas that still lagged when the user interrupted the wait may yet have converged. */

@@ -3,15 +3,15 @@ import { describeFault, listFaultTargets } from '../../core/fault-spans.ts';
 import type { History } from '../../core/history.ts';
 import type { Plan } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import { requiresProgress } from '../../core/world-traits.ts';
 import { type FaultKinds, getEvidence } from '../../core/fault-evidence.ts';
 import type { Execution } from '../execute.ts';
 import { findLeader } from '../observer.ts';
 import { listFailure } from '../phases/outcomes.ts';
 
 /**
- * Checks that a simulated cluster made progress. Returns null in real time, where a slow machine
- * could be the cause. After healing there must be a leader, operations must succeed, and replicas
+ * Checks that a simulated cluster made progress, or returns null if the plan does not require
+ * that. After healing there must be a leader, operations must succeed, and replicas
  * must catch up. In `liveness` mode faults never affect a majority, so in every period with
  * unchanged faults, operations must continue and the leader must be stable.
  */
@@ -20,7 +20,7 @@ export function checkLiveness(
   execution: Execution,
   nemeses: FaultKinds,
 ): Verdict | null {
-  if (!worldTraits[plan.world].hasVirtualTime) return null;
+  if (!requiresProgress(plan)) return null;
   const { phases, outside } = execution;
   const wrong = [
     ...listFailure(phases.healing),

@@ -18,6 +18,7 @@ const data = [
   'worlds/kubernetes',
   'worlds/links',
   'worlds/local/storage',
+  'worlds/simulator/go/guest',
 ];
 
 rmSync(dist, { recursive: true, force: true });

@@ -2,11 +2,11 @@ import type { Node } from '../../core/cluster.ts';
 import type { NodeStart } from '../../core/node-start.ts';
 import { createDeadline } from './deadline.ts';
 import type { SystemDefinition } from './definition.ts';
-import { runGuarded } from './guarded.ts';
+import { runHook } from './guarded.ts';
 import { formatError } from './outcomes.ts';
 import type { SetupTarget } from './peer.ts';
 import { probeNode } from './reachable.ts';
-import { systemClock } from './system-clock.ts';
+import { getClock } from './system-clock.ts';
 
 /**
  * Runs `afterStart` once for each start of a node. The status requests drive it, so it also follows
@@ -53,7 +53,7 @@ export function createStartHooks(
     start: NodeStart,
     cancellation: AbortSignal,
   ): Promise<void> => {
-    using deadline = createDeadline(systemClock, attemptTimeoutMs);
+    using deadline = createDeadline(getClock(node), attemptTimeoutMs);
     const signal = AbortSignal.any([deadline.signal, cancellation]);
     const target = { ...createTarget(node, signal), start: start.kind };
     const role = roles[target.role ?? ''];
@@ -62,7 +62,7 @@ export function createStartHooks(
     const problem = role?.listens === false ? null : await probeNode(node, target, signal);
     if (problem !== null) throw new Error(`no connection to ${target.address}: ${problem}`);
     const nodes = listCluster(node).map((each) => createTarget(each, signal));
-    await runGuarded(signal, () => hook(target, nodes)).result;
+    await runHook('afterStart', node, signal, () => hook(target, nodes));
   };
   const begin = async (node: Node, start: NodeStart, progress: Progress): Promise<void> => {
     attempts.get(node)?.abort(new Error('the node was restarted'));
@@ -74,7 +74,7 @@ export function createStartHooks(
       progress.problem = null;
     } catch (error) {
       progress.problem = `\`afterStart\` has not succeeded: ${formatError(error)}`;
-      progress.nextAttemptMs = performance.now() + retryIntervalMs;
+      progress.nextAttemptMs = getClock(node).nowNs() / 1e6 + retryIntervalMs;
     } finally {
       if (attempts.get(node) === cancellation) attempts.delete(node);
     }
@@ -89,7 +89,7 @@ export function createStartHooks(
         nextAttemptMs: 0,
       };
       progressByStart.set(start, progress);
-      if (performance.now() >= progress.nextAttemptMs) void begin(node, start, progress);
+      if (getClock(node).nowNs() / 1e6 >= progress.nextAttemptMs) void begin(node, start, progress);
       return progress.problem;
     },
     adopt(nodes) {

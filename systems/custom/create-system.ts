@@ -25,6 +25,8 @@ import { discoverInLaunch } from './secrets.ts';
 import { createSettingSpecs, markSecretSettings } from './settings.ts';
 import { listExistingNodes, createExistingCluster, findTlsOptions } from './existing-cluster.ts';
 import { checkTls, createTlsLoader } from './tls.ts';
+import { whyNotSimulated } from './simulated/support.ts';
+import { buildOrdinaryProgram } from '../../core/go-build.ts';
 
 export interface Origin {
   /** The working directory of commands, and the base of relative paths. */
@@ -92,7 +94,11 @@ export function createCustomSystem(
     ...(composed === null ? {} : { warnings: composed.warnings }),
     settings: markSecretSettings(createSettingSpecs(definition), definition),
     constraints: {
-      checkWorld: (world) => findUnsupportedReason(resolved, world),
+      checkWorld: (world) =>
+        world === 'sim' ? whyNotSimulated(resolved) : findUnsupportedReason(resolved, world),
+      // dtest cannot know whether the program relies on leases.
+      violatedAssumption: (fault) =>
+        fault === 'clock' ? 'clocks jump or run at different rates' : null,
       checkSettings: (_, ids) =>
         checkOpenItems(origin.file) ??
         checkNodeCount(roles, ids.length) ??
@@ -162,14 +168,17 @@ function createLaunch(
 ): Launch {
   const [first] = composed?.nodes.values() ?? [];
   const { command = '', env = {}, files = {}, logs, nodePorts, startIntervalMs } = definition;
+  const go = definition.go === undefined ? undefined : { path: definition.go, directory: cwd };
   const describeNode = (...[place, settings]: Parameters<Launch['command']>): StartingNode => {
-    const node = toStartingNode(place, settings);
+    const program = place.program ?? (go === undefined ? '' : buildOrdinaryProgram(go).path);
+    const node = toStartingNode({ ...place, program }, settings);
     names.learn(node.nodes);
     return node;
   };
   return {
     ports: listPorts({ port: composed?.port ?? 8080, ...definition }),
     image: createImageSpec(definition, first),
+    ...(go && { go }),
     mayBypassProxies: true,
     fixedPorts: definition.fixedPorts ?? (dialsNodes(definition) ? 'auto' : false),
     ...(definition.sharesAddresses === true ? { sharesAddresses: true } : {}),

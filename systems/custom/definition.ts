@@ -32,6 +32,12 @@ export interface SystemDefinition<Connection = undefined> {
   /** The port on which a node listens in a container, or several ports by name. Default: 8080. */
   readonly port?: number | Readonly<Record<string, number>>;
   /**
+   * A Go main package, such as `./cmd/kv`, which dtest builds with your `go` and environment.
+   * `command` gets the result as `program`, and by default runs it without arguments. Such a system
+   * can also run in `--world sim`.
+   */
+  readonly go?: string;
+  /**
    * The command that starts a node as a local process. Required for `--world local`. Like `env` and
    * `files`, a function is called before every start.
    */

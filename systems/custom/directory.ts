@@ -45,12 +45,8 @@ export interface DirectoryOptions {
   readonly getTls: (() => Tls) | undefined;
 }
 
-export function createDirectory({
-  names,
-  declaredNames,
-  roles,
-  getTls,
-}: DirectoryOptions): Directory {
+export function createDirectory(options: DirectoryOptions): Directory {
+  const { names, declaredNames, roles, getTls } = options;
   const clusters = new WeakMap<Node, readonly Node[]>();
   const internalAddresses = new Map<NodeId, Readonly<Record<string, Address>>>();
   const podNames = new Map<NodeId, string>();
@@ -124,6 +120,7 @@ export function createDirectory({
     getInternalEndpoint,
     getTransport: (node) => ({
       tls: getTls?.(),
+      virtualNetwork: node.virtualNetwork,
       findNode: (address) => findNode(getCluster(node), address),
     }),
   };

@@ -18,7 +18,7 @@ import { createTargetFactory } from './node-requests.ts';
 import type { ClusterPeer, SetupTarget } from './peer.ts';
 import { createProgramPool } from './clients/program-client.ts';
 import { runSetup } from './setup.ts';
-import { systemClock } from './system-clock.ts';
+import { getClock } from './system-clock.ts';
 import { createTextClient } from './clients/text-client.ts';
 import { withTransactions } from './transactions.ts';
 
@@ -50,7 +50,7 @@ export function createDriver(
       nodes: node.isBalancer === true ? hiddenPeers : directory.describeCluster(node),
       transport: directory.getTransport(node),
     });
-  const reader = (node: Node) => connect(node, { timeoutMs: readyMs, clock: systemClock });
+  const reader = (node: Node) => connect(node, { timeoutMs: readyMs, clock: getClock(node) });
   const createSetupTarget = (node: Node, signal: AbortSignal): SetupTarget => ({
     ...createTarget(node, signal),
     internal: directory.getInternalEndpoint(node),
@@ -79,6 +79,7 @@ export function createDriver(
       directory.learnCluster(nodes);
       await runSetup(definition, nodes, {
         ...options,
+        clock: getClock(nodes[0]),
         directory: cwd,
         createTarget: createSetupTarget,
         pollStartHook: startHooks.poll,

@@ -55,6 +55,10 @@ const roleShapes = {
 export const fieldShapes = {
   name: shape('a string', isText),
   summary: text,
+  go: shape(
+    "a Go package such as './cmd/kv'",
+    (value) => isText(value) && !String(value).startsWith('-'),
+  ),
   nodes: shape('a positive integer', (value) => Number.isInteger(value) && Number(value) > 0),
   roles: shape('an object of roles, such as { api: { nodes: 2 } }', recordOf(isObject)),
   port: shape(

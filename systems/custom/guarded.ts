@@ -1,5 +1,7 @@
+import type { Node } from '../../core/cluster.ts';
 import { stringify } from './outcomes.ts';
 import { runWithOwner } from './stray-errors.ts';
+import { runSimulatedHook } from './simulated/hooks.ts';
 
 /**
  * A running call of user code. Uncaught errors are attributed to it, even after it has finished.
@@ -40,4 +42,17 @@ export function runGuarded<Result>(
   // The caller may no longer be awaiting the result.
   promise.catch(() => undefined);
   return { result: promise, end };
+}
+
+/** Runs the hook of a definition that has this name, for a real or a simulated node. */
+export function runHook(
+  name: string,
+  node: Node | undefined,
+  signal: AbortSignal,
+  hook: () => unknown,
+): Promise<unknown> {
+  const network = node?.virtualNetwork;
+  return network === undefined
+    ? runGuarded(signal, hook).result
+    : runSimulatedHook(network, name, hook);
 }

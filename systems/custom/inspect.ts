@@ -7,14 +7,14 @@ import { needsCondition } from './clients/classify.ts';
 import { createDeadline } from './deadline.ts';
 import type { RoleDefinition, SystemDefinition } from './definition.ts';
 import { isNotLeaderText } from './clients/failure-signals.ts';
-import { runGuarded } from './guarded.ts';
+import { runHook } from './guarded.ts';
 import { parseRequest } from './clients/http-requests.ts';
 import { parseLeadership, scopeToRole } from './leadership.ts';
 import type { CreateTarget } from './node-requests.ts';
 import type { QueryTarget } from './peer.ts';
 import { probeNode } from './reachable.ts';
 import { countNodes } from './roles.ts';
-import { systemClock } from './system-clock.ts';
+import { getClock } from './system-clock.ts';
 import { explainConnectionError, isOutOfPorts } from './tls.ts';
 
 /** A node that does not report its status within this time counts as unresponsive. */
@@ -52,15 +52,16 @@ export function createInspector({
     ]),
   );
   const probeRead = createReadProbe(reader, definition.commands !== undefined);
-  const askElector = createElectorQuery();
+  // A simulation must not depend on what an earlier one has learned.
+  const electorQueries = new WeakMap<object, ReturnType<typeof createElectorQuery>>();
   const assertReadyAt = async (node: Node, target: QueryTarget): Promise<void> => {
     const problem = pollStartHook(node);
     if (problem !== null) throw new Error(problem);
     const { isReady } = roles.get(target.role ?? '')?.queries ?? commonQueries;
-    if (isReady !== null) await runGuarded(target.signal, () => isReady(target)).result;
+    if (isReady !== null) await runHook('ready', node, target.signal, () => isReady(target));
   };
   const inspect = async (node: Node): Promise<NodeStatus> => {
-    using deadline = createDeadline(systemClock, deadlineMs);
+    using deadline = createDeadline(getClock(node), deadlineMs);
     const { signal } = deadline;
     const target = createTarget(node, signal);
     const { role, queries = commonQueries } = roles.get(target.role ?? '') ?? {};
@@ -71,8 +72,11 @@ export function createInspector({
     const { isReady, queryLeader } = queries;
     await assertReadyAt(node, target);
     if (queryLeader !== null) {
+      const scope = node.virtualNetwork ?? definition;
+      const askElector = electorQueries.get(scope) ?? createElectorQuery();
+      electorQueries.set(scope, askElector);
       const status = await askElector(node.id, role, async () => {
-        const reported = await runGuarded(signal, () => queryLeader(target)).result;
+        const reported = await runHook('leader', node, signal, () => queryLeader(target));
         return parseLeadership(node.id, reported, resolveNode);
       });
       if (status !== null) {
@@ -91,7 +95,7 @@ export function createInspector({
   };
   return {
     async assertReady(node) {
-      using deadline = createDeadline(systemClock, deadlineMs);
+      using deadline = createDeadline(getClock(node), deadlineMs);
       await assertReadyAt(node, createTarget(node, deadline.signal));
     },
     inspect: (node) =>
@@ -190,7 +194,7 @@ function createReadProbe(
   return async (node) => {
     if (reader === null) return null;
     const before = known.get(node);
-    const nowMs = performance.now();
+    const nowMs = getClock(node).nowNs() / 1e6;
     if (before?.problem === null) return null;
     if (before !== undefined && nowMs - before.probedMs < readEveryMs) return before.problem;
     const now: ProbeResult = { problem: before?.problem ?? 'no response yet', probedMs: nowMs };

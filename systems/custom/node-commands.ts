@@ -13,9 +13,11 @@ const keepInputOpen =
 /** Python would hold back its log, since that is not a terminal. */
 const prelude = `${keepInputOpen}export PYTHONUNBUFFERED=1; `;
 
-/** Returns the definition with a `command` that runs each node's line of `commands`. */
+/** Returns the definition with a `command` that runs each node's line of `commands`, or the program of `go`. */
 export function applyCommands(definition: Definition): Definition {
-  const { commands } = definition;
+  const { commands, command, go } = definition;
+  if (go !== undefined && (commands ?? command) === undefined)
+    return { ...definition, command: ({ program }) => [program] };
   if (commands === undefined) return definition;
   return {
     ...definition,

@@ -12,6 +12,7 @@ import type { QueryTarget } from './peer.ts';
 import { excerpt } from './raw-exchange.ts';
 import { explainConnectionError } from './tls.ts';
 import type { Transport } from './transport.ts';
+import { trackRequest } from './simulated/hooks.ts';
 
 type Headers = Readonly<Record<string, string>>;
 
@@ -23,21 +24,26 @@ export function createTargetFactory(
   directory: Directory,
   clientHeaders: HttpHeaders,
 ): CreateTarget {
-  let agent: Agent | undefined;
+  // Real clusters share one agent, and each simulation has its own.
+  const agents = new WeakMap<object, Agent>();
   return (node, signal) => {
     const transport = directory.getTransport(node);
-    const sharedAgent = (agent ??= createAgent(transport));
+    const scope = node.virtualNetwork ?? directory;
+    const agent = agents.get(scope) ?? createAgent(transport);
+    agents.set(scope, agent);
     const target: QueryTarget = {
       ...directory.describe(node),
       signal,
       request: (template, headers) =>
-        sendTemplate(template, {
-          target,
-          transport,
-          agent: sharedAgent,
-          clientHeaders,
-          ownHeaders: headers ?? {},
-        }),
+        trackRequest(
+          sendTemplate(template, {
+            target,
+            transport,
+            agent,
+            clientHeaders,
+            ownHeaders: headers ?? {},
+          }),
+        ),
     };
     return target;
   };

@@ -54,6 +54,7 @@ export function toStartingNode(config: NodeConfig, settings: Settings): Starting
   return {
     ...toPeer(id, listen, nodes),
     dataDir,
+    program: config.program ?? '',
     start: config.start ?? 'first',
     settings,
     roles: Object.fromEntries(

@@ -33,6 +33,8 @@ export type ExistingNode = NamedNode;
 
 /** A node that is about to start, with addresses as seen from its own process. */
 export interface StartingNode extends Peer {
+  /** The path of the program that dtest has built from `go`. Empty if the system has no `go`. */
+  readonly program: string;
   /** The node's data directory, which persists across restarts. */
   readonly dataDir: string;
   /** Whether this is the node's first start, a restart on its data, or a start after a wipe. */

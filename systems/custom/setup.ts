@@ -1,11 +1,11 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import type { Clock } from '../../core/clock.ts';
 import type { Node } from '../../core/cluster.ts';
 import { ExitedAtStart, assertRunning } from '../../core/incarnation.ts';
 import type { SetupOptions } from '../../core/system.ts';
 import { createDeadline } from './deadline.ts';
 import type { SystemDefinition } from './definition.ts';
 import { isNotLeaderText } from './clients/failure-signals.ts';
-import { runGuarded } from './guarded.ts';
+import { runHook } from './guarded.ts';
 import { isDefiniteFailure } from '../../core/definite-failure.ts';
 import { formatError } from './outcomes.ts';
 import type { SetupTarget } from './peer.ts';
@@ -23,6 +23,7 @@ const retryDeadlineMs = 60_000;
 const retryIntervalMs = 500;
 
 interface SetupContext extends SetupOptions {
+  readonly clock: Clock;
   /** The working directory of commands. */
   readonly directory: string;
   readonly createTarget: (node: Node, signal: AbortSignal) => SetupTarget;
@@ -49,10 +50,10 @@ export async function runSetup(
   context: SetupContext,
 ): Promise<void> {
   if (setup === undefined) return;
-  const { directory, signal: interruption, onProgress, pollStartHook } = context;
-  using deadline = createDeadline(systemClock, startTimeoutMs);
+  const { clock, directory, signal: interruption, onProgress, pollStartHook } = context;
+  using deadline = createDeadline(clock, startTimeoutMs);
   const signal = AbortSignal.any([deadline.signal, ...(interruption ? [interruption] : [])]);
-  using _polling = setInterval(() => nodes.forEach(pollStartHook), pollIntervalMs);
+  using _polling = poll(clock, () => nodes.forEach(pollStartHook));
   const listeners = nodes.filter(
     (node) => roles?.[context.createTarget(node, signal).role ?? '']?.listens !== false,
   );
@@ -61,7 +62,7 @@ export async function runSetup(
       await waitUntilListening(listeners, signal, context);
     } else {
       // A command may be what makes a node listen, and is repeated if it comes too early.
-      using grace = createDeadline(systemClock, listenGraceMs);
+      using grace = createDeadline(clock, listenGraceMs);
       await waitUntilListening(listeners, AbortSignal.any([signal, grace.signal]), context).catch(
         (error: unknown) => {
           if (!grace.signal.aborted) throw error;
@@ -80,19 +81,28 @@ export async function runSetup(
   }
 }
 
+function poll(clock: Clock, act: () => void): Disposable {
+  const repeat = (): void => {
+    cancel = clock.after(pollIntervalMs, repeat);
+    act();
+  };
+  let cancel = clock.after(pollIntervalMs, repeat);
+  return { [Symbol.dispose]: () => cancel() };
+}
+
 /** The wait is short, because `setup` may be what makes the nodes ready. */
 async function waitBrieflyUntilReady(
   nodes: readonly Node[],
   signal: AbortSignal,
-  { assertReady, onProgress }: SetupContext,
+  { assertReady, onProgress, clock }: SetupContext,
 ): Promise<void> {
-  const endMs = performance.now() + readyGraceMs;
+  const endMs = clock.nowNs() / 1e6 + readyGraceMs;
   for (const node of nodes) {
-    while (performance.now() < endMs) {
+    while (clock.nowNs() / 1e6 < endMs) {
       const problem = await assertReady(node).then(() => null, formatError);
       if (problem === null) break;
       onProgress?.(`waiting until ${node.id} is ready for \`setup\`: ${problem}`);
-      await sleep(pollIntervalMs);
+      await clock.sleep(pollIntervalMs);
       signal.throwIfAborted();
     }
   }
@@ -103,14 +113,14 @@ async function callUntilSuccess(
   setup: SetupFunction,
   nodes: readonly Node[],
   signal: AbortSignal,
-  { createTarget, onProgress }: SetupContext,
+  { createTarget, onProgress, clock }: SetupContext,
 ): Promise<void> {
-  const endMs = performance.now() + retryDeadlineMs;
+  const endMs = clock.nowNs() / 1e6 + retryDeadlineMs;
   const targets = nodes.map((node) => createTarget(node, signal));
   let first: string | undefined;
   for (let attempts = 1; ; attempts++) {
     try {
-      await runGuarded(signal, () => setup(targets)).result;
+      await runHook('setup', nodes[0], signal, () => setup(targets));
       return;
     } catch (error) {
       const last = formatError(error);
@@ -119,13 +129,13 @@ async function callUntilSuccess(
       if (signal.aborted || isDefiniteFailure(error) || error instanceof ReferenceError)
         throw new Error(problem, { cause: error });
       for (const node of nodes) await assertRunning(node);
-      if (performance.now() > endMs) {
+      if (clock.nowNs() / 1e6 > endMs) {
         const tried = `${attempts} attempts in ${retryDeadlineMs / 1000} s failed`;
         throw new Error(`${tried}: ${problem}`, { cause: error });
       }
       onProgress?.(`repeating \`setup\`: ${problem}`);
     }
-    await sleep(retryIntervalMs);
+    await clock.sleep(retryIntervalMs);
     signal.throwIfAborted();
   }
 }
@@ -143,7 +153,7 @@ async function runUntilSuccess(
     const { code, stdout, stderr } = await runShellCommand(line, directory, either);
     if (code === 0 && !isNotLeaderText(stdout + stderr)) return;
     if (code !== null) problem = `exited with code ${code}, and printed: ${stdout}${stderr}`;
-    await sleep(retryIntervalMs);
+    await systemClock.sleep(retryIntervalMs);
   }
   throw new Error(excerpt(`"${line}" ${problem}`, 600));
 }
@@ -151,7 +161,7 @@ async function runUntilSuccess(
 async function waitUntilListening(
   nodes: readonly Node[],
   signal: AbortSignal,
-  { createTarget, onProgress }: SetupContext,
+  { createTarget, onProgress, clock }: SetupContext,
 ): Promise<void> {
   for (const node of nodes) {
     const target = createTarget(node, signal);
@@ -162,7 +172,7 @@ async function waitUntilListening(
         throw new Error(`${node.id} did not listen on ${target.address}: ${problem}`);
       await assertRunning(node);
       onProgress?.(`waiting until ${node.id} listens on ${target.address}`);
-      await sleep(pollIntervalMs);
+      await clock.sleep(pollIntervalMs);
     }
   }
 }

@@ -1,9 +1,9 @@
-import type { Address } from '../../core/cluster.ts';
+import type { Address, Node } from '../../core/cluster.ts';
 import type { Peer } from './peer.ts';
 import type { Tls } from './tls.ts';
 
 /** How dtest reaches the nodes of one cluster. */
-export interface Transport {
+export interface Transport extends Pick<Node, 'virtualNetwork'> {
   /** Undefined if connections are not encrypted. */
   readonly tls?: Tls | undefined;
   /**

@@ -1,6 +1,6 @@
 import { copyFile, mkdir, readdir, rename, stat } from 'node:fs/promises';
 import { dirname, join, matchesGlob, relative } from 'node:path';
-import type { NodeConfig } from '../../core/system.ts';
+import type { NodeConfig, System } from '../../core/system.ts';
 import type { WorldOptions } from '../../core/world.ts';
 
 const bookkeeping = /(?:^|[/.])(?:pid|lock)$/i;
@@ -11,7 +11,10 @@ const bookkeeping = /(?:^|[/.])(?:pid|lock)$/i;
  */
 export function includesData(
   paths: readonly string[],
-  { system: { launch }, settings }: Pick<WorldOptions, 'system' | 'settings'>,
+  {
+    system: { launch },
+    settings,
+  }: Pick<WorldOptions, 'settings'> & { readonly system: Pick<System, 'launch'> },
   place: NodeConfig,
 ): boolean {
   const { logs = [] } = launch;

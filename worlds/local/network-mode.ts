@@ -10,6 +10,7 @@ import {
   detectNamespaces,
 } from './namespaces/support.ts';
 import { type PortsByNode, createNodeConfig } from './node-config.ts';
+import { isToldItsPort } from '../shared/told-port.ts';
 
 /** How the nodes of one cluster are connected. */
 export type NetworkMode =
@@ -127,11 +128,5 @@ function describeStart(options: WorldOptions, listens: PortsByNode) {
   const directory = join(workDir, id);
   const config = createNodeConfig({ cluster: runId, id, nodes, listens, dial: [], directory });
   const command = system.launch.command(config, settings).join(' ');
-  const texts = [
-    command,
-    ...Object.values(system.launch.environment?.(config, settings) ?? {}),
-    ...Object.values(system.launch.files?.(config, settings) ?? {}),
-  ];
-  const ports = Object.values(config.listen).map(({ port }) => String(port));
-  return { command, passesPort: texts.some((text) => ports.some((port) => text.includes(port))) };
+  return { command, passesPort: isToldItsPort(system.launch, config, settings) };
 }

@@ -1,5 +1,6 @@
 import type { Conditions, RangeMs } from '../../core/conditions.ts';
 import { type Rng, rngOf } from '../../core/rng.ts';
+import type { Cluster } from '../../core/cluster.ts';
 
 /** The default conditions: a fast, reliable network and disk. */
 export const defaultConditions: Conditions = {
@@ -51,4 +52,9 @@ export function sampleMs(rangeMs: RangeMs, rng: Rng): number {
  */
 export function steadyConditions({ network, disk, clocks }: Conditions): Conditions {
   return { network: { ...network, loss: 0, reordering: 0 }, disk, clocks };
+}
+
+/** Returns the conditions as facts of a run. */
+export function describeConditions(conditions: Conditions): Cluster['facts'] {
+  return { conditions: JSON.parse(JSON.stringify(conditions)) as Cluster['facts'] };
 }

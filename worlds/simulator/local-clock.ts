@@ -1,3 +1,4 @@
+import type { Rng } from '../../core/rng.ts';
 import type { Simulation } from './virtual-time.ts';
 
 /**
@@ -8,6 +9,8 @@ export interface LocalClock {
   nowMs(): number;
   /** The machine's wall clock. It follows the monotonic one, but steps back to the shared time at `synchronize`. */
   wallMs(atMs?: number): number;
+  /** The difference between the wall clock and the monotonic one. */
+  getWallOffsetMs(): number;
   synchronize(): void;
   /** Converts a duration on this clock to simulation time. */
   trueNs(localMs: number): number;
@@ -36,6 +39,7 @@ export function createLocalClock(
   return {
     nowMs,
     wallMs: (atMs = nowMs()) => epochMs + Math.floor(atMs + wallOffsetMs),
+    getWallOffsetMs: () => epochMs + wallOffsetMs,
     synchronize: () => void (wallOffsetMs = simulation.nowNs() / 1e6 + skewMs - nowMs()),
     trueNs: (localMs) => (localMs / rate) * 1e6,
     setRate(next) {
@@ -44,4 +48,16 @@ export function createLocalClock(
     },
     jump: (forwardMs) => restart(nowMs() + Math.max(0, forwardMs)),
   };
+}
+
+/** Wall clocks agree about as well as NTP makes them. */
+const maxSkewMs = 10;
+
+/** Creates clocks with a random offset and skew, whose rate is off by at most `drift`. */
+export function createMachineClock(simulation: Simulation, drift: number, rng: Rng): LocalClock {
+  return createLocalClock(simulation, {
+    offsetMs: 1000 * rng.int(1, 1_000_000),
+    rate: 1 + drift * (2 * rng.float() - 1),
+    skewMs: rng.split('wall clock').int(-maxSkewMs, maxSkewMs),
+  });
 }

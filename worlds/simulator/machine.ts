@@ -22,7 +22,7 @@ import {
   describeUnsyncedData,
   whileUp,
 } from './machine-state.ts';
-import { createLocalClock } from './local-clock.ts';
+import { createMachineClock } from './local-clock.ts';
 import { sampleMs } from './conditions.ts';
 import { mountDisk } from './mounted-disk.ts';
 import type { MessageInFlight } from './message-codec.ts';
@@ -46,17 +46,12 @@ export interface Machine
 /** The delay between process start and its first disk access. */
 const bootMs = [5, 50] as const;
 
-/** Wall clocks agree about as well as NTP makes them. */
-const maxSkewMs = 10;
-
 /** Timeout for status requests, the same as for real nodes. */
 const inspectMs = 500;
 
 /** Creates a simulated machine with a disk, a clock and a restartable process. */
 export function createMachine(options: MachineOptions): Machine {
   const { id, simulation, conditions, rng } = options;
-  const { drift } = conditions.clocks;
-  const offsetMs = 1000 * rng.int(1, 1_000_000);
   const failures = rng.split('failing power');
   const state: MachineState = {
     options,
@@ -72,11 +67,7 @@ export function createMachine(options: MachineOptions): Machine {
     failing: null,
     awaited: null,
     held: [],
-    clock: createLocalClock(simulation, {
-      offsetMs,
-      rate: 1 + drift * (2 * rng.float() - 1),
-      skewMs: rng.split('wall clock').int(-maxSkewMs, maxSkewMs),
-    }),
+    clock: createMachineClock(simulation, conditions.clocks.drift, rng),
     onEnd: [],
     silent: new Error(`no answer from ${id}`),
     refused: new Error(`no connection to ${id}: connection refused`),

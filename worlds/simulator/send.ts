@@ -57,8 +57,9 @@ export function createCarrier(context: SendContext): Carrier {
   };
 }
 
-function transmit(
-  { network, ambushes: { isolated } }: SendContext,
+/** Sends a packet over a link, unless an ambush has cut it. */
+export function transmit(
+  { network, ambushes: { isolated } }: Pick<SendContext, 'network' | 'ambushes'>,
   from: NodeId,
   to: NodeId,
   deliver: Deliver,

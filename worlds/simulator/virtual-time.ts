@@ -29,6 +29,10 @@ export interface Simulation extends VirtualTime {
   markPromisesPending(): void;
   /** Runs the action after the current event, before time advances. */
   soon(act: () => void): void;
+  /** Runs the next event, in a simulation without promises. */
+  step(): void;
+  /** Disposes of a real resource when `run` ends, also if an event throws and the work never does. */
+  use(resource: Disposable): void;
 }
 
 export interface SimulationOptions {
@@ -56,6 +60,7 @@ export function createSimulation({
 }: SimulationOptions = {}): Simulation {
   const queue = createEventQueue();
   const ready = createActionQueue();
+  const resources = new DisposableStack();
   let nowNs = 0;
   let events = 0;
   /** Whether promise callbacks may be pending. */
@@ -105,7 +110,10 @@ export function createSimulation({
     quietly: createScheduler(true),
     markPromisesPending: () => void (hasPendingPromises = true),
     soon: (act) => ready.add(act),
+    step,
+    use: (resource) => void resources.use(resource),
     async run(work) {
+      using _resources = resources;
       let isOver = false;
       const result = work().finally(() => (isOver = true));
       // Nothing awaits the result yet, so prevent an unhandled rejection.
@@ -117,7 +125,7 @@ export function createSimulation({
         }
         return isOver;
       });
-      return result;
+      return await result;
     },
   };
 }

@@ -1,21 +1,13 @@
 import type { Ambushable } from '../../core/ambush.ts';
-import {
-  type Cluster,
-  type ImpairableNetwork,
-  type Network,
-  type Quiescence,
-  type Thrown,
-  assertSupportedImpairments,
-} from '../../core/cluster.ts';
-import type { Conditions } from '../../core/conditions.ts';
+import type { Cluster, Quiescence, Thrown } from '../../core/cluster.ts';
 import type { ReportedViolation } from '../../core/invariant.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import { rngOf } from '../../core/rng.ts';
 import type { World, WorldOptions } from '../../core/world.ts';
 import { type Ambushes, createAmbushes } from './ambush/ambushes.ts';
 import { type BehaviorWatch, watchBehavior } from './behavior-watch.ts';
-import { defaultConditions } from './conditions.ts';
-import { type Links, createLinks } from './links.ts';
+import { defaultConditions, describeConditions } from './conditions.ts';
+import { createLinks } from './links.ts';
 import { type Machine, createMachine } from './machine.ts';
 import type { MachineOptions } from './machine-state.ts';
 import { createCopyingCodec, sharingCodec } from './message-codec.ts';
@@ -24,6 +16,9 @@ import { createCarrier, createSender } from './send.ts';
 import { type Simulation, type SimulationOptions, createSimulation } from './virtual-time.ts';
 import { type InvariantWatch, watchInvariants } from './invariant-watch.ts';
 import { createCoverageRecorder } from './coverage-recorder.ts';
+import { createNetworkControl } from './network-control.ts';
+import { startGoCluster } from './go/cluster.ts';
+import { getRoleInfo } from '../../core/protocol.ts';
 
 export interface SimulatedWorld extends World {
   readonly time: Simulation;
@@ -46,7 +41,10 @@ export function createSimulatedWorld(
     time,
     reached,
     unavailable: () => Promise.resolve(null),
-    start: (wanted) => start(time, reached, wanted, onThrow),
+    start(wanted) {
+      const { go } = wanted.system.launch;
+      return go ? startGoCluster(time, go, wanted) : start(time, reached, wanted, onThrow);
+    },
     clean: () => Promise.resolve([]),
   };
 }
@@ -85,8 +83,14 @@ async function start(
   const ambushes = createAmbushes({
     time,
     machines,
-    protocol,
-    coveragePoints,
+    standing(node) {
+      const state = machines.get(node)?.protocolState();
+      return state === undefined ? undefined : getRoleInfo(protocol, state);
+    },
+    coveragePoints(node) {
+      const state = machines.get(node)?.protocolState();
+      return state === undefined ? [] : coveragePoints.filter((each) => each.isReached(state));
+    },
     rng: rng.split('ambush'),
   });
   const path = { time, network, codec, ambushes, machines };
@@ -121,7 +125,7 @@ async function start(
     network: createNetworkControl(network, ambushes, nodes.length),
     ...ambushes.port,
     thrown,
-    facts: factsOf(conditions),
+    facts: describeConditions(conditions),
     calm: () => network.calm(),
     atRest: () => invariantWatch.atRest(runningStates(machines)),
     async [Symbol.asyncDispose]() {
@@ -195,30 +199,4 @@ function runningStates(machines: ReadonlyMap<NodeId, Machine>): ReadonlyMap<Node
     if (state !== undefined) states.set(id, state);
   }
   return states;
-}
-
-const supportedImpairments = ['loss', 'duplication', 'slowMs', 'backlog', 'afterMs'] as const;
-
-function createNetworkControl(
-  network: Links,
-  { isolated }: Ambushes,
-  nodes: number,
-): Network & ImpairableNetwork {
-  const probes = nodes * (nodes - 1);
-  return {
-    apply({ cut }) {
-      network.cut(cut);
-      return Promise.resolve({ appliedMs: 0, verifiedMs: 0, probes, mechanism: 'simulated' });
-    },
-    impair(wanted) {
-      assertSupportedImpairments(wanted, supportedImpairments, 'the simulator does not know it');
-      network.impair(wanted);
-      return Promise.resolve(undefined);
-    },
-    dropped: () => Promise.resolve(network.counts.cut + network.counts.lost + isolated.stopped()),
-  };
-}
-
-function factsOf(conditions: Conditions): Cluster['facts'] {
-  return { conditions: JSON.parse(JSON.stringify(conditions)) as Cluster['facts'] };
 }

@@ -10,6 +10,9 @@ import { createOperationDeadline } from '../deadline.ts';
 import { checkCalls } from './grpc-check.ts';
 import {
   type CallError,
+  type CallResult,
+  type GrpcChannel,
+  type OutgoingCall,
   type GrpcService,
   type Stub,
   findMethod,
@@ -24,6 +27,8 @@ import { attachExchange, excerpt } from '../raw-exchange.ts';
 import { probeConnection } from '../reachable.ts';
 import { type Tls, explainConnectionError } from '../tls.ts';
 import { toClientCall } from './client-call.ts';
+import { openSocketChannel } from '../simulated/grpc-channel.ts';
+import { connectVirtually } from '../simulated/socket.ts';
 
 export interface GrpcConnector {
   connect(options: ClientOptions): Client;
@@ -63,13 +68,11 @@ export function createGrpcConnector(client: GrpcClient, directory: string): Grpc
 }
 
 function connect(client: LoadedClient, options: ClientOptions): Client {
-  const { node, transport } = options;
-  const tls = transport?.tls;
   const { service, calls } = client;
-  let stub: Stub | null = null;
+  let channel: GrpcChannel | null = null;
   const close = (): void => {
-    stub?.close();
-    stub = null;
+    channel?.close();
+    channel = null;
   };
   return {
     async invoke(op) {
@@ -81,23 +84,19 @@ function connect(client: LoadedClient, options: ClientOptions): Client {
       const method = call.path.slice(1);
       const { body = '{}' } = renderRequest(call, variables);
       const request = `${method} ${body}`;
-      if (stub === null) {
-        // The library reports UNAVAILABLE whether or not it sent the request, so probe first.
-        const problem = await probeConnection(
-          node,
-          signal,
-          tls && { ...tls.optionsFor(node), ALPNProtocols: ['h2'] },
-        );
-        if (problem !== null) {
-          return attachExchange(failOutcome('unreachable', problem), { request });
-        }
-        stub = createStub(service, node, tls);
+      if (channel?.isUsable() !== true) {
+        close();
+        const opened = await openChannel(service, options, signal);
+        if (typeof opened === 'string')
+          return attachExchange(failOutcome('unreachable', opened), { request });
+        channel = opened;
       }
-      const reply = await sendCall(
-        stub,
-        { method, message: encodeRequest(service, call, body), metadata: createMetadata(client) },
+      const message = encodeRequest(service, call, body);
+      const result = await channel.call(
+        { method, message, metadata: client.options.metadata ?? {} },
         signal,
       );
+      const reply = 'answer' in result ? decodeAnswer(result.answer) : result;
       if (reply instanceof Error) {
         close();
         const outcome = indeterminateOutcome(
@@ -117,6 +116,29 @@ function connect(client: LoadedClient, options: ClientOptions): Client {
   };
 }
 
+/** Resolves with a channel, or with why the node is unreachable. */
+async function openChannel(
+  service: GrpcService,
+  { node, transport: { tls, virtualNetwork } = {} }: ClientOptions,
+  signal: AbortSignal,
+): Promise<GrpcChannel | string> {
+  if (virtualNetwork !== undefined)
+    return openSocketChannel(connectVirtually(virtualNetwork, node), service, node.address, signal);
+  // The library reports UNAVAILABLE whether or not it sent the request, so probe first.
+  const problem = await probeConnection(
+    node,
+    signal,
+    tls && { ...tls.optionsFor(node), ALPNProtocols: ['h2'] },
+  );
+  if (problem !== null) return problem;
+  const stub = createStub(service, node, tls);
+  return {
+    call: (...call) => sendCall(service, stub, ...call),
+    isUsable: () => true,
+    close: () => stub.close(),
+  };
+}
+
 /** By default all clients would share one connection, which a gateway sends to a single node. */
 const ownConnection = { 'grpc.use_local_subchannel_pool': 1 };
 
@@ -132,9 +154,9 @@ function createStub({ Client, libraries }: GrpcService, node: Peer, tls: Tls | u
   return new Client(node.address, secure, options);
 }
 
-function createMetadata({ service, options }: LoadedClient): unknown {
+function createMetadata(service: GrpcService, entries: OutgoingCall['metadata']): unknown {
   const metadata = new service.libraries.grpc.Metadata();
-  for (const [name, value] of Object.entries(options.metadata ?? {})) metadata.set(name, value);
+  for (const [name, value] of Object.entries(entries)) metadata.set(name, value);
   return metadata;
 }
 
@@ -167,25 +189,22 @@ function encodeRequest(service: GrpcService, call: ParsedRequest, body: string):
   return message;
 }
 
-interface OutgoingCall {
-  readonly method: string;
-  readonly message: unknown;
-  readonly metadata: unknown;
+function decodeAnswer(answer: unknown): ServiceResponse<string> {
+  const body = decodeMessage(answer) as JsonObject;
+  return { status: 'OK', body, text: JSON.stringify(body), headers: {} };
 }
 
-/** Resolves with an error if the server sent no status, or `OK` without a message. */
 function sendCall(
+  service: GrpcService,
   stub: Stub,
   { method, message, metadata }: OutgoingCall,
   signal: AbortSignal,
-): Promise<ServiceResponse<string> | Error> {
+): Promise<CallResult> {
   return new Promise((resolve) => {
     let failure: CallError | null = null;
-    const pending = stub[method]?.(message, metadata, (error, answer) => {
+    const pending = stub[method]?.(message, createMetadata(service, metadata), (error, answer) => {
       failure = error;
-      if (error !== null) return;
-      const body = decodeMessage(answer) as JsonObject;
-      resolve({ status: 'OK', body, text: JSON.stringify(body), headers: {} });
+      if (error === null) resolve({ answer });
     });
     pending?.on('status', ({ code }) => {
       if (failure !== null) resolve(code === failure.code ? decodeError(failure) : failure);

@@ -3,6 +3,7 @@ import { assertKnown } from '../../../core/nearest.ts';
 import { type Libraries, loadLibraries } from './grpc-libraries.ts';
 import type { GrpcOptions } from './grpc.ts';
 import { formatError } from '../outcomes.ts';
+import type { ServiceResponse } from './conditions.ts';
 
 /** A generated `@grpc/grpc-js` client, with one function per method. */
 export type Stub = Readonly<Record<string, Method | undefined>> & { close(): void };
@@ -29,7 +30,26 @@ interface StubConstructor {
   readonly service: Readonly<Record<string, MethodDescriptor>>;
 }
 
-interface MethodDescriptor {
+export interface OutgoingCall {
+  readonly method: string;
+  readonly message: unknown;
+  readonly metadata: Readonly<Record<string, string>>;
+}
+
+/** A decoded message, a status other than `OK`, or an error if the server sent neither. */
+export type CallResult = { readonly answer: unknown } | ServiceResponse<string> | Error;
+
+/** A connection to one node. */
+export interface GrpcChannel {
+  call(call: OutgoingCall, signal: AbortSignal): Promise<CallResult>;
+  isUsable(): boolean;
+  close(): void;
+}
+
+export interface MethodDescriptor {
+  readonly path: string;
+  readonly requestSerialize: (message: unknown) => Buffer;
+  readonly responseDeserialize: (bytes: Buffer) => unknown;
   /** An alternative name of the method: `get` for `Get`. */
   readonly originalName?: string;
   readonly requestType: { readonly type: Message };

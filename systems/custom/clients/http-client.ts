@@ -39,7 +39,7 @@ export function createHttpClient(client: HttpClient, options: ClientOptions): Cl
       }
       using deadline = createOperationDeadline(options, { op, hasSession: false });
       const { method } = request;
-      const unique = createUniqueNumber();
+      const unique = createUniqueNumber(transport);
       const { path, body } = renderRequest(request, { ...variables, unique });
       let headers: Exchange['headers'];
       try {
@@ -76,7 +76,7 @@ export function createHttpClient(client: HttpClient, options: ClientOptions): Cl
       };
       const completed = { ...followed, ...sent };
       let outcome = mayBeTruncated(completed)
-        ? await classifyIfComplete(completed)
+        ? await classifyIfComplete(completed, createUniqueNumber(transport))
         : classifyReply(completed);
       if (undeclaredStatus !== undefined)
         outcome = doubtFailure(op, outcome, `${undeclaredStatus}`);
@@ -131,8 +131,8 @@ const lengthAdvice =
  * A server that dies closes its connections as if it had finished. If it still responds afterwards,
  * it closed this one deliberately. A mere connection would prove nothing, since a proxy accepts it.
  */
-async function classifyIfComplete(completed: CompletedRequest): Promise<Outcome> {
-  const reply = await completed.sendAnother(createPing(completed));
+async function classifyIfComplete(completed: CompletedRequest, unique: number): Promise<Outcome> {
+  const reply = await completed.sendAnother(createPing(completed, unique));
   if (reply.kind === 'answer' && ![502, 504].includes(reply.status)) {
     return Object.assign(classifyReply(completed), { advice: lengthAdvice });
   }
@@ -142,16 +142,15 @@ async function classifyIfComplete(completed: CompletedRequest): Promise<Outcome>
 }
 
 /** Prefers the client's read, because a minimal server may not survive an unexpected request. */
-function createPing({
-  op,
-  client: { requests },
-  redirects,
-}: CompletedRequest): Pick<Exchange, 'method' | 'path' | 'body'> {
+function createPing(
+  { op, client: { requests }, redirects }: CompletedRequest,
+  unique: number,
+): Pick<Exchange, 'method' | 'path' | 'body'> {
   const { read } = requests;
   const isOutside = redirects.length > 0 && redirects.at(-1)?.node === undefined;
   // RFC 9110, 9.3.7.
   if (read === undefined || isOutside) return { method: 'OPTIONS', path: '*', body: undefined };
-  const templateValues = { ...toClientCall(op).variables, unique: createUniqueNumber() };
+  const templateValues = { ...toClientCall(op).variables, unique };
   return { method: read.method, ...renderRequest(read, templateValues) };
 }
 

@@ -3,6 +3,7 @@ import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
 import type { Address } from '../../../core/cluster.ts';
 import type { Transport } from '../transport.ts';
+import { connectVirtually } from '../simulated/socket.ts';
 
 export interface Exchange {
   readonly method: string;
@@ -31,9 +32,12 @@ export interface HttpResponse {
 }
 
 /** Creates a pool of persistent connections. */
-export function createAgent({ tls }: Transport, maxSockets = Infinity): Agent {
+export function createAgent({ tls, virtualNetwork }: Transport, maxSockets = Infinity): Agent {
   const options = { keepAlive: true, maxSockets };
-  return tls === undefined ? new Agent(options) : new HttpsAgent(options);
+  const agent = tls === undefined ? new Agent(options) : new HttpsAgent(options);
+  if (virtualNetwork !== undefined)
+    agent.createConnection = (to) => connectVirtually(virtualNetwork, to as Address);
+  return agent;
 }
 
 /** Sends one request, without retries. Network errors are returned, not thrown. */

@@ -11,6 +11,7 @@ import {
 } from './conditions.ts';
 import type { HttpHeaders } from './http-headers.ts';
 import { type JsonCodec, createJsonCodec } from './json-codec.ts';
+import type { Node } from '../../../core/cluster.ts';
 
 type Method = 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE';
 
@@ -217,8 +218,8 @@ export function parseAnswer(
 let lastUniqueNumber = randomInt(1e9);
 
 /** Returns the next value of `{unique}`. */
-export function createUniqueNumber(): number {
-  return ++lastUniqueNumber;
+export function createUniqueNumber(via: Pick<Node, 'virtualNetwork'> | undefined): number {
+  return via?.virtualNetwork?.createUniqueNumber() ?? ++lastUniqueNumber;
 }
 
 function parseLocation(text: string): ValueLocation {

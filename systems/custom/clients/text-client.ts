@@ -42,7 +42,7 @@ export function createTextClient(
   const { node } = options;
   const hasSession = client.protocol === 'resp';
   const greeting: Greeting = {};
-  const connections = createRespConnections();
+  const connections = createRespConnections(options.transport);
   return {
     async invoke(op) {
       const { name, variables } = toClientCall(op);
@@ -56,7 +56,7 @@ export function createTextClient(
         ...variables,
         host: node.host,
         port: node.port,
-        unique: createUniqueNumber(),
+        unique: createUniqueNumber(options.transport),
       };
       const unsafe = client.protocol === 'shell' ? findUnsafeValue(request, values) : undefined;
       if (unsafe !== undefined) {
@@ -71,7 +71,7 @@ export function createTextClient(
       const reply =
         client.protocol === 'shell'
           ? await runClient(text, directory, signal)
-          : await exchangeLine(sent, node, greeting);
+          : await exchangeLine(sent, options, greeting);
       const response = reply.kind === 'answer' ? { response: formatResponse(reply) } : {};
       return attachExchange(classifyReply(reply, sent), { request: text, ...response });
     },
@@ -109,12 +109,16 @@ function substitute(template: string, values: Values): string {
  * A node that dies in the middle of a line closes the connection as if it had finished. If it
  * still responds to a read afterwards, it closed the connection deliberately.
  */
-async function exchangeLine(sent: Sent, node: Peer, greeting: Greeting): Promise<TextReply> {
+async function exchangeLine(
+  sent: Sent,
+  { node, transport }: ClientOptions,
+  greeting: Greeting,
+): Promise<TextReply> {
   const { client, request, values, signal } = sent;
   const { terminator = '\n', halfClose = false } = client.options;
   const send = (each: ParsedRequest, isComplete: (text: string) => boolean): Promise<TextReply> => {
     const text = render(client, each, values) + terminator;
-    return sendLine(node, { text, halfClose, greeting, isComplete, signal });
+    return sendLine(node, { text, halfClose, greeting, isComplete, signal }, transport);
   };
   const reply = await send(
     request,

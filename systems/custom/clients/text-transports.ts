@@ -1,11 +1,14 @@
 /* Sends one request of a `tcp`, `resp` or `shell` client, without retries. */
 import { once } from 'node:events';
 import { type Socket, connect } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
+import type { Clock } from '../../../core/clock.ts';
 import type { Address } from '../../../core/cluster.ts';
 import { type RespReply, createReplyParser } from '../../../core/wire/resp-reply.ts';
 import type { Reply } from './http-exchange.ts';
 import { runShellCommand } from '../shell-command.ts';
+import { connectVirtually } from '../simulated/socket.ts';
+import { getClock } from '../system-clock.ts';
+import type { Transport } from '../transport.ts';
 
 /** As for HTTP, the request cannot have reached the node after `unsent`. */
 export type TextReply = TextResponse | Exclude<Reply, { readonly kind: 'answer' }>;
@@ -41,8 +44,12 @@ const silenceMs = 100;
 const maxResponseLength = 100_000;
 const closedEarly = 'the node closed the connection without a response';
 
-function openSocket({ host, port }: Address): Socket {
-  return connect({ host, port, noDelay: true }).on('error', () => undefined);
+function openSocket({ host, port }: Address, { virtualNetwork }: Transport): Socket {
+  const socket =
+    virtualNetwork === undefined
+      ? connect({ host, port, noDelay: true })
+      : connectVirtually(virtualNetwork, { host, port });
+  return socket.on('error', () => undefined);
 }
 
 /** Runs one exchange, and converts its errors to replies. An error destroys the socket. */
@@ -83,22 +90,32 @@ function closeSocket(socket: Socket): void {
 }
 
 /** Sends a request of a line protocol, after the node's greeting if it has one. */
-export async function sendLine(to: Address, request: LineRequest): Promise<TextReply> {
+export async function sendLine(
+  to: Address,
+  request: LineRequest,
+  transport: Transport = {},
+): Promise<TextReply> {
   const { text, greeting, isComplete, signal } = request;
-  const socket = openSocket(to);
+  const clock = getClock(transport);
+  const socket = openSocket(to, transport);
   const reply = await exchangeOn(socket, signal, async () => {
     socket.setEncoding('utf8');
     if (greeting.isSent === undefined) {
-      await sleep(greetingMs, undefined, { signal });
+      await clock.sleep(greetingMs, signal);
+      signal.throwIfAborted();
       const received = (socket.read() as string | null) ?? '';
       greeting.isSent = received !== '';
       greeting.lines = countLines(received);
     } else if (greeting.isSent) {
-      await receive(socket, (received) => countLines(received) >= (greeting.lines ?? 0));
+      await receive(socket, clock, (received) => countLines(received) >= (greeting.lines ?? 0));
     }
     if (request.halfClose) socket.end(text);
     else socket.write(text);
-    const received = await receive(socket, (part) => part.endsWith('\n') && isComplete(part));
+    const received = await receive(
+      socket,
+      clock,
+      (part) => part.endsWith('\n') && isComplete(part),
+    );
     const isCloseDelimited = socket.destroyed && !received.endsWith('\n');
     return { kind: 'answer', status: 0, text: received, isCloseDelimited };
   });
@@ -111,21 +128,25 @@ function countLines(text: string): number {
 }
 
 /** Receives text until it is complete, the node falls silent, or the node closes the connection. */
-function receive(socket: Socket, isComplete: (text: string) => boolean): Promise<string> {
+function receive(
+  socket: Socket,
+  clock: Clock,
+  isComplete: (text: string) => boolean,
+): Promise<string> {
   return new Promise((resolve, reject) => {
     let text = '';
-    let timer: NodeJS.Timeout | undefined;
+    let cancelTimer: (() => void) | undefined;
     const finish = (): void => {
-      clearTimeout(timer);
+      cancelTimer?.();
       socket.off('data', onData).off('close', finish);
       if (text !== '') resolve(text);
       else reject(socket.errored ?? new Error(closedEarly));
     };
     const onData = (part: string): void => {
       text += part;
-      clearTimeout(timer);
+      cancelTimer?.();
       if (text.length > maxResponseLength || isComplete(text)) finish();
-      else timer = setTimeout(finish, silenceMs);
+      else cancelTimer = clock.after(silenceMs, finish);
     };
     socket.on('data', onData).on('close', finish);
     if (socket.destroyed) finish();
@@ -140,13 +161,13 @@ export interface RespConnections {
 }
 
 /** Creates the connections of one client, which sends one command at a time. */
-export function createRespConnections(): RespConnections {
+export function createRespConnections(transport: Transport = {}): RespConnections {
   const sockets = new Map<string, Socket>();
   return {
     send(to, words, signal) {
       const address = `${to.host}:${to.port}`;
       const kept = sockets.get(address);
-      const socket = kept?.readyState === 'open' ? kept : openSocket(to);
+      const socket = kept?.readyState === 'open' ? kept : openSocket(to, transport);
       sockets.set(address, socket);
       return exchangeOn(socket, signal, () => sendCommand(socket, words));
     },

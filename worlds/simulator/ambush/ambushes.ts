@@ -1,7 +1,5 @@
 import type { Ambush, Ambushable } from '../../../core/ambush.ts';
-import type { CoveragePoint } from '../../../core/coverage-point.ts';
 import type { NodeId } from '../../../core/node-id.ts';
-import { type Protocol, getRoleInfo } from '../../../core/protocol.ts';
 import type { Rng } from '../../../core/rng.ts';
 import type { Machine } from '../machine.ts';
 import type { Simulation } from '../virtual-time.ts';
@@ -16,11 +14,13 @@ export interface Ambushes {
   activeTrigger(): Trigger | null;
 }
 
-export interface AmbushOptions {
+/** The faults of a machine that an ambush can inject. */
+export type AmbushTarget = Pick<Machine, 'note' | 'powerCycle'> &
+  Partial<Pick<Machine, 'hangDisk'>>;
+
+export interface AmbushOptions extends Pick<TriggerContext, 'standing' | 'coveragePoints'> {
   readonly time: Simulation;
-  readonly machines: ReadonlyMap<NodeId, Machine>;
-  readonly protocol: Protocol<unknown, unknown>;
-  readonly coveragePoints: readonly CoveragePoint[];
+  readonly machines: ReadonlyMap<NodeId, AmbushTarget>;
   readonly rng: Rng;
 }
 
@@ -51,7 +51,7 @@ export function createAmbushes(options: AmbushOptions): Ambushes {
     },
     hangDisk(node, reason) {
       injections++;
-      machines.get(node)?.hangDisk(hangMs, reason);
+      machines.get(node)?.hangDisk?.(hangMs, reason);
     },
     isolate(node, reason) {
       const companions = chooseCompanions(node, nodes, rng);
@@ -91,23 +91,12 @@ function chooseCompanions(node: NodeId, nodes: readonly NodeId[], rng: Rng): rea
 
 type ClusterView = Pick<TriggerContext, 'rng' | 'standing' | 'coveragePoints' | 'isRare'>;
 
-function createClusterView({
-  machines,
-  protocol,
-  coveragePoints,
-  rng,
-}: AmbushOptions): ClusterView {
+function createClusterView({ standing, coveragePoints, rng }: AmbushOptions): ClusterView {
   const seen = new Map<string, number>();
   return {
     rng,
-    standing(node) {
-      const state = machines.get(node)?.protocolState();
-      return state === undefined ? undefined : getRoleInfo(protocol, state);
-    },
-    coveragePoints(node) {
-      const state = machines.get(node)?.protocolState();
-      return state === undefined ? [] : coveragePoints.filter((each) => each.isReached(state));
-    },
+    standing,
+    coveragePoints,
     isRare(event) {
       const times = (seen.get(event) ?? 0) + 1;
       seen.set(event, times);

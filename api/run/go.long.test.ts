@@ -1,0 +1,181 @@
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { isLinux } from '../../core/platform.ts';
+import { isInstalled } from '../../core/testing/programs.ts';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
+import raft from '../../examples/go-raft/kv.system.ts';
+import {
+  type RunOptions,
+  type SystemDefinition,
+  defineSystem,
+  grpc,
+  http,
+  run,
+  tcp,
+} from '../../index.ts';
+import { simulate } from '../plan/simulate.ts';
+import { createRunRequest } from './run.ts';
+
+const root = join(import.meta.dirname, '../..');
+const cwd = join(root, 'worlds/simulator/go/testing/misbehaving');
+const store = createSuiteDirectory();
+const defaults = { world: 'sim', time: '3s', nemesis: 'none', seed: 1, store } as const;
+
+function defineStore(behavior: string, fields: Partial<SystemDefinition> = {}) {
+  return defineSystem({
+    name: 'store',
+    go: '.',
+    cwd,
+    nodes: 1,
+    fixedPorts: true,
+    command: ({ program }) => [program, behavior],
+    client: http({ read: 'GET /{key}?id={unique}', write: 'PUT /{key}={value}' }),
+    ...fields,
+  });
+}
+
+/** Simulates a plan twice, and expects the same bytes at the same times. */
+async function simulateTwice(options: RunOptions) {
+  const { plan, parts } = await createRunRequest({ ...defaults, ...options });
+  let log = '';
+  const onLog = (_: string, text: string) => Promise.resolve(void (log += text));
+  const { execution, results } = await simulate(plan, { parts, listener: { onLog } });
+  const again = await simulate(plan, { parts, isUnoptimized: true });
+  expect(execution.facts.checksum).toMatch(/^\w{8}$/);
+  expect(again.execution.facts).toEqual(execution.facts);
+  expect([...again.execution.history.events()]).toEqual([...execution.history.events()]);
+  return { ...results, log };
+}
+
+describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () => {
+  it.each([
+    ['http', {}],
+    ['lines', { client: tcp({ read: '{key}', write: '{key}={value}' }) }],
+    [
+      'grpc',
+      {
+        client: grpc(
+          { read: 'Execute {"text": "{key}"} -> text', write: 'Execute {"text": "{key}={value}"}' },
+          { proto: 'store.proto', service: 'Store' },
+        ),
+      },
+    ],
+  ])('serves a client over %s, which sees that a kill loses its data', async (behavior, fields) => {
+    const system = defineStore(behavior, fields);
+    expect(await simulateTwice({ system })).toMatchObject({ valid: 'valid' });
+    const { reason } = await simulateTwice({ system, nemesis: 'kill', nemesisInterval: '500ms' });
+    expect(reason).toContain('not linearizable');
+  });
+
+  it.each([
+    ['partition', 'term 2'],
+    ['flaky', 'term 1'],
+    ['kill', '[dtest] killed'],
+    ['stop', 'exited with code 143'],
+    ['pause', '[dtest] resumed'],
+    ['ambush:new-leader', /term (\d+): leading\n.*cut off \(leading term \1\)/],
+    ['ambush:second-election', /term (\d+): voted for .*\n.*killed \(first answer in term \1\)/],
+    ['ambush:bare-majority', 'cut off (at the end of term'],
+  ])('repeats under %s', async (nemesis, line) => {
+    const system = { ...raft, cwd: join(root, 'examples/go-raft') };
+    const { faults, log } = await simulateTwice({
+      system,
+      nemesis,
+      time: '15s',
+      nemesisInterval: '2s',
+      rate: 10,
+    });
+    expect(faults[0]?.bit).toBeGreaterThan(0);
+    expect(log).toMatch(line);
+  });
+
+  it.each([
+    ['clock:jump', 1],
+    ['wall-clock:strobe', 10],
+  ])('sees %s', async (nemesis, minSteps) => {
+    const { log } = await simulateTwice({
+      system: defineStore('clock'),
+      nemesis,
+      time: '8s',
+      nemesisInterval: '2s',
+      nemesisIntensity: 'high',
+    });
+    expect(log.match(/stepped forward/g)?.length).toBeGreaterThanOrEqual(minSteps);
+    expect(log).toContain('stepped back');
+  });
+
+  it('has its own files, name and address', async () => {
+    const { log } = await simulateTwice({ system: defineStore('files') });
+    expect(log).toContain('note: original <nil>');
+    expect(log).toContain('[10.0.0.1] <nil>');
+    expect(log).toContain('[127.0.0.1/8 10.0.0.1/16] <nil>');
+    expect(readFileSync(join(cwd, 'note.txt'), 'utf8')).toBe('original');
+  });
+
+  it('is prepared by hooks that send requests', async () => {
+    const system = defineStore('http', {
+      afterStart: (node) => node.request('PUT /started=1'),
+      setup: async ([node]) =>
+        node!.request(`PUT /ready=${JSON.stringify(await node!.request('GET /started'))}`),
+      ready: async (node) => expect(await node.request('GET /ready')).toBe(1),
+    });
+    expect(await simulateTwice({ system })).toMatchObject({ valid: 'valid' });
+  });
+
+  it('is invalid after a panic, which has its stack', async () => {
+    const { reason, verdict } = await simulateTwice({ system: defineStore('panic') });
+    expect(reason).toMatch(/^node crash: n1 exited with code 2 .*panic: planted/);
+    expect(JSON.stringify(verdict)).toContain('main.misbehave');
+  });
+
+  it('is invalid after a forbidden line in its log', async () => {
+    const system = defineStore('complain', { logViolations: ['checksum mismatch'] });
+    expect(await simulateTwice({ system })).toMatchObject({ valid: 'invalid' });
+  });
+
+  it('has no verdict if its failure does not repeat', async () => {
+    let calls = 0;
+    const system = defineStore('panic', { ready: (node) => node.request(`GET /call-${calls++}`) });
+    await expect(run({ ...defaults, system })).rejects.toHaveProperty(
+      'cause.message',
+      expect.stringContaining('a second run of it differed'),
+    );
+  });
+
+  it.each([
+    ['subprocess', String.raw`a subprocess \(true\)`],
+    ['call', String.raw`system call \d+`],
+    ['unix', 'a Unix domain socket'],
+    ['spin', 'without ever blocking'],
+  ])('is refused, with the place, for: %s', async (behavior, cause) => {
+    await expect(simulateTwice({ system: defineStore(behavior) })).rejects.toThrow(
+      new RegExp(`${cause}.*--world local[^]*main.misbehave`),
+    );
+  });
+
+  it('is refused if a hook needs a real socket', async () => {
+    let connections = 0;
+    await using server = createServer((socket) => {
+      connections++;
+      socket.destroy();
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    let request: Promise<unknown> | undefined;
+    const ready = () =>
+      (request = fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}`));
+    await expect(simulateTwice({ system: defineStore('http', { ready }) })).rejects.toThrow(
+      '`ready` needs a real socket',
+    );
+    await expect(request).rejects.toThrow();
+    expect(connections).toBe(0);
+  });
+
+  it('has no disk faults', async () => {
+    await expect(simulateTwice({ system: defineStore('http'), nemesis: 'power' })).rejects.toThrow(
+      'does not model the disk',
+    );
+  });
+});

@@ -1,0 +1,142 @@
+// Builds a system's Go package with the user's own `go` and environment. Plans and virtual time
+// cannot wait for a promise, so it blocks.
+import { hash } from 'node:crypto';
+import {
+  existsSync,
+  linkSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+} from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { execaSync } from 'execa';
+import { UsageError } from './failure.ts';
+import { getCacheDirectory } from './platform.ts';
+import type { GoPackage } from './system.ts';
+
+export interface GoToolchain {
+  /** Such as `go1.26.3`. */
+  readonly version: string;
+  readonly minor: number;
+  readonly root: string;
+  readonly arch: string;
+  readonly moduleCache: string;
+}
+
+export interface BuiltProgram {
+  /** The file is never changed, so a later build does not affect a run. */
+  readonly path: string;
+  readonly sha256: string;
+}
+
+export interface GoOptions {
+  /** Default: `go` on the PATH. */
+  readonly go?: string;
+  readonly flags?: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+const maxErrorLines = 30;
+
+/** Runs a command of `go` on a package, in its own module. Throws with its errors. */
+export function runGo(
+  command: string,
+  source: GoPackage,
+  { go = 'go', flags = [], env }: GoOptions,
+): string {
+  const { cwd, target } = locatePackage(source);
+  const args = [command, ...flags, ...(command === 'env' ? [] : [target])];
+  const { exitCode, code, signal, stdout, stderr } = execaSync(go, args, {
+    cwd,
+    env: { PWD: cwd, ...env },
+    reject: false,
+  });
+  if (exitCode === 0) return stdout;
+  if (signal !== undefined) throw new Error(`"go ${command}" was ended by ${signal}`);
+  if (exitCode === undefined)
+    throw new UsageError(
+      `expected \`go\` on the PATH, but it did not start (${String(code)}); install Go`,
+    );
+  const lines = stderr.trim().split('\n').slice(-maxErrorLines);
+  // A `UsageError` would be printed on one line.
+  throw new Error(
+    `expected "go ${command}" to succeed for ${source.path}, but:\n${lines.join('\n')}`,
+  );
+}
+
+function locatePackage({ path, directory }: GoPackage): Record<'cwd' | 'target', string> {
+  const absolute = resolve(directory, path);
+  if (!existsSync(absolute)) return { cwd: directory, target: path };
+  if (statSync(absolute).isDirectory()) return { cwd: absolute, target: '.' };
+  return { cwd: dirname(absolute), target: basename(absolute) };
+}
+
+/** Returns the toolchain that builds a package, which its go.mod may choose. */
+export function findToolchain(source: GoPackage): GoToolchain {
+  const flags = ['GOVERSION', 'GOROOT', 'GOHOSTARCH', 'GOMODCACHE'];
+  const [version = '', root = '', arch = '', moduleCache = ''] = runGo('env', source, {
+    flags,
+  }).split('\n');
+  return { version, minor: Number(/go1\.(\d+)/.exec(version)?.[1]), root, arch, moduleCache };
+}
+
+/** Returns a directory of dtest's cache that depends on these values. */
+export function getGoCache(...key: readonly unknown[]): string {
+  const directory = join(
+    getCacheDirectory(),
+    'go',
+    hash('sha256', JSON.stringify(key)).slice(0, 16),
+  );
+  mkdirSync(directory, { recursive: true });
+  return directory;
+}
+
+/** An older build is removed once no command has asked for it in this time. */
+const maxUnusedMs = 7 * 24 * 3600 * 1000;
+
+export function buildGoProgram(source: GoPackage, options: GoOptions = {}): BuiltProgram {
+  const cache = getGoCache(source, options);
+  const builds = readdirSync(cache)
+    .map((name) => ({
+      name,
+      usedMs: statSync(join(cache, name), { throwIfNoEntry: false })?.mtimeMs ?? 0,
+    }))
+    .sort((one, other) => other.usedMs - one.usedMs);
+  const scratch = mkdtempSync(join(cache, '.build-'));
+  try {
+    const output = join(scratch, 'program');
+    // Go does not link again if the output is up to date, and otherwise replaces it.
+    const latest = builds.find(({ name }) => !name.startsWith('.'));
+    if (latest !== undefined) linkSync(join(cache, latest.name), output);
+    runGo('build', source, { ...options, flags: [...(options.flags ?? []), '-o', output] });
+    const content = readFileSync(output);
+    if (content.toString('latin1', 0, 7) === '!<arch>')
+      throw new UsageError(
+        `expected \`go\` to name a main package, got the library ${source.path}`,
+      );
+    const sha256 = hash('sha256', content);
+    const path = join(cache, sha256.slice(0, 16));
+    for (const { name, usedMs } of builds)
+      if (Date.now() - usedMs > maxUnusedMs)
+        rmSync(join(cache, name), { recursive: true, force: true });
+    renameSync(output, path);
+    utimesSync(path, new Date(), new Date());
+    return { path, sha256 };
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
+}
+
+const ordinaryBuilds = new WeakMap<GoPackage, BuiltProgram>();
+
+/** Builds a program for the real worlds, once for each time that its system is loaded. */
+export function buildOrdinaryProgram(source: GoPackage): BuiltProgram {
+  const program = ordinaryBuilds.get(source) ?? buildGoProgram(source);
+  ordinaryBuilds.set(source, program);
+  return program;
+}

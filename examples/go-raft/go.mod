@@ -1,0 +1,3 @@
+module example.com/go-raft
+
+go 1.24

@@ -1,0 +1,204 @@
+// As much of an HTTP/2 client (RFC 9113) as unary gRPC calls need. `node:http2` cannot be used,
+// because it schedules its writes on the real event loop.
+import type { Duplex } from 'node:stream';
+import hpack from 'hpack.js';
+
+export interface Http2Response {
+  /** With the trailers. */
+  readonly headers: Record<string, string>;
+  body: Buffer;
+}
+
+interface Stream extends Http2Response, PromiseWithResolvers<Http2Response> {
+  readonly id: number;
+  unsent: Buffer;
+  /** The window of the stream, less its initial size. */
+  credit: number;
+}
+
+const frames = {
+  data: 0,
+  headers: 1,
+  reset: 3,
+  settings: 4,
+  ping: 6,
+  goAway: 7,
+  windowUpdate: 8,
+  continuation: 9,
+} as const;
+const flags = { endStream: 1, ack: 1, endHeaders: 4, padded: 8, priority: 32 } as const;
+const preface = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
+const frameHeaderBytes = 9;
+const maxFrameBytes = 16_384;
+const defaultWindowBytes = 65_535;
+const initialWindowSetting = 4;
+const empty = Buffer.alloc(0);
+
+/** A connection with one request at a time. Any error ends it. */
+export class Http2Connection {
+  readonly #socket: Duplex;
+  readonly #decompressor = hpack.decompressor.create({ table: { maxSize: 4096 } });
+  #input = empty;
+  #stream: Stream | undefined;
+  #window = defaultWindowBytes;
+  #initialStreamWindow = defaultWindowBytes;
+  #areTrailers = false;
+  #isGoingAway = false;
+
+  constructor(socket: Duplex) {
+    this.#socket = socket;
+    socket.on('error', () => undefined);
+    socket.on('close', () =>
+      this.#stream?.reject(socket.errored ?? new Error('the connection was closed')),
+    );
+    socket.on('data', (chunk: Buffer) => {
+      try {
+        this.#receive(chunk);
+      } catch (error) {
+        socket.destroy(error as Error);
+      }
+    });
+    socket.write(preface);
+    this.#send(frames.settings, 0, 0, empty);
+  }
+
+  isUsable(): boolean {
+    return this.#socket.writable && !this.#isGoingAway;
+  }
+
+  /** The body must not be empty. */
+  request(headers: Readonly<Record<string, string>>, body: Buffer): Promise<Http2Response> {
+    const id = (this.#stream?.id ?? -1) + 2;
+    this.#stream = {
+      ...Promise.withResolvers(),
+      id,
+      headers: {},
+      body: empty,
+      unsent: body,
+      credit: 0,
+    };
+    this.#send(frames.headers, flags.endHeaders, id, encodeHeaders(headers));
+    this.#sendBody(this.#stream);
+    return this.#stream.promise;
+  }
+
+  #sendBody(stream: Stream): void {
+    for (;;) {
+      const { id, unsent, credit } = stream;
+      const length = Math.min(
+        unsent.length,
+        maxFrameBytes,
+        this.#window,
+        this.#initialStreamWindow + credit,
+      );
+      if (length <= 0) return;
+      this.#send(
+        frames.data,
+        length === unsent.length ? flags.endStream : 0,
+        id,
+        unsent.subarray(0, length),
+      );
+      stream.unsent = unsent.subarray(length);
+      stream.credit -= length;
+      this.#window -= length;
+    }
+  }
+
+  #send(type: number, flag: number, id: number, payload: Buffer): void {
+    const header = Buffer.from([0, 0, 0, type, flag, 0, 0, 0, 0]);
+    header.writeUIntBE(payload.length, 0, 3);
+    header.writeUInt32BE(id, 5);
+    this.#socket.write(Buffer.concat([header, payload]));
+  }
+
+  #receive(chunk: Buffer): void {
+    this.#input = Buffer.concat([this.#input, chunk]);
+    while (this.#input.length >= frameHeaderBytes) {
+      const input = this.#input;
+      const length = input.readUIntBE(0, 3);
+      if (length > maxFrameBytes) throw new Error('expected HTTP/2, got another protocol');
+      const end = frameHeaderBytes + length;
+      if (input.length < end) break;
+      this.#input = input.subarray(end);
+      this.#handle(
+        input.readUInt8(3),
+        input.readUInt8(4),
+        input.readUInt32BE(5),
+        input.subarray(frameHeaderBytes, end),
+      );
+    }
+    if (this.#stream !== undefined) this.#sendBody(this.#stream);
+  }
+
+  #handle(type: number, flag: number, id: number, payload: Buffer): void {
+    const stream = this.#stream?.id === id ? this.#stream : undefined;
+    const content =
+      flag & flags.padded ? payload.subarray(1, payload.length - payload.readUInt8()) : payload;
+    switch (type) {
+      case frames.data:
+        this.#replenish(id, payload.length);
+        if (stream !== undefined) stream.body = Buffer.concat([stream.body, content]);
+        if (flag & flags.endStream) stream?.resolve(stream);
+        return;
+      case frames.headers:
+      case frames.continuation:
+        if (type === frames.headers) this.#areTrailers = (flag & flags.endStream) !== 0;
+        this.#decompressor.write(content.subarray(flag & flags.priority ? 5 : 0));
+        if (flag & flags.endHeaders) this.#finishHeaders(stream);
+        return;
+      case frames.reset:
+        stream?.reject(
+          new Error(`the server reset the stream with code ${payload.readUInt32BE()}`),
+        );
+        return;
+      case frames.settings:
+        for (let at = 0; at < payload.length; at += 6)
+          if (payload.readUInt16BE(at) === initialWindowSetting)
+            this.#initialStreamWindow = payload.readUInt32BE(at + 2);
+        if (flag !== flags.ack) this.#send(type, flags.ack, 0, empty);
+        return;
+      case frames.ping:
+        this.#send(type, flags.ack, 0, payload);
+        return;
+      case frames.goAway:
+        this.#isGoingAway = true;
+        return;
+      case frames.windowUpdate:
+        if (id === 0) this.#window += payload.readUInt32BE();
+        else if (stream !== undefined) stream.credit += payload.readUInt32BE();
+    }
+  }
+
+  #replenish(id: number, bytes: number): void {
+    const increment = Buffer.alloc(4);
+    increment.writeUInt32BE(bytes);
+    if (bytes > 0) for (const each of [0, id]) this.#send(frames.windowUpdate, 0, each, increment);
+  }
+
+  #finishHeaders(stream: Stream | undefined): void {
+    this.#decompressor.execute();
+    for (;;) {
+      const field = this.#decompressor.read() as Record<'name' | 'value', string> | null;
+      if (field === null) break;
+      if (stream !== undefined) stream.headers[field.name] = field.value;
+    }
+    if (this.#areTrailers) stream?.resolve(stream);
+  }
+}
+
+/** Encodes each field as a literal without indexing (RFC 7541, 6.2.2). */
+function encodeHeaders(headers: Readonly<Record<string, string>>): Buffer {
+  const fields = Object.entries(headers).map(
+    ([name, value]) => `\0${encodeString(name.toLowerCase())}${encodeString(value)}`,
+  );
+  return Buffer.from(fields.join(''), 'latin1');
+}
+
+/** The length comes first, in groups of seven bits (RFC 7541, 5.1). */
+function encodeString(text: string): string {
+  const length = [Math.min(text.length, 127)];
+  let rest = text.length - 127;
+  for (; rest >= 128; rest >>= 7) length.push(128 + (rest % 128));
+  if (rest >= 0) length.push(rest);
+  return String.fromCharCode(...length) + text;
+}

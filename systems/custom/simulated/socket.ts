@@ -1,0 +1,63 @@
+import type { Socket } from 'node:net';
+import { Duplex } from 'node:stream';
+import { type Address, formatAddress } from '../../../core/cluster.ts';
+import type { VirtualConnection, VirtualNetwork } from '../../../core/virtual-network.ts';
+
+/** Like `net.connect`, with the members that `node:http` and dtest's clients use. */
+export function connectVirtually(network: VirtualNetwork, to: Address): Socket {
+  return new VirtualSocket(network, to) as Duplex as Socket;
+}
+
+/** Streams defer work only with `process.nextTick`, which runs before virtual time advances. */
+class VirtualSocket extends Duplex {
+  connecting = true;
+  readonly #connection: VirtualConnection;
+
+  constructor(network: VirtualNetwork, to: Address) {
+    super({ allowHalfOpen: false });
+    this.#connection = network.connect(to.host === 'localhost' ? '127.0.0.1' : to.host, to.port, {
+      open: () => {
+        this.connecting = false;
+        this.emit('connect');
+      },
+      data: (bytes) => void this.push(bytes),
+      end: () => {
+        this.push(null);
+        this.read(0);
+      },
+      error: (code) => {
+        const message = this.connecting ? `connect ${code} ${formatAddress(to)}` : `read ${code}`;
+        this.destroy(Object.assign(new Error(message), { code }));
+      },
+    });
+  }
+
+  get readyState(): string {
+    return !this.connecting && this.readable && this.writable ? 'open' : 'closed';
+  }
+
+  override _read(): void {
+    // Data is pushed as it arrives.
+  }
+
+  override _write(chunk: Buffer, _encoding: string, done: () => void): void {
+    if (chunk.length > 0) this.#connection.write(chunk);
+    done();
+  }
+
+  override _final(done: () => void): void {
+    this.#connection.end();
+    done();
+  }
+
+  override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    this.#connection.close();
+    done(error);
+  }
+
+  readonly resetAndDestroy = (): this => this.destroy();
+  readonly setKeepAlive = (): this => this;
+  readonly setTimeout = (): this => this;
+  readonly ref = (): this => this;
+  readonly unref = (): this => this;
+}

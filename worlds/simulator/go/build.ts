@@ -1,0 +1,137 @@
+import { randomUUID } from 'node:crypto';
+import { existsSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { UsageError, messageOf } from '../../../core/failure.ts';
+import {
+  type BuiltProgram,
+  type GoOptions,
+  type GoToolchain,
+  buildGoProgram,
+  findToolchain,
+  getGoCache,
+  runGo,
+} from '../../../core/go-build.ts';
+import type { GoPackage } from '../../../core/system.ts';
+import { createOverlay, guestDirectory } from './overlay.ts';
+import { runAlone } from './run-alone.ts';
+import { whyToolchainUnsupported } from './support.ts';
+
+export interface SimulatedProgram extends BuiltProgram, Pick<GoToolchain, 'version'> {}
+
+/** The latest build of each package. */
+export type Builds = ReadonlyMap<string, SimulatedProgram>;
+
+const builds = new WeakMap<GoPackage, SimulatedProgram>();
+const latest = new Map<string, SimulatedProgram>();
+let adopted: Builds = new Map();
+
+/** Builds a program for the simulator, once for each time that its system is loaded. */
+export function buildForSimulator(source: GoPackage): SimulatedProgram {
+  const key = JSON.stringify(source);
+  const program = adopted.get(key) ?? builds.get(source) ?? build(source);
+  builds.set(source, program);
+  latest.set(key, program);
+  return program;
+}
+
+export function listBuilds(): Builds {
+  return latest;
+}
+
+/** Makes a worker thread use the builds of its parent, so that an edit does not affect a running campaign. */
+export function adoptBuilds(ofParent: Builds): void {
+  adopted = ofParent;
+}
+
+function build(source: GoPackage): SimulatedProgram {
+  const toolchain = findToolchain(source);
+  const problem = whyToolchainUnsupported(toolchain);
+  if (problem !== null) throw new UsageError(problem);
+  const options = prepareToolchain(toolchain);
+  try {
+    return { ...buildGoProgram(source, options), version: toolchain.version };
+  } catch (error) {
+    const packages = listCgoPackages(source);
+    if (packages.length === 0) throw error;
+    throw new Error(
+      `the simulator does not support cgo, which ${packages.join(', ')} uses; use --world local if the program needs it. Without cgo, dtest ${messageOf(error)}`,
+    );
+  }
+}
+
+function listCgoPackages(source: GoPackage): string[] {
+  const flags = ['-e', '-deps', '-f', '{{if and .CgoFiles (not .Standard)}}{{.ImportPath}}{{end}}'];
+  try {
+    return runGo('list', source, { flags, env: { CGO_ENABLED: '1' } })
+      .split('\n')
+      .filter(Boolean);
+  } catch {
+    return [];
+  }
+}
+
+/** Writes the overlay of a new toolchain and tests it. Returns the options that build with it. */
+function prepareToolchain(toolchain: GoToolchain): GoOptions {
+  const overlay = createOverlay(toolchain);
+  const cache = getGoCache(toolchain, [...overlay], process.env.GOEXPERIMENT);
+  // Go refuses an overlay in its module cache, where it keeps the toolchains that it has downloaded.
+  const root = join(cache, 'root');
+  const options = {
+    go: join(toolchain.root, 'bin', 'go'),
+    // The program must not depend on its directory, its commit or the address at which it is loaded.
+    flags: [
+      '-overlay',
+      join(cache, 'overlay.json'),
+      '-trimpath',
+      '-buildvcs=false',
+      '-buildmode=exe',
+      '-race=false',
+    ],
+    env: {
+      GOROOT: root,
+      GOTOOLCHAIN: 'local',
+      CGO_ENABLED: '0',
+      GOOS: 'linux',
+      GOARCH: toolchain.arch,
+    },
+  };
+  if (existsSync(join(cache, 'tested'))) return options;
+
+  // Another process may be building with these files.
+  const publish = (name: string, create: (path: string) => void): string => {
+    const temporary = join(cache, randomUUID());
+    create(temporary);
+    renameSync(temporary, join(cache, name));
+    return join(cache, name);
+  };
+  const write = (name: string, text: string): string =>
+    publish(name, (path) => writeFileSync(path, text));
+  publish('root', (path) => symlinkSync(toolchain.root, path));
+  const replacements = [...overlay].map(
+    ([file, text]) =>
+      [
+        join(root, 'src', file),
+        text === null ? '' : write(file.replaceAll('/', '-'), text),
+      ] as const,
+  );
+  write('overlay.json', JSON.stringify({ Replace: Object.fromEntries(replacements) }));
+  try {
+    write('self-test.go', readFileSync(join(guestDirectory, 'self-test/main.go'), 'utf8'));
+    runSelfTest({ directory: cache, path: 'self-test.go' }, options);
+  } catch (error) {
+    throw new Error(
+      `${toolchain.version} failed the simulator's self-test; use another release of Go, or --world local. ${messageOf(error)}`,
+    );
+  }
+  write('tested', '');
+  return options;
+}
+
+function runSelfTest(source: GoPackage, options: GoOptions): void {
+  const env = { ...options.env, GOFLAGS: '-mod=', GOWORK: 'off', GO111MODULE: 'off' };
+  const { path } = buildGoProgram(source, { ...options, env });
+  const [first, again, other] = [1, 1, 2].map((seed) => runAlone(path, seed));
+  if (first?.code !== 0) throw new Error(`The test program failed:\n${first?.log ?? ''}`);
+  if (first.log !== again?.log) throw new Error('Two runs of one seed differed.');
+  if (first.log === other?.log) throw new Error('Two seeds gave the same run.');
+}

@@ -1,0 +1,8 @@
+package host
+
+const (
+	sysRead      = 63
+	sysWrite     = 64
+	sysPrctl     = 167
+	sysExitGroup = 94
+)

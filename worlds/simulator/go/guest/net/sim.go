@@ -1,0 +1,34 @@
+// The network interfaces of a simulated machine.
+
+package net
+
+import "os"
+
+func simInterfaces(index int) ([]Interface, error) {
+	ip := simOwnIP()
+	all := []Interface{
+		{Index: 1, MTU: 65536, Name: "lo", Flags: FlagUp | FlagRunning | FlagLoopback},
+		{Index: 2, MTU: 1500, Name: "eth0", Flags: FlagUp | FlagRunning, HardwareAddr: append(HardwareAddr{2, 0}, ip.To4()...)},
+	}
+	if index < 1 || index > len(all) {
+		return all, nil
+	}
+	return all[index-1 : index], nil
+}
+
+func simInterfaceAddrs(of *Interface) ([]Addr, error) {
+	all := []Addr{
+		&IPNet{IP: IPv4(127, 0, 0, 1), Mask: CIDRMask(8, 32)},
+		&IPNet{IP: simOwnIP(), Mask: CIDRMask(16, 32)},
+	}
+	if of == nil {
+		return all, nil
+	}
+	return all[of.Index-1 : of.Index], nil
+}
+
+func simOwnIP() IP {
+	name, _ := os.Hostname()
+	addresses, _ := lookupStaticHost(name)
+	return ParseIP(addresses[0])
+}

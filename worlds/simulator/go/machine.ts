@@ -1,0 +1,243 @@
+import { globSync, readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { ClockControl, Node, Pausable, WallClockControl } from '../../../core/cluster.ts';
+import type { Conditions } from '../../../core/conditions.ts';
+import type { Incarnation, LogChunk, Monitored, NodeExit } from '../../../core/incarnation.ts';
+import type { NodeId } from '../../../core/node-id.ts';
+import { NodeStart, type StartKind } from '../../../core/node-start.ts';
+import { type DataDirectory, type Stoppable, stopGraceMs } from '../../../core/real-node.ts';
+import type { Rng } from '../../../core/rng.ts';
+import type { VirtualNetwork } from '../../../core/virtual-network.ts';
+import { sampleMs } from '../conditions.ts';
+import { type LocalClock, createMachineClock } from '../local-clock.ts';
+import type { Simulation } from '../virtual-time.ts';
+import { type FileTree, virtualPaths } from './file-tree.ts';
+import type { Channel } from './launcher.ts';
+import type { IpHost } from './network/ip.ts';
+import { NodeLog } from './node-log.ts';
+import { GoProcess } from './process.ts';
+
+export interface GoMachineOptions extends Pick<Node, 'id' | 'addresses'> {
+  readonly time: Simulation;
+  readonly conditions: Conditions;
+  readonly rng: Rng;
+  readonly host: IpHost;
+  readonly files: FileTree;
+  readonly virtualNetwork: VirtualNetwork;
+  /** Patterns of the files to which the program logs. */
+  readonly logFiles: readonly string[];
+  readonly storesData: () => boolean;
+  readonly launch: (kind: StartKind) => Channel;
+  readonly onOutput: (bytes: Uint8Array) => void;
+}
+
+/** One process of the machine. */
+interface Life {
+  readonly start: NodeStart;
+  readonly startedMs: number;
+  readonly logPosition: number;
+  readonly ended: AbortController;
+  isStopping?: true;
+  endedMs?: number;
+  exit?: NodeExit;
+}
+
+/** Programs seed themselves from the clock, so nodes that started in one instant would act alike. */
+const bootMs = [1, 20] as const;
+const sigterm = 15;
+
+/** A simulated machine that runs a Go program. */
+export class GoMachine
+  implements Node, Pausable, Stoppable, ClockControl, WallClockControl, Monitored, DataDirectory
+{
+  readonly id: NodeId;
+  readonly addresses: Node['addresses'];
+  readonly virtualNetwork: VirtualNetwork;
+  readonly #options: GoMachineOptions;
+  readonly #clock: LocalClock;
+  readonly #log: NodeLog;
+  readonly #lives: Life[] = [];
+  #process: GoProcess | undefined;
+  #wallAheadMs = 0;
+
+  constructor(options: GoMachineOptions) {
+    const { time, conditions, rng } = options;
+    this.id = options.id;
+    this.addresses = options.addresses;
+    this.virtualNetwork = options.virtualNetwork;
+    this.#options = options;
+    this.#clock = createMachineClock(time, conditions.clocks.drift, rng);
+    this.#log = new NodeLog(time);
+  }
+
+  start(): Promise<void> {
+    this.boot();
+    return Promise.resolve();
+  }
+
+  /** Starts the process unless it is running. */
+  boot(): void {
+    if (this.#process !== undefined) return;
+    const { id, time, host, files, conditions, launch, onOutput } = this.#options;
+    const rng = this.#options.rng.split(`life ${this.#lives.length}`);
+    const start = new NodeStart(this.#lives.length === 0 ? 'first' : 'restart', () =>
+      this.#nowMs(),
+    );
+    this.note('started');
+    this.#lives.push({
+      start,
+      startedMs: this.#nowMs(),
+      logPosition: this.#log.getPosition(),
+      ended: new AbortController(),
+    });
+    this.#process = new GoProcess({
+      id,
+      time,
+      host,
+      files,
+      rng,
+      channel: launch(start.kind),
+      clock: this.#clock,
+      bootMs: sampleMs(bootMs, rng),
+      syncMs: conditions.disk.syncMs,
+      getWallOffsetMs: () => this.#clock.getWallOffsetMs() + this.#wallAheadMs,
+      onOutput: (bytes) => {
+        onOutput(bytes);
+        this.#log.write(bytes);
+      },
+      onExit: (code) => this.#recordEnd(`exited with code ${code}`, code),
+    });
+  }
+
+  kill(): Promise<void> {
+    this.#kill('killed');
+    return Promise.resolve();
+  }
+
+  /** Kills a running process after the current event, and starts it again. Its files stay whole. */
+  crash(why: string): void {
+    this.#options.time.soon(() => {
+      if (this.#process === undefined || this.#lives.at(-1)?.isStopping) return;
+      this.#kill(`killed (${why})`);
+      this.boot();
+    });
+  }
+
+  async stop(): Promise<boolean> {
+    const life = this.#lives.at(-1);
+    if (life === undefined || this.#process === undefined) return true;
+    life.isStopping = true;
+    this.note('sent SIGTERM');
+    this.#process.signal(sigterm);
+    await this.#options.time.clock.sleep(stopGraceMs, life.ended.signal);
+    if (life.endedMs !== undefined) return true;
+    this.#kill('killed');
+    return false;
+  }
+
+  pause(): Promise<void> {
+    return this.#change('paused', () => this.#process?.setPaused(true));
+  }
+
+  resume(): Promise<void> {
+    return this.#change('resumed', () => this.#process?.setPaused(false));
+  }
+
+  jumpClock(forwardMs: number): Promise<void> {
+    return this.#change(`clock jumps ${forwardMs} ms ahead`, () => this.#clock.jump(forwardMs));
+  }
+
+  setClockRate(rate: number): Promise<void> {
+    return this.#change(`clock runs at ${rate} of true time`, () => {
+      this.#clock.setRate(rate);
+      if (rate === 1) this.#clock.synchronize();
+    });
+  }
+
+  setWallClock(aheadMs: number): Promise<number> {
+    this.#wallAheadMs = aheadMs;
+    return Promise.resolve(1);
+  }
+
+  isRunning(): Promise<boolean> {
+    return Promise.resolve(this.#process !== undefined);
+  }
+
+  isListening(): Promise<boolean> {
+    const [address] = Object.values(this.addresses);
+    return Promise.resolve(address !== undefined && this.#options.host.isListening(address.port));
+  }
+
+  storesData(): Promise<boolean> {
+    return Promise.resolve(this.#options.storesData());
+  }
+
+  getStart(): NodeStart | undefined {
+    return this.#lives.at(-1)?.start;
+  }
+
+  /** Returns how the latest process ended, if it did so by itself. */
+  getExit(): NodeExit | undefined {
+    return this.#lives.at(-1)?.exit;
+  }
+
+  incarnations(): Promise<readonly Incarnation[]> {
+    const nowMs = this.#nowMs();
+    return Promise.resolve(
+      this.#lives.map(({ start: { respondedMs }, startedMs, endedMs, exit }) => ({
+        startedAgoMs: nowMs - startedMs,
+        ...(respondedMs === undefined ? {} : { respondedAgoMs: nowMs - respondedMs }),
+        ...(endedMs === undefined ? {} : { endedAgoMs: nowMs - endedMs }),
+        ...(exit === undefined ? {} : { exit }),
+      })),
+    );
+  }
+
+  note(message: string): void {
+    this.#log.note(message);
+  }
+
+  logs(): Promise<string> {
+    return Promise.resolve(this.#log.getTail());
+  }
+
+  // oxlint-disable-next-line typescript/require-await -- Virtual time cannot wait for real I/O.
+  async *streamLogs(): AsyncIterable<LogChunk> {
+    const { files, logFiles } = this.#options;
+    yield* this.#log.read();
+    for (const pattern of logFiles) {
+      for (const path of globSync(files.locate(resolve(virtualPaths.data, pattern))).sort()) {
+        yield { matched: pattern };
+        yield `\n${readFileSync(path, 'utf8')}`;
+      }
+    }
+  }
+
+  #change(description: string, act: () => void): Promise<void> {
+    this.note(description);
+    act();
+    this.#process?.schedule();
+    return Promise.resolve();
+  }
+
+  #kill(description: string): void {
+    if (this.#process === undefined) return;
+    this.#process.kill();
+    this.#recordEnd(description);
+  }
+
+  #recordEnd(description: string, code?: number): void {
+    const life = this.#lives.at(-1) as Life;
+    this.#process = undefined;
+    life.endedMs = this.#nowMs();
+    if (code !== undefined && !life.isStopping)
+      life.exit = { code, signal: null, log: this.#log.getTail(life.logPosition) };
+    this.note(description);
+    this.#options.time.markPromisesPending();
+    life.ended.abort();
+  }
+
+  #nowMs(): number {
+    return this.#options.time.nowNs() / 1e6;
+  }
+}

@@ -1,0 +1,171 @@
+// The hosts of the simulated network, their ports, and what TCP and UDP sockets have in common.
+import type { Address } from '../../../../core/cluster.ts';
+import type { NodeId } from '../../../../core/node-id.ts';
+import type { Rng } from '../../../../core/rng.ts';
+import type { Simulation } from '../../virtual-time.ts';
+import { type Descriptor, errors } from './descriptor.ts';
+import { ipv6Loopback, isLoopback, loopback, wildcard } from './socket-address.ts';
+
+export interface IpNetwork {
+  readonly time: Simulation;
+  /** By IP address. */
+  readonly hosts: Map<string, IpHost>;
+  /**
+   * Present if the nodes share `localhost`, as in the local world. A connection to a port there
+   * leads to the node that last had it, over the link between the two.
+   */
+  readonly portOwners: Map<number, IpHost> | undefined;
+  /** The ports of the configuration, which are never given out as ephemeral ones. */
+  readonly reserved: ReadonlySet<number>;
+  /** Sends a packet between two nodes, which may be lost, delayed or duplicated. */
+  transmit(from: NodeId, to: NodeId, deliver: () => void): void;
+  /** Called before new data is transmitted. */
+  announce(from: IpHost, to: IpHost, bytes: Uint8Array): void;
+}
+
+type Protocol = 'tcp' | 'udp';
+
+/** The delay on paths that faults do not affect: within a machine, and to and from clients. */
+const directDelayNs = 50_000;
+const firstEphemeralPort = 32_768;
+const ephemeralPorts = 28_232;
+
+/** The network stack of one machine. */
+export class IpHost {
+  readonly network: IpNetwork;
+  /** Null for the machine of dtest's clients. */
+  readonly node: NodeId | null;
+  readonly ip: string;
+  readonly rng: Rng;
+  readonly #bound = new Map<number, readonly IpSocket[]>();
+  #allocations: number;
+
+  constructor(network: IpNetwork, node: NodeId | null, ip: string, rng: Rng) {
+    this.network = network;
+    this.node = node;
+    this.ip = ip;
+    this.rng = rng;
+    this.#allocations = rng.int(0, ephemeralPorts);
+    network.hosts.set(ip, this);
+  }
+
+  /** Returns the machine to which an address leads from here. */
+  route({ host, port }: Address): IpHost | undefined {
+    if (!isLoopback(host)) return this.network.hosts.get(host);
+    const isOwn = this.#bound.get(port)?.some((socket) => socket.accepts(host)) === true;
+    return isOwn ? this : (this.network.portOwners?.get(port) ?? this);
+  }
+
+  /** Whether packets to a machine cross a link, which may lose them. */
+  hasLinkTo(other: IpHost): boolean {
+    return other !== this && this.node !== null && other.node !== null;
+  }
+
+  send(to: IpHost, deliver: () => void): void {
+    if (this.hasLinkTo(to)) this.network.transmit(this.node as NodeId, to.node as NodeId, deliver);
+    else this.network.time.quietly.after(directDelayNs, deliver);
+  }
+
+  /** Finds the socket that receives what is sent to an address. Clients also reach loopback. */
+  find(protocol: Protocol, { host, port }: Address, from: IpHost): IpSocket | undefined {
+    const accepts = (socket: IpSocket): boolean =>
+      socket.accepts(host) || (from.node === null && socket.accepts(socket.local.host));
+    return this.#bound.get(port)?.find((socket) => socket.protocol === protocol && accepts(socket));
+  }
+
+  isListening(port: number): boolean {
+    return (
+      this.#bound
+        .get(port)
+        ?.some((socket) => socket.protocol === 'tcp' && socket.accepts(socket.local.host)) === true
+    );
+  }
+
+  bind(socket: IpSocket, { host, port: wanted }: Address): number {
+    if (host !== wildcard && host !== this.ip && !isLoopback(host)) return errors.EADDRNOTAVAIL;
+    const port = wanted === 0 ? this.#findFreePort() : wanted;
+    if (port === undefined) return errors.EADDRNOTAVAIL;
+    const others = this.#bound.get(port) ?? [];
+    const conflicts = ({ protocol, local, isIpv6Only, reusesPort }: IpSocket): boolean =>
+      protocol === socket.protocol &&
+      isIpv6Only === socket.isIpv6Only &&
+      !(reusesPort && socket.reusesPort) &&
+      (local.host === host || local.host === wildcard || host === wildcard);
+    if (others.some(conflicts)) return errors.EADDRINUSE;
+    socket.local = { host, port };
+    this.#bound.set(port, [...others, socket]);
+    this.network.portOwners?.set(port, this);
+    return 0;
+  }
+
+  unbind(socket: IpSocket): void {
+    const { port } = socket.local;
+    const others = this.#bound.get(port)?.filter((each) => each !== socket) ?? [];
+    if (others.length > 0) this.#bound.set(port, others);
+    else this.#bound.delete(port);
+  }
+
+  #findFreePort(): number | undefined {
+    for (let tries = 0; tries < ephemeralPorts; tries++) {
+      const port = firstEphemeralPort + (this.#allocations++ % ephemeralPorts);
+      const owner = this.network.portOwners?.get(port) ?? this;
+      if (!this.#bound.has(port) && !owner.#bound.has(port) && !this.network.reserved.has(port))
+        return port;
+    }
+    return undefined;
+  }
+}
+
+export abstract class IpSocket implements Descriptor {
+  abstract readonly protocol: Protocol;
+  readonly host: IpHost;
+  readonly isIpv6: boolean;
+  onChange: (() => void) | undefined;
+  local: Address = { host: wildcard, port: 0 };
+  /** Undefined unless it is connected. */
+  remote: Address | undefined;
+  isIpv6Only = false;
+  reusesPort = false;
+  /** The next call reports this error once. */
+  protected error = 0;
+
+  constructor(host: IpHost, isIpv6: boolean) {
+    this.host = host;
+    this.isIpv6 = isIpv6;
+  }
+
+  abstract connect(to: Address): number;
+  abstract read(maxBytes: number): Uint8Array | number;
+  abstract write(bytes: Uint8Array): number;
+  abstract close(): void;
+
+  /** Whether it receives what is sent to its port at this IP address. */
+  accepts(ip: string): boolean {
+    if (this.local.host !== wildcard) return this.local.host === ip;
+    return ip === ipv6Loopback ? this.isIpv6 : !this.isIpv6Only;
+  }
+
+  takeError(): number {
+    const { error } = this;
+    this.error = 0;
+    return error;
+  }
+
+  /** Chooses the ends of a packet, and binds the socket if necessary. */
+  protected findPath(wanted: Address): Path | number {
+    const to = wanted.host === wildcard ? { ...wanted, host: loopback } : wanted;
+    const target = this.host.route(to);
+    const result = this.local.port === 0 ? this.host.bind(this, this.local) : 0;
+    if (result < 0) return result;
+    if (this.local.host !== wildcard) return { from: this.local, to, target };
+    const host = to.host === ipv6Loopback ? to.host : isLoopback(to.host) ? loopback : this.host.ip;
+    return { from: { ...this.local, host }, to, target };
+  }
+}
+
+export interface Path {
+  readonly from: Address;
+  readonly to: Address;
+  /** Undefined if the address is outside the cluster. */
+  readonly target: IpHost | undefined;
+}

@@ -1,0 +1,142 @@
+// Creates the files for `go build -overlay`: those of guest/, and edited copies of a few files of the
+// user's own standard library. Neither the program nor the installation of Go is changed.
+import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { UsageError } from '../../../core/failure.ts';
+import type { GoToolchain } from '../../../core/go-build.ts';
+import { virtualPaths } from './file-tree.ts';
+
+export const guestDirectory = join(import.meta.dirname, 'guest');
+
+/** Replacements add no line, so stack traces still match the sources. */
+type Edit = readonly [pattern: RegExp, replacement: string];
+
+/** Inserts statements at the start of a function. */
+function prepend(name: string, statements: string): Edit {
+  return [new RegExp(String.raw`^func (?:\([^)]*\) )?${name}\(.*\{$`, 'm'), `$& ${statements};`];
+}
+
+function disable(...names: readonly string[]): Edit[] {
+  return names.map((name) => prepend(name, 'return'));
+}
+
+function listEdits({ minor, arch }: GoToolchain): Record<string, readonly Edit[]> {
+  return {
+    'runtime/proc.go': [
+      [/^const haveSysmon = .*/m, 'const haveSysmon = false'],
+      ...disable(
+        'wakep',
+        'startTemplateThread',
+        'LockOSThread',
+        'UnlockOSThread',
+        'lockOSThread',
+        'unlockOSThread',
+      ),
+      prepend('newm', 'simRefuse("a second thread")'),
+      prepend('findRunnable', 'simCountSwitch()'),
+      [/:= beforeIdle\(now, pollUntil\)/, '$&; simIdle(pollUntil); otherReady = true'],
+    ],
+    'runtime/debug.go': [
+      prepend('GOMAXPROCS', 'return 1'),
+      ...(minor >= 25 ? disable('SetDefaultGOMAXPROCS') : []),
+    ],
+    ...(minor >= 25 && { 'runtime/cgroup_linux.go': disable('defaultGOMAXPROCSInit') }),
+    'runtime/os_linux.go': [
+      prepend(minor >= 25 ? 'getCPUCount' : 'getproccount', 'return 4'),
+      prepend('getHugePageSize', 'return 0'),
+      prepend('syscall_runtime_doAllThreadsSyscall', 'simRefuse("a change of user or privileges")'),
+    ],
+    'runtime/runtime1.go': [
+      [/argslice\[i\] = gostringnocopy\(.*/, `$&; argslice[0] = "${virtualPaths.program}"`],
+    ],
+    'runtime/rand.go': [prepend('randinit', 'simStart()')],
+    'runtime/vgetrandom_linux.go': disable('vgetrandomInit'),
+    'runtime/time_nofake.go': [
+      prepend('nanotime', 'return simNanotime()'),
+      prepend('write', 'if fd == 2 { return simPrint(p, n) }'),
+    ],
+    'runtime/time.go': ['time_runtimeNow', 'time_runtimeNano'].map((name) =>
+      prepend(name, 'simCountReading()'),
+    ),
+    'runtime/stubs2.go': [[/^func exit\(/m, 'func realExit(']],
+    [`runtime/sys_linux_${arch}.s`]: [[/^TEXT runtime·exit\(/m, 'TEXT runtime·realExit(']],
+    'runtime/sigqueue.go': [
+      prepend('signal_recv', 'return simReceiveSignal()'),
+      ...disable('signalWaitUntilIdle'),
+    ],
+    'runtime/signal_unix.go': [
+      ...disable('sigenable', 'sigdisable', 'sigignore'),
+      prepend('dieFromSignal', 'exit(128 + int32(sig))'),
+      prepend('sighandler', 'if sig = simFilterSignal(sig, info, ctxt); sig == 0 { return }'),
+    ],
+    'runtime/cpuprof.go': [prepend('SetCPUProfileRate', 'simRefuse("CPU profiling")')],
+    'runtime/trace.go': [prepend('StartTrace', 'simRefuse("execution tracing")')],
+    'syscall/syscall_linux.go': [
+      prepend('Syscall', 'return simSyscall(trap, a1, a2, a3, 0, 0, 0)'),
+      prepend('Syscall6', 'return simSyscall(trap, a1, a2, a3, a4, a5, a6)'),
+      prepend('RawSyscall6', 'return simSyscall(trap, a1, a2, a3, a4, a5, a6)'),
+    ],
+    [`syscall/zsyscall_linux_${arch}.go`]: [[/rawSyscallNoError\(/g, 'simSyscallNoError(']],
+    ...(arch === 'amd64' && {
+      'syscall/syscall_linux_amd64.go': [[/:= gettimeofday\(/g, ':= simGettimeofday(']],
+    }),
+    'syscall/exec_unix.go': [prepend('forkExec', 'simRefuse("a subprocess (" + argv0 + ")")')],
+    'os/exec/exec.go': [prepend('Start', 'syscall.SimRefuse("a subprocess (" + c.Path + ")")')],
+    'net/interface_linux.go': [
+      prepend('interfaceTable', 'return simInterfaces(ifindex)'),
+      prepend('interfaceAddrTable', 'return simInterfaceAddrs(ifi)'),
+    ],
+  };
+}
+
+const removedFiles = [
+  'runtime/netpoll_epoll.go',
+  'runtime/timeasm.go',
+  'runtime/timestub.go',
+  'runtime/time_linux_amd64.s',
+];
+
+/** By directory in guest/, the package that gets its files. */
+const addedPackages = {
+  host: 'internal/runtime/host',
+  runtime: 'runtime',
+  syscall: 'syscall',
+  net: 'net',
+};
+
+/**
+ * Returns the content of each file by its path in GOROOT/src, or null for one that is left out.
+ * Throws unless every edit matches.
+ */
+export function createOverlay(toolchain: GoToolchain): Map<string, string | null> {
+  const { root, version, minor } = toolchain;
+  const reject = (problem: string): never => {
+    throw new UsageError(
+      `the simulator does not know the runtime of ${version} in ${root}: ${problem}; use an official release of Go, or --world local`,
+    );
+  };
+  const read = (file: string): string => {
+    const path = join(root, 'src', file);
+    return existsSync(path) ? readFileSync(path, 'utf8') : reject(`${file} is missing`);
+  };
+  const overlay = new Map<string, string | null>(removedFiles.map((file) => [file, null]));
+  for (const [file, edits] of Object.entries(listEdits(toolchain))) {
+    let text = read(file);
+    for (const [pattern, replacement] of edits) {
+      if (text.search(pattern) < 0) reject(`${file} has no match for ${String(pattern)}`);
+      text = text.replace(pattern, replacement);
+    }
+    overlay.set(file, text);
+  }
+  for (const [directory, target] of Object.entries(addedPackages)) {
+    for (const name of readdirSync(join(guestDirectory, directory)).sort()) {
+      const text = readFileSync(join(guestDirectory, directory, name), 'utf8');
+      // Go 1.26 moved this package.
+      overlay.set(
+        join(target, name),
+        minor >= 26 ? text : text.replace('runtime/syscall/linux"', 'runtime/syscall"'),
+      );
+    }
+  }
+  return overlay;
+}

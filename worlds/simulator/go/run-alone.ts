@@ -1,0 +1,34 @@
+import type { NodeExit } from '../../../core/incarnation.ts';
+import { rngOf } from '../../../core/rng.ts';
+import { defaultConditions } from '../conditions.ts';
+import { createSimulation } from '../virtual-time.ts';
+import { virtualPaths } from './file-tree.ts';
+import type { GoMachine } from './machine.ts';
+import { createGoMachines } from './machines.ts';
+
+const maxSeconds = 600;
+
+/** Runs a program on a single simulated machine until it exits. */
+export function runAlone(executable: string, seed: number): NodeExit {
+  const time = createSimulation();
+  using created = createGoMachines({
+    time,
+    nodes: ['n1'],
+    launch: { ports: [], image: { kind: 'host' }, command: () => [virtualPaths.program] },
+    settings: {},
+    conditions: defaultConditions,
+    rng: rngOf(seed),
+    executable,
+    transmit: (_from, _to, deliver) => deliver(),
+  });
+  const machine = created.machines[0] as GoMachine;
+  machine.boot();
+  time.after(maxSeconds * 1e9, () => {
+    throw new Error(`expected the program to exit within ${maxSeconds} s of virtual time`);
+  });
+  for (;;) {
+    time.step();
+    const exit = machine.getExit();
+    if (exit !== undefined) return exit;
+  }
+}
