@@ -15,7 +15,7 @@ const requestMs = 25;
 /** More would overwrite the evidence of what earlier leaders did. */
 const maxUpdatesPerTerm = 3;
 /** A node that has missed a term can campaign for it only if it is back before the voters. */
-const headStartMs = 150;
+const headStartMs = 200;
 const maxFailedTerms = 2;
 
 /**
@@ -82,14 +82,18 @@ export class TriggeredAmbush implements ElectionContext {
 
   isolate(node: NodeId): void {
     const missed = this.#cutOff;
-    const restarts = this.#mayRestart && this.#strikes > 0;
+    const isFirst = this.#strikes === 0;
     const others = this.rng.shuffle(this.nodes.filter((other) => other !== node));
     const maxCompanions = Math.max(0, Math.floor((this.nodes.length - 1) / 2) - 1);
-    const side = [node, ...others.slice(0, this.rng.int(0, maxCompanions))];
-    if (restarts || this.rng.float() < 0.5) this.#links.loseStopped();
+    const needsRivals = this.#mayRestart && !isFirst;
+    const side = [node, ...others.slice(0, needsRivals ? 0 : this.rng.int(0, maxCompanions))];
+    if (this.#mayRestart || this.rng.float() < 0.5) this.#links.loseStopped();
     this.#cut([side], node);
-    if (!restarts) return;
-    this.#restarts = this.#restarts.then(() => this.#restart(others, missed));
+    if (!this.#mayRestart) return;
+    // A former leader that kept running would use up the next term in campaigns that nobody hears.
+    this.#restarts = this.#restarts.then(() =>
+      isFirst ? this.#kill(side) : this.#restart(others, missed),
+    );
     // `run` reports the failure.
     this.#restarts.catch(() => undefined);
   }
@@ -155,10 +159,14 @@ export class TriggeredAmbush implements ElectionContext {
     }
   }
 
+  async #kill(ids: readonly NodeId[]): Promise<void> {
+    await settleAll(ids.map((id) => getNode(this.#context.cluster, id).kill()));
+  }
+
   async #restart(ids: readonly NodeId[], first: readonly NodeId[]): Promise<void> {
     const { cluster, clock, record } = this.#context;
     const nodes = ids.map((id) => getNode(cluster, id));
-    await settleAll(nodes.map((node) => node.kill()));
+    await this.#kill(ids);
     record(`${ids.toSorted().join(', ')} restarted`, 'voterRestarts');
     await settleAll(
       nodes.map(async (node) => {
