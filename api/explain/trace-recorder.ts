@@ -117,6 +117,7 @@ function observeMachines(
   summarize: (state: unknown) => StateSummary | null,
 ): MachineObserver {
   const { scene, machines } = recording;
+  const throwing = new Set<string>();
   return {
     made(node, unsynced) {
       machines.set(node, { unsynced, state: {}, isDown: false, pending: createActivity() });
@@ -129,16 +130,17 @@ function observeMachines(
       const machine = machines.get(node);
       if (machine !== undefined) machine.pending.request = command;
     },
-    disk(node, what) {
+    synced(node) {
       const machine = machines.get(node);
-      if (machine !== undefined && what.includes('synced')) machine.pending.hasSynced = true;
+      if (machine !== undefined) machine.pending.hasSynced = true;
     },
+    threw: (node) => void throwing.add(node),
     ended(node, reason) {
       const machine = machines.get(node);
       if (machine === undefined) return;
       const { pending } = machine;
       const unsynced = machine.unsynced();
-      const hasThrown = reason.includes('threw');
+      const hasThrown = throwing.delete(node);
       pending.log = pending.log.filter((line) => line !== reason);
       // The messages that a node received last may be why it threw. Otherwise it never saw them.
       if (!hasThrown) pending.received = [];

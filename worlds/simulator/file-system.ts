@@ -17,7 +17,7 @@ export interface FileSystemOptions {
   readonly rng: Rng;
   readonly onSync: () => void;
   readonly onWrite: (bytes: Uint8Array) => void;
-  readonly onFileChange?: ((change: FileChange, name: string) => void) | undefined;
+  readonly onFileChange?: ((change: FileChange) => void) | undefined;
 }
 
 const descriptions = {
@@ -71,7 +71,7 @@ export function createFileSystem(options: FileSystemOptions): SystemCalls {
       if (mode.creates && !drive.has(path)) {
         assertParent(path);
         drive.create(path);
-        onFileChange?.('created', path);
+        onFileChange?.('created');
       }
       assertFile(path);
       return openFile(options, path, mode);
@@ -88,12 +88,12 @@ export function createFileSystem(options: FileSystemOptions): SystemCalls {
       assertFile(from);
       if (isDirectory(to)) fail('EISDIR', to);
       drive.rename(from, to);
-      onFileChange?.('renamed', `${from} to ${to}`);
+      onFileChange?.('renamed');
     },
     unlink(path) {
       assertFile(path);
       drive.remove(path);
-      onFileChange?.('removed', path);
+      onFileChange?.('removed');
     },
     mkdir(path) {
       if (drive.has(path) || isDirectory(path)) fail('EEXIST', path);
@@ -133,7 +133,7 @@ function openFile(options: FileSystemOptions, path: string, { truncates }: OpenM
     drive.truncate(file, length);
     // The truncation often reaches the disk before the new content, which is why rewriting a file is unsafe.
     if (length === 0 && rng.float() < 0.5) drive.sync(file);
-    options.onFileChange?.('truncated', path);
+    options.onFileChange?.('truncated');
   };
   if (truncates) truncate(0);
   return {

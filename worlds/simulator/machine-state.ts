@@ -29,7 +29,7 @@ export interface MachineOptions {
   readonly onTurn: (id: NodeId, state: unknown) => void;
   /** Called after every file sync. */
   readonly onSync?: () => void;
-  readonly onFileChange?: (change: FileChange, name: string) => void;
+  readonly onFileChange?: (change: FileChange) => void;
   readonly onThrow?: (thrown: Thrown) => void;
   /** Called with the final protocol state when the process exits. */
   readonly onDeath: (state: unknown) => void;

@@ -22,7 +22,7 @@ export interface MountOptions {
   readonly onSync: () => void;
   /** Called with all appended bytes. */
   readonly onAppend: (bytes: Uint8Array) => void;
-  readonly onFileChange?: ((change: FileChange, name: string) => void) | undefined;
+  readonly onFileChange?: ((change: FileChange) => void) | undefined;
 }
 
 /** A file operation other than an append. */
@@ -46,19 +46,19 @@ export function mountDisk(options: MountOptions): Disk {
     create: (name) =>
       runNow(options, () => {
         drive.create(name);
-        onFileChange?.('created', name);
+        onFileChange?.('created');
         return openFile(options, name);
       }),
     open: (name) => runNow(options, () => openFile(options, name)),
     rename: (from, to) =>
       runNow(options, () => {
         drive.rename(from, to);
-        onFileChange?.('renamed', `${from} to ${to}`);
+        onFileChange?.('renamed');
       }),
     remove: (name) =>
       runNow(options, () => {
         drive.remove(name);
-        onFileChange?.('removed', name);
+        onFileChange?.('removed');
       }),
     syncDirectory: () => runAfterSyncDelay(options, () => drive.syncNames()),
   };
@@ -77,7 +77,7 @@ function openFile(options: MountOptions, name: string): DiskFile {
     truncate: (lengthBytes) =>
       runNow(options, () => {
         drive.truncate(file, lengthBytes);
-        onFileChange?.('truncated', name);
+        onFileChange?.('truncated');
       }),
     sync: () =>
       runAfterSyncDelay(options, () => {

@@ -26,7 +26,9 @@ export interface MachineObserver {
   made(node: string, unsynced: () => string | null): void;
   turned(node: string, state: unknown): void;
   asked?(node: string, command: string): void;
-  disk(node: string, what: string): void;
+  synced(node: string): void;
+  /** Called before `ended` if an exception ends the process. */
+  threw(node: string): void;
   /** Called when the process exits, before its disk loses any data. */
   ended(node: string, reason: string): void;
   violationSeen(): void;

@@ -111,6 +111,7 @@ async function start(
       ...createHooks(id, { time, invariantWatch, ambushes }),
       onThrow(each) {
         if (thrown.length < maxThrown) thrown.push(each);
+        time.trace?.insight?.threw(id);
         onThrow?.(each);
       },
       onDeath: coverage.killed,
@@ -156,11 +157,10 @@ function createHooks(
       ambushes.activeTrigger()?.turned?.(id);
     },
     onSync() {
-      insight?.disk(id, 'has synced a file');
+      insight?.synced(id);
       ambushes.activeTrigger()?.synced?.(id);
     },
-    onFileChange(change, name) {
-      insight?.disk(id, `has ${change} ${name}`);
+    onFileChange(change) {
       ambushes.activeTrigger()?.changedFile?.(id, change);
     },
   };
