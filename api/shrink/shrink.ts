@@ -2,6 +2,7 @@ import { getFailureSignature } from '../../runner/shrink/signature.ts';
 import { UsageError } from '../../core/failure.ts';
 import { validateOptions } from '../options/accept.ts';
 import type { Given } from '../../core/option.ts';
+import { worldTraits } from '../../core/world-traits.ts';
 import { type HistoryFileOptions, rejectHistoryFileOptions } from '../check/settings.ts';
 import { isHistoryFile } from '../run/history-file.ts';
 import { openRun } from '../run/open-run.ts';
@@ -46,7 +47,9 @@ export async function shrink(call: ShrinkOptions = {}): Promise<ShrunkRun | Shru
       'expected --system FILE, because --rerun would write to an existing cluster and inject faults many times; name its file as for dtest run',
     );
   }
-  return options.rerun || world === 'sim' ? shrinkPlan(failed, work) : shrinkHistory(failed, work);
+  return options.rerun || worldTraits[world].isDeterministic
+    ? shrinkPlan(failed, work)
+    : shrinkHistory(failed, work);
 }
 
 async function openFailed(run: string, store: string): Promise<FailedRun> {
