@@ -14,8 +14,6 @@ import { connectClients } from './phases/connect-clients.ts';
 import { finishRecording, startRecording } from './phases/recording.ts';
 import { recoverFromFaults } from './phases/after-faults.ts';
 
-export type { Execution };
-
 export interface ExecutionListener extends RunListener {
   /** Called with what was recorded before the cluster stops, also if the harness has failed. */
   readonly onRecorded?: ((execution: Execution) => void) | undefined;

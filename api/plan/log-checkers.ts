@@ -2,7 +2,7 @@ import type { NodeLog } from '../../checkers/log-patterns.ts';
 import type { Plan } from '../../core/run.ts';
 import type { System } from '../../core/system.ts';
 import { getNodeTraits } from '../../core/world-traits.ts';
-import type { Execution } from '../../runner/execute.ts';
+import type { Execution } from '../../runner/execution.ts';
 import { listTargetsOf } from '../../runner/faults/fault-windows.ts';
 import { type LogAnalysis, analyzeLogs } from '../../runner/logs/analyze.ts';
 import { getNemeses } from '../registry/parts.ts';

@@ -1,10 +1,11 @@
 import type { Thrown } from '../../core/cluster.ts';
 import type { Plan, Results } from '../../core/run.ts';
-import { type Execution, executeTest } from '../../runner/execute.ts';
+import { executeTest } from '../../runner/execute.ts';
 import { noSink } from '../../runner/recorder.ts';
 import { evaluateDespiteError } from '../../runner/verdict/despite-error.ts';
 import { evaluateRun } from '../../runner/verdict/evaluate.ts';
 import type { EventSink, RunListener } from '../../runner/test.ts';
+import type { Execution } from '../../runner/execution.ts';
 import type { Trace } from '../../worlds/simulator/trace.ts';
 import { createSimulatedWorld } from '../../worlds/simulator/world.ts';
 import { createTest } from './create-test.ts';

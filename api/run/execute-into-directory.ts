@@ -5,9 +5,10 @@ import type { StatusSample } from '../../core/nemesis.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { Plan } from '../../core/run.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
-import { type Execution, type ExecutionListener, executeTest } from '../../runner/execute.ts';
+import { type ExecutionListener, executeTest } from '../../runner/execute.ts';
 import { noSink } from '../../runner/recorder.ts';
 import type { Test } from '../../runner/test.ts';
+import type { Execution } from '../../runner/execution.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { type Journal, openJournal } from '../../results/journal.ts';
 import {

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { OpEvent } from '../../core/event.ts';
 import { historyOf } from '../../core/history.ts';
 import type { Plan, Results } from '../../core/run.ts';
-import type { Execution } from '../../runner/execute.ts';
+import type { Execution } from '../../runner/execution.ts';
 import { calmPlan, emptyExecution } from '../../runner/testing/finished-run.ts';
 import { checkRun } from './saved-run.ts';
 

@@ -7,7 +7,7 @@ import type { Artifact } from '../../core/reporter.ts';
 import type { Plan, PlannedOperation, Results, Run } from '../../core/run.ts';
 import { maskData, maskError, maskSecrets } from '../../core/secrets/mask.ts';
 import { discoverInSettings } from '../../core/settings.ts';
-import type { Execution } from '../../runner/execute.ts';
+import type { Execution } from '../../runner/execution.ts';
 import { evaluateDespiteError } from '../../runner/verdict/despite-error.ts';
 import { evaluateRun } from '../../runner/verdict/evaluate.ts';
 import type { RunListener } from '../../runner/test.ts';

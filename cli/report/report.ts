@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Results } from '../../core/run.ts';
 import { formatSummary } from '../../reports/summary.ts';
-import type { Execution } from '../../runner/execute.ts';
+import type { Execution } from '../../runner/execution.ts';
 import { noPhaseFinished } from '../../runner/phases/outcomes.ts';
 import { abortedReason } from '../../results/saved-results.ts';
 import { exitCodes } from '../../core/exit-codes.ts';

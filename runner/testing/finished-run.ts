@@ -1,6 +1,6 @@
 import { historyOf } from '../../core/history.ts';
 import type { Plan } from '../../core/run.ts';
-import type { Execution } from '../execute.ts';
+import type { Execution } from '../execution.ts';
 import { type PhaseOutcomes, finishPhase } from '../phases/outcomes.ts';
 import { nemeses as bundledNemeses } from '../../nemesis/index.ts';
 

@@ -4,7 +4,7 @@ import { historyOf } from '../../core/history.ts';
 import { listRoles } from '../../core/roles.ts';
 import { listDocumentedConditions } from '../../core/testing/documented-conditions.ts';
 import type { Validity } from '../../core/verdict.ts';
-import type { Execution } from '../execute.ts';
+import type { Execution } from '../execution.ts';
 import { finishPhase, unfinished } from '../phases/outcomes.ts';
 import { calmPlan, emptyExecution, everyPhasePassed, nemeses } from '../testing/finished-run.ts';
 import { type RunFacts, decideRun, runConditions } from './conditions.ts';

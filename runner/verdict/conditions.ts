@@ -12,7 +12,7 @@ import { getNodeTraits, requiresProgress } from '../../core/world-traits.ts';
 import type { FaultKinds } from '../../core/fault-evidence.ts';
 import { detectBlindReads } from './blind-reads.ts';
 import { findMostCommonError } from './most-common-error.ts';
-import type { Execution } from '../execute.ts';
+import type { Execution } from '../execution.ts';
 import { type PhaseOutcome, listFailure, measureCompletion } from '../phases/outcomes.ts';
 import { findDeviations } from '../schedule/deviations.ts';
 import { describeUnprovenStandbys } from '../standbys.ts';

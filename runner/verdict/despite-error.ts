@@ -1,7 +1,7 @@
 import { messageOf } from '../../core/failure.ts';
 import type { Results } from '../../core/run.ts';
 import { UnsupportedUse } from '../../core/unsupported-use.ts';
-import type { Execution } from '../execute.ts';
+import type { Execution } from '../execution.ts';
 
 /**
  * Executes a test and evaluates it. If the harness fails, a violation in what was recorded until

@@ -5,7 +5,7 @@ import type { Settling } from '../phases/settle.ts';
 import { listDelayWarnings } from '../schedule/deviations.ts';
 import { decideRun } from './conditions.ts';
 import { listExitWarnings } from './crashes.ts';
-import type { Execution } from '../execute.ts';
+import type { Execution } from '../execution.ts';
 import { type ExercisedOptions, summarizeExercised } from './exercised.ts';
 import { exitCodeOf } from '../../core/exit-codes.ts';
 import { worldTraits } from '../../core/world-traits.ts';

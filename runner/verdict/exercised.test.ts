@@ -5,7 +5,7 @@ import type { JsonObject } from '../../core/json.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import type { Exercised, Plan } from '../../core/run.ts';
 import { lock } from '../../workloads/lock.ts';
-import type { Execution } from '../execute.ts';
+import type { Execution } from '../execution.ts';
 import { calmPlan, emptyExecution, nemeses } from '../testing/finished-run.ts';
 import { summarizeExercised } from './exercised.ts';
 import { assessFaults } from './fault-effects.ts';

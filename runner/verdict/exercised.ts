@@ -6,7 +6,7 @@ import type { Exercised, Plan } from '../../core/run.ts';
 import type { Workload } from '../../core/workload.ts';
 import { type FaultKinds, getEvidence } from '../../core/fault-evidence.ts';
 import { listReads } from '../clients/operation-kinds.ts';
-import type { Execution } from '../execute.ts';
+import type { Execution } from '../execution.ts';
 import type { Lifetime } from './crashes.ts';
 import { findResponder, observeFailovers } from './failovers.ts';
 import { type FaultWindow, listFaultWindows } from '../faults/fault-windows.ts';

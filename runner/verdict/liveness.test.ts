@@ -3,7 +3,7 @@ import type { HistoryEvent } from '../../core/event.ts';
 import { historyOf } from '../../core/history.ts';
 import type { StatusSample } from '../../core/nemesis.ts';
 import type { Plan } from '../../core/run.ts';
-import type { Execution } from '../execute.ts';
+import type { Execution } from '../execution.ts';
 import { type RecoveryPhase, finishPhase } from '../phases/outcomes.ts';
 import { calmPlan, emptyExecution, everyPhasePassed, nemeses } from '../testing/finished-run.ts';
 import { checkLiveness } from './liveness.ts';

@@ -5,7 +5,7 @@ import type { Plan } from '../../core/run.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { requiresProgress } from '../../core/world-traits.ts';
 import { type FaultKinds, getEvidence } from '../../core/fault-evidence.ts';
-import type { Execution } from '../execute.ts';
+import type { Execution } from '../execution.ts';
 import { findLeader } from '../observer.ts';
 import { listFailure } from '../phases/outcomes.ts';
 
