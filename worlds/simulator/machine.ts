@@ -184,7 +184,10 @@ async function boot(state: MachineState): Promise<void> {
       print,
       createMachine: () => createAsyncMachine(state, processRng.split('files'), print),
       isOver,
-      onThrow,
+      onThrow(thrown) {
+        simulation.trace?.insight?.threw(id);
+        onThrow?.(thrown);
+      },
       onEnd: (reason) => {
         if (!isOver()) exitProcess(state, reason);
       },

@@ -111,7 +111,6 @@ async function start(
       ...createHooks(id, { time, invariantWatch, ambushes }),
       onThrow(each) {
         if (thrown.length < maxThrown) thrown.push(each);
-        time.trace?.insight?.threw(id);
         onThrow?.(each);
       },
       onDeath: coverage.killed,
