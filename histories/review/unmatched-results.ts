@@ -64,8 +64,10 @@ function findUnmatched(history: CheckedHistory): Record<'written' | 'read', Json
   const writtenKeys = new Set<Access['key']>();
   const writes = new Map<string | number, Json>();
   const results = new Map<string | number, Json>();
+  const processes = new Set<number>();
   for (const event of events) {
     if (isFaultEvent(event)) continue;
+    processes.add(event.process);
     // These derive new values from the written ones.
     if (isSingleValue && (event.op === 'append' || event.op === 'increment')) return null;
     for (const { key, value } of event.phase === 'invoke' ? listWrites(event) : []) {
@@ -84,7 +86,10 @@ function findUnmatched(history: CheckedHistory): Record<'written' | 'read', Json
   const [written] = writes.values();
   const [read] = results.values();
   if (written === undefined || read === undefined) return null;
-  const isPattern = results.size > 1 || typeof written === 'object' || typeof read === 'object';
+  // The file of one client reads what others wrote, for which there is other advice.
+  const mayBePart = processes.size === 1 && typeof written === typeof read;
+  const isPattern =
+    (results.size > 1 && !mayBePart) || typeof written === 'object' || typeof read === 'object';
   return isPattern ? { written, read } : null;
 }
 
