@@ -65,6 +65,9 @@ function explainNoEffect(plan: Plan, effect: FaultEffect): string {
   const { fault, injected, whyNoEffect } = effect;
   const why = whyNoEffect === undefined ? '' : `: ${whyNoEffect}`;
   if (injected > 0) return `none of ${injected} faults of kind "${fault}" had any effect${why}`;
+  if (plan.operations !== undefined && !wasScheduled(plan, effect)) {
+    return `the replayed run never injected the fault "${fault}"; supply it with --nemesis-file`;
+  }
   return wasScheduled(plan, effect)
     ? `the fault "${fault}" was never applied${why}`
     : `the fault "${fault}" was never scheduled: --time is too short, or --nemesis-interval too long`;
