@@ -49,6 +49,8 @@ interface SingleRun {
 
 /** How long rows may change after a response: by the same handler, by a queue, or by a worker that polls each second. */
 const lagsMs = { handler: 100, queue: 400, poll: 1500 };
+/** A job may take this many times as long as it has been seen to take. */
+const lagMargin = 4;
 
 /** Sends the listed requests to the prepared application, and records their serial runs. */
 export class Application implements AsyncDisposable {
@@ -74,6 +76,7 @@ export class Application implements AsyncDisposable {
   #responses: Response[] = [];
   /** When the jobs of the last scenario have had their time, if it waited for them. */
   #settledAtMs: number | undefined;
+  #respondedAtMs = 0;
   #restarts: boolean;
 
   constructor(list: RequestList, options: ApplicationOptions) {
@@ -164,10 +167,14 @@ export class Application implements AsyncDisposable {
             body: messageOf(error),
           };
         }
+        this.#respondedAtMs = performance.now();
         if (!hasJobs) return;
         const jobs = this.#describeJobs(request);
         const dueMs = performance.now() + jobs.lagMs;
-        await awaitJobs(jobs);
+        // The first request to respond usually has its job, however late a busy machine runs it.
+        const isExpected =
+          targets.length > 1 && jobs.last !== undefined && this.#settledAtMs === undefined;
+        await awaitJobs(isExpected ? { ...jobs, lagMs: lagsMs.poll } : jobs);
         // The job of the other request may have been queued behind this one.
         const graceMs = targets.length > 1 ? Math.min(jobs.lagMs, lagsMs.queue) : 0;
         this.#settledAtMs = Math.max(this.#settledAtMs ?? 0, dueMs, performance.now() + graceMs);
@@ -225,6 +232,7 @@ export class Application implements AsyncDisposable {
       const run = await this.send(request, node);
       const outcome = await this.observe(run);
       this.#noteWrites(request, run);
+      this.#extendLag(request);
       responses = [...responses, ...outcome.responses];
       this.serialRuns.push({ ...outcome, responses });
     }
@@ -329,11 +337,19 @@ export class Application implements AsyncDisposable {
     }
   }
 
+  /** On a busy machine, a reading is late, and so makes a job seem quicker than its last write shows. */
+  #extendLag(name: string): void {
+    const lagMs = this.#lagsMs.get(name);
+    const seenMs = (this.#sideEffects.lastWrite?.atMs ?? 0) - this.#respondedAtMs;
+    if (lagMs !== undefined)
+      this.#lagsMs.set(name, Math.min(Math.max(lagMs, lagMargin * seenMs), lagsMs.poll));
+  }
+
   #describeJobs(name: string): Jobs {
     const sites = listAfterResponse(this.runsAlone.get(name)?.sites ?? []);
     const last = sites.findLast(
-      ({ moment, step, isBackground }) =>
-        moment === 'before' && step.isCommitPoint && !isBackground,
+      ({ moment, step, statement, isBackground }) =>
+        moment === 'before' && step.isCommitPoint && !isBackground && this.isCompared(statement),
     );
     return { lagMs: this.#lagsMs.get(name) ?? 0, last };
   }
@@ -351,12 +367,15 @@ export class Application implements AsyncDisposable {
     }
     // A job may have run between the end of the trace and the first reading.
     const { lastWrite } = this.#sideEffects;
-    if (lastWrite && !run.sites.some(({ statement }) => statement === lastWrite))
+    if (lastWrite && !run.sites.some(({ statement }) => statement === lastWrite.statement))
       this.#lagsMs.set(name, lagsMs.queue);
     const second = await sleep(lagsMs.handler).then(() => this.observe());
     const outcome = await sleep(lagsMs.poll - lagsMs.queue).then(() => this.observe());
     if (this.identify(outcome) !== this.identify(second)) this.#lagsMs.set(name, lagsMs.poll);
     else if (this.identify(second) !== this.identify(first)) this.#lagsMs.set(name, lagsMs.queue);
+    else if (!this.#lagsMs.has(name) && lastWrite && lastWrite.atMs > this.#respondedAtMs)
+      this.#lagsMs.set(name, lagsMs.handler);
+    this.#extendLag(name);
     return { run, outcome };
   }
 

@@ -16,7 +16,7 @@ export class SideEffects {
   /** The keys that may be absent at any time: those that are loaded after a miss, or expire soon. */
   readonly caches = new Set<string>();
   /** The last statement of this case that has changed something that is compared. */
-  lastWrite: Statement | undefined;
+  lastWrite: { readonly statement: Statement; readonly atMs: number } | undefined;
   readonly #getRole: Testbed['getRole'];
   readonly #idle: IdleBehavior;
   readonly #ignored: readonly string[];
@@ -40,7 +40,8 @@ export class SideEffects {
   record(statement: Statement, reply: StatementReply): void {
     const { protocol, access } = statement;
     if (isOwnRequest(statement)) return;
-    if (reply.hasChanged && this.isCompared(statement)) this.lastWrite = statement;
+    if (reply.hasChanged && this.isCompared(statement) && !this.#isBackground(statement))
+      this.lastWrite = { statement, atMs: performance.now() };
     if (protocol === 'redis') {
       const isMiss = reply.rows === 0 || access.verb === 'EXISTS' || access.verb.endsWith('MGET');
       for (const key of isMiss ? access.reads : [])
@@ -87,10 +88,16 @@ export class SideEffects {
     return this.#ignored.some((entry) => `${name}:`.startsWith(`${entry}:`));
   }
 
+  #isBackground(statement: Statement): boolean {
+    return this.#idle.isBackground(
+      statement,
+      new Positions(NaN, this.#getRole).getLabel(statement),
+    );
+  }
+
   #recordCall(statement: Statement): void {
     const { id, text, parameters, access, idempotencyKey } = statement;
-    if (this.#idle.isBackground(statement, new Positions(NaN, this.#getRole).getLabel(statement)))
-      return;
+    if (this.#isBackground(statement)) return;
     const name = this.#getCallName(statement);
     const after = { path: text.slice(access.verb.length + 1), body: parameters[0] ?? null };
     // RFC 9110, §9.2.2.
