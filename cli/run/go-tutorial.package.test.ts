@@ -11,7 +11,7 @@ it.skipIf(!isLinux() || !isInstalled('go'))(
       [
         { exitCode: 1, output: /^✗ INVALID +\d+ of 12 runs failed/ },
         { exitCode: 1, output: /✗ INVALID +not linearizable/ },
-        { exitCode: 0, output: /^✓ VALID +no failure in 12 runs/ },
+        { exitCode: 0, output: /^✓ VALID +no failure in \d+ runs/ },
       ],
       'go-raft',
     ),

@@ -98,6 +98,12 @@ func simRoute(trap uintptr, a simArgs) int {
 			return -int(ESRCH)
 		}
 		return simResult(host.Call(host.Raise, 0, int32(a[1]), 0, nil))
+	case SYS_RT_SIGACTION:
+		// A program may restore the default action after signal.Stop, where it already applies.
+		const defaultAction = 0
+		if a[1] != 0 && *simAt[uintptr](a[1]) == defaultAction {
+			return simStore(a[2], [4]uintptr{})
+		}
 	case SYS_UNAME:
 		_, hostname := host.Call(host.Hostname, 0, 0, 0, nil)
 		name := simAt[Utsname](a[0])

@@ -22,6 +22,7 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+	"unsafe"
 )
 
 const moment = 20 * time.Millisecond
@@ -192,6 +193,9 @@ func scheduling() {
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGHUP)
 	show("signal:", must(os.FindProcess(os.Getpid())).Signal(syscall.SIGHUP), <-signals)
+	signal.Stop(signals)
+	_, _, errno := syscall.RawSyscall6(syscall.SYS_RT_SIGACTION, uintptr(syscall.SIGHUP), uintptr(unsafe.Pointer(new([4]uintptr))), 0, 8, 0, 0)
+	show("default action:", errno)
 	defer func() { show("recovered:", recover()) }()
 	show(*(*int)(nil))
 }
