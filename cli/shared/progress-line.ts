@@ -97,8 +97,10 @@ function describe(progress: Progress): string {
   const { ok, fail, info, mismatch } = progress;
   // What follows the verdict has no phase of its own.
   if (phase === 'checking' && progress.message !== undefined) return progress.message;
+  // Faults that wait for the system extend the run.
+  const total = elapsedMs > totalMs ? '' : `/${seconds(totalMs)}`;
   const parts: string[] = [
-    phase === 'running' ? `running ${seconds(elapsedMs)}/${seconds(totalMs)} s` : labels[phase],
+    phase === 'running' ? `running ${seconds(elapsedMs)}${total} s` : labels[phase],
   ];
   if (progress.message !== undefined) parts.push(progress.message);
   if (ok + fail + info > 0) {
