@@ -1,5 +1,5 @@
 // The V8 flags of dtest's own processes. Each group must save 5 % of the CPU time of work that takes
-// seconds; see docs/appendix/speed.md.
+// seconds, as `npm run bench:command` or a campaign measures it.
 import { availableParallelism } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 
