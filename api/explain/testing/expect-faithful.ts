@@ -72,6 +72,7 @@ const derived = new RegExp(
     /[\d.]+ (?:s|ms|µs)\b|event \d+/u, // Times.
     /key "?\w+/u,
     /\d+ (?:later reads|nodes|others)|read \d+ as|place \d+/u, // Counts and positions.
+    /can have created version \d+/u, // A gap, which lies between the versions of the steps.
     /\[(?:[^,\]]+, ){7,}[^\]]*\]/u, // A long list.
     /, but (?:only|the updates|all additions|the additions|the longest|\d+ (?:of|was)).*/u, // Bounds.
   ]
