@@ -140,9 +140,10 @@ services:
 it('an image is pulled or built for the platform of its service', async () => {
   await using registry = await startRegistry({ architecture: 's390x' });
   const { reference } = registry;
+  // These images have no programs, so their containers start only with the engine's init.
   const system = await loadCompose(
     `
-x-foreign: &foreign { platform: linux/s390x, command: absent }
+x-foreign: &foreign { platform: linux/s390x, command: absent, init: true }
 services:
   pulled: { <<: *foreign, image: "${reference}" }
   built: { <<: *foreign, image: ${runId}-foreign, build: { dockerfile_inline: "FROM scratch\\nCOPY . /" } }
