@@ -1,11 +1,7 @@
 import { copyFile, mkdtempDisposable, readdir, writeFile } from 'node:fs/promises';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-
-/** Loaded by Node.js itself, which resolves the package by its name. */
-const require = createRequire(import.meta.url);
-const { trySystem } = require('../try-system.ts') as typeof import('../try-system.ts');
+import { trySystem } from '../try-system.ts';
 
 /**
  * Tries a system file with these fields, in a project that has `server` from this directory as
