@@ -70,7 +70,7 @@ describe.concurrent('a custom fault', () => {
     );
     expect([valid, reason]).toEqual([
       'unknown',
-      'the fault "clumsy" was never applied: `clumsy.inject` failed: no such volume (actions so far: kill n1)',
+      'the fault "clumsy" at 0 s was not injected: `clumsy.inject` failed: no such volume (actions so far: kill n1)',
     ]);
     expect(verdict.parts).toContainEqual(
       expect.objectContaining({ checker: 'recovery', valid: 'valid' }),

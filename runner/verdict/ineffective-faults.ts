@@ -22,7 +22,9 @@ export function explainIneffectiveFaults(
   const ineffective = findIneffectiveFaults(plan, faults).filter(
     ({ fault }) => !blocksPeers(nemeses, fault) || !isPartitionExempt,
   );
-  const reasons = ineffective.map((effect) => explainNoEffect(plan, effect));
+  const reasons = ineffective
+    .filter((effect) => !isMissingFromSchedule(plan, effect))
+    .map((effect) => explainNoEffect(plan, effect));
   const hasIdlePartition =
     areLinksIdle && ineffective.some(({ fault }) => blocksPeers(nemeses, fault));
   return hasIdlePartition ? [...reasons, idleLinks] : reasons;
@@ -59,6 +61,12 @@ function findIneffectiveFaults(plan: Plan, faults: readonly FaultEffect[]): Faul
 /** Returns whether the plan has a fault of this kind. */
 export function wasScheduled({ faults }: Plan, { fault }: FaultEffect): boolean {
   return faults.some(({ kind }) => kind === fault);
+}
+
+/** The condition `schedule-was-followed` already reports a fault of a schedule that failed. */
+function isMissingFromSchedule({ faults }: Plan, effect: FaultEffect): boolean {
+  if (effect.injected > 0 || effect.whyNoEffect === undefined) return false;
+  return faults.some(({ kind, isScheduled }) => kind === effect.fault && isScheduled);
 }
 
 function explainNoEffect(plan: Plan, effect: FaultEffect): string {
