@@ -20,6 +20,7 @@ const opFields: { readonly [Name in keyof OpEvent]-?: fc.Arbitrary<OpEvent[Name]
   key: fc.oneof(numbers, fc.constantFrom('k', undefined)),
   value: fc.oneof(numbers, fc.constantFrom<Json>(null, false, '', [1, 2], { a: 1 })),
   reason: rarely('timeout' as const),
+  mayBeRefusal: rarely(true as const),
   error: fc.option(fc.string(), { nil: undefined, freq: 2 }),
   node: fc.constantFrom('n1', 'n2', undefined),
   final: rarely(true as const),

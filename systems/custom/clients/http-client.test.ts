@@ -1,5 +1,6 @@
 import { createServer } from 'node:net';
 import { afterAll, describe, expect, it } from 'vitest';
+import type { Clock } from '../../../core/clock.ts';
 import type { Op, Outcome } from '../../../core/event.ts';
 import { eventually } from '../../../core/testing/eventually.ts';
 import { createHttpClient } from './http-client.ts';
@@ -22,7 +23,7 @@ const ops: Readonly<Record<string, Op>> = {
 async function outcomeOf(
   op: string,
   request: HttpRequest,
-  { port = server.port, clock = systemClock } = {},
+  { port = server.port, clock = systemClock }: { port?: number; clock?: Pick<Clock, 'after'> } = {},
   options: HttpOptions = {},
 ): Promise<Outcome> {
   const client = http({ [op === 'add-and-get' ? 'increment' : op]: request }, options);
