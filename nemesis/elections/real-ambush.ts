@@ -94,13 +94,13 @@ function listVoters({ data }: Fault, { nodes }: FaultCluster): readonly NodeId[]
   return (data.nodes as readonly NodeId[] | undefined) ?? nodes.map(({ id }) => id);
 }
 
-function fromTrigger(variant: ElectionVariant, strikes: number): Script {
+function fromTrigger(variant: ElectionVariant, leaderCount: number): Script {
   return async (context) => {
     const restartsVoters =
       variant === 'second-election' && (await context.run.mayRestartMajority());
     await withHeldLinks((_, links) => {
       const ambush = new TriggeredAmbush(context, links);
-      return ambush.run(electionTriggers[variant](ambush), strikes, restartsVoters);
+      return ambush.run(electionTriggers[variant](ambush), leaderCount, restartsVoters);
     })(context);
   };
 }

@@ -28,7 +28,7 @@ export class TriggeredAmbush implements ElectionContext {
   readonly #context: AmbushContext;
   readonly #links: HeldLinks;
   #cutOff: readonly NodeId[] = [];
-  #strikes = 0;
+  #isolatedCount = 0;
   #isSpared = (): boolean => false;
   #mayRestart = false;
   #restarts: Promise<void> = Promise.resolve();
@@ -40,17 +40,17 @@ export class TriggeredAmbush implements ElectionContext {
     this.#links = links;
   }
 
-  /** Strikes until this many leaders were cut off, and lets the next one serve. */
-  async run(trigger: ElectionTrigger, strikes: number, mayRestart: boolean): Promise<void> {
+  /** Isolates this many leaders, and lets the next one serve. */
+  async run(trigger: ElectionTrigger, leaderCount: number, mayRestart: boolean): Promise<void> {
     const context = this.#context;
     const { standings } = context;
     this.#mayRestart = mayRestart;
     try {
       await repeatFor(warmUpMs, () => this.#links.advance(), context);
-      while (this.#strikes < strikes) {
-        const before = this.#strikes;
+      while (this.#isolatedCount < leaderCount) {
+        const before = this.#isolatedCount;
         const step = (): Promise<void> => this.#forward(trigger);
-        if (!(await repeatUntil(() => this.#strikes > before, step, context))) return;
+        if (!(await repeatUntil(() => this.#isolatedCount > before, step, context))) return;
       }
       const { length } = standings.leaders;
       await repeatUntil(
@@ -82,7 +82,7 @@ export class TriggeredAmbush implements ElectionContext {
 
   isolate(node: NodeId): void {
     const missed = this.#cutOff;
-    const isFirst = this.#strikes === 0;
+    const isFirst = this.#isolatedCount === 0;
     const others = this.rng.shuffle(this.nodes.filter((other) => other !== node));
     const maxCompanions = Math.max(0, Math.floor((this.nodes.length - 1) / 2) - 1);
     const needsRivals = this.#mayRestart && !isFirst;
@@ -135,7 +135,7 @@ export class TriggeredAmbush implements ElectionContext {
       return;
     }
     const step = `leader ${leader} cut off${others && ` with ${others}`}`;
-    if (this.#strikes++ === 0) record(step, 'isolatedLeaders');
+    if (this.#isolatedCount++ === 0) record(step, 'isolatedLeaders');
     else record(`new ${step}`, 'isolatedNewLeaders');
   }
 
