@@ -10,6 +10,8 @@ export interface GeneratorContext {
   readonly rng: Rng;
   /** Absent outside a run. */
   readonly faults?: FaultCounts | undefined;
+  /** Whether a fault lets through only a few updates, each of which it puts at risk. */
+  readonly isAimed?: boolean;
 }
 
 /** The number of faults that have become active so far, and of those whose healing has begun. */

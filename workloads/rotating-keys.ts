@@ -118,6 +118,13 @@ function draw(state: State, context: GeneratorContext): readonly [Op, State] {
   if (op.op === 'read' && slot.retiredKey !== undefined && slot.acknowledgedNs === undefined) {
     return [{ ...op, key: slot.retiredKey }, issue(state, at, op)];
   }
+  if (context.isAimed === true && context.faults && op.op !== 'read' && isPreserving(state)) {
+    if (op.op !== draws.preserve) return draw(state, context);
+    return [
+      { ...op, key: nextKey },
+      { ...state, nextKey: nextKey + 1, nextFresh: nextFresh + 1 },
+    ];
+  }
   if (op.op !== draws.preserve || !isPreserving(state)) return [op, issue(state, at, op)];
   const { isSelected, sampler } = sampleUpdate(state.sampler, context);
   if (!isSelected) return [op, issue({ ...state, sampler }, at, op)];

@@ -142,6 +142,8 @@ async function reconnect(context: AmbushContext, links: HeldLinks): Promise<void
   await repeatFor(oldMessagesMs, advance, context);
   await requireHold(context.cluster).end();
   await clock.sleep(catchUpMs, run.signal);
+  // Without updates the nodes stay at one index, where their hashes can be compared.
+  run.recordStatus();
   run.clients.readBack();
   await waitForClients(maxDrainMs, context);
 }

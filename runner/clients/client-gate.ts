@@ -39,6 +39,8 @@ const pollMs = 10;
  * It never sees the additional reads.
  */
 export class ClientGate implements ClientControl {
+  /** See `GeneratorContext`. */
+  isAimed = false;
   readonly #options: ClientGateOptions;
   /** The workers that are performing an operation of the workload, and an additional read. */
   readonly #working = new Set<number>();
@@ -63,6 +65,7 @@ export class ClientGate implements ClientControl {
 
   suspendUpdates(): void {
     const { reads } = this.#options;
+    this.isAimed = true;
     this.#setRule((_node, _hasWaited, due) => (due && isUpdate(due, reads) ? 'wait' : 'go'));
   }
 
@@ -102,6 +105,7 @@ export class ClientGate implements ClientControl {
 
   sendOnlyReads(node: NodeId): () => number {
     let reads = 0;
+    this.isAimed = false;
     this.#latestUpdate = undefined;
     this.#setRule((own, hasWaited) => {
       if (own !== node) return 'go';
@@ -113,6 +117,7 @@ export class ClientGate implements ClientControl {
   }
 
   resume(): void {
+    this.isAimed = false;
     this.#setRule(admitAll);
   }
 

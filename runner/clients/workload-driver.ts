@@ -7,6 +7,7 @@ import { type OpSource, createOpSource } from './op-source.ts';
 import { createPacedSource } from './paced-source.ts';
 import { type RunContext, createPhaseSource, getGenerators } from '../run-context.ts';
 import type { Test } from '../test.ts';
+import type { ClientGate } from './client-gate.ts';
 
 export type ResumeStage = NonNullable<PlannedOperation['stage']>;
 
@@ -33,7 +34,11 @@ const maxPostponementNs = 60e9;
  * Creates the source of a run's workload operations, for the main phase and for resuming after
  * faults.
  */
-export function createWorkloadDriver(context: RunContext, faults: FaultLoop): WorkloadDriver {
+export function createWorkloadDriver(
+  context: RunContext,
+  faults: FaultLoop,
+  gate?: Pick<ClientGate, 'isAimed'>,
+): WorkloadDriver {
   const { test, recorder } = context;
   const { plan } = test;
   let resumedUntilNs: number | undefined;
@@ -42,8 +47,8 @@ export function createWorkloadDriver(context: RunContext, faults: FaultLoop): Wo
   const isRealTime = test.world.time === undefined;
   const listed = listPlanned(plan);
   const replayed = listed && isRealTime ? keepInStep(listed, faults.lagNs) : listed;
-  const operations =
-    replayed ?? pace(plan, getGenerators(context).generator({ ...plan, isRealTime }), 0);
+  const generate = (): OpGenerator => getGenerators(context).generator({ ...plan, isRealTime });
+  const operations = replayed ?? pace(plan, gate ? reportAim(generate(), gate) : generate(), 0);
   // In the simulator, the order of the draws is part of what a seed reproduces.
   const isPaced = plan.rate > 0 && plan.operations === undefined && isRealTime;
   const createSource = isPaced ? createPacedSource : createOpSource;
@@ -111,6 +116,18 @@ function keepInStep(inner: OpGenerator, measureLagNs: () => number): OpGenerator
       );
     },
     update: () => self,
+  };
+  return self;
+}
+
+function reportAim(inner: OpGenerator, gate: Pick<ClientGate, 'isAimed'>): OpGenerator {
+  const wrap = (next: OpGenerator): OpGenerator => (next === inner ? self : reportAim(next, gate));
+  const self: OpGenerator = {
+    next(context) {
+      const next = inner.next({ ...context, isAimed: gate.isAimed });
+      return next.kind === 'done' ? next : { ...next, then: wrap(next.then) };
+    },
+    update: (event) => wrap(inner.update(event)),
   };
   return self;
 }

@@ -64,7 +64,7 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
     traits: test.system.traits,
     listExited: () => listExitedByDesign(context),
   });
-  const driver = createWorkloadDriver(context, faults);
+  const driver = createWorkloadDriver(context, faults, run?.clients);
   const source = driver.main;
   const stop = (): void => {
     source.stop();
