@@ -55,6 +55,22 @@ it.each<[string, Partial<OpEvent>[], string, boolean]>([
   );
 });
 
+it('a mismatch that the search cannot decide leaves the verdict unknown', async () => {
+  const history = createHistory(
+    { op: 'write', value: 5, phase: 'info' },
+    {},
+    {},
+    { value: [5, 6] },
+  );
+  const limited = checkMismatches(checkers.linearizable!.create({ model: 'cas-register' }), {
+    ...asserting,
+    check: (events) => asserting.check(events, { maxSteps: 1 }),
+  });
+  const { valid, summary } = await limited.check(history);
+  expect(valid).toBe('unknown');
+  expect(summary).toContain('--failed-cas drop');
+});
+
 it('--failed-cas assert checks a doubtful mismatch, but not a cas that never reached a node', async () => {
   expect((await asserting.check(createHistory({ mayBeRefusal: true }))).valid).toBe('invalid');
   const unsent = createHistory({ reason: 'unreachable' });

@@ -11,8 +11,7 @@ const maxSteps = 2_000_000;
  * another value. `dropping` ignores every failed cas. It runs first, because it is faster and names
  * more anomalies. `asserting` is the same checker with `failedCas: 'assert'`.
  *
- * If only doubtful mismatches are contradicted, or the search gives up, the verdict remains valid,
- * and `details.caveat` says so.
+ * If only doubtful mismatches are contradicted, the verdict remains valid, and `details.caveat` says so.
  */
 export function checkMismatches(dropping: Checker, asserting: Checker): Checker {
   return {
@@ -31,9 +30,13 @@ export function checkMismatches(dropping: Checker, asserting: Checker): Checker 
       const all = await check(hasDoubts ? mismatches : definite);
       const proven = hasDoubts && all.valid !== 'valid' ? await check(definite) : all;
       if (proven.valid === 'invalid') return proven;
-      if (proven.valid === 'unknown' && context.signal?.aborted === true) return proven;
-      const caveat = describeCaveat(proven, all);
-      return caveat === null ? verdict : { ...verdict, details: { ...verdict.details, caveat } };
+      if (proven.valid === 'unknown') {
+        const summary = `some cas mismatches were not checked as reads; --failed-cas assert searches longer, and --failed-cas drop ignores them (${proven.summary})`;
+        return { ...proven, summary };
+      }
+      if (all.valid !== 'invalid') return verdict;
+      const caveat = `a cas failed although its key had the expected value, which contention or a refusal may explain; if a cas fails only on a mismatch, --failed-cas assert makes this a violation (${all.summary})`;
+      return { ...verdict, details: { ...verdict.details, caveat } };
     },
   };
 }
@@ -67,13 +70,4 @@ function selectKeys(history: History, asserted: readonly OpEvent[]): History {
 function limitSearch(history: History, context: CheckContext): CheckContext {
   const { linearization: _, ...rest } = context;
   return { maxSteps, unfiltered: history, ...rest };
-}
-
-function describeCaveat(proven: Verdict, all: Verdict): string | null {
-  if (all.valid === 'invalid') {
-    return `a cas failed although its key had the expected value, which contention or a refusal may explain; if a cas fails only on a mismatch, --failed-cas assert makes this a violation (${all.summary})`;
-  }
-  return proven.valid === 'unknown'
-    ? `some cas mismatches were not checked as reads; --failed-cas assert searches longer, and requires a result (${proven.summary})`
-    : null;
 }
