@@ -24,8 +24,8 @@ export interface AgendaOptions {
   readonly pair?: 'same' | 'different' | undefined;
   /** Adds the tables that a statement uses without naming them. */
   readonly reveal?: (statement: Statement) => Statement;
-  /** Whether a statement writes something that is not ignored. Default: whether it writes. */
-  readonly isCompared?: (statement: Statement) => boolean;
+  /** Whether nothing that is compared depends on a statement. Default: false. */
+  readonly isIgnored?: (statement: Statement) => boolean;
 }
 
 /** What one or several essential cases cover. */
@@ -42,8 +42,6 @@ interface Essential {
   readonly last?: Alternative | undefined;
   attemptsLeft: number;
   isReached: boolean;
-  /** How many attempts had a new, similar statement in place of the missed one. */
-  replacements: number;
 }
 
 /** What a case sends may depend on timing, such as which of two requests wins. */
@@ -63,10 +61,6 @@ export class Agenda {
   readonly #orders: CaseRun[] = [];
   #faultCases: Case[] = [];
   #hasPreempted = false;
-  /** The positions of the run without faults. */
-  #usual = new Set<string>();
-  /** The cases that were dropped, because their statement is only sent now and then. */
-  readonly occasional: Case[] = [];
 
   constructor(options: AgendaOptions) {
     this.#options = options;
@@ -79,7 +73,6 @@ export class Agenda {
   /** Derives the first cases from the two runs without faults. */
   plan(sites: readonly Site[], warmUp: readonly Site[], concurrency: number): void {
     const { faults } = this.#options;
-    this.#usual = new Set(sites.map(({ name }) => `sends ${name}`));
     if (concurrency > 1) this.#add({ faults: [], switches: [] }, { kind: 'order' });
     const points = new Map<Site['step'], Point>();
     for (const { step, statement, name, moment, occurrence } of sites) {
@@ -127,7 +120,7 @@ export class Agenda {
     if (essential !== undefined) {
       essential.isReached = run.isReached;
       essential.attemptsLeft = run.isReached || run.problem ? 0 : essential.attemptsLeft - 1;
-      if (!run.isReached && run.problem === undefined) this.#noteMiss(essential, run);
+      if (!run.isReached && run.problem === undefined) this.#noteMiss(essential);
     }
     const alternatives = run.problem === undefined ? run.alternatives : [];
     if (essential?.point.kind === 'order') this.#continueOrder(run, alternatives);
@@ -167,28 +160,10 @@ export class Agenda {
     return { commit: count('commit'), request: count('request'), conflict: count('conflict') };
   }
 
-  /**
-   * A request that leaves out a statement, such as the reload of a cache, has no conflict there. That
-   * excuses neither a statement whose text varies, nor a write that the run without faults also sent.
-   */
-  #noteMiss(essential: Essential, { sites }: CaseRun): void {
-    const { plan, last } = essential;
-    if (last?.statement === undefined) return;
-    const { verb, target, writes } = last.statement.access;
-    const known = new Set(this.#orders.flatMap((order) => order.sites.map(({ label }) => label)));
-    const isSimilar = ({ statement: { access } }: Site): boolean =>
-      access.verb === verb && (writes.length > 0 || access.target === target);
-    const isReplaced = sites.some(
-      (site) =>
-        site.request && site.moment === 'before' && !known.has(site.label) && isSimilar(site),
-    );
-    if (isReplaced) essential.replacements++;
-    // A late job of an earlier case may also send a new statement, but not in most attempts.
-    const varies = essential.replacements > maxAttempts.required / 2;
-    const isWrite = this.#options.isCompared?.(last.statement) ?? writes.length > 0;
-    if (essential.attemptsLeft > 0 || varies || (isWrite && this.#usual.has(last.position))) return;
-    this.#essentials.delete(plan);
-    this.occasional.push(plan);
+  /** A job that changes nothing compared is not awaited, so its statements stray into other cases. */
+  #noteMiss({ plan, last, attemptsLeft }: Essential): void {
+    if (attemptsLeft > 0 || last?.statement === undefined) return;
+    if (this.#options.isIgnored?.(last.statement) === true) this.#essentials.delete(plan);
   }
 
   #continueOrder(run: CaseRun, alternatives: readonly Alternative[]): void {
@@ -250,7 +225,6 @@ export class Agenda {
       last,
       attemptsLeft,
       isReached: false,
-      replacements: 0,
     });
   }
 }

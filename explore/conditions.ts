@@ -136,7 +136,7 @@ export const scenarioConditions: readonly Condition<ScenarioFacts>[] = [
       .slice(0, 1)
       .map(
         (pin) =>
-          `the race at ${plural(all.length, 'essential conflict')} never ran, because the statements differ between runs: ${pin}; make every run send the same text, and turn off caches or, in a list, set \`restart: true\``,
+          `the race at ${plural(all.length, 'essential conflict')} never ran, because the statements differ between runs: ${pin}; make every run send the same text, and turn off caches or, in a list, set \`restart: true\` or \`ignore\` the table`,
       ),
   ),
   requireEvidence('pins-were-reached', ({ cases, isPinned }) => {

@@ -197,12 +197,18 @@ describe('the essential interleavings', () => {
   });
 
   it.each([
-    ['a read that is no longer sent', 'aB', 0],
-    ['a write whose text has changed', 'abC', 1],
-  ])('after %s (%s), count %i as unreached', async (_, later, expected) => {
-    const agenda = new Agenda({ faults: [], pairs: false, preemptions: 1 });
+    ['a read that is no longer sent', 'aB', 1, false],
+    ['an ignored read that is no longer sent', 'aB', 0, true],
+    ['a write whose text has changed', 'abC', 1, false],
+  ])('after %s (%s), count %i as unreached', async (_, later, expected, isIgnored) => {
+    const agenda = new Agenda({
+      faults: [],
+      pairs: false,
+      preemptions: 1,
+      isIgnored: () => isIgnored,
+    });
     agenda.plan([], [], 2);
-    const missed = expected === 0 ? 'sends b' : 'sends B';
+    const missed = later === 'aB' ? 'sends b' : 'sends B';
     for (let [plan] = agenda.listEssential(); plan; [plan] = agenda.listEssential()) {
       const isReached = !formatPin(plan).endsWith(missed);
       const run = await (isReached
@@ -211,7 +217,6 @@ describe('the essential interleavings', () => {
       agenda.record(plan, { ...run, id: 1, concurrency: 2, isReached } as unknown as CaseRun);
     }
     expect(agenda.listUnreached()).toHaveLength(expected);
-    expect(agenda.occasional).toHaveLength(1 - expected);
   });
 
   it('leave out mirror images, and statements that commute', async () => {

@@ -125,9 +125,6 @@ export class Search {
       ...(this.#cases.length === 0 || this.#options.pair ? [] : baseline.warnings),
       ...(this.#harnessError === undefined ? [] : [`aborted: ${this.#harnessError}`]),
       ...logs.warnings,
-      ...this.#agenda.occasional
-        .slice(0, 1)
-        .map((plan) => `not interleaved, because the statement is rarely sent: ${formatPin(plan)}`),
     ];
     const result = {
       name,

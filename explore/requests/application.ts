@@ -134,8 +134,8 @@ export class Application implements AsyncDisposable {
     for (const [name, run] of this.runsAlone) await this.#checkLogin(name, run);
   }
 
-  isCompared(statement: Statement): boolean {
-    return this.#sideEffects.isCompared(statement);
+  isIgnored(statement: Statement): boolean {
+    return this.#sideEffects.isIgnored(statement);
   }
 
   /** Gives each request its own node if there are several. It has that node in races and in serial runs. */
@@ -168,6 +168,7 @@ export class Application implements AsyncDisposable {
           };
         }
         this.#respondedAtMs = performance.now();
+        this.#sideEffects.noteResponse();
         if (!hasJobs) return;
         const jobs = this.#describeJobs(request);
         const dueMs = performance.now() + jobs.lagMs;
@@ -349,7 +350,10 @@ export class Application implements AsyncDisposable {
     const sites = listAfterResponse(this.runsAlone.get(name)?.sites ?? []);
     const last = sites.findLast(
       ({ moment, step, statement, isBackground }) =>
-        moment === 'before' && step.isCommitPoint && !isBackground && this.isCompared(statement),
+        moment === 'before' &&
+        step.isCommitPoint &&
+        !isBackground &&
+        this.#sideEffects.isCompared(statement),
     );
     return { lagMs: this.#lagsMs.get(name) ?? 0, last };
   }
@@ -376,6 +380,7 @@ export class Application implements AsyncDisposable {
     else if (!this.#lagsMs.has(name) && lastWrite && lastWrite.atMs > this.#respondedAtMs)
       this.#lagsMs.set(name, lagsMs.handler);
     this.#extendLag(name);
+    this.#sideEffects.learnTrailingWork();
     return { run, outcome };
   }
 

@@ -91,7 +91,7 @@ async function searchParts(
         ...options,
         endMs,
         share,
-        isCompared: (statement) => application.isCompared(statement),
+        isIgnored: (statement) => application.isIgnored(statement),
         ...(requests.length > 1
           ? { faults: [], pair, reveal: revealAccess(application, requests) }
           : { faults }),

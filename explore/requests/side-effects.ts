@@ -24,6 +24,9 @@ export class SideEffects {
   readonly #calls = new Map<string, Change>();
   /** The keys that were missed in this case, and whether another store has been read since. */
   readonly #misses = new Map<string, boolean>();
+  /** The statements since the last response, or since the last compared change if that is later. */
+  #trailing: Statement[] = [];
+  readonly #trailingLabels = new Set<string>();
 
   constructor({ getRole }: Testbed, idle: IdleBehavior, ignored: readonly string[]) {
     this.#getRole = getRole;
@@ -37,11 +40,31 @@ export class SideEffects {
     this.#misses.clear();
   }
 
+  noteResponse(): void {
+    this.#trailing = [];
+  }
+
+  /** Learns the statements that followed all compared effects. Call it once a lone request's jobs have run. */
+  learnTrailingWork(): void {
+    for (const statement of this.#trailing) this.#trailingLabels.add(this.#getLabel(statement));
+  }
+
+  /** Whether a statement uses only what is ignored, or belongs to a job that changes nothing else. */
+  isIgnored(statement: Statement): boolean {
+    const { reads, writes } = statement.access;
+    if (this.isCompared(statement)) return false;
+    if (writes.length > 0 || this.#trailingLabels.has(this.#getLabel(statement))) return true;
+    return reads.length > 0 && reads.every((name) => this.#isIgnored(name));
+  }
+
   record(statement: Statement, reply: StatementReply): void {
     const { protocol, access } = statement;
     if (isOwnRequest(statement)) return;
-    if (reply.hasChanged && this.isCompared(statement) && !this.#isBackground(statement))
+    this.#trailing.push(statement);
+    if (reply.hasChanged && this.isCompared(statement) && !this.#isBackground(statement)) {
       this.lastWrite = { statement, atMs: performance.now() };
+      this.#trailing = [];
+    }
     if (protocol === 'redis') {
       const isMiss = reply.rows === 0 || access.verb === 'EXISTS' || access.verb.endsWith('MGET');
       for (const key of isMiss ? access.reads : [])
@@ -89,10 +112,11 @@ export class SideEffects {
   }
 
   #isBackground(statement: Statement): boolean {
-    return this.#idle.isBackground(
-      statement,
-      new Positions(NaN, this.#getRole).getLabel(statement),
-    );
+    return this.#idle.isBackground(statement, this.#getLabel(statement));
+  }
+
+  #getLabel(statement: Statement): string {
+    return new Positions(NaN, this.#getRole).getLabel(statement);
   }
 
   #recordCall(statement: Statement): void {

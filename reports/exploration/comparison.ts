@@ -79,6 +79,7 @@ export function formatNotCompared({
 }: Comparison): string {
   return [
     'files and the memory of processes',
+    'jobs that take over a second',
     ...(roles.length > 0 ? [`the keys of ${roles.join(', ')}, which were restored`] : []),
     ...(ignored.length > 0 ? [`${ignored.join(', ')} (ignored)`] : []),
     ...(generated.length > 0 ? [`the generated values of ${generated.join(', ')}`] : []),
