@@ -36,7 +36,7 @@ export function planCombinations(
 /**
  * Returns the default rate and duration. If seeds do not choose the load, a run has about 1,000
  * operations in a minute, because an unlimited rate would take hours. Otherwise many short runs
- * find more than a few long ones, because each gets new random choices.
+ * find more than a few long ones, because each gets new random choices; their length depends on the system.
  */
 function defaultValues({
   swarm,
@@ -45,5 +45,5 @@ function defaultValues({
 }: CampaignChoices): Partial<Record<string, readonly string[]>> {
   const isRandomLoad = swarm?.every((value) => value === 'wide') && !mode?.includes('liveness');
   if (!isRandomLoad) return { rate: ['17'], time: ['60s'] };
-  return { time: [worldTraits[world].hasVirtualTime ? '10s' : '60s'] };
+  return worldTraits[world].hasVirtualTime ? {} : { time: ['60s'] };
 }

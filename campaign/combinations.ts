@@ -12,6 +12,7 @@ import { isWorldName } from '../api/worlds/worlds.ts';
 import { type Parent, chooseAncestors } from './breeding.ts';
 import { announceBuild } from '../api/plan/program.ts';
 import type { ProgressOptions } from '../api/progress-options.ts';
+import { type ProgramProfile, measureProgram } from '../api/plan/measure-program.ts';
 
 /** One configuration of a campaign: a `dtest run` command line without the seed. */
 export interface Combination {
@@ -20,6 +21,8 @@ export interface Combination {
   readonly words: readonly string[];
   /** The seeds from which others are derived. Present only with `--breed`. */
   readonly parents?: readonly Parent[];
+  /** See `Plan.electionMs`. */
+  readonly electionMs?: number;
   /** See `Plan.revision`. */
   readonly revision?: number;
 }
@@ -35,6 +38,8 @@ export interface Axis {
 
 /** A parsed combination, which creates the plan for each seed. */
 export interface Planner {
+  /** The functions of a simulated Go program, in a new campaign. */
+  readonly code?: ProgramProfile['code'];
   readonly combination: Combination;
   readonly parts: Parts;
   planFor(seed: number): Plan;
@@ -73,9 +78,7 @@ export async function expandCombinations(
     const keys = [...choice].map(choiceKey);
     for (const workload of listWorkloads(choice)) {
       try {
-        planners.push(
-          await createPlanner(await toCombination(choice, workload), undefined, onNote),
-        );
+        planners.push(await createMeasuredPlanner(await toCombination(choice, workload), onNote));
         for (const key of keys) supported.add(key);
       } catch (error) {
         if (!(error instanceof Error)) throw error;
@@ -100,20 +103,44 @@ export async function expandCombinations(
  * for any seed. Throws the same errors as `dtest run`. It loads the combination's system, or `system`
  * instead, so a combination that the user did not type needs `createSavedPlanner`.
  */
-export async function createPlanner(
-  combination: Combination,
-  system?: string,
-  onNote?: ProgressOptions['onNote'],
-): Promise<Planner> {
-  const { workload, words, parents = [] } = combination;
+export async function createPlanner(combination: Combination, system?: string): Promise<Planner> {
+  return bindPlanner(combination, await loadCombination(combination, system));
+}
+
+async function loadCombination({ workload, words }: Combination, system?: string): Promise<Parts> {
+  return resolveParts(
+    workload,
+    await findSystem(system ?? parseArguments(runOptions, words).system),
+  );
+}
+
+function bindPlanner(combination: Combination, parts: Parts): Planner {
+  const { words, parents = [], electionMs } = combination;
   const options = parseArguments(runOptions, words);
-  const parts = resolveParts(workload, await findSystem(system ?? options.system));
   const world = isWorldName(options.world) ? options.world : 'sim';
   const planFor = (seed: number): Plan =>
-    createPlan(parts, world, { ...options, seed, ancestors: chooseAncestors(seed, parents) });
-  announceBuild(parts.system, onNote);
+    createPlan(parts, world, {
+      ...options,
+      seed,
+      electionMs,
+      ancestors: chooseAncestors(seed, parents),
+    });
   planFor(0);
   return { combination, parts, planFor };
+}
+
+/** Runs a Go program to measure it, which a saved combination must not cause. */
+async function createMeasuredPlanner(
+  combination: Combination,
+  onNote: ProgressOptions['onNote'],
+): Promise<Planner> {
+  const parts = await loadCombination(combination);
+  announceBuild(parts.system, onNote);
+  const draft = bindPlanner(combination, parts);
+  const { electionMs, code } = await measureProgram(draft.planFor(0), parts, onNote);
+  const planner =
+    electionMs === undefined ? draft : bindPlanner({ ...combination, electionMs }, parts);
+  return { ...planner, code };
 }
 
 type Choice = ReadonlyMap<string, string>;
@@ -148,6 +175,8 @@ async function toCombination(choice: Choice, name: string | undefined): Promise<
   });
   const system = await findSystem(choice.get('system') ?? 'raft');
   const workload = resolveParts(name, system).workload.name;
+  // The runs of a Go program follow its own time scale.
+  if (!choice.has('time') && system.launch.go === undefined) words.push('--time', '10s');
   // `kv-cas` is `register` with deletes.
   const addsDeletes =
     name === undefined &&

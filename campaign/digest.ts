@@ -10,6 +10,7 @@ import { exceptionsChecker } from '../runner/verdict/exceptions.ts';
 import { classifyFailure, classifyReason } from '../runner/verdict/failure-kind.ts';
 import { messageOf } from '../core/failure.ts';
 import { NotReady } from '../runner/phases/readiness.ts';
+import type { CoveredBlocks } from '../core/code-coverage.ts';
 
 /** Why a run that may have failed has no verdict. */
 export type Gap = 'unrepeated-failure' | 'hang' | 'harness-error' | 'incomplete-run';
@@ -44,6 +45,10 @@ export interface Digest {
   readonly checksum?: string;
   /** The coverage points that the nodes reached, if recorded. */
   readonly reached?: readonly string[];
+  /** The blocks that a simulated Go program ran. */
+  readonly covered?: CoveredBlocks;
+  /** Its files that a power loss had to leave whole. */
+  readonly sparedFiles?: readonly string[];
   /** Why no seed can have a verdict, for example because the program needs the real machine. */
   readonly endsCampaign?: string;
 }

@@ -27,7 +27,11 @@ function varied(name: Varied): SeveralOption {
     defaultValue === undefined && name !== 'time'
       ? option.description
       : option.description.replace(/ Default: .*/, ''),
-    ...(name === 'time' ? ['Default: 10s if simulated seeds choose the load, otherwise 60s.'] : []),
+    ...(name === 'time'
+      ? [
+          'Default: 10s if simulated seeds choose the load (for a Go program, 16 of its elections), otherwise 60s.',
+        ]
+      : []),
     ...(values === undefined ? [] : [`Values: ${values.join(', ')}.`]),
   ].join(' ');
   return {

@@ -22,6 +22,7 @@ import { type ExplorationOptions, exploreSeeds } from './exploration.ts';
 import { type SeedRange, countSeeds, parseSeeds, iterateSeeds } from './seeds.ts';
 import { type Shard, parseShard, countShardSeeds } from './shard.ts';
 import { assertUnmasked } from '../api/plan/masked-settings.ts';
+import { copyCode, saveCode } from './code-coverage.ts';
 
 /** A validated campaign that is ready to start or resume. */
 export interface CampaignRequest {
@@ -134,6 +135,7 @@ async function createCampaign(
   } as const;
   const path = await createCampaignDirectory(options.store, plan);
   await markAsLocal(path, campaignFile);
+  await saveCode(path, fresh);
   const part = plan.shard === undefined ? '' : ` · shard ${plan.shard}`;
   const heading = [`dtest campaign · ${size}${part} · ${describeWorkers(options)} · ${path}`];
   if (skipped > 0) {
@@ -208,6 +210,7 @@ async function resumeCampaign(
 async function restartCampaign(older: OpenedCampaign, store: string): Promise<OpenedCampaign> {
   const plan = { ...older.plan, ...createHeader() };
   const path = await createCampaignDirectory(store, plan);
+  await copyCode(path, [older.path]);
   const notes = [
     `${older.path} was begun by dtest ${older.plan.dtest}, so all its seeds run again, in ${path}`,
   ];

@@ -18,6 +18,7 @@ import { shardIncludes } from './shard.ts';
 import { type SimulationJob, createSimulatorPool } from './simulator-pool.ts';
 import { summarizeCampaign } from './summarize.ts';
 import { worldTraits } from '../core/world-traits.ts';
+import { addCodeCoverage } from './code-coverage.ts';
 
 /** The progress of a campaign, reported after each run and while the last failures are saved. */
 export type CampaignStep =
@@ -71,7 +72,7 @@ export async function simulateSeeds(
     progress,
   });
   const sessionMs = performance.now() - startMs;
-  return summarizeCampaign({
+  const summary = summarizeCampaign({
     plan,
     path,
     planners,
@@ -83,6 +84,7 @@ export async function simulateSeeds(
     ...ending,
     problems: [...request.notes, ...saver.problems],
   });
+  return await addCodeCoverage(summary, tally);
 }
 
 /** Connects to the remote workers, if the campaign uses a queue. */

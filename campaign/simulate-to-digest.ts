@@ -41,10 +41,12 @@ async function simulateOnce(plan: Plan): Promise<Digest> {
   try {
     const run = await simulate(plan, { onThrow: ({ stack }) => void (threw ??= stack) });
     const ended = { ...run, history: run.execution.history };
-    const { checksum } = run.execution.facts;
+    const { checksum, sparedFiles } = run.execution.facts;
     return {
       ...createDigest(ended, threw ?? null),
       ...(typeof checksum === 'string' && { checksum }),
+      ...(run.covered && { covered: run.covered }),
+      ...(Array.isArray(sparedFiles) && { sparedFiles: sparedFiles.map(String) }),
     };
   } catch (error) {
     if (error instanceof UnsupportedUse)

@@ -18,6 +18,7 @@ import type { FailureGroups } from './failure-groups.ts';
 import type { ResultLine } from './result-line.ts';
 import type { Ending } from './stop-condition.ts';
 import { type Tally, listBuckets, totalRuns } from './tally.ts';
+import { describeSparedFiles } from '../api/plan/unsupported.ts';
 
 export interface SummaryInput extends Ending {
   readonly plan: CampaignPlan;
@@ -54,6 +55,7 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
   };
   const { valid, unmet } = decide(campaignConditions, { ...facts, gaps: tally.gaps });
   const reason = unmet[0]?.reason ?? describeSuccess(facts);
+  const untried = tally.sparedFiles ? [`not tried: ${describeSparedFiles(tally.sparedFiles)}`] : [];
   const { dtest, node, startedAt, seeds, shard } = plan;
   return {
     schema: 1,
@@ -84,7 +86,7 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
     operationsPerRun: listBuckets(tally.operationsPerRun),
     bitesPerRun: listBuckets(tally.effectiveFaultsPerRun),
     effectiveFaultsPerRun: listBuckets(tally.effectiveFaultsPerRun),
-    problems: input.problems,
+    problems: [...input.problems, ...untried.filter((note) => !input.problems.includes(note))],
   };
 }
 

@@ -6,6 +6,8 @@ import {
   outcomes,
 } from '../reports/campaign/campaign-summary.ts';
 import { type ResultLine, countEffectiveFaults, countOperations } from './result-line.ts';
+import type { CoveredBlocks } from '../core/code-coverage.ts';
+import { listBlocks } from '../worlds/simulator/go/block-set.ts';
 
 /** The statistics of one combination's runs. */
 class CombinationTally {
@@ -30,6 +32,10 @@ export class Tally {
   readonly operations = { ok: 0, fail: 0, info: 0, mismatch: 0 };
   readonly operationsPerRun: Histogram = [];
   readonly effectiveFaultsPerRun: Histogram = [];
+  /** By program, the blocks that any run has executed. */
+  readonly coveredBlocks = new Map<string, Set<number>>();
+  /** Those of the first run that had any. */
+  sparedFiles: readonly string[] | undefined;
   readonly #combinations: CombinationTally[] = [];
   virtualMs = 0;
   events = 0;
@@ -47,6 +53,8 @@ export class Tally {
     for (const name of ['ok', 'fail', 'info', 'mismatch'] as const) {
       this.operations[name] += line[name] ?? 0;
     }
+    if (line.covered !== undefined) addBlocks(this.coveredBlocks, line.covered);
+    this.sparedFiles ??= line.sparedFiles;
     addFaults(this.faults, line);
     addToHistogram(this.operationsPerRun, countOperations(line));
     addToHistogram(this.effectiveFaultsPerRun, countEffectiveFaults(line));
@@ -70,6 +78,12 @@ export function totalRuns(counts: OutcomeCounts): number {
 
 function zeroCounts(): Record<Outcome, number> {
   return { valid: 0, invalid: 0, crashed: 0, unknown: 0 };
+}
+
+function addBlocks(into: Map<string, Set<number>>, { code, blocks }: CoveredBlocks): void {
+  const all = into.get(code) ?? new Set();
+  for (const block of listBlocks(blocks)) all.add(block);
+  into.set(code, all);
 }
 
 type MutableFault = { -readonly [Field in keyof FaultSummary]: FaultSummary[Field] };

@@ -21,13 +21,37 @@ export interface Ambush {
   readonly holds: boolean;
 }
 
+/** What happens to a simulated Go program at one of its events. */
+export const eventVariants = ['kill', 'power', 'pause', 'isolate'] as const;
+
+/** `file` is a creation, a rename or a removal. */
+export const ambushEvents = ['send', 'receive', 'sync', 'file'] as const;
+
+export type AmbushEvent = (typeof ambushEvents)[number];
+
+/** A fault that is injected right at a system call. */
+export interface EventAmbush {
+  readonly shape: (typeof eventVariants)[number];
+  readonly event: AmbushEvent;
+  /** Whether it waits for an unusual event of any node. Otherwise it takes any of the busiest node. */
+  readonly isRare: boolean;
+}
+
+/** Something that an ambush did, and how long after its start. */
+export interface AmbushStep {
+  readonly afterMs: number;
+  readonly step: string;
+}
+
 /** A simulated cluster, whose nodes can be stopped between any two steps. */
 export interface Ambushable {
-  beginAmbush(ambush: Ambush): Promise<void>;
+  beginAmbush(ambush: Ambush | EventAmbush): Promise<void>;
   /**
    * Heals all of its partitions, and resolves with the number of times that the ambush triggered.
    */
   endAmbush(): Promise<number>;
+  /** Lists what the latest `EventAmbush` did. */
+  listAmbushSteps?(): readonly AmbushStep[];
 }
 
 /** Whether the cluster supports faults that a node's internal state triggers. */

@@ -43,8 +43,8 @@ export interface Cluster extends AsyncDisposable {
    * connections. Absent if clients connect to the nodes.
    */
   readonly openEntry?: () => Promise<Node>;
-  /** @internal Returns a checksum of all that simulated programs have sent and printed so far. */
-  readonly getChecksum?: () => string;
+  /** @internal Returns the facts that are known only at the end of a run. */
+  readonly collectFacts?: () => Cluster['facts'];
   /** Describes each time that Kubernetes has restarted a container of a node. */
   readonly listKubeletRestarts?: () => readonly string[];
 }

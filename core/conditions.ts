@@ -9,6 +9,14 @@ export interface Conditions {
   readonly network: NetworkConditions;
   readonly disk: DiskConditions;
   readonly clocks: ClockConditions;
+  /** Present if the goroutines of a Go program run in random order, and yield at locks. */
+  readonly goroutines?: GoroutineConditions;
+}
+
+export interface GoroutineConditions {
+  /** The fraction of the calls of `Lock` in the source before which a goroutine may also stall. */
+  readonly stallingLocks: number;
+  readonly maxStallMs: number;
 }
 
 export interface NetworkConditions {

@@ -55,6 +55,8 @@ export interface WorldOptions extends FaultNeeds {
   readonly seed?: number;
   /** The behavior of the simulated environment. Other worlds ignore it. */
   readonly conditions?: Conditions;
+  /** The time scale of the faults that are aimed at a simulated Go program. */
+  readonly electionMs?: number | undefined;
   /**
    * A directory for node data and logs. The caller creates it, and the world removes the data in
    * it.

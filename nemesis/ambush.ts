@@ -1,6 +1,12 @@
-import { type AmbushVariant, ambushVariants, isAmbushable } from '../core/ambush.ts';
+import { type AmbushVariant, ambushVariants, eventVariants, isAmbushable } from '../core/ambush.ts';
 import type { Nemesis } from '../core/nemesis.ts';
-import { checkRealAmbush, healRealAmbush, sustainRealAmbush } from './elections/real-ambush.ts';
+import {
+  checkRealAmbush,
+  describeSteps,
+  healRealAmbush,
+  sustainRealAmbush,
+} from './elections/real-ambush.ts';
+import { chooseEventAmbush, isEventVariant, parseEventAmbush } from './event-ambush.ts';
 
 const realSummaries: Readonly<Record<string, string>> = {
   'second-election': 'each new leader is cut off as it wins, and its voters are restarted',
@@ -15,7 +21,7 @@ const onlyReal = {
   why: 'it acts on the traffic and the clients of real nodes',
 };
 const onlySimulated = {
-  variants: ['files', 'sync', 'cut-off', 'hung-disk'],
+  variants: ['files', 'sync', 'cut-off', 'hung-disk', ...eventVariants],
   why: 'only the simulator sees the steps and the disk operations of a node',
 };
 const realMechanism = 'holding the traffic between nodes while they report their leader';
@@ -29,7 +35,7 @@ export const ambush: Nemesis = {
   name: 'ambush',
   summary:
     'cuts the power or the links of a node when it reaches a rare state: a file rename, a leader transfer, a vote or an election win',
-  variants: [...ambushVariants, ...onlyReal.variants],
+  variants: [...ambushVariants, ...onlyReal.variants, ...eventVariants],
   selection: {
     isStateTriggered: true,
     electionVariants: [
@@ -58,6 +64,7 @@ export const ambush: Nemesis = {
   preflight: (cluster, ...rest) =>
     isAmbushable(cluster) ? Promise.resolve() : checkRealAmbush(cluster, ...rest),
   choose(variant, { rng, nodes, isReal }) {
+    if (isEventVariant(variant)) return chooseEventAmbush(variant, rng);
     const data = { cutMs: rng.pick([200, 500, 1500]), holds: rng.float() < 0.5 };
     const fault = { kind: 'ambush', variant, targets: [] };
     if (isReal !== true && !onlyReal.variants.includes(variant))
@@ -72,17 +79,23 @@ export const ambush: Nemesis = {
   },
   async inject({ variant, data }, cluster) {
     if (!isAmbushable(cluster)) return {};
-    const shape = parseVariant(variant);
-    await cluster.beginAmbush({
-      shape,
-      cutMs: Number(data.cutMs),
-      holds: data.holds === true,
-    });
+    await cluster.beginAmbush(
+      isEventVariant(variant)
+        ? parseEventAmbush(variant, data)
+        : { shape: parseVariant(variant), cutMs: Number(data.cutMs), holds: data.holds === true },
+    );
     return {};
   },
   sustain: sustainRealAmbush,
-  heal: async (fault, cluster) =>
-    isAmbushable(cluster) ? { struck: await cluster.endAmbush() } : healRealAmbush(fault, cluster),
+  async heal(fault, cluster) {
+    if (!isAmbushable(cluster)) return healRealAmbush(fault, cluster);
+    const struck = await cluster.endAmbush();
+    if (!isEventVariant(fault.variant)) return { struck };
+    return {
+      struck,
+      ...describeSteps(cluster.listAmbushSteps?.() ?? [], 'no such event occurred'),
+    };
+  },
 };
 
 const summaries: Readonly<Record<AmbushVariant, string>> = {

@@ -160,7 +160,7 @@ function collectFacts(test: Test, cluster: Cluster): Execution['facts'] {
   const kubeletRestarts = cluster.listKubeletRestarts?.();
   return {
     ...cluster.facts,
-    ...(cluster.getChecksum && { checksum: cluster.getChecksum() }),
+    ...cluster.collectFacts?.(),
     ...(kubeletRestarts === undefined ? {} : { kubeletRestarts: [...kubeletRestarts] }),
     ...(test.cluster.keep ? { kept: cluster.facts.kept ?? listAddresses(cluster) } : {}),
   };

@@ -7,7 +7,12 @@ import { type System, getDefaultNodes } from '../../core/system.ts';
 import type { Workload } from '../../core/workload.ts';
 import { progressBoundMs } from '../../runner/verdict/liveness.ts';
 import { parseThreshold } from '../../runner/verdict/thresholds.ts';
-import { randomConditions, steadyConditions } from '../../worlds/simulator/conditions.ts';
+import {
+  defaultElectionMs,
+  randomConditions,
+  randomGoroutines,
+  steadyConditions,
+} from '../../worlds/simulator/conditions.ts';
 import { findBug } from './bug.ts';
 import { createChecker, planCheckerOptions } from './checker-options.ts';
 import { type FaultOptions, chooseFaults } from './choose-faults.ts';
@@ -29,12 +34,15 @@ import {
   assertWorldSupported,
 } from '../worlds/compatibility.ts';
 import { planProgram } from './program.ts';
+import { listProgramRanges } from './program-ranges.ts';
 
 /** The run options after the system and workload have been resolved. */
 type Choices = Omit<RunChoices, 'system'> &
   FaultOptions & {
     /** The seeds from which coverage-guided selection derived this one, parent first. */
     readonly ancestors?: readonly number[];
+    /** From `measureProgram`. */
+    readonly electionMs?: number | undefined;
   };
 
 /**
@@ -44,18 +52,18 @@ type Choices = Omit<RunChoices, 'system'> &
 export function createPlan({ workload, system }: Parts, world: WorldName, options: Choices): Plan {
   assertWorkloadSupported(workload, system, options.bug);
   assertWorldSupported(system, world);
-  const timeMs = parseDuration(options.time ?? runOptions.time.fallback, '--time');
   const seed = options.seed ?? randomInt(2 ** 32);
   const mode = parseMode(options, world);
   const swarm = chooseSwarm({ ...options, seed }, { workload, system }, world);
   // In liveness mode the swarm does not vary timing: recovery would often take longer than the
   // faults last.
   const pace = mode === 'safety' ? swarm : null;
+  const timeMs = chooseTime(options, pace);
   const nodes = options.nodes ?? chooseSize(system, swarm);
   const geography = parseGeography(options, world);
   const { settings, consistency } = planSettings(system, { ...options, nodes, geography }, pace);
   assertSettingsEffective(system, settings, world);
-  const timeoutMs = chooseTimeout(options, isTunable(system) ? pace : null);
+  const timeoutMs = chooseTimeout(options, system, pace);
   assertNodeCount(system, nodes, world);
   assertValidSettings(system, settings, nodes);
   const defaultIntervalMs =
@@ -77,6 +85,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
   });
   if (options.viaBalancer !== undefined) assertLoadBalancerSupported(system, world);
   for (const text of options.threshold ?? []) parseThreshold(text);
+  const drawnOps = options.rate === undefined ? pace?.ops : undefined;
   const unchecked: Plan = {
     workload: workload.name,
     system: system.name,
@@ -93,10 +102,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
       system.driver.dialect === 'maelstrom' ? nodes : 1,
     ),
     timeMs,
-    ops:
-      options.ops ??
-      (options.rate === undefined ? pace?.ops : undefined) ??
-      runOptions.ops.fallback,
+    ops: options.ops ?? drawnOps ?? runOptions.ops.fallback,
     opsPerKey: options.opsPerKey ?? pace?.opsPerKey ?? runOptions.opsPerKey.fallback,
     timeoutMs,
     ...(options.viaBalancer === undefined ? {} : { viaBalancer: options.viaBalancer }),
@@ -111,7 +117,9 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     ...planLogViolations(system, world, options.logViolation),
     failFast: options.failFast,
     ...(options.invariants === 'off' ? { invariants: 'off' } : {}),
-    ...(worldTraits[world].hasVirtualTime ? planSimulation(seed, mode) : {}),
+    ...(worldTraits[world].hasVirtualTime
+      ? planSimulation(system, { ...options, seed }, mode)
+      : {}),
   };
   const isFull = options.fullRun || (options.time ?? options.ops) !== undefined;
   const plan = {
@@ -139,7 +147,8 @@ function chooseSwarm(
 ): Swarm | null {
   const { swarm = 'off', ancestors = [], seed } = options;
   if (swarm === 'off') return null;
-  const { hasVisibleState } = getNodeTraits(planNodes(system, world));
+  const planned = planNodes(system, world);
+  const { hasVisibleState } = getNodeTraits(planned);
   const defaultNodes = Math.min(getDefaultNodes(system), hasVisibleState ? Infinity : 5);
   const hints = hasVisibleState ? system.simulation?.campaign : undefined;
   const isWide = swarm === 'wide';
@@ -155,6 +164,7 @@ function chooseSwarm(
     hints,
     workload: workload.name,
     focus,
+    ownRanges: planned.hasOpaqueNodes && listProgramRanges(options.electionMs ?? defaultElectionMs),
   });
 }
 
@@ -185,9 +195,20 @@ function planLoad(
   };
 }
 
-function planSimulation(seed: number, mode: Mode): Pick<Plan, 'mode' | 'conditions'> {
-  const conditions = randomConditions(seed);
-  return { mode, conditions: mode === 'liveness' ? steadyConditions(conditions) : conditions };
+function planSimulation(
+  { launch }: System,
+  { seed, electionMs }: Choices & Pick<Plan, 'seed'>,
+  mode: Mode,
+): Pick<Plan, 'mode' | 'conditions' | 'electionMs'> {
+  const conditions = {
+    ...randomConditions(seed),
+    ...(launch.go && randomGoroutines(seed, electionMs ?? defaultElectionMs)),
+  };
+  return {
+    mode,
+    conditions: mode === 'liveness' ? steadyConditions(conditions) : conditions,
+    ...(electionMs !== undefined && { electionMs }),
+  };
 }
 
 /** In real time, a slow machine cannot be distinguished from a system that makes no progress. */
@@ -265,8 +286,19 @@ function parseInterval(options: Choices): number | undefined {
   throw new UsageError(`expected --nemesis-interval of at least ${minIntervalMs}ms, got ${text}`);
 }
 
-function chooseTimeout({ timeout }: Choices, swarm: Swarm | null): number {
-  const drawnMs = timeout === undefined ? swarm?.timeoutMs : undefined;
+function chooseTime({ time }: Choices, swarm: Swarm | null): number {
+  const drawnMs = time === undefined ? swarm?.timeMs : undefined;
+  return drawnMs ?? parseDuration(time ?? runOptions.time.fallback, '--time');
+}
+
+function chooseTimeout(
+  { timeout, electionMs }: Choices,
+  system: System,
+  swarm: Swarm | null,
+): number {
+  const isScaled = swarm?.isWide === true && electionMs !== undefined;
+  const drawnMs =
+    timeout === undefined && (isTunable(system) || isScaled) ? swarm?.timeoutMs : undefined;
   return drawnMs ?? parseDuration(timeout ?? runOptions.timeout.fallback, '--timeout');
 }
 

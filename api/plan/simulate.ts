@@ -12,6 +12,7 @@ import { createTest } from './create-test.ts';
 import { type Parts, getNemeses, loadParts } from '../registry/parts.ts';
 import type { NodeLog } from '../../checkers/log-patterns.ts';
 import { analyzeRunLogs } from './log-checkers.ts';
+import type { CoveredBlocks } from '../../core/code-coverage.ts';
 
 /** The result of a simulated run. Nothing is written to disk. */
 export interface SimulationResult {
@@ -22,6 +23,8 @@ export interface SimulationResult {
   readonly events: number;
   /** The coverage points that the nodes reached. Absent if the system defines none. */
   readonly reached?: readonly string[];
+  /** The blocks that a Go program ran. */
+  readonly covered?: CoveredBlocks;
 }
 
 /** The options of `simulate`. */
@@ -69,7 +72,14 @@ export async function simulate(
         workload: test.workload,
       }),
   );
-  const ended = { execution, results, virtualNs: time.nowNs(), events: time.events() };
+  const covered = world.getCodeCoverage();
+  const ended = {
+    execution,
+    results,
+    virtualNs: time.nowNs(),
+    events: time.events(),
+    ...(covered && { covered: { code: covered.code, blocks: covered.blocks } }),
+  };
   const { simulation: { coveragePoints = [] } = {} } = test.system;
   return coveragePoints.length === 0 ? ended : { ...ended, reached: [...reached] };
 }

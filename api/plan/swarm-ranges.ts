@@ -18,6 +18,10 @@ export interface SwarmRange {
   readonly nodes: readonly number[];
   readonly timeoutsMs: readonly number[];
   readonly intervalsMs: readonly number[];
+  /** Default: that of the command. */
+  readonly timeMs?: number;
+  /** Default: that of the command. */
+  readonly opsPerKey?: readonly number[];
   /** The seed chooses one fault for each of these predicates, and no other faults. */
   readonly fewFaults?: readonly ((nemesis: Nemesis, variant: string) => boolean)[];
   /**
@@ -145,7 +149,7 @@ const reconfiguration: SwarmRange = {
 };
 
 /** Matches faults by their names in `--nemesis`: a kind, or a kind with a variant. */
-function anyOf(...names: readonly string[]): (nemesis: Nemesis, variant: string) => boolean {
+export function anyOf(...names: readonly string[]): (nemesis: Nemesis, variant: string) => boolean {
   return ({ name }, variant) => names.includes(name) || names.includes(`${name}:${variant}`);
 }
 

@@ -29,6 +29,8 @@ export interface Swarm {
   readonly ops: number;
   readonly opsPerKey?: number;
   readonly timeoutMs: number;
+  /** Set if the times follow the system's own time scale. */
+  readonly timeMs: number | undefined;
   /** Set in a third of the seeds of a wide swarm, if the system has such a mode for the workload. */
   readonly weakerMode: WeakerMode | undefined;
   /** Mean time between faults in a run of this length. */
@@ -51,6 +53,8 @@ interface SwarmOptions {
   readonly hints?: CampaignHints | undefined;
   /** With hints, each workload of a campaign makes its own choices from a seed. */
   readonly workload: string;
+  /** Replaces the ranges of a wide swarm. */
+  readonly ownRanges?: readonly SwarmRange[] | undefined;
   /** Present if some seeds use the focused ranges. */
   readonly focus?: { readonly maySingleNodeRun: boolean } | undefined;
 }
@@ -65,19 +69,12 @@ const stallsMs = ['0', '0', '100', '1500'];
  * Creates the seeded random choices of cluster size, load, faults and other options that the user
  * did not set. Varying these between runs is known as swarm testing.
  */
-export function createSwarm(
-  seed: number,
-  { isWide, defaultNodes, ancestors, hints, workload, focus }: SwarmOptions,
-): Swarm {
+export function createSwarm(seed: number, options: SwarmOptions): Swarm {
+  const { isWide, ancestors, hints, workload, focus } = options;
   const streamName = hints === undefined ? 'swarm' : `swarm of ${workload}`;
   const source = (label: string): Rng => rngOf(findDonorSeed(label, seed, ancestors), streamName);
   const stream = (label: string): Rng => source(label).split(label);
-  const ranges = isWide
-    ? [
-        ...listWideRanges(findDonorSeed('range', seed, ancestors), defaultNodes),
-        ...(hints === undefined ? [] : listAddedRanges(defaultNodes)),
-      ]
-    : [narrowRange];
+  const ranges = listRanges(findDonorSeed('range', seed, ancestors), options);
   const isFocused = focus !== undefined && stream('focus').float() < focusedFraction;
   const range = stream('range').pick(
     isFocused ? listFocusedRanges(focus.maySingleNodeRun) : ranges,
@@ -85,6 +82,7 @@ export function createSwarm(
   const size = stream('nodes').pick(range.nodes);
   const drawnPace: Pace = {
     load: range.load(stream('load')),
+    ...(range.opsPerKey && { opsPerKey: stream('ops per key').pick(range.opsPerKey) }),
     timeoutMs: stream('timeout').pick(range.timeoutsMs),
     intervalMs: stream('interval').pick(range.intervalsMs),
   };
@@ -100,6 +98,7 @@ export function createSwarm(
     nodes: size,
     ...pace,
     ops: range.ops ?? 0,
+    timeMs: range.timeMs,
     weakerMode:
       isWide && stream('mode').float() < 1 / 3 ? hints?.weakerModes?.[workload] : undefined,
     intervalMs: (timeMs) => Math.max(100, Math.min(intervalMs, Math.round(timeMs / 4))),
@@ -147,6 +146,15 @@ export function createSwarm(
       });
     },
   };
+}
+
+function listRanges(
+  seed: number,
+  { isWide, ownRanges, defaultNodes, hints }: SwarmOptions,
+): readonly SwarmRange[] {
+  if (!isWide) return [narrowRange];
+  const added = hints === undefined ? [] : listAddedRanges(defaultNodes);
+  return ownRanges ?? [...listWideRanges(seed, defaultNodes), ...added];
 }
 
 /**

@@ -24,7 +24,8 @@ export function listUnsupported(
   });
   faults.push(...listUnaimedElections(plan, system));
   faults.push(...describeMissedPowerLoss(plan, system));
-  const { networkFallback, networkRemedy, sharedMounts } = facts;
+  const { networkFallback, networkRemedy, sharedMounts, sparedFiles } = facts;
+  if (Array.isArray(sparedFiles)) faults.push(describeSparedFiles(sparedFiles.map(String)));
   if (typeof networkFallback === 'string' && plan.faults.some(({ kind }) => kind === 'partition')) {
     const remedy = typeof networkRemedy === 'string' ? `; ${networkRemedy}` : '';
     faults.push(
@@ -39,6 +40,14 @@ export function listUnsupported(
   // `rw` is the default workload only for a client that cannot run `register`.
   const lacksCas = workload.name === 'rw' && !system.driver.operations.includes('cas');
   return [...faults, ...(lacksCas ? ['cas (the client has no such operation)'] : [])];
+}
+
+const maxNamedFiles = 3;
+
+/** Says which files of a simulated Go program a power loss did not affect. */
+export function describeSparedFiles(paths: readonly string[]): string {
+  const more = paths.length > maxNamedFiles ? ' and others' : '';
+  return `power loss in ${paths.slice(0, maxNamedFiles).join(', ')}${more} (the simulator keeps a file whole if it cannot see the writes, as with a writable mapping)`;
 }
 
 /** A kill leaves the page cache intact, so a run with kills can be mistaken for a test of fsync. */

@@ -16,6 +16,7 @@ import type { Repetition } from '../../runner/schedule/explicit-plan.ts';
 import { type LostFault, releaseTargets } from '../../runner/schedule/schedule.ts';
 import { planNodes } from '../plan/plan.ts';
 import { supportsGeography } from '../plan/geography.ts';
+import { whySimulatedFaultUnsupported } from '../../worlds/simulator/go/support.ts';
 
 /** Reports a setting or a condition that a replay cannot reproduce. Unlike a lost fault, it is only a note. */
 export type Drop = (what: string) => void;
@@ -27,7 +28,13 @@ export function moveToWorld(plan: Plan, world: WorldName, system: System, drop: 
     drop('the distances between the nodes');
     return moveToWorld({ ...plan, geography: undefined }, world, system, drop);
   }
-  const { conditions, hasOpaqueNodes: _, programSha256: _program, ...rest } = plan;
+  const {
+    conditions,
+    hasOpaqueNodes: _,
+    electionMs: _election,
+    programSha256: _program,
+    ...rest
+  } = plan;
   const settings = { ...plan.settings };
   for (const spec of listIneffectiveSettings(system, plan.settings, world)) {
     drop(`the setting ${spec.name}=${settings[spec.name]}`);
@@ -54,6 +61,7 @@ export function moveToSystem(repetition: Repetition, system: System): Repetition
     roles: savedRoles,
     upgrade: _upgrade,
     hasOpaqueNodes: _opaque,
+    electionMs: _election,
     programSha256: _program,
     ...rest
   } = saved;
@@ -115,5 +123,7 @@ function whyImpossible({ kind, variant }: PlannedFault, plan: Plan, system: Syst
   const nemesis = getNemeses(system)[kind];
   if (!nemesis || (kind === 'upgrade' && !upgrade)) return `it is not defined for ${system.name}`;
   if (!isAvailableIn(world, nemesis, variant)) return `${formatWorld(world)} cannot inject it`;
-  return whyFaultUnsupported(system, kind, world) ?? whyTooFewNodes(kind, nodes);
+  const notSimulated =
+    world === 'sim' ? whySimulatedFaultUnsupported(system, `${kind}:${variant}`) : null;
+  return notSimulated ?? whyFaultUnsupported(system, kind, world) ?? whyTooFewNodes(kind, nodes);
 }

@@ -18,6 +18,9 @@ import {
 } from '../../index.ts';
 import { simulate } from '../plan/simulate.ts';
 import { createRunRequest } from './run.ts';
+import { parseArguments } from '../options/arguments.ts';
+import { listRunArguments } from '../plan/command-line.ts';
+import { runOptions } from '../plan/options.ts';
 
 const root = join(import.meta.dirname, '../..');
 const cwd = join(root, 'worlds/simulator/go/testing/misbehaving');
@@ -77,8 +80,16 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     ['stop', 'exited with code 143'],
     ['pause', '[dtest] resumed'],
     ['ambush:new-leader', /term (\d+): leading\n.*cut off \(leading term \1\)/],
-    ['ambush:second-election', /term (\d+): voted for .*\n.*killed \(first answer in term \1\)/],
+    [
+      'ambush:second-election',
+      /term (\d+): voted for .*\n.*lost power \(first answer in term \1\)/,
+    ],
     ['ambush:bare-majority', 'cut off (at the end of term'],
+    ['ambush:kill', '[dtest] killed (it '],
+    ['ambush:power', '[dtest] lost power (it '],
+    ['ambush:pause', /paused \(it [^]*resumed\n.*its backlog arrives/],
+    ['ambush:isolate', 'its backlog arrives'],
+    ['power:after-syncing', 'lost power (it synced'],
   ])('repeats under %s', async (nemesis, line) => {
     const system = { ...raft, cwd: join(root, 'examples/go-raft') };
     const { faults, log } = await simulateTwice({
@@ -173,9 +184,26 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     expect(connections).toBe(0);
   });
 
-  it('has no disk faults', async () => {
-    await expect(simulateTwice({ system: defineStore('http'), nemesis: 'power' })).rejects.toThrow(
-      'does not model the disk',
-    );
+  it('has no faults that damage synced data', async () => {
+    await expect(
+      simulateTwice({ system: defineStore('http'), nemesis: 'corrupt' }),
+    ).rejects.toThrow('does not damage the synced data');
+  });
+
+  it('gets faults at the pace of its own elections, which its command reproduces', async () => {
+    const system = join(root, 'examples/go-raft/kv.system.ts');
+    const { plan, parts } = await createRunRequest({
+      system,
+      world: 'sim',
+      swarm: 'wide',
+      nemesis: 'all',
+      seed: 5,
+    });
+    expect(plan.electionMs).toBeGreaterThan(100);
+    expect(plan.electionMs).toBeLessThan(600);
+    expect(plan.nemesisIntervalMs).toBeLessThan(5 * plan.electionMs!);
+    const [workload, ...flags] = listRunArguments(plan, parts.system);
+    const again = await createRunRequest({ workload, ...parseArguments(runOptions, flags) });
+    expect(again.plan).toEqual(plan);
   });
 });

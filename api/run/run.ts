@@ -24,6 +24,7 @@ import { type RunFlags, runOptions } from '../plan/options.ts';
 import { createPlan } from '../plan/plan.ts';
 import type { RunRequest } from './saved-run.ts';
 import { announceBuild } from '../plan/program.ts';
+import { measureProgram } from '../plan/measure-program.ts';
 
 /** The options of `run`: the flags of `dtest run` in camel case, and progress callbacks. */
 export interface RunOptions extends Omit<RunFlags, 'system' | 'nemesis'>, ProgressOptions {
@@ -78,7 +79,10 @@ export async function createRunRequest(
   const choose = (): Promise<ChosenWorld> => chooser(options.world, parts.system, options);
   const automatic = isWorldName(options.world) ? undefined : await choose();
   announceBuild(parts.system, onNote);
-  const plan = createPlan(parts, automatic?.world.name ?? expected, options);
+  const draft = createPlan(parts, automatic?.world.name ?? expected, options);
+  const { electionMs } = await measureProgram(draft, parts, onNote);
+  const plan =
+    electionMs === undefined ? draft : createPlan(parts, draft.world, { ...options, electionMs });
   blameInput(`the workload "${plan.workload}"`, () => assertGeneratorsWork(parts.workload, plan));
   const { world, why } = automatic ?? (await choose());
   const { bug = 'none' } = plan.settings;

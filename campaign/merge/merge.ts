@@ -31,6 +31,7 @@ import { writeSummary } from '../write-summary.ts';
 import { type OrderedResults, indexResults } from './ordered-results.ts';
 import { mergeOptions } from './options.ts';
 import { type CampaignShard, openShards, resolveSavedRun } from './open-shards.ts';
+import { addCodeCoverage, copyCode } from '../code-coverage.ts';
 
 /** The options of `merge`: the flags of `dtest merge` in camel case, and progress callbacks. */
 export interface MergeOptions extends Given<typeof mergeOptions>, ProgressOptions<MergeStep> {
@@ -73,6 +74,10 @@ export async function merge(call: MergeOptions): Promise<CampaignSummary> {
   onNote?.(`dtest merge · ${plural(parts.length, 'campaign')} · ${path}`);
   await writeResults(path, results, { signal, onProgress });
   await writeSaved(path, parts);
+  await copyCode(
+    path,
+    parts.map((part) => part.path),
+  );
   return await writeSummary(await summarizeMerged(path, parts, planners));
 }
 
@@ -123,7 +128,7 @@ async function summarizeMerged(
       ? completeEnding
       : { endedEarly: describeGaps(parts), reachedTimeLimit: isCutByTimeLimit(plan, parts, done) };
   const workers = parts.reduce((sum, part) => sum + (part.summary?.workers ?? 1), 0);
-  return summarizeCampaign({
+  const summary = summarizeCampaign({
     plan,
     path,
     planners,
@@ -136,6 +141,7 @@ async function summarizeMerged(
     ...ending,
     problems: [...new Set(parts.flatMap((part) => part.summary?.problems ?? []))],
   });
+  return addCodeCoverage(summary, tally);
 }
 
 /** Whether every missing run belongs to a shard that reached its time limit and has all its results. */

@@ -14,6 +14,7 @@ import { deliverAcksLate } from './late-acks.ts';
 import { deliverVotesLate } from './late-votes.ts';
 import { Standings } from './standings.ts';
 import { TriggeredAmbush } from './triggered.ts';
+import type { AmbushStep } from '../../core/ambush.ts';
 
 type Script = (context: AmbushContext) => Promise<void>;
 
@@ -28,8 +29,8 @@ const scripts: Readonly<Record<string, Script>> = {
   'paused-leader': (context) => deposeIdleLeader('paused', context),
 };
 
-/** What each active ambush has done, and how long after its start. */
-const stepsByFault = new WeakMap<Fault, { readonly afterMs: number; readonly step: string }[]>();
+/** What each active ambush has done. */
+const stepsByFault = new WeakMap<Fault, AmbushStep[]>();
 
 const pollMs = 50;
 const oldMessagesMs = 60;
@@ -83,10 +84,14 @@ export async function healRealAmbush(fault: Fault, cluster: FaultCluster): Promi
   if (fault.variant === 'second-election') {
     await startNodes(cluster, listVoters(fault, cluster));
   }
-  const steps = stepsByFault.get(fault) ?? [];
+  return describeSteps(stepsByFault.get(fault) ?? [], 'no active leader to ambush');
+}
+
+/** Returns what the history says about an ambush that has ended. */
+export function describeSteps(steps: readonly AmbushStep[], ifNone: string): JsonObject {
   const shown = steps.slice(0, maxStepsInSummary).map(({ step }) => step);
   if (steps.length > shown.length) shown.push(`and ${steps.length - shown.length} more`);
-  return { steps, summary: shown.join('; ') || 'no active leader to ambush' };
+  return { steps: steps.map((step) => ({ ...step })), summary: shown.join('; ') || ifNone };
 }
 
 /** An ambush that was recorded in the simulator names no nodes. */

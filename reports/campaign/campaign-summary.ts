@@ -50,6 +50,8 @@ export interface CampaignSummary {
   readonly faults: readonly FaultSummary[];
   /** The coverage points of each system, rarest first. Absent if coverage was not recorded. */
   readonly landmarks?: readonly CoverageSummary[];
+  /** The code that each simulated Go program ran. Absent for other systems. */
+  readonly codeCoverage?: readonly CodeCoverageSummary[];
   readonly operations: {
     readonly ok: number;
     readonly fail: number;
@@ -67,6 +69,19 @@ export interface CampaignSummary {
   readonly effectiveFaultsPerRun?: readonly Bucket[];
   /** Other problems, such as runs that could not be saved or reproduced. */
   readonly problems: readonly string[];
+}
+
+export interface CodeCoverageSummary {
+  readonly system: string;
+  readonly statements: number;
+  readonly coveredStatements: number;
+  /** The largest first. */
+  readonly functionsNotRun: readonly {
+    readonly name: string;
+    readonly file: string;
+    readonly line: number;
+    readonly statements: number;
+  }[];
 }
 
 export interface CombinationSummary {

@@ -6,6 +6,7 @@ import { cell, fenced } from '../markup/markdown-text.ts';
 import type { CampaignSummary, Group } from './campaign-summary.ts';
 import { buildCombinationTable, buildCampaignFaultTable, formatSeedRange } from './tables.ts';
 import { formatTotals } from './text.ts';
+import { formatCodeCoverage } from './code-coverage.ts';
 
 const maxGroups = 20;
 
@@ -20,6 +21,7 @@ export function renderCampaignMarkdown(summary: CampaignSummary): string {
     ...section('Failures', failures),
     ...section('Inconclusive', unknowns),
     formatMarkdownTable(buildCampaignFaultTable(summary)),
+    ...(summary.codeCoverage ?? []).map((each) => `Covered ${cell(formatCodeCoverage(each), 500)}`),
     summary.problems
       .slice(0, 20)
       .map((problem) => `- ${cell(problem, 500)}`)

@@ -12,6 +12,7 @@ import {
   verdictSection,
 } from './sections.ts';
 import { formatSeedRange } from './tables.ts';
+import { renderCodeSection } from './code-coverage.ts';
 
 /** Renders `summary.html`: a self-contained page without scripts. */
 export function renderCampaignPage(summary: CampaignSummary): Promise<string> {
@@ -39,6 +40,7 @@ export function renderCampaignPage(summary: CampaignSummary): Promise<string> {
       ['combinations', 'Combinations', renderCombinationSection(summary)],
       ['faults', 'Faults', faultSection(summary)],
       ['landmarks', 'Coverage', renderCoverageSection(summary)],
+      ['code', 'Code coverage', renderCodeSection(summary)],
       ['distributions', 'Distributions', renderDistributionSection(summary)],
       ['surroundings', 'Environment', renderEnvironmentSection(summary)],
     ],

@@ -6,6 +6,7 @@ import { formatTextTable } from '../table.ts';
 import { formatVerdictWord } from '../verdict-marks.ts';
 import type { CampaignSummary, CoverageSummary, Example, Group } from './campaign-summary.ts';
 import { buildCombinationTable, buildCampaignFaultTable } from './tables.ts';
+import { coverProfileFile, formatCodeCoverage } from './code-coverage.ts';
 
 /** Limits for terminal output. The HTML page shows more. */
 const maxGroups = 10;
@@ -27,6 +28,7 @@ export function formatCampaign(
     groupList('inconclusive', unknowns),
     formatTextTable(buildCampaignFaultTable(summary)),
     formatCoverage(summary),
+    formatCode(summary),
     summary.problems
       .slice(0, 20)
       .map((problem) => `note       ${oneLine(problem, 500)}`)
@@ -89,6 +91,14 @@ function selectExamples(examples: readonly Example[]): readonly Example[] {
   const saved = examples.find(({ path }) => path !== null);
   if (saved === undefined || smallest.some(({ path }) => path !== null)) return smallest;
   return [...smallest.slice(0, -1), saved];
+}
+
+function formatCode({ codeCoverage = [], path }: CampaignSummary): string {
+  if (codeCoverage.length === 0) return '';
+  return [
+    ...codeCoverage.map((each) => `covered    ${oneLine(formatCodeCoverage(each), 500)}`),
+    `           go tool cover -html ${oneLine(path, 500)}/${coverProfileFile}`,
+  ].join('\n');
 }
 
 /** A coverage point is rare if a smaller percentage of runs reached it. */

@@ -91,6 +91,7 @@ const faults = {
   clock: '#56b4e9',
   disk: '#009e73',
   flaky: '#7a6fd0',
+  ambush: '#1a9ba1',
   membership: '#3f6fb5',
   transfer: '#a08468',
   corrupt: '#8c1d40',

@@ -36,6 +36,8 @@ export interface Measurements extends Monitoring {
 }
 
 const inspectIntervalMs = 150;
+/** More would tell nothing new, and a simulation spends much of its time on them. */
+const pollsPerElection = 3;
 
 /** Starts the run's clock, its history, and the observation of the cluster. */
 export function startRecording(
@@ -53,7 +55,7 @@ export function startRecording(
     system,
     clock,
     nowNs: recorder.nowNs,
-    intervalMs: inspectIntervalMs,
+    intervalMs: Math.max(inspectIntervalMs, (test.plan.electionMs ?? 0) / pollsPerElection),
     presumesStandbys: start.presumesStandbys,
     reports: createReportLog(test),
     onSample: listener.onSample,

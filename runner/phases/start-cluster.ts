@@ -54,6 +54,7 @@ function startNodes(
     system,
     settings: plan.settings,
     seed: plan.seed,
+    electionMs: plan.electionMs,
     ...(plan.conditions === undefined ? {} : { conditions: plan.conditions }),
     ...collectFaultNeeds(planned),
     ...(plan.geography && { linkFaults: true, linkImpairments: true, hasDistances: true }),

@@ -19,12 +19,15 @@ async function measureCpu(): Promise<{ own: number; nodes: number }> {
   return { own: (user + kernel) / 100, nodes: (childUser + childKernel) / 100 };
 }
 
-const { parts } = await createRunRequest({ system, world: 'sim' });
+const {
+  parts,
+  plan: { electionMs },
+} = await createRunRequest({ system, world: 'sim' });
 const before = await measureCpu();
 const startMs = performance.now();
 let virtualSeconds = 0;
 for (let seed = 1; seed <= Number(seeds); seed++) {
-  const plan = createPlan(parts, 'sim', validateOptions(runOptions, { seed }));
+  const plan = createPlan(parts, 'sim', { ...validateOptions(runOptions, { seed }), electionMs });
   const { execution, results, virtualNs } = await simulate(plan, { parts });
   virtualSeconds += virtualNs / 1e9;
   process.stdout.write(`seed ${seed}: ${execution.facts.checksum as string}, ${results.reason}\n`);

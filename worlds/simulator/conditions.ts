@@ -41,6 +41,17 @@ export function randomConditions(seed: number): Conditions {
   };
 }
 
+/** The time scale of a Go program in which no election was seen. */
+export const defaultElectionMs = 1000;
+
+/** Chooses how the goroutines of a Go program are scheduled. Some seeds keep Go's usual order. */
+export function randomGoroutines(seed: number, electionMs: number): Pick<Conditions, 'goroutines'> {
+  const rng = rngOf(seed, 'goroutines');
+  if (rng.float() < 0.25) return {};
+  const stallingLocks = rng.pick([0, 0.1, 0.4]);
+  return { goroutines: { stallingLocks, maxStallMs: electionMs / rng.pick([100, 20]) } };
+}
+
 /** Samples a duration, such as a message delay or sync time, uniformly from a range. */
 export function sampleMs(rangeMs: RangeMs, rng: Rng): number {
   return rangeMs[0] + rng.float() * (rangeMs[1] - rangeMs[0]);

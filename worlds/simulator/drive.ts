@@ -36,6 +36,9 @@ export interface Drive {
   wipe(): void;
 }
 
+/** The probabilities of what a power loss does to an unsynced name and an unsynced sector. */
+export const powerLossOdds = { keptName: 0.5, lostSector: 0.3 } as const;
+
 /** An opaque file handle. */
 export interface FileId {
   readonly content: Content;
@@ -138,7 +141,7 @@ function describeUnsynced({ cached, durable }: Files): readonly string[] {
 
 function losePower(files: Files, rng: Rng): void {
   const names: Names = new Map(files.durable);
-  for (const act of files.unsynced) if (rng.float() < 0.5) act(names);
+  for (const act of files.unsynced) if (rng.float() < powerLossOdds.keptName) act(names);
   for (const [name, content] of names)
     names.set(name, durableContent(survivingBytes(content, rng)));
   Object.assign(files, { cached: names, durable: new Map(names), unsynced: [] });
@@ -192,7 +195,8 @@ function survivingBytes(content: Content, rng: Rng): Uint8Array {
   if (durable !== null) return rng.float() < 0.5 ? durable : cached.slice(0, lengthBytes);
   const bytes = cached.slice(0, rng.int(syncedBytes, lengthBytes));
   for (let at = syncedBytes; at < bytes.length; at += sectorBytes) {
-    if (rng.float() < 0.3) bytes.fill(0, at, Math.min(bytes.length, at + sectorBytes));
+    if (rng.float() < powerLossOdds.lostSector)
+      bytes.fill(0, at, Math.min(bytes.length, at + sectorBytes));
   }
   return bytes;
 }

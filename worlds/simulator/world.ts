@@ -19,11 +19,15 @@ import { createCoverageRecorder } from './coverage-recorder.ts';
 import { createNetworkControl } from './network-control.ts';
 import { startGoCluster } from './go/cluster.ts';
 import { getRoleInfo } from '../../core/protocol.ts';
+import type { CodeCoverage } from '../../core/code-coverage.ts';
+import { CoverageCollector } from './go/coverage.ts';
 
 export interface SimulatedWorld extends World {
   readonly time: Simulation;
   /** The coverage points that the nodes reached. Complete once the run is over. */
   readonly reached: ReadonlySet<string>;
+  /** Returns the code that the ended processes of a Go program have run, if there were any. */
+  getCodeCoverage(): CodeCoverage | undefined;
 }
 
 /**
@@ -36,14 +40,16 @@ export function createSimulatedWorld(
 ): SimulatedWorld {
   const time = createSimulation(options);
   const reached = new Set<string>();
+  const code = new CoverageCollector();
   return {
     name: 'sim',
     time,
     reached,
+    getCodeCoverage: () => code.getCoverage(),
     unavailable: () => Promise.resolve(null),
     start(wanted) {
       const { go } = wanted.system.launch;
-      return go ? startGoCluster(time, go, wanted) : start(time, reached, wanted, onThrow);
+      return go ? startGoCluster(time, go, wanted, code) : start(time, reached, wanted, onThrow);
     },
     clean: () => Promise.resolve([]),
   };

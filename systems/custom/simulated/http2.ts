@@ -14,6 +14,7 @@ interface Stream extends Http2Response, PromiseWithResolvers<Http2Response> {
   unsent: Buffer;
   /** The window of the stream, less its initial size. */
   credit: number;
+  pings: number;
 }
 
 const frames = {
@@ -44,6 +45,9 @@ export class Http2Connection {
   #initialStreamWindow = defaultWindowBytes;
   #areTrailers = false;
   #isGoingAway = false;
+  /** Each frame that is sent alone wakes the server, so these two wait. */
+  #unansweredPing: Buffer | undefined;
+  #receivedBytes = 0;
 
   constructor(socket: Duplex) {
     this.#socket = socket;
@@ -76,7 +80,9 @@ export class Http2Connection {
       body: empty,
       unsent: body,
       credit: 0,
+      pings: 0,
     };
+    this.#answerPing();
     this.#send(frames.headers, flags.endHeaders, id, encodeHeaders(headers));
     this.#sendBody(this.#stream);
     return this.#stream.promise;
@@ -158,7 +164,10 @@ export class Http2Connection {
         if (flag !== flags.ack) this.#send(type, flags.ack, 0, empty);
         return;
       case frames.ping:
-        this.#send(type, flags.ack, 0, payload);
+        // gRPC pings at the start of each call, to estimate the bandwidth. Any other ping has a deadline.
+        this.#answerPing();
+        this.#unansweredPing = payload;
+        if (this.#stream === undefined || this.#stream.pings++ > 0) this.#answerPing();
         return;
       case frames.goAway:
         this.#isGoingAway = true;
@@ -169,10 +178,19 @@ export class Http2Connection {
     }
   }
 
+  #answerPing(): void {
+    if (this.#unansweredPing !== undefined)
+      this.#send(frames.ping, flags.ack, 0, this.#unansweredPing);
+    this.#unansweredPing = undefined;
+  }
+
   #replenish(id: number, bytes: number): void {
+    this.#receivedBytes += bytes;
+    if (this.#receivedBytes < maxFrameBytes) return;
     const increment = Buffer.alloc(4);
-    increment.writeUInt32BE(bytes);
-    if (bytes > 0) for (const each of [0, id]) this.#send(frames.windowUpdate, 0, each, increment);
+    increment.writeUInt32BE(this.#receivedBytes);
+    this.#receivedBytes = 0;
+    for (const each of [0, id]) this.#send(frames.windowUpdate, 0, each, increment);
   }
 
   #finishHeaders(stream: Stream | undefined): void {

@@ -66,6 +66,7 @@ export function createAmbushes(options: AmbushOptions): Ambushes {
   });
   const port: Ambushable = {
     beginAmbush(ambush) {
+      if ('event' in ambush) throw new Error(`expected a Go program for ambush:${ambush.shape}`);
       injections = 0;
       activeTrigger = triggers[ambush.shape](createContext(ambush, [...machines.keys()]));
       return Promise.resolve();

@@ -16,7 +16,7 @@ import { createOverlay, guestDirectory } from './overlay.ts';
 import { runAlone } from './run-alone.ts';
 import { whyToolchainUnsupported } from './support.ts';
 
-export interface SimulatedProgram extends BuiltProgram, Pick<GoToolchain, 'version'> {}
+export interface SimulatedProgram extends BuiltProgram, Pick<GoToolchain, 'version' | 'root'> {}
 
 /** The latest build of each package. */
 export type Builds = ReadonlyMap<string, SimulatedProgram>;
@@ -49,7 +49,7 @@ function build(source: GoPackage): SimulatedProgram {
   if (problem !== null) throw new UsageError(problem);
   const options = prepareToolchain(toolchain);
   try {
-    return { ...buildGoProgram(source, options), version: toolchain.version };
+    return { ...buildGoProgram(source, options), version: toolchain.version, root: toolchain.root };
   } catch (error) {
     const packages = listCgoPackages(source);
     if (packages.length === 0) throw error;
@@ -86,6 +86,7 @@ function prepareToolchain(toolchain: GoToolchain): GoOptions {
       '-buildvcs=false',
       '-buildmode=exe',
       '-race=false',
+      '-covermode=set',
     ],
     env: {
       GOROOT: root,

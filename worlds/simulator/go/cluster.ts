@@ -1,19 +1,19 @@
 import type { Ambushable } from '../../../core/ambush.ts';
 import type { Cluster, Quiescence } from '../../../core/cluster.ts';
 import type { GoPackage } from '../../../core/system.ts';
-import type { NodeId } from '../../../core/node-id.ts';
 import { rngOf } from '../../../core/rng.ts';
 import type { WorldOptions } from '../../../core/world.ts';
-import { type AmbushTarget, createAmbushes } from '../ambush/ambushes.ts';
-import { defaultConditions, describeConditions } from '../conditions.ts';
+import { defaultConditions, defaultElectionMs, describeConditions } from '../conditions.ts';
 import { createLinks } from '../links.ts';
 import { createNetworkControl } from '../network-control.ts';
-import { transmit } from '../send.ts';
 import type { Simulation } from '../virtual-time.ts';
 import { buildForSimulator } from './build.ts';
 import type { GoMachine } from './machine.ts';
 import { createGoMachines } from './machines.ts';
-import { RoleProbe } from './role-probe.ts';
+import type { CoverageCollector } from './coverage.ts';
+import { chooseLockSites } from './lock-sites.ts';
+import { Backlog } from './network/backlog.ts';
+import { createProgramAmbushes } from './ambush/ambushes.ts';
 
 /** Starts a Go program on simulated machines. Its processes and files end with the simulation. */
 export async function startGoCluster(
@@ -25,22 +25,15 @@ export async function startGoCluster(
     settings,
     seed = 0,
     conditions = defaultConditions,
+    electionMs = defaultElectionMs,
   }: WorldOptions,
+  coverage: CoverageCollector,
 ): Promise<Cluster & Quiescence & Ambushable> {
   const program = buildForSimulator(go);
   const rng = rngOf(seed, 'simulator');
   const network = createLinks(time, conditions.network, rng.split('links'));
-  const targets = new Map<NodeId, AmbushTarget>();
-  const probe: RoleProbe = new RoleProbe(time, (id) =>
-    driver.inspect(machines[nodes.indexOf(id)] as GoMachine),
-  );
-  const ambushes = createAmbushes({
-    time,
-    machines: targets,
-    rng: rng.split('ambush'),
-    standing: (id) => probe.getRole(id),
-    coveragePoints: () => [],
-  });
+  const backlog = new Backlog(time);
+  const ambushes = createProgramAmbushes({ time, network, backlog, driver, electionMs, rng });
   const created = createGoMachines({
     time,
     nodes,
@@ -49,21 +42,18 @@ export async function startGoCluster(
     conditions,
     rng,
     executable: program.path,
-    transmit: (from, to, deliver) =>
-      probe.afterResponse(from, () => transmit({ network, ambushes }, from, to, deliver)),
-    onSend(id) {
-      if (ambushes.activeTrigger() === null) return;
-      probe.ask(id);
-      probe.afterResponse(id, () => ambushes.activeTrigger()?.sends?.(id));
-    },
+    backlog,
+    electionMs,
+    lockSites:
+      conditions.goroutines &&
+      chooseLockSites(conditions.goroutines, program.root, rng.split('locks')),
+    onCoverage: (dump) => coverage.add(dump),
+    ...ambushes.hooks,
   });
   time.use(created);
   const { machines } = created;
   for (const machine of machines) {
-    targets.set(machine.id, {
-      note: (message) => machine.note(message),
-      powerCycle: (why) => machine.crash(why),
-    });
+    ambushes.add(machine);
     await machine.start();
     if (launch.startIntervalMs === undefined) continue;
     await waitUntilListening(machine, time);
@@ -72,16 +62,13 @@ export async function startGoCluster(
   return {
     world: 'sim',
     nodes: machines,
-    network: createNetworkControl(network, ambushes, nodes.length),
+    network: createNetworkControl(network, ambushes.atElections, nodes.length),
     ...ambushes.port,
-    async beginAmbush(ambush) {
-      // A trigger compares later terms with those at its start.
-      for (const id of nodes) probe.ask(id);
-      for (const id of nodes) await new Promise<void>((done) => probe.afterResponse(id, done));
-      await ambushes.port.beginAmbush(ambush);
-    },
     facts: { ...describeConditions(conditions), go: program.version },
-    getChecksum: () => created.getChecksum(),
+    collectFacts() {
+      const sparedFiles = created.listSparedFiles();
+      return { checksum: created.getChecksum(), ...(sparedFiles.length > 0 && { sparedFiles }) };
+    },
     calm: () => network.calm(),
     atRest: () => undefined,
     async [Symbol.asyncDispose]() {

@@ -29,7 +29,7 @@ export class FileTree {
   readonly #sources: readonly (readonly [string, string])[];
   readonly #imported = new Set<string>();
   readonly #listed = new Set<string>();
-  readonly #inodes = new Map<bigint, number>();
+  readonly #inodes = new Map<number, number>();
 
   constructor(root: string, cwd: string | undefined, hosts: string) {
     this.#root = root;
@@ -87,7 +87,7 @@ export class FileTree {
   }
 
   /** Replaces a real inode number with one that depends only on the order of first use. */
-  numberInode(real: bigint): number {
+  numberInode(real: number): number {
     const number = this.#inodes.get(real) ?? this.#inodes.size + 1;
     this.#inodes.set(real, number);
     return number;

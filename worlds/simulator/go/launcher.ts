@@ -10,6 +10,7 @@ import {
   existsSync,
   openSync,
   readSync,
+  realpathSync,
   writeSync,
 } from 'node:fs';
 import type { Writable } from 'node:stream';
@@ -29,15 +30,18 @@ export interface ProgramStart {
 
 /** The pipes to a process, which runs only while dtest reads from it. */
 export interface Channel {
+  readonly pid: string;
   /** Returns null if the process has died. */
   read(): Request | null;
   write(reply: Uint8Array): void;
+  /** Makes a process that waits for a reply send its last requests, and exit. */
+  hangUp(): void;
   /** Ends a process that waits for a reply, and returns its status once its files are unlocked. */
   close(): number;
 }
 
 export class Launcher implements Disposable {
-  readonly directory = join(memoryDirectory, `dtest-go-${randomUUID()}`);
+  readonly directory = join(realpathSync(memoryDirectory), `dtest-go-${randomUUID()}`);
   readonly #cleanup = new DisposableStack();
   readonly #channels = new Set<Channel>();
   readonly #commands: Writable;
@@ -81,13 +85,17 @@ export class Launcher implements Disposable {
     );
     const requests = this.#open(`${name}.out`, 'r');
     const replies = this.#open(`${name}.in`, 'w');
+    const input = new DisposableStack();
+    input.adopt(replies, closeSync);
     const channel: Channel = {
+      pid,
+      hangUp: () => input.dispose(),
       read: createRequestReader(requests),
       write: (reply) => writeAll(replies, reply),
       close: () => {
         this.#channels.delete(channel);
         closeSync(requests);
-        closeSync(replies);
+        input.dispose();
         return Number(this.#run(`wait ${pid}; echo $?`));
       },
     };

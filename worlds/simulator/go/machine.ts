@@ -1,6 +1,14 @@
-import { globSync, readFileSync } from 'node:fs';
+import { globSync, readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { ClockControl, Node, Pausable, WallClockControl } from '../../../core/cluster.ts';
+import type {
+  ClockControl,
+  DiskFault,
+  Node,
+  Pausable,
+  PowerControl,
+  PowerMoment,
+  WallClockControl,
+} from '../../../core/cluster.ts';
 import type { Conditions } from '../../../core/conditions.ts';
 import type { Incarnation, LogChunk, Monitored, NodeExit } from '../../../core/incarnation.ts';
 import type { NodeId } from '../../../core/node-id.ts';
@@ -15,9 +23,14 @@ import { type FileTree, virtualPaths } from './file-tree.ts';
 import type { Channel } from './launcher.ts';
 import type { IpHost } from './network/ip.ts';
 import { NodeLog } from './node-log.ts';
-import { GoProcess } from './process.ts';
+import { GoProcess, type ProcessOptions } from './process.ts';
+import { type NodeEvent, describeEvent } from './node-event.ts';
+import type { DiskState } from './protocol.ts';
 
-export interface GoMachineOptions extends Pick<Node, 'id' | 'addresses'> {
+export interface GoMachineOptions
+  extends
+    Pick<Node, 'id' | 'addresses'>,
+    Pick<ProcessOptions, 'disk' | 'lockSites' | 'onCoverage'> {
   readonly time: Simulation;
   readonly conditions: Conditions;
   readonly rng: Rng;
@@ -29,6 +42,16 @@ export interface GoMachineOptions extends Pick<Node, 'id' | 'addresses'> {
   readonly storesData: () => boolean;
   readonly launch: (kind: StartKind) => Channel;
   readonly onOutput: (bytes: Uint8Array) => void;
+  readonly onEvent: (machine: GoMachine, event: NodeEvent) => void;
+  /** Whether `onEvent` may crash the machine at the end of a sync. */
+  readonly watchesSyncs: () => boolean;
+}
+
+export interface CrashOptions {
+  readonly why: string;
+  readonly losesPower: boolean;
+  /** The time until the next process runs. Default: 0. */
+  readonly downMs?: number;
 }
 
 /** One process of the machine. */
@@ -48,8 +71,17 @@ const sigterm = 15;
 
 /** A simulated machine that runs a Go program. */
 export class GoMachine
-  implements Node, Pausable, Stoppable, ClockControl, WallClockControl, Monitored, DataDirectory
+  implements
+    Node,
+    Pausable,
+    Stoppable,
+    ClockControl,
+    WallClockControl,
+    PowerControl,
+    Monitored,
+    DataDirectory
 {
+  readonly moments = [];
   readonly id: NodeId;
   readonly addresses: Node['addresses'];
   readonly virtualNetwork: VirtualNetwork;
@@ -59,6 +91,9 @@ export class GoMachine
   readonly #lives: Life[] = [];
   #process: GoProcess | undefined;
   #wallAheadMs = 0;
+  #failing: { readonly moment: PowerMoment; readonly share: number } | undefined;
+  /** The latest message that the process has yet to handle. */
+  #received: NodeEvent | undefined;
 
   constructor(options: GoMachineOptions) {
     const { time, conditions, rng } = options;
@@ -76,9 +111,10 @@ export class GoMachine
   }
 
   /** Starts the process unless it is running. */
-  boot(): void {
+  boot(delayMs = 0): void {
     if (this.#process !== undefined) return;
-    const { id, time, host, files, conditions, launch, onOutput } = this.#options;
+    const { id, time, host, files, disk, lockSites, launch, onOutput, onCoverage } = this.#options;
+    host.hasPower = true;
     const rng = this.#options.rng.split(`life ${this.#lives.length}`);
     const start = new NodeStart(this.#lives.length === 0 ? 'first' : 'restart', () =>
       this.#nowMs(),
@@ -98,8 +134,16 @@ export class GoMachine
       rng,
       channel: launch(start.kind),
       clock: this.#clock,
-      bootMs: sampleMs(bootMs, rng),
-      syncMs: conditions.disk.syncMs,
+      bootMs: delayMs + sampleMs(bootMs, rng),
+      disk,
+      lockSites,
+      onCoverage,
+      getDiskState: () => this.#getDiskState(),
+      onEvent: (event) => this.observe(event),
+      afterTurn: () => {
+        if (this.#received !== undefined) this.#emit(this.#received);
+        this.#received = undefined;
+      },
       getWallOffsetMs: () => this.#clock.getWallOffsetMs() + this.#wallAheadMs,
       onOutput: (bytes) => {
         onOutput(bytes);
@@ -114,13 +158,47 @@ export class GoMachine
     return Promise.resolve();
   }
 
-  /** Kills a running process after the current event, and starts it again. Its files stay whole. */
-  crash(why: string): void {
+  /** Ends a running process where it is now, and starts another. */
+  crash({ why, losesPower, downMs = 0 }: CrashOptions): void {
+    const process = this.#process;
+    if (process === undefined || this.#lives.at(-1)?.isStopping) return;
+    process.halt();
     this.#options.time.soon(() => {
-      if (this.#process === undefined || this.#lives.at(-1)?.isStopping) return;
-      this.#kill(`killed (${why})`);
-      this.boot();
+      if (this.#process !== process) return;
+      if (losesPower) this.#losePower(`lost power (${why})`);
+      else this.#kill(`killed (${why})`);
+      this.boot(downMs);
     });
+  }
+
+  losePower(): Promise<void> {
+    this.#losePower('lost power');
+    return Promise.resolve();
+  }
+
+  failAfter(moment: PowerMoment, share: number): Promise<void> {
+    this.#failing = { moment, share };
+    return Promise.resolve();
+  }
+
+  failWhen(): Promise<void> {
+    return Promise.reject(new Error('the simulator cannot see the state of a Go program'));
+  }
+
+  neverFail(): Promise<void> {
+    this.#failing = undefined;
+    return Promise.resolve();
+  }
+
+  setDiskFault(fault: DiskFault): Promise<void> {
+    this.#options.disk.fault = fault;
+    return Promise.resolve();
+  }
+
+  /** Reports an event. A message counts as received after the turn that can read it. */
+  observe(event: NodeEvent): void {
+    if (event.kind === 'receive') this.#received = event;
+    else this.#emit(event);
   }
 
   async stop(): Promise<boolean> {
@@ -136,11 +214,23 @@ export class GoMachine
   }
 
   pause(): Promise<void> {
-    return this.#change('paused', () => this.#process?.setPaused(true));
+    return this.#change('paused', () => this.#process?.setPaused('fault', true));
   }
 
   resume(): Promise<void> {
-    return this.#change('resumed', () => this.#process?.setPaused(false));
+    return this.#change('resumed', () => this.#process?.setPaused('fault', false));
+  }
+
+  /** Pauses the process after its turn, whatever other faults do. Returns the function that ends this. */
+  suspend(why: string): () => void {
+    let process = this.#process;
+    this.note(`paused (${why})`);
+    process?.setPaused('ambush', true);
+    return () => {
+      if (process !== undefined && process === this.#process) this.note('resumed');
+      process?.setPaused('ambush', false);
+      process = undefined;
+    };
   }
 
   jumpClock(forwardMs: number): Promise<void> {
@@ -203,14 +293,54 @@ export class GoMachine
 
   // oxlint-disable-next-line typescript/require-await -- Virtual time cannot wait for real I/O.
   async *streamLogs(): AsyncIterable<LogChunk> {
-    const { files, logFiles } = this.#options;
+    const { logFiles } = this.#options;
     yield* this.#log.read();
     for (const pattern of logFiles) {
-      for (const path of globSync(files.locate(resolve(virtualPaths.data, pattern))).sort()) {
+      for (const path of this.#listLogFiles(pattern)) {
         yield { matched: pattern };
         yield `\n${readFileSync(path, 'utf8')}`;
       }
     }
+  }
+
+  #listLogFiles(pattern: string): string[] {
+    return globSync(this.#options.files.locate(resolve(virtualPaths.data, pattern))).sort();
+  }
+
+  #emit(event: NodeEvent): void {
+    const { disk, rng, onEvent } = this.#options;
+    if (this.#process === undefined) return;
+    onEvent(this, event);
+    if (this.#failing === undefined) return;
+    const { moment, share } = this.#failing;
+    const isCritical =
+      moment === 'sending'
+        ? event.kind === 'send' && disk.hasUnsyncedData()
+        : event.kind === 'synced';
+    if (isCritical && rng.float() < share)
+      this.crash({ why: describeEvent(event), losesPower: true });
+  }
+
+  #getDiskState(): DiskState {
+    const { conditions, disk, watchesSyncs } = this.#options;
+    const { slowMs, full, failingSyncs } = disk.fault;
+    const { syncMs } = conditions.disk;
+    return {
+      syncMs: [syncMs[0] + slowMs, syncMs[1] + slowMs],
+      isFull: full,
+      asksAfterSync: failingSyncs > 0 || this.#failing?.moment === 'syncing' || watchesSyncs(),
+    };
+  }
+
+  #losePower(description: string): void {
+    const { host, disk, rng, logFiles } = this.#options;
+    host.hasPower = false;
+    this.#kill(description);
+    // A log is evidence.
+    for (const path of logFiles.flatMap((pattern) => this.#listLogFiles(pattern)))
+      disk.endSync(disk.beginSync('file', statSync(path).ino));
+    for (const line of disk.losePower(rng.split(`power ${this.#lives.length}`)))
+      this.note(`the power loss ${line}`);
   }
 
   #change(description: string, act: () => void): Promise<void> {

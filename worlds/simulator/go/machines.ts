@@ -10,13 +10,18 @@ import type { Simulation } from '../virtual-time.ts';
 import { FileTree, virtualPaths } from './file-tree.ts';
 import { Launcher, type ProgramStart } from './launcher.ts';
 import { clientIp, configureNodes, formatHosts, getNodeIp } from './layout.ts';
-import { GoMachine } from './machine.ts';
+import { GoMachine, type GoMachineOptions } from './machine.ts';
 import { createClientNetwork } from './network/client-network.ts';
 import { IpHost, type IpNetwork } from './network/ip.ts';
 import { loopback } from './network/socket-address.ts';
 import { includesData } from '../../local/data-files.ts';
+import { GoDisk } from './disk/disk.ts';
+import { createMessageNamer } from './node-event.ts';
 
-export interface MachinesOptions extends Pick<IpNetwork, 'transmit'> {
+export interface MachinesOptions
+  extends
+    Pick<IpNetwork, 'transmit' | 'backlog'>,
+    Pick<GoMachineOptions, 'lockSites' | 'onEvent' | 'watchesSyncs' | 'onCoverage'> {
   readonly time: Simulation;
   readonly nodes: readonly NodeId[];
   readonly launch: Launch;
@@ -25,8 +30,7 @@ export interface MachinesOptions extends Pick<IpNetwork, 'transmit'> {
   readonly rng: Rng;
   /** The program, built for the simulator. */
   readonly executable: string;
-  /** Called before a node transmits new data to another one. */
-  readonly onSend?: (node: NodeId) => void;
+  readonly electionMs: number;
 }
 
 /** Machines that have not been started. Disposal removes their processes and files. */
@@ -34,6 +38,8 @@ export interface GoMachines extends Disposable {
   readonly machines: readonly GoMachine[];
   /** Returns a checksum of every byte that was sent or printed so far, with its time. */
   getChecksum(): string;
+  /** Lists the files that a power loss has left whole, because their changes cannot be undone. */
+  listSparedFiles(): string[];
 }
 
 export function createGoMachines(options: MachinesOptions): GoMachines {
@@ -46,6 +52,14 @@ export function createGoMachines(options: MachinesOptions): GoMachines {
     checksum = crc32(bytes, (checksum ^ time.nowNs()) >>> 0);
     time.trace?.note(who, what, bytes);
   };
+  const silenceMs = options.electionMs / 2;
+  const namers = { send: createMessageNamer(silenceMs), receive: createMessageNamer(silenceMs) };
+  const observe = (kind: 'send' | 'receive', own: IpHost, other: IpHost, bytes: number): void => {
+    if (!own.hasLinkTo(other)) return;
+    const index = nodes.indexOf(own.node as NodeId);
+    const link = index * nodes.length + nodes.indexOf(other.node as NodeId);
+    machines[index]?.observe({ kind, name: namers[kind](link, bytes, time.nowNs()) });
+  };
   const network: IpNetwork = {
     time,
     hosts: new Map(),
@@ -54,8 +68,10 @@ export function createGoMachines(options: MachinesOptions): GoMachines {
     transmit: options.transmit,
     announce(from, to, bytes) {
       record(from.node ?? 'a client', 'sends', bytes);
-      if (from.hasLinkTo(to)) options.onSend?.(from.node as NodeId);
+      observe('send', from, to, bytes.length);
     },
+    onArrival: ({ from, to }, bytes) => observe('receive', to, from, bytes.length),
+    backlog: options.backlog,
   };
   const virtualNetwork = createClientNetwork(
     new IpHost(network, null, clientIp, rng.split('clients')),
@@ -63,7 +79,8 @@ export function createGoMachines(options: MachinesOptions): GoMachines {
 
   using cleanup = new DisposableStack();
   const launcher = cleanup.use(new Launcher(nodes));
-  const machines = configs.map((config, index) => {
+  const disks = nodes.map((id) => new GoDisk(join(launcher.directory, id)));
+  const machines: readonly GoMachine[] = configs.map((config, index) => {
     const { id } = config;
     const host = new IpHost(network, id, getNodeIp(index), rng.split(`${id} sockets`));
     for (const port of listPorts(config)) network.portOwners?.set(port, host);
@@ -77,6 +94,11 @@ export function createGoMachines(options: MachinesOptions): GoMachines {
       host,
       files,
       virtualNetwork,
+      disk: disks[index] as GoDisk,
+      lockSites: options.lockSites,
+      watchesSyncs: options.watchesSyncs,
+      onEvent: options.onEvent,
+      onCoverage: options.onCoverage,
       logFiles: launch.logs ?? [],
       storesData() {
         const paths = files.listWritten().map((path) => relative(config.dataDir, path));
@@ -90,6 +112,7 @@ export function createGoMachines(options: MachinesOptions): GoMachines {
   return {
     machines,
     getChecksum: () => checksum.toString(16).padStart(8, '0'),
+    listSparedFiles: () => [...new Set(disks.flatMap(({ sparedPaths }) => [...sparedPaths]))],
     [Symbol.dispose]: () => owned.dispose(),
   };
 }
@@ -110,6 +133,8 @@ function prepareStart(
     files.write(join(config.dataDir, path), content);
   const environment = {
     HOME: virtualPaths.home,
+    // Heaps are small and short-lived, so collecting them often only costs time.
+    GOGC: '400',
     ...launch.environment?.(config, settings),
     GOMAXPROCS: '1',
   };

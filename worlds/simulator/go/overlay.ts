@@ -20,6 +20,20 @@ function disable(...names: readonly string[]): Edit[] {
   return names.map((name) => prepend(name, 'return'));
 }
 
+/** Passes the caller of each method to guest/runtime/sim_locks.go. */
+function watchLocks(...methods: readonly string[]): Edit[] {
+  return [
+    [/^package sync$/m, '$&; import "internal/runtime/sys"'],
+    ...methods.map((name): Edit => [
+      new RegExp(String.raw`^func \(\w+ \*\w*Mutex\) ${name}\(\) \{$`, 'm'),
+      '$& simBeforeLock(sys.GetCallerPC());',
+    ]),
+  ];
+}
+
+/** Most goroutines of a server would grow a smaller stack, by copying it. */
+const stackBytes = 16_384;
+
 function listEdits({ minor, arch }: GoToolchain): Record<string, readonly Edit[]> {
   return {
     'runtime/proc.go': [
@@ -35,7 +49,19 @@ function listEdits({ minor, arch }: GoToolchain): Record<string, readonly Edit[]
       prepend('newm', 'simRefuse("a second thread")'),
       prepend('findRunnable', 'simCountSwitch()'),
       [/:= beforeIdle\(now, pollUntil\)/, '$&; simIdle(pollUntil); otherReady = true'],
+      [/^const randomizeScheduler = .*/m, 'var randomizeScheduler bool'],
+      [/malg\(stackMin\)/, `malg(${stackBytes})`],
     ],
+    'runtime/stack.go': [
+      [/^(var startingStackSize uint32 =) .*/m, `$1 ${stackBytes}`],
+      ...disable('gcComputeStartingStackSize', 'shrinkstack'),
+    ],
+    // Processes live for a fraction of a real second, so page faults are much of their cost.
+    'runtime/mem.go': [[/^\tsysMapOS\(.*/m, '$&; madvise(v, n, _MADV_HUGEPAGE)']],
+    'sync/mutex.go': watchLocks('Lock'),
+    'sync/rwmutex.go': watchLocks('Lock', 'RLock'),
+    // The host collects the counters instead, also those of a killed process.
+    'internal/coverage/cfile/hooks.go': disable('InitHook'),
     'runtime/debug.go': [
       prepend('GOMAXPROCS', 'return 1'),
       ...(minor >= 25 ? disable('SetDefaultGOMAXPROCS') : []),
@@ -101,6 +127,7 @@ const addedPackages = {
   host: 'internal/runtime/host',
   runtime: 'runtime',
   syscall: 'syscall',
+  sync: 'sync',
   net: 'net',
 };
 

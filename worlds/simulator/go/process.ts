@@ -1,4 +1,3 @@
-import type { RangeMs } from '../../../core/conditions.ts';
 import type { NodeId } from '../../../core/node-id.ts';
 import { UnsupportedUse } from '../../../core/unsupported-use.ts';
 import type { LocalClock } from '../local-clock.ts';
@@ -7,6 +6,7 @@ import { DescriptorTable } from './descriptor-table.ts';
 import { virtualPaths } from './file-tree.ts';
 import type { Channel } from './launcher.ts';
 import {
+  type DiskState,
   type Reply,
   type Request,
   encodeIntegers,
@@ -15,6 +15,11 @@ import {
   refused,
 } from './protocol.ts';
 import { type CallContext, drawBytes, handleCall } from './system-calls.ts';
+import type { CoverageDump } from './coverage.ts';
+import { DiskCalls } from './disk/calls.ts';
+import type { GoDisk } from './disk/disk.ts';
+import type { LockSites } from './lock-sites.ts';
+import type { NodeEvent } from './node-event.ts';
 
 export interface ProcessOptions extends Pick<CallContext, 'host' | 'files' | 'rng'> {
   readonly id: NodeId;
@@ -23,7 +28,14 @@ export interface ProcessOptions extends Pick<CallContext, 'host' | 'files' | 'rn
   readonly clock: LocalClock;
   /** The delay before its first turn. */
   readonly bootMs: number;
-  readonly syncMs: RangeMs;
+  readonly disk: GoDisk;
+  readonly getDiskState: () => DiskState;
+  /** Absent if goroutines run in a fixed order. */
+  readonly lockSites: LockSites | undefined;
+  /** Receives the events of the disk. It may call `halt`. */
+  readonly onEvent: (event: NodeEvent) => void;
+  readonly afterTurn: () => void;
+  readonly onCoverage: (dump: CoverageDump) => void;
   readonly getWallOffsetMs: () => number;
   readonly onOutput: (bytes: Uint8Array) => void;
   /** Called if the program exits by itself. As in a shell, a signal adds its number to 128. */
@@ -39,9 +51,13 @@ const wakeUpNs = 20_000;
 export class GoProcess {
   readonly #options: ProcessOptions;
   readonly #context: CallContext;
+  readonly #diskCalls: DiskCalls;
+  /** It gets no turn while this has any reason. */
+  readonly #pauses = new Set<'fault' | 'ambush'>();
+  #isHalted = false;
   /** One for each turn. The first turn has none, because the runtime cannot handle it yet. */
   readonly #signals: number[] = [0];
-  #state: 'running' | 'waiting' | 'paused' | 'ended' = 'running';
+  #state: 'running' | 'waiting' | 'ended' = 'running';
   /** On the machine's clock: when the last turn is over, and when the next timer is due. */
   #busyUntilMs: number;
   #timerMs = Infinity;
@@ -49,8 +65,14 @@ export class GoProcess {
   #refusal: { readonly what: string; output: string } | undefined;
 
   constructor(options: ProcessOptions) {
-    const { host, files, rng } = options;
+    const { host, files, rng, disk, channel, onEvent } = options;
     this.#options = options;
+    this.#diskCalls = new DiskCalls({
+      disk,
+      onEvent,
+      pid: channel.pid,
+      numberInode: (real) => files.numberInode(real),
+    });
     this.#context = {
       host,
       files,
@@ -77,20 +99,29 @@ export class GoProcess {
     this.schedule();
   }
 
-  setPaused(isPaused: boolean): void {
-    this.#state = isPaused ? 'paused' : 'waiting';
+  setPaused(reason: 'fault' | 'ambush', isPaused: boolean): void {
+    if (isPaused) this.#pauses.add(reason);
+    else this.#pauses.delete(reason);
     this.schedule();
+  }
+
+  /** Answers no more requests, so that the program can be killed in the middle of its turn. */
+  halt(): void {
+    this.#isHalted = true;
   }
 
   kill(): void {
     this.#state = 'ended';
-    this.#options.channel.close();
+    const { channel, onCoverage } = this.#options;
+    channel.hangUp();
+    onCoverage(readCoverage(channel));
+    channel.close();
     this.#context.descriptors.closeAll();
   }
 
   /** Brings the next turn forward if necessary. It must be called when the machine's clock changes. */
   schedule(): void {
-    if (this.#state !== 'waiting') return;
+    if (!this.#isRunnable()) return;
     const { time, clock } = this.#options;
     const hasWork = this.#signals.length > 0 || this.#context.descriptors.hasEvents();
     const dueMs = hasWork ? this.#busyUntilMs : this.#timerMs;
@@ -101,20 +132,26 @@ export class GoProcess {
     this.#nextTurn = { atNs, cancel: time.quietly.timer(delayNs, () => this.#takeTurn()) };
   }
 
+  #isRunnable(): boolean {
+    return this.#state === 'waiting' && this.#pauses.size === 0;
+  }
+
   #takeTurn(): void {
-    const { channel, clock, getWallOffsetMs } = this.#options;
+    const { channel, clock, getWallOffsetMs, getDiskState, afterTurn } = this.#options;
     this.#nextTurn = undefined;
-    if (this.#state !== 'waiting') return;
+    if (!this.#isRunnable()) return;
     this.#state = 'running';
     channel.write(
       encodeWakeUp({
         nowMs: clock.nowMs(),
         wallOffsetMs: getWallOffsetMs(),
+        disk: getDiskState(),
         signal: this.#signals.shift() ?? 0,
         events: this.#context.descriptors.takeEvents(),
       }),
     );
     this.#serve();
+    afterTurn();
   }
 
   #serve(): void {
@@ -122,6 +159,7 @@ export class GoProcess {
     let request = channel.read();
     while (request !== null && request.op !== 'wait' && request.op !== 'exit') {
       const reply = this.#answer(request);
+      if (request.wantsReply && this.#isHalted && this.#refusal === undefined) return;
       if (request.wantsReply)
         channel.write(encodeReply(reply, this.#context.descriptors.getReadiness(request.fd)));
       request = channel.read();
@@ -146,11 +184,11 @@ export class GoProcess {
   }
 
   #answer(request: Request): Reply {
-    const { rng, syncMs } = this.#options;
+    const { rng, lockSites } = this.#options;
     switch (request.op) {
       case 'start': {
         const pid = rng.int(100, 30_000);
-        const config = encodeIntegers(pid, syncMs[0] * 1000, syncMs[1] * 1000, maxTurnSeconds);
+        const config = encodeIntegers(pid, Number(lockSites !== undefined), maxTurnSeconds);
         return [0, Buffer.concat([drawBytes(16, rng), config])];
       }
       case 'refuse':
@@ -158,10 +196,20 @@ export class GoProcess {
       case 'raise':
         this.signal(request.a);
         return 0;
+      case 'lockSite':
+        return lockSites?.(request.data.toString(), request.a) ?? -1;
       default:
-        return handleCall(request, this.#context);
+        return this.#diskCalls.handle(request) ?? handleCall(request, this.#context);
     }
   }
+}
+
+function readCoverage(channel: Channel): CoverageDump {
+  const metadata: Buffer[] = [];
+  const counters: Buffer[] = [];
+  for (let request = channel.read(); request !== null; request = channel.read())
+    (request.op === 'coverMetadata' ? metadata : counters).push(Buffer.from(request.data));
+  return { metadata: Buffer.concat(metadata), counters: Buffer.concat(counters) };
 }
 
 const maxFrames = 12;

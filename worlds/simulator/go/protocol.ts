@@ -1,4 +1,5 @@
 // The messages between a simulated Go program and dtest. The other end is guest/host/host.go.
+import type { RangeMs } from '../../../core/conditions.ts';
 
 /** The kinds of requests, in the order of their numbers. */
 const ops = [
@@ -6,6 +7,9 @@ const ops = [
   ...['resolve', 'inode', 'getcwd', 'chdir', 'socket', 'pipe'],
   ...['bind', 'listen', 'accept', 'connect', 'read', 'write', 'receiveFrom', 'sendTo'],
   ...['shutdown', 'close', 'localAddress', 'peerAddress', 'setOption', 'getOption'],
+  ...['oldBytes', 'overwrite', 'resize', 'sourceName', 'announceName', 'confirmName'],
+  ...['beginSync', 'endSync', 'keepWhole', 'mapReadOnly', 'makeWritable'],
+  ...['lockSite', 'coverMetadata', 'coverCounters'],
 ] as const;
 
 export interface Request {
@@ -60,19 +64,20 @@ export function decodeRequest(bytes: Buffer, from: number, to: number): Request 
 export const noData: Buffer = Buffer.alloc(0);
 
 /** Only one program runs at a time, so all replies are encoded here. */
-const output = Buffer.alloc((maxEvents + 1) * maxEventBytes);
+const output = new Uint8Array((maxEvents + 1) * maxEventBytes);
+const view = new DataView(output.buffer);
 
 /** The result is valid until the next reply is encoded. */
-export function encodeReply(reply: Reply, readiness?: Readiness): Buffer {
+export function encodeReply(reply: Reply, readiness?: Readiness): Uint8Array {
   return output.subarray(0, writeReply(0, reply, readiness));
 }
 
 function writeReply(at: number, reply: Reply, readiness?: Readiness): number {
   const data = typeof reply === 'number' ? noData : reply[1];
-  output.writeInt32LE(typeof reply === 'number' ? reply : reply[0], at);
-  output.writeInt32LE(readiness?.hasMore === false ? 0 : 1, at + 4);
-  output.writeInt32LE(readiness?.writableBytes ?? 0, at + 8);
-  output.writeInt32LE(data.length, at + 12);
+  view.setInt32(at, typeof reply === 'number' ? reply : reply[0], true);
+  view.setInt32(at + 4, readiness?.hasMore === false ? 0 : 1, true);
+  view.setInt32(at + 8, readiness?.writableBytes ?? 0, true);
+  view.setInt32(at + 12, data.length, true);
   output.set(data, at + replyHeaderBytes);
   return at + replyHeaderBytes + data.length;
 }
@@ -83,7 +88,16 @@ export interface DescriptorEvent extends Readiness {
   readonly input: Uint8Array;
 }
 
+/** What a program needs to know about its disk during one turn. */
+export interface DiskState {
+  readonly syncMs: RangeMs;
+  readonly isFull: boolean;
+  /** Whether the program waits for a reply at the end of each sync. */
+  readonly asksAfterSync: boolean;
+}
+
 export interface WakeUp {
+  readonly disk: DiskState;
   readonly nowMs: number;
   readonly wallOffsetMs: number;
   /** 0 for none. */
@@ -92,12 +106,18 @@ export interface WakeUp {
 }
 
 /** Encodes the reply to `wait`. */
-export function encodeWakeUp({ nowMs, wallOffsetMs, signal, events }: WakeUp): Buffer {
-  let at = output.writeBigInt64LE(BigInt(Math.ceil(nowMs * 1e6)), replyHeaderBytes);
-  at = output.writeBigInt64LE(BigInt(Math.round(wallOffsetMs * 1e6)), at);
-  at = output.writeBigInt64LE(BigInt(signal), at);
+export function encodeWakeUp({ nowMs, wallOffsetMs, signal, disk, events }: WakeUp): Uint8Array {
+  let at = replyHeaderBytes;
+  view.setBigInt64(at, BigInt(Math.ceil(nowMs * 1e6)), true);
+  view.setBigInt64(at + 8, BigInt(Math.round(wallOffsetMs * 1e6)), true);
+  view.setInt32(at + 16, signal, true);
+  view.setInt32(at + 20, 1000 * disk.syncMs[0], true);
+  view.setInt32(at + 24, 1000 * disk.syncMs[1], true);
+  view.setInt16(at + 28, Number(disk.isFull), true);
+  view.setInt16(at + 30, Number(disk.asksAfterSync), true);
+  at += 32;
   for (const event of events) at = writeReply(at, [event.fd, event.input], event);
-  output.writeInt32LE(at - replyHeaderBytes, 12);
+  view.setInt32(12, at - replyHeaderBytes, true);
   return output.subarray(0, at);
 }
 

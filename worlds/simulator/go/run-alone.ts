@@ -1,10 +1,11 @@
 import type { NodeExit } from '../../../core/incarnation.ts';
 import { rngOf } from '../../../core/rng.ts';
-import { defaultConditions } from '../conditions.ts';
+import { defaultConditions, defaultElectionMs } from '../conditions.ts';
 import { createSimulation } from '../virtual-time.ts';
 import { virtualPaths } from './file-tree.ts';
 import type { GoMachine } from './machine.ts';
 import { createGoMachines } from './machines.ts';
+import { Backlog } from './network/backlog.ts';
 
 const maxSeconds = 600;
 
@@ -20,6 +21,12 @@ export function runAlone(executable: string, seed: number): NodeExit {
     rng: rngOf(seed),
     executable,
     transmit: (_from, _to, deliver) => deliver(),
+    backlog: new Backlog(time),
+    electionMs: defaultElectionMs,
+    lockSites: undefined,
+    watchesSyncs: () => false,
+    onEvent: () => undefined,
+    onCoverage: () => undefined,
   });
   const machine = created.machines[0] as GoMachine;
   machine.boot();

@@ -1,6 +1,8 @@
 import type { GoToolchain } from '../../../core/go-build.ts';
 import { getOs } from '../../../core/platform.ts';
 import type { System } from '../../../core/system.ts';
+import { eventVariants } from '../../../core/ambush.ts';
+import { electionTriggers } from '../../../core/election-triggers.ts';
 
 const minMinor = 24;
 const maxMinor = 26;
@@ -21,29 +23,31 @@ export function whyToolchainUnsupported({ version, minor, arch }: GoToolchain): 
 }
 
 const faultsOfPrograms = new Set(['stop', 'wall-clock']);
-const faultsOfDisks = new Set([
-  'power',
-  'disk',
-  'corrupt',
-  'wipe',
-  'ambush:files',
-  'ambush:sync',
-  'ambush:hung-disk',
-]);
+const faultsAtEvents = new Set(eventVariants.map((variant) => `ambush:${variant}`));
+const faultsAtElections = new Set(
+  Object.keys(electionTriggers).map((variant) => `ambush:${variant}`),
+);
+const faultsOfSyncedData = new Set(['corrupt', 'wipe']);
 
 /** Why the system's kind of simulated machine lacks a fault, given as `KIND` or `KIND:VARIANT`; null if it has it. */
 export function whySimulatedFaultUnsupported(
   { launch, driver, extensions }: System,
   fault: string,
 ): string | null {
+  if (faultsAtEvents.has(fault))
+    return launch.go === undefined ? 'the simulator has it only for Go programs' : null;
   if (launch.go === undefined)
     return faultsOfPrograms.has(fault)
       ? 'the simulator has it only for Go programs; use --world local or docker'
       : null;
-  if (faultsOfDisks.has(fault)) return 'the simulator does not model the disk of a Go program';
-  if (fault === 'ambush:cut-off') return 'the simulator cannot see the state of a Go program';
-  if (fault === 'ambush' && driver.reportsLeader !== true)
-    return 'it needs to know the leader; add `leader` to the system file';
+  if (faultsOfSyncedData.has(fault))
+    return 'the simulator does not damage the synced data of a Go program; use --world local';
+  if (faultsAtElections.has(fault))
+    return driver.reportsLeader
+      ? null
+      : 'it needs to know the leader; add `leader` to the system file';
+  if (fault.startsWith('ambush:') || fault === 'power:in-the-act')
+    return 'the simulator cannot see the state of a Go program; use ambush:power or ambush:isolate';
   const isCustom = extensions?.nemeses?.some(({ name }) => name === fault) === true;
   return isCustom ? 'its hooks run in real time; use --world local' : null;
 }

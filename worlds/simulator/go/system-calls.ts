@@ -47,7 +47,7 @@ export function handleCall(request: Request, context: CallContext): Reply {
     case 'resolve':
       return resolvePath(resolve(context.cwd, data.toString()), a === 1, context);
     case 'inode':
-      return files.numberInode(data.readBigUInt64LE());
+      return files.numberInode(data.readUIntLE(0, 6));
     case 'getcwd':
       return [0, encodePath(context.cwd)];
     case 'chdir': {

@@ -1,6 +1,7 @@
 /** Linux's error numbers, negated as in the result of a system call. */
 export const errors = {
   ENOENT: -2,
+  EIO: -5,
   EBADF: -9,
   EAGAIN: -11,
   EINVAL: -22,

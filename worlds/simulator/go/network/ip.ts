@@ -21,6 +21,16 @@ export interface IpNetwork {
   transmit(from: NodeId, to: NodeId, deliver: () => void): void;
   /** Called before new data is transmitted. */
   announce(from: IpHost, to: IpHost, bytes: Uint8Array): void;
+  /** Called when data has reached a socket. */
+  onArrival(flow: Flow, bytes: Uint8Array): void;
+  /** Every packet passes it last. */
+  readonly backlog: { receive(flow: Flow, deliver: () => void): void };
+}
+
+/** Packets that must arrive in order: one direction of a connection, or a single datagram. */
+export interface Flow {
+  readonly from: IpHost;
+  readonly to: IpHost;
 }
 
 type Protocol = 'tcp' | 'udp';
@@ -37,6 +47,8 @@ export class IpHost {
   readonly node: NodeId | null;
   readonly ip: string;
   readonly rng: Rng;
+  /** Without power, the peers learn nothing of closed connections. */
+  hasPower = true;
   readonly #bound = new Map<number, readonly IpSocket[]>();
   #allocations: number;
 
@@ -62,8 +74,8 @@ export class IpHost {
   }
 
   send(to: IpHost, deliver: () => void): void {
-    if (this.hasLinkTo(to)) this.network.transmit(this.node as NodeId, to.node as NodeId, deliver);
-    else this.network.time.quietly.after(directDelayNs, deliver);
+    if (!this.hasLinkTo(to)) this.network.time.quietly.after(directDelayNs, deliver);
+    else if (this.hasPower) this.network.transmit(this.node as NodeId, to.node as NodeId, deliver);
   }
 
   /** Finds the socket that receives what is sent to an address. Clients also reach loopback. */

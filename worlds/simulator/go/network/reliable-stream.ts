@@ -1,4 +1,4 @@
-import type { IpHost } from './ip.ts';
+import type { Flow, IpHost } from './ip.ts';
 
 interface Segment {
   readonly sentNs: number;
@@ -14,22 +14,22 @@ const maxRetransmitNs = 1600e6;
  * One direction of a connection. It sends segments until they arrive, and delivers each once and in
  * order. The simulator sees both ends, so it needs no acknowledgments.
  */
-export class ReliableStream {
+export class ReliableStream implements Flow {
   readonly to: IpHost;
-  readonly #from: IpHost;
+  readonly from: IpHost;
   #outbox: Segment[] = [];
   #hasTimer = false;
 
   constructor(from: IpHost, to: IpHost) {
-    this.#from = from;
+    this.from = from;
     this.to = to;
   }
 
   send(deliver: () => void): void {
-    const segment = { sentNs: this.#from.network.time.nowNs(), deliver, hasArrived: false };
+    const segment = { sentNs: this.from.network.time.nowNs(), deliver, hasArrived: false };
     this.#outbox.push(segment);
     this.#transmit([segment]);
-    if (!this.#hasTimer && this.#from.hasLinkTo(this.to)) this.#retransmitAfter(minRetransmitNs);
+    if (!this.#hasTimer && this.from.hasLinkTo(this.to)) this.#retransmitAfter(minRetransmitNs);
   }
 
   /** Stops retransmitting. What is in flight may still arrive, and later segments do not wait for it. */
@@ -39,14 +39,15 @@ export class ReliableStream {
 
   #transmit(segments: readonly Segment[]): void {
     const outbox = this.#outbox;
-    this.#from.send(this.to, () => {
+    this.from.send(this.to, () => {
       for (const segment of segments) segment.hasArrived = true;
-      while (outbox[0]?.hasArrived === true) outbox.shift()?.deliver();
+      while (outbox[0]?.hasArrived === true)
+        this.from.network.backlog.receive(this, (outbox.shift() as Segment).deliver);
     });
   }
 
   #retransmitAfter(delayNs: number): void {
-    const { time } = this.#from.network;
+    const { time } = this.from.network;
     this.#hasTimer = true;
     time.quietly.after(delayNs, () => {
       this.#hasTimer = false;

@@ -6,6 +6,7 @@ import { createSimulation } from '../../virtual-time.ts';
 import { errors } from './descriptor.ts';
 import { IpHost, type IpNetwork } from './ip.ts';
 import { TcpSocket } from './tcp.ts';
+import { Backlog } from './backlog.ts';
 
 /** Connects two nodes through `localhost`, over links that lose, duplicate and reorder packets. */
 function connect(seed: number) {
@@ -23,6 +24,8 @@ function connect(seed: number) {
     reserved: new Set(),
     transmit: (...packet) => links.send(...packet),
     announce: () => undefined,
+    onArrival: () => undefined,
+    backlog: new Backlog(time),
   };
   const wait = (ms: number): void => {
     const endNs = time.nowNs() + ms * 1e6;

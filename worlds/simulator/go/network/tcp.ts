@@ -145,13 +145,14 @@ export class TcpSocket extends IpSocket {
       bytes.length > 1 && host.hasLinkTo(this.#stream.to) && host.rng.float() < splitProbability;
     const at = isSplit ? host.rng.int(1, bytes.length - 1) : 0;
     for (const part of isSplit ? [bytes.subarray(0, at), bytes.subarray(at)] : [bytes])
-      this.#send((peer) => peer.#receive(part));
+      this.#send((peer) => peer.#receive(part, host));
   }
 
-  #receive(bytes: Uint8Array): void {
+  #receive(bytes: Uint8Array, from: IpHost): void {
     if (this.#state === 'closed') this.#sendReset();
     if (this.#state !== 'open') return;
     this.#input.push(bytes);
+    this.host.network.onArrival({ from, to: this.host }, bytes);
     this.onChange?.();
   }
 

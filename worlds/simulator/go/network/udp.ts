@@ -33,12 +33,16 @@ export class UdpSocket extends IpSocket {
     const { from, to, target } = path;
     if (target === undefined) return errors.ENETUNREACH;
     const bytes = Buffer.from(data);
-    this.host.network.announce(this.host, target, bytes);
-    this.host.send(target, () => {
+    const { network } = this.host;
+    const flow = { from: this.host, to: target };
+    const deliver = (): void => {
+      network.onArrival(flow, bytes);
       const receiver = target.find('udp', to, this.host);
       if (receiver instanceof UdpSocket) receiver.#deliver({ from, bytes });
       else if (this.remote !== undefined) target.send(this.host, () => this.#refuse());
-    });
+    };
+    network.announce(this.host, target, bytes);
+    this.host.send(target, () => network.backlog.receive(flow, deliver));
     return bytes.length;
   }
 

@@ -4,6 +4,7 @@
 package host
 
 import (
+	"internal/coverage/rtcov"
 	kernel "internal/runtime/syscall/linux"
 	"unsafe"
 )
@@ -39,6 +40,20 @@ const (
 	PeerAddress
 	SetOption
 	GetOption
+	OldBytes
+	Overwrite
+	Resize
+	SourceName
+	AnnounceName
+	ConfirmName
+	BeginSync
+	EndSync
+	KeepWhole
+	MapReadOnly
+	MakeWritable
+	LockSite
+	CoverMetadata
+	CoverCounters
 )
 
 const (
@@ -84,16 +99,22 @@ var (
 	Busy bool
 	// Config is the reply to Start.
 	Config struct {
-		Seed                 [16]byte
-		PID                  int32
+		Seed               [16]byte
+		PID                int32
+		ShufflesGoroutines int32
+		MaxTurnSeconds     int32
+	}
+	// Machine is the start of the reply to Wait.
+	Machine struct {
+		NowNs, WallOffsetNs  int64
+		Signal               int32
 		MinSyncUs, MaxSyncUs int32
-		MaxTurnSeconds       int32
+		IsDiskFull           int16
+		// AsksAfterSync is set while a sync may fail, or be the program's last act.
+		AsksAfterSync int16
 	}
-	// Clock is the start of the reply to Wait.
-	Clock struct {
-		NowNs, WallOffsetNs int64
-		Signal              int64
-	}
+	// Counters is the memory in which `go build -cover` marks the blocks that have run.
+	Counters []byte
 
 	outbox             [4 * MaxData]byte
 	outboxLength       int
@@ -134,8 +155,12 @@ func Call(op Op, fd, a, b int32, data []byte) (int, []byte) {
 
 // Print appends to the node's log.
 func Print(fd int32, text []byte) {
-	for ; len(text) > 0; text = text[min(len(text), MaxData):] {
-		Post(Write, fd, 0, 0, text[:min(len(text), MaxData)])
+	postInParts(Write, fd, text)
+}
+
+func postInParts(op Op, fd int32, data []byte) {
+	for ; len(data) > 0; data = data[min(len(data), MaxData):] {
+		Post(op, fd, 0, 0, data[:min(len(data), MaxData)])
 	}
 }
 
@@ -145,9 +170,9 @@ func Sleep(busyUs, timeoutUs int32) {
 	Turn++
 	nextEvent = int32(unsafe.Sizeof(reply))
 	lastEnd = nextEvent + reply.length
-	beforeNs := Clock.NowNs
-	nextEvent += int32(copy(Bytes(&Clock), events[nextEvent:]))
-	Clock.NowNs = max(Clock.NowNs, beforeNs)
+	beforeNs := Machine.NowNs
+	nextEvent += int32(copy(Bytes(&Machine), events[nextEvent:]))
+	Machine.NowNs = max(Machine.NowNs, beforeNs)
 }
 
 // NextEvent returns the next descriptor that changed during Sleep, or 0.
@@ -215,11 +240,22 @@ func exchange(r request, data, into []byte) (reply header) {
 	return reply
 }
 
-// The host kills the program by closing the pipes.
+func sendCoverage() {
+	for _, blob := range rtcov.Meta.List {
+		postInParts(CoverMetadata, 0, unsafe.Slice(blob.P, blob.Len))
+	}
+	postInParts(CoverCounters, 0, Counters)
+	flush()
+}
+
+// The host ends every program, also a killed one, by closing the pipe of the replies.
 func transfer(trap, fd uintptr, buffer []byte) int {
 	const eintr = 4
 	n := Kernel(trap, [6]uintptr{fd, uintptr(unsafe.Pointer(&buffer[0])), uintptr(len(buffer))})
 	if n <= 0 && n != -eintr {
+		if fd == replyFD {
+			sendCoverage()
+		}
 		Kernel(sysExitGroup, [6]uintptr{})
 	}
 	return max(n, 0)

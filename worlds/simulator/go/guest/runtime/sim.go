@@ -33,8 +33,10 @@ func simStart() {
 	_, config := host.Call(host.Start, 0, 0, 0, nil)
 	copy(host.Bytes(&host.Config), config)
 	copy(startupRand, host.Config.Seed[:])
+	randomizeScheduler = host.Config.ShufflesGoroutines != 0
+	host.Counters = unsafe.Slice((*byte)(unsafe.Pointer(firstmoduledata.covctrs)), firstmoduledata.ecovctrs-firstmoduledata.covctrs)
 	host.Sleep(0, 0)
-	simTurnStartNs = host.Clock.NowNs
+	simTurnStartNs = host.Machine.NowNs
 
 	var everySecond itimerval
 	everySecond.it_interval.tv_sec = 1
@@ -44,14 +46,14 @@ func simStart() {
 
 //go:nosplit
 func simNanotime() int64 {
-	host.Clock.NowNs += simReadingNs
-	return host.Clock.NowNs
+	host.Machine.NowNs += simReadingNs
+	return host.Machine.NowNs
 }
 
 //go:linkname time_now time.now
 func time_now() (sec int64, nsec int32, mono int64) {
 	mono = simNanotime()
-	wall := mono + host.Clock.WallOffsetNs
+	wall := mono + host.Machine.WallOffsetNs
 	return wall / 1e9, int32(wall % 1e9), mono
 }
 
@@ -62,10 +64,10 @@ func time_now() (sec int64, nsec int32, mono int64) {
 func simIdle(untilNs int64) {
 	timeoutUs := int64(-1)
 	if untilNs != 0 {
-		timeoutUs = min(max(untilNs-host.Clock.NowNs, simMinSleepNs), simMaxSleepNs)/1e3 + 1
+		timeoutUs = min(max(untilNs-host.Machine.NowNs, simMinSleepNs), simMaxSleepNs)/1e3 + 1
 	}
-	host.Sleep(int32((host.Clock.NowNs-simTurnStartNs)/1e3+1), int32(timeoutUs))
-	simTurnStartNs = host.Clock.NowNs
+	host.Sleep(int32((host.Machine.NowNs-simTurnStartNs)/1e3+1), int32(timeoutUs))
+	simTurnStartNs = host.Machine.NowNs
 	simSwitches = 0
 
 	var runnable gList
@@ -75,8 +77,8 @@ func simIdle(untilNs int64) {
 		}
 	}
 	injectglist(&runnable)
-	if host.Clock.Signal != 0 {
-		simDeliverSignal(uint32(host.Clock.Signal))
+	if host.Machine.Signal != 0 {
+		simDeliverSignal(uint32(host.Machine.Signal))
 	}
 }
 
@@ -90,7 +92,7 @@ func simCountReading() {
 func simCountSwitch() {
 	simReadings = 0
 	if simSwitches++; simSwitches > simSwitchesPerTurn {
-		simIdle(host.Clock.NowNs)
+		simIdle(host.Machine.NowNs)
 	}
 }
 

@@ -24,6 +24,8 @@ var simCall struct {
 	args                   simArgs
 	result                 int
 	minSleepNs, maxSleepNs int64
+	// The number of the sync that the call has begun, or 0.
+	sync int32
 }
 
 // Numbers that are the same on all architectures.
@@ -42,14 +44,19 @@ const simUserID = 1000
 func simSyscall(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {
 	simCall.trap = trap
 	simCall.args = simArgs{a1, a2, a3, a4, a5, a6}
-	simCall.maxSleepNs = 0
+	simCall.maxSleepNs, simCall.sync = 0, 0
 	simOnSystemStack(simDispatch)
-	result := simCall.result
+	result, sync := simCall.result, simCall.sync
 	if result == host.Refused {
 		simRefuse("")
 	}
 	if simCall.maxSleepNs > 0 {
 		simSleep(simCall.minSleepNs, simCall.maxSleepNs)
+	}
+	if sync != 0 {
+		simCall.result, simCall.sync = result, sync
+		simOnSystemStack(simEndSync)
+		result = simCall.result
 	}
 	if result < 0 {
 		return ^uintptr(0), 0, Errno(-result)
@@ -131,7 +138,7 @@ func simRoute(trap uintptr, a simArgs) int {
 		if a[0] == realtime || a[0] == realtimeCoarse {
 			return simStore(a[1], NsecToTimespec(simWallNs()))
 		}
-		return simStore(a[1], NsecToTimespec(host.Clock.NowNs))
+		return simStore(a[1], NsecToTimespec(host.Machine.NowNs))
 	case SYS_NANOSLEEP:
 		simCall.minSleepNs = simAt[Timespec](a[0]).Nano()
 		simCall.maxSleepNs = simCall.minSleepNs
@@ -159,7 +166,7 @@ func simUnsupported(what string) int {
 }
 
 func simWallNs() int64 {
-	return host.Clock.NowNs + host.Clock.WallOffsetNs
+	return host.Machine.NowNs + host.Machine.WallOffsetNs
 }
 
 func simResult(result int, _ []byte) int {

@@ -24,33 +24,34 @@ func simFileCall(trap uintptr, a simArgs) int {
 	}
 	switch trap {
 	case SYS_READ, SYS_READV, SYS_PREAD64, SYS_PREADV, SYS_LSEEK, SYS_CLOSE, SYS_DUP, SYS_GETDENTS64,
-		SYS_MMAP, SYS_MUNMAP, SYS_MREMAP, SYS_MPROTECT, SYS_MADVISE, SYS_UMASK, SYS_FCHMOD, SYS_FCHMODAT,
-		SYS_MKDIRAT, SYS_UNLINKAT, SYS_RENAMEAT, simRenameat2, SYS_LINKAT, SYS_SYMLINKAT, SYS_READLINKAT,
-		SYS_FACCESSAT, SYS_TRUNCATE:
+		SYS_MUNMAP, SYS_MREMAP, SYS_MADVISE, SYS_UMASK, SYS_FCHMOD, SYS_FCHMODAT, SYS_READLINKAT, SYS_FACCESSAT:
 		return simKernel(trap, a)
+	case SYS_MMAP, SYS_MPROTECT:
+		return simMap(trap, a)
+	case SYS_MKDIRAT, SYS_UNLINKAT, SYS_RENAMEAT, simRenameat2, SYS_LINKAT, SYS_SYMLINKAT:
+		return simChangeName(trap, a)
 	case SYS_OPENAT:
-		a[2] &^= O_DIRECT
-		fd := simKernel(trap, a)
-		if fd >= 0 && a[2]&(O_TRUNC|O_EXCL) != 0 {
-			simTouch(uintptr(fd))
-		}
-		return fd
-	case SYS_WRITE, SYS_WRITEV, SYS_PWRITE64, SYS_PWRITEV, SYS_FTRUNCATE:
+		return simOpen(a)
+	case SYS_WRITE, SYS_WRITEV, SYS_PWRITE64, SYS_PWRITEV:
 		if trap == SYS_WRITE && (a[0] == 1 || a[0] == 2) {
 			host.Print(int32(a[0]), simBytes(a[1], a[2]))
 			return int(a[2])
 		}
-		result := simKernel(trap, a)
-		if result >= 0 {
-			simTouch(a[0])
+		return simWriteFile(trap, a)
+	case SYS_FTRUNCATE:
+		return simResize(a[0], int64(a[1]))
+	case SYS_TRUNCATE:
+		fd := simOpen(simArgs{simCwd, a[0], O_WRONLY})
+		if fd < 0 {
+			return fd
 		}
+		result := simResize(uintptr(fd), int64(a[1]))
+		simKernel(SYS_CLOSE, simArgs{uintptr(fd)})
 		return result
 	case SYS_FALLOCATE:
 		return simAllocate(a)
 	case SYS_FSYNC, SYS_FDATASYNC, SYS_MSYNC, SYS_SYNC:
-		simCall.minSleepNs = 1e3 * int64(host.Config.MinSyncUs)
-		simCall.maxSleepNs = 1e3 * int64(host.Config.MaxSyncUs)
-		return 0
+		return simBeginSync(trap, a[0])
 	case SYS_FLOCK, SYS_FCNTL:
 		return simWithoutBlocking(trap, a)
 	case SYS_FSTAT:
@@ -136,6 +137,7 @@ func simString(address uintptr) []byte {
 func simAllocate(a simArgs) int {
 	const keepSize = 1
 	if a[1]&^keepSize != 0 {
+		simKeepWhole(a[0])
 		return simKernel(SYS_FALLOCATE, a)
 	}
 	var stat Stat_t
@@ -143,7 +145,7 @@ func simAllocate(a simArgs) int {
 	if result < 0 || a[1] == keepSize || stat.Size >= int64(a[2]+a[3]) {
 		return result
 	}
-	return simKernel(SYS_FTRUNCATE, simArgs{a[0], a[2] + a[3]})
+	return simResize(a[0], int64(a[2]+a[3]))
 }
 
 // A wait for a lock would block the only thread forever.

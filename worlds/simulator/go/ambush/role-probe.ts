@@ -1,6 +1,6 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { RoleInfo } from '../../../core/protocol.ts';
-import type { Simulation } from '../virtual-time.ts';
+import type { NodeId } from '../../../../core/node-id.ts';
+import type { RoleInfo } from '../../../../core/protocol.ts';
+import type { Simulation } from '../../virtual-time.ts';
 
 /** A status request may wait for a lock that is held during a sync. */
 const maxHoldNs = 25e6;

@@ -1,0 +1,105 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { simulate } from '../api/plan/simulate.ts';
+import { createRunRequest } from '../api/run/run.ts';
+import { isLinux } from '../core/platform.ts';
+import { isInstalled } from '../core/testing/programs.ts';
+import { createSuiteDirectory } from '../core/testing/temporary-directory.ts';
+import { type RunOptions, campaign, merge } from '../index.ts';
+
+const cwd = join(import.meta.dirname, '../worlds/simulator/go/testing/durable');
+const store = createSuiteDirectory();
+const system = join(store, 'durable.system.mts');
+
+beforeAll(() => {
+  writeFileSync(
+    system,
+    `import { defineSystem, http } from 'dtest';
+    export default defineSystem({
+      name: 'durable', go: '.', cwd: ${JSON.stringify(cwd)}, nodes: 1, fixedPorts: true,
+      settings: { method: 'overwrite' },
+      command: ({ program, settings }) => [program, settings.method],
+      client: http({ read: 'GET /{key}', write: 'PUT /{key}/{value}', cas: 'POST /{key}/{from}/{to}' }),
+    });`,
+  );
+});
+
+/** Returns the reason of the first of some seeds that is not valid, or `valid`. */
+async function search(method: string, seeds: number, options: RunOptions): Promise<string> {
+  const common = { system, world: 'sim', set: { method }, time: '6s', keys: 2, ...options };
+  const { plan, parts } = await createRunRequest({ ...common, seed: 1 });
+  for (let seed = 1; seed <= seeds; seed++) {
+    const goroutines = { stallingLocks: 0.5, maxStallMs: 20 };
+    const conditions = { ...plan.conditions!, goroutines };
+    const { results } = await simulate({ ...plan, seed, conditions }, { parts });
+    if (results.valid !== 'valid') return results.reason;
+  }
+  return 'valid';
+}
+
+describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () => {
+  const faults = (nemesis: string) => ({ workload: 'rw', nemesis, nemesisInterval: '600ms' });
+
+  it.each([
+    ['overwrite', 'ambush:power,power:all'],
+    ['append', 'ambush:power,power:all'],
+    ['o-sync', 'ambush:power,power:all'],
+    ['rename', 'ambush:power,power:all'],
+    ['overwrite', 'disk'],
+    ['unsynced', 'ambush:kill,kill'],
+  ])('that saves by %s survives %s', async (method, nemesis) => {
+    expect(await search(method, 3, faults(nemesis))).toBe('valid');
+  });
+
+  it.each([
+    ['unsynced', 'power:all'],
+    ['rename-unsynced', 'power:all'],
+    ['truncate', 'ambush:power'],
+    ['ignore-error', 'disk:sync-error'],
+  ])('that saves by %s loses a write under %s', async (method, nemesis) => {
+    expect(await search(method, 30, faults(nemesis))).toContain('not linearizable');
+  });
+
+  it('races if it checks and updates under separate locks', async () => {
+    const options = { nemesis: 'none', rate: 100, concurrency: 3 };
+    expect(await search('separate-locks', 30, options)).toContain('not linearizable');
+    expect(await search('overwrite', 3, options)).toBe('valid');
+  });
+
+  it('has a cover profile of all shards, and a note on the files that were kept whole', async () => {
+    const options = {
+      systems: system,
+      workloads: 'rw',
+      set: { method: 'mmap' },
+      store,
+      workers: 1,
+    };
+    const folders = [];
+    for (const shard of ['1/2', '2/2'])
+      folders.push(
+        (await campaign({ ...options, nemesis: 'power:all', seeds: '1..2', shard })).path,
+      );
+    const { valid, path, codeCoverage, problems } = await merge({
+      folders,
+      store,
+      system: [system],
+    });
+    expect(valid).toBe('valid');
+    expect(problems[0]).toMatch(/^not tried: power loss in \/data\/.*writable mapping/);
+    const { statements, coveredStatements, functionsNotRun } = codeCoverage![0]!;
+    expect(functionsNotRun).toMatchObject([{ name: 'compareAndSet' }]);
+    expect(readFileSync(join(path, 'summary.html'), 'utf8')).toContain('compareAndSet');
+
+    // No process of this program ever exits by itself.
+    const { stdout } = await execa('go', ['tool', 'cover', '-func', join(path, 'cover.out')], {
+      cwd,
+    });
+    expect(stdout).toMatch(/\tload\s+100\.0%/);
+    expect(stdout).toMatch(/\tcompareAndSet\s+0\.0%/);
+    expect(stdout.split('\t').at(-1)).toBe(
+      `${((100 * coveredStatements) / statements).toFixed(1)}%`,
+    );
+  });
+});

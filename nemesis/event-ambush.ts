@@ -1,0 +1,44 @@
+// The variants of `ambush` for simulated Go programs, whose system calls dtest sees.
+import { type AmbushEvent, type EventAmbush, ambushEvents, eventVariants } from '../core/ambush.ts';
+import type { Fault } from '../core/nemesis.ts';
+import type { Rng } from '../core/rng.ts';
+
+type EventVariant = EventAmbush['shape'];
+
+const actions: Readonly<Record<EventVariant, string>> = {
+  kill: 'is killed',
+  power: 'loses power',
+  pause: 'is paused',
+  isolate: 'is cut off',
+};
+
+const eventNames: Readonly<Record<AmbushEvent, string>> = {
+  send: 'sends',
+  receive: 'receives',
+  sync: 'syncs',
+  file: 'renames and other changes of files',
+};
+
+export function isEventVariant(variant: string): variant is EventVariant {
+  return eventVariants.some((each) => each === variant);
+}
+
+export function chooseEventAmbush(variant: EventVariant, rng: Rng): Fault {
+  // A crash matters most at the disk. A delay matters most to a leader whose request is under way.
+  const isCrash = variant === 'kill' || variant === 'power';
+  const isUsual = !isCrash && rng.float() < 0.6;
+  const event = isUsual ? 'send' : rng.pick(ambushEvents);
+  const isRare = !isUsual && (event === 'file' || rng.float() < 0.6);
+  const summary = isRare
+    ? `a node ${actions[variant]} at unusual ${eventNames[event]}`
+    : `the busiest node ${actions[variant]} at some of its ${eventNames[event]}`;
+  return { kind: 'ambush', variant, targets: [], summary, data: { event, isRare } };
+}
+
+export function parseEventAmbush(shape: EventVariant, data: Fault['data']): EventAmbush {
+  const event = ambushEvents.find((each) => each === data.event);
+  if (event !== undefined) return { shape, event, isRare: data.isRare === true };
+  throw new Error(
+    `expected an event (${ambushEvents.join(', ')}), got ${JSON.stringify(data.event)}`,
+  );
+}

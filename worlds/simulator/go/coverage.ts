@@ -1,0 +1,90 @@
+// Reads what `go build -cover` puts into a program. Go's internal/coverage/defs.go has both formats.
+import { hash } from 'node:crypto';
+import type { CodeCoverage, CodeFunction } from '../../../core/code-coverage.ts';
+import { createBlockSet } from './block-set.ts';
+
+/** The memory of a process that has ended. */
+export interface CoverageDump {
+  /** The description of each package that it has initialized. */
+  readonly metadata: Buffer;
+  readonly counters: Buffer;
+}
+
+/** Collects the blocks that any process of a cluster has run. */
+export class CoverageCollector {
+  #metadata: Buffer = Buffer.alloc(0);
+  #packages: readonly (readonly CodeFunction[])[] = [];
+  readonly #blocks = new Set<number>();
+
+  add({ metadata, counters }: CoverageDump): void {
+    // Packages are initialized in a fixed order, but a process may end before all are.
+    if (metadata.length > this.#metadata.length) {
+      this.#metadata = metadata;
+      this.#packages = decodePackages(metadata);
+    }
+    const readWord = (index: number): number => counters.readUInt32LE(4 * index);
+    // A function that has run has its number of blocks, its package, its index and its counters.
+    for (let at = 0; at < counters.length / 4;) {
+      const blocks = readWord(at++);
+      if (blocks === 0) continue;
+      const owner = this.#packages[readWord(at) - 1]?.[readWord(at + 1)];
+      at += 2;
+      for (let block = 0; block < blocks; block++)
+        if (readWord(at++) !== 0 && owner !== undefined) this.#blocks.add(owner.firstBlock + block);
+    }
+  }
+
+  getCoverage(): CodeCoverage | undefined {
+    if (this.#packages.length === 0) return undefined;
+    return {
+      code: hash('sha256', this.#metadata).slice(0, 16),
+      functions: this.#packages.flat(),
+      blocks: createBlockSet(this.#blocks),
+    };
+  }
+}
+
+const headerBytes = 44;
+const functionCountAt = 40;
+
+function decodePackages(metadata: Buffer): CodeFunction[][] {
+  const packages: CodeFunction[][] = [];
+  let at = 0;
+  let blockCount = 0;
+  /** Reads an unsigned LEB128. */
+  const readNumber = (): number => {
+    const byte = metadata.readUInt8(at++);
+    return byte < 128 ? byte : byte - 128 + 128 * readNumber();
+  };
+  const readString = (): string => {
+    const length = readNumber();
+    at += length;
+    return metadata.toString('utf8', at - length, at);
+  };
+  const readFunction = (strings: readonly string[]): CodeFunction => {
+    const length = readNumber();
+    const name = strings[readNumber()] ?? '';
+    const file = strings[readNumber()] ?? '';
+    const blocks = Array.from({ length }, () => ({
+      line: readNumber(),
+      column: readNumber(),
+      endLine: readNumber(),
+      endColumn: readNumber(),
+      statements: readNumber(),
+    }));
+    // Whether it is a function literal.
+    readNumber();
+    blockCount += length;
+    return { name, file, blocks, firstBlock: blockCount - length };
+  };
+  while (at < metadata.length) {
+    const end = at + metadata.readUInt32LE(at);
+    const length = metadata.readUInt32LE(at + functionCountAt);
+    // The header is followed by the offset of each function.
+    at += headerBytes + 4 * length;
+    const strings = Array.from({ length: readNumber() }, readString);
+    packages.push(Array.from({ length }, () => readFunction(strings)));
+    if (at !== end) throw new Error('expected the coverage format of Go 1.24, got another');
+  }
+  return packages;
+}

@@ -1,0 +1,4 @@
+package sync
+
+// Provided by the runtime.
+func simBeforeLock(pc uintptr)

@@ -1,0 +1,26 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { GoroutineConditions } from '../../../core/conditions.ts';
+import type { Rng } from '../../../core/rng.ts';
+
+/**
+ * Returns the longest time in microseconds for which a goroutine stalls before a call of `Lock`. It
+ * is 0 if the goroutine only yields there, and -1 if it never does.
+ */
+export type LockSites = (file: string, line: number) => number;
+
+/**
+ * Chooses the calls at which goroutines stall, alike for all nodes. A yield is not enough, because
+ * computation takes no virtual time, and so two requests are rarely in progress together.
+ */
+export function chooseLockSites(
+  { stallingLocks, maxStallMs }: GoroutineConditions,
+  goRoot: string,
+  rng: Rng,
+): LockSites {
+  return (file, line) => {
+    // Most locks are taken in the standard library, which is not under test.
+    if (existsSync(join(goRoot, 'src', file))) return -1;
+    return rng.split(`${file}:${line}`).float() < stallingLocks ? Math.ceil(1000 * maxStallMs) : 0;
+  };
+}

@@ -1,0 +1,38 @@
+/** Something that a Go program has just done, at which a fault can be injected. */
+export interface NodeEvent {
+  /** `send` and `receive` concern other nodes, and `file` is a creation, a rename or a removal. */
+  readonly kind: 'send' | 'receive' | 'syncing' | 'synced' | 'file';
+  /** Similar events have the same name, which tells the rare ones from the others. */
+  readonly name: string;
+}
+
+const verbs = {
+  send: 'sent ',
+  receive: 'received ',
+  syncing: 'began to sync ',
+  synced: 'synced ',
+  file: '',
+} as const;
+
+export function describeEvent({ kind, name }: NodeEvent): string {
+  return `it ${verbs[kind]}${name}`;
+}
+
+/** By the number of leading zeros. */
+const sizeNames = Array.from({ length: 33 }, (_, zeros) => `under ${2 ** (32 - zeros)} bytes`);
+
+/**
+ * Creates a function that names a message by its size. A link that carries data after a silence usually
+ * has an election or a catch-up on it.
+ */
+export function createMessageNamer(
+  silenceMs: number,
+): (link: number, bytes: number, nowNs: number) => string {
+  const lastNs = new Map<number, number>();
+  return (link, bytes, nowNs) => {
+    const wasSilent = nowNs - (lastNs.get(link) ?? 0) > 1e6 * silenceMs;
+    lastNs.set(link, nowNs);
+    const size = sizeNames[Math.clz32(bytes)] ?? '';
+    return wasSilent ? `${size} after a silence` : size;
+  };
+}
