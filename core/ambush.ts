@@ -50,6 +50,8 @@ export interface Ambushable {
    * Heals all of its partitions, and resolves with the number of times that the ambush triggered.
    */
   endAmbush(): Promise<number>;
+  /** Tells the active ambush that a client's update has succeeded. */
+  noteAcknowledgment?(): void;
   /** Lists what the latest `EventAmbush` did. */
   listAmbushSteps?(): readonly AmbushStep[];
 }

@@ -34,10 +34,13 @@ export function listProgramRanges(electionMs: number): readonly SwarmRange[] {
     fewFaults: [anyOf('ambush:pause', 'ambush:isolate')],
     load: (rng) => ({ ...mixed.load(rng), keys: 1, readRatio: 0.8 }),
   };
+  // A leader that lasts for a few messages gets writes only if many clients are ready.
   const elections: SwarmRange = {
     ...mixed,
     intervalsMs: [toMs(4)],
     fewFaults: [anyOf('ambush:new-leader', 'ambush:second-election', 'ambush:bare-majority')],
+    opsPerKey: [3],
+    load: (rng) => ({ ...mixed.load(rng), concurrency: rng.pick([15, 30]), readRatio: 0.2 }),
   };
   // The second fault causes the elections and the catching up that the first one interrupts.
   const crashes: SwarmRange = {

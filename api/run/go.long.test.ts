@@ -80,14 +80,11 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     ['stop', 'exited with code 143'],
     ['pause', '[dtest] resumed'],
     ['ambush:new-leader', /term (\d+): leading\n.*cut off \(leading term \1\)/],
-    [
-      'ambush:second-election',
-      /term (\d+): voted for .*\n.*lost power \(first answer in term \1\)/,
-    ],
+    ['ambush:second-election', 'lost power (after electing n'],
     ['ambush:bare-majority', 'cut off (at the end of term'],
     ['ambush:kill', '[dtest] killed (it '],
     ['ambush:power', '[dtest] lost power (it '],
-    ['ambush:pause', /paused \(it [^]*resumed\n.*its backlog arrives/],
+    ['ambush:pause', /paused \(it [^]*its backlog arrives/],
     ['ambush:isolate', 'its backlog arrives'],
     ['power:after-syncing', 'lost power (it synced'],
   ])('repeats under %s', async (nemesis, line) => {

@@ -49,8 +49,9 @@ export function createWorkloadDriver(
   const replayed = listed && isRealTime ? keepInStep(listed, faults.lagNs) : listed;
   const generate = (): OpGenerator => getGenerators(context).generator({ ...plan, isRealTime });
   const operations = replayed ?? pace(plan, gate ? reportAim(generate(), gate) : generate(), 0);
-  // In the simulator, the order of the draws is part of what a seed reproduces.
-  const isPaced = plan.rate > 0 && plan.operations === undefined && isRealTime;
+  // For a simulated protocol, the order of the draws is part of what a seed reproduces.
+  const isProgram = isRealTime || plan.hasOpaqueNodes === true;
+  const isPaced = plan.rate > 0 && plan.operations === undefined && isProgram;
   const createSource = isPaced ? createPacedSource : createOpSource;
   const main = createPhaseSource(context, 'main', timeLimit(endNs, operations), {
     maxOps: plan.ops,

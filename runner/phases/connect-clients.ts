@@ -15,6 +15,9 @@ export interface Clients extends Pick<RunContext, 'workers' | 'readsAbsentKeys'>
   readonly startupLogs: Logs;
 }
 
+/** A seed may choose a timeout that most reads miss. */
+const minSearchTimeoutMs = 2000;
+
 /** Connects the clients to keys that are not in use. Disposing of `cleanup` disconnects them. */
 export async function connectClients(
   { test, cluster, meter }: Pick<ClusterContext, 'test' | 'cluster' | 'meter'>,
@@ -31,6 +34,7 @@ export async function connectClients(
 
   const search = findUnusedKeys({
     ...clientOptions,
+    timeoutMs: Math.max(timeoutMs, minSearchTimeoutMs),
     workload: test.workload,
     concurrency,
     onProgress: (message) => meter.say(message),

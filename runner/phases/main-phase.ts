@@ -1,7 +1,7 @@
 import { isFaultEvent } from '../../core/event.ts';
 import { settleAll } from '../../core/settle-all.ts';
 import { blocksPeers } from '../../core/fault-evidence.ts';
-import { listReads } from '../clients/operation-kinds.ts';
+import { isUpdate, listReads } from '../clients/operation-kinds.ts';
 import type { WorkSource } from '../clients/workers.ts';
 import { type WorkloadDriver, createWorkloadDriver } from '../clients/workload-driver.ts';
 import { createFaultLoop } from '../faults/fault-loop.ts';
@@ -15,6 +15,7 @@ import type { RunContext } from '../run-context.ts';
 import { stabilizeNetwork } from './replica-catch-up.ts';
 import { getRecoveryTimeoutMs } from './readiness.ts';
 import { createRunControl } from './run-control.ts';
+import { isAmbushable } from '../../core/ambush.ts';
 
 export interface MainPhase {
   /** When the main phase ended, in nanoseconds of the run's clock. */
@@ -101,13 +102,7 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
     await Promise.allSettled([injecting]);
     return stopConditions.explainLostControl() ?? injecting;
   };
-  const update: WorkSource['update'] = (event) => {
-    source.update(event);
-    if (isFaultEvent(event)) return;
-    trackers?.pace.add(event);
-    trackers?.updates.add(event);
-  };
-  const tracked: WorkSource = { take: (worker) => source.take(worker), update };
+  const tracked = trackOperations(source, context, trackers);
   const worked = workers.work(run?.clients.wrap(tracked) ?? tracked, recorder).then(() =>
     // Listed operations may be answered sooner than those of the record.
     plan.operations ? faults.exactFaultsBegun.then(recorder.nowNs) : recorder.nowNs(),
@@ -117,6 +112,24 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   const unissued = plan.rate > 0 && plan.ops === 0 ? source.overdue(dueNs) : 0;
   const stall = trackers?.pace.stall;
   return { mainEndNs, unissued, unhealed, stall, driver, isDecided };
+}
+
+/** Shows the operations to whatever times a fault by them. */
+function trackOperations(
+  source: WorkSource,
+  { test, cluster }: RunContext,
+  trackers: ReturnType<typeof createTrackers>,
+): WorkSource {
+  const reads = listReads(test.workload.reads);
+  const update: WorkSource['update'] = (event) => {
+    source.update(event);
+    if (isFaultEvent(event)) return;
+    if (event.phase === 'ok' && isAmbushable(cluster) && isUpdate(event, reads))
+      cluster.noteAcknowledgment?.();
+    trackers?.pace.add(event);
+    trackers?.updates.add(event);
+  };
+  return { take: (worker) => source.take(worker), update };
 }
 
 /** Schedules and replays keep their times and targets. So does the simulator, which is never slow. */

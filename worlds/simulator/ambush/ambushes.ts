@@ -22,6 +22,8 @@ export interface AmbushOptions extends Pick<TriggerContext, 'standing' | 'covera
   readonly time: Simulation;
   readonly machines: ReadonlyMap<NodeId, AmbushTarget>;
   readonly rng: Rng;
+  /** Called when a trigger has isolated a node. */
+  readonly onIsolated?: (node: NodeId) => void;
 }
 
 /** Long enough for several rounds of messages. */
@@ -58,6 +60,7 @@ export function createAmbushes(options: AmbushOptions): Ambushes {
       const description =
         companions.length === 0 ? reason : `${node} with ${companions.join(', ')}: ${reason}`;
       begin({ ...ambush, sides: [[node, ...companions]] }, description);
+      options.onIsolated?.(node);
     },
     delayMessages(some, reason) {
       const sides = some.map((node) => [node]);

@@ -33,7 +33,7 @@ export async function startGoCluster(
   const rng = rngOf(seed, 'simulator');
   const network = createLinks(time, conditions.network, rng.split('links'));
   const backlog = new Backlog(time);
-  const ambushes = createProgramAmbushes({ time, network, backlog, driver, electionMs, rng });
+  const ambushes = createProgramAmbushes(network, { time, backlog, driver, electionMs, rng });
   const created = createGoMachines({
     time,
     nodes,
@@ -53,7 +53,7 @@ export async function startGoCluster(
   time.use(created);
   const { machines } = created;
   for (const machine of machines) {
-    ambushes.add(machine);
+    ambushes.atElections.add(machine);
     await machine.start();
     if (launch.startIntervalMs === undefined) continue;
     await waitUntilListening(machine, time);
@@ -62,7 +62,7 @@ export async function startGoCluster(
   return {
     world: 'sim',
     nodes: machines,
-    network: createNetworkControl(network, ambushes.atElections, nodes.length),
+    network: createNetworkControl(network, ambushes.atElections.triggers, nodes.length),
     ...ambushes.port,
     facts: { ...describeConditions(conditions), go: program.version },
     collectFacts() {

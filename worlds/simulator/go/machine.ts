@@ -50,8 +50,8 @@ export interface GoMachineOptions
 export interface CrashOptions {
   readonly why: string;
   readonly losesPower: boolean;
-  /** The time until the next process runs. Default: 0. */
-  readonly downMs?: number;
+  /** Whether the next process runs only after `wake`. Default: false. */
+  readonly staysDown?: boolean;
 }
 
 /** One process of the machine. */
@@ -90,6 +90,7 @@ export class GoMachine
   readonly #log: NodeLog;
   readonly #lives: Life[] = [];
   #process: GoProcess | undefined;
+  #suspended: GoProcess | undefined;
   #wallAheadMs = 0;
   #failing: { readonly moment: PowerMoment; readonly share: number } | undefined;
   /** The latest message that the process has yet to handle. */
@@ -111,7 +112,7 @@ export class GoMachine
   }
 
   /** Starts the process unless it is running. */
-  boot(delayMs = 0): void {
+  boot(): void {
     if (this.#process !== undefined) return;
     const { id, time, host, files, disk, lockSites, launch, onOutput, onCoverage } = this.#options;
     host.hasPower = true;
@@ -134,7 +135,7 @@ export class GoMachine
       rng,
       channel: launch(start.kind),
       clock: this.#clock,
-      bootMs: delayMs + sampleMs(bootMs, rng),
+      bootMs: sampleMs(bootMs, rng),
       disk,
       lockSites,
       onCoverage,
@@ -159,7 +160,7 @@ export class GoMachine
   }
 
   /** Ends a running process where it is now, and starts another. */
-  crash({ why, losesPower, downMs = 0 }: CrashOptions): void {
+  crash({ why, losesPower, staysDown = false }: CrashOptions): void {
     const process = this.#process;
     if (process === undefined || this.#lives.at(-1)?.isStopping) return;
     process.halt();
@@ -167,7 +168,8 @@ export class GoMachine
       if (this.#process !== process) return;
       if (losesPower) this.#losePower(`lost power (${why})`);
       else this.#kill(`killed (${why})`);
-      this.boot(downMs);
+      this.boot();
+      if (staysDown) this.#setSuspended(true);
     });
   }
 
@@ -221,16 +223,18 @@ export class GoMachine
     return this.#change('resumed', () => this.#process?.setPaused('fault', false));
   }
 
-  /** Pauses the process after its turn, whatever other faults do. Returns the function that ends this. */
-  suspend(why: string): () => void {
-    let process = this.#process;
+  /** Pauses the process after its turn and until `wake`, whatever other faults do. */
+  suspend(why: string): void {
     this.note(`paused (${why})`);
-    process?.setPaused('ambush', true);
-    return () => {
-      if (process !== undefined && process === this.#process) this.note('resumed');
-      process?.setPaused('ambush', false);
-      process = undefined;
-    };
+    this.#setSuspended(true);
+  }
+
+  wake(): void {
+    // A crash that is due in this event comes first.
+    this.#options.time.soon(() => {
+      if (this.#suspended !== undefined && this.#suspended === this.#process) this.note('resumed');
+      this.#setSuspended(false);
+    });
   }
 
   jumpClock(forwardMs: number): Promise<void> {
@@ -301,6 +305,11 @@ export class GoMachine
         yield `\n${readFileSync(path, 'utf8')}`;
       }
     }
+  }
+
+  #setSuspended(isSuspended: boolean): void {
+    this.#process?.setPaused('ambush', isSuspended);
+    this.#suspended = isSuspended ? this.#process : undefined;
   }
 
   #listLogFiles(pattern: string): string[] {

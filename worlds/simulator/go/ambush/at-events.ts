@@ -13,7 +13,7 @@ export interface EventAmbushOptions {
   readonly electionMs: number;
 }
 
-type Target = Pick<GoMachine, 'id' | 'note' | 'crash' | 'suspend'>;
+type Target = Pick<GoMachine, 'id' | 'note' | 'crash' | 'suspend' | 'wake'>;
 
 const kindsByEvent: Readonly<Record<AmbushEvent, readonly NodeEvent['kind'][]>> = {
   send: ['send'],
@@ -52,10 +52,9 @@ export class EventAmbushes {
   readonly #recentReceivers: NodeId[] = [];
   #active: EventAmbush | undefined;
   #beginNs = 0;
-  #victim: NodeId | undefined;
+  #victim: Target | undefined;
   /** Set from a fault until the next one may follow. */
   #cancelTimer: (() => void) | undefined;
-  #resume: (() => void) | undefined;
 
   constructor(options: EventAmbushOptions) {
     this.#options = options;
@@ -70,7 +69,7 @@ export class EventAmbushes {
   /** Heals the current fault, and returns the number of faults. */
   end(): number {
     this.#cancelTimer?.();
-    this.#resume?.();
+    this.#victim?.wake();
     this.#options.backlog.flush();
     this.#active = undefined;
     this.#cancelTimer = undefined;
@@ -96,7 +95,7 @@ export class EventAmbushes {
   #count(node: NodeId, { kind, name }: NodeEvent): number {
     // A backlog would make the last victim look busy.
     const isCurrent =
-      kind === 'receive' && (this.#cancelTimer === undefined || node !== this.#victim);
+      kind === 'receive' && (this.#cancelTimer === undefined || node !== this.#victim?.id);
     if (isCurrent && this.#recentReceivers.push(node) > maxRecentReceivers)
       this.#recentReceivers.shift();
     // The names of snapshots and segments differ only in their numbers.
@@ -118,15 +117,18 @@ export class EventAmbushes {
     const { id } = machine;
     const afterMs = Math.round((time.nowNs() - this.#beginNs) / 1e6);
     this.steps.push({ afterMs, step: `${id} ${outcomes[shape]} at +${afterMs} ms` });
-    this.#victim = id;
+    this.#victim = machine;
     if (shape === 'kill' || shape === 'power') {
       const downMs = this.#drawMs('down');
-      machine.crash({ why, losesPower: shape === 'power', downMs });
-      this.#restAfter(downMs);
+      machine.crash({ why, losesPower: shape === 'power', staysDown: downMs > 0 });
+      this.#cancelTimer = time.timer(1e6 * downMs, () => {
+        machine.wake();
+        this.#restAfter(0);
+      });
       return;
     }
     if (shape === 'pause') {
-      this.#resume = machine.suspend(why);
+      machine.suspend(why);
       backlog.hold(({ from, to }) => to.node === id && from !== to);
     } else {
       // What the node has just sent may still get out.
@@ -138,7 +140,7 @@ export class EventAmbushes {
     }
     this.#cancelTimer = time.timer(1e6 * this.#drawMs('held'), () => {
       const spanMs = this.#drawMs('backlog');
-      this.#resume?.();
+      machine.wake();
       machine.note('its backlog arrives piece by piece');
       backlog.release(spanMs, rng);
       this.#restAfter(2 * spanMs);

@@ -15,8 +15,6 @@ export class RoleProbe {
   readonly #roles = new Map<NodeId, RoleInfo>();
   readonly #asked = new Set<NodeId>();
   readonly #held = new Map<NodeId, (() => void)[]>();
-  /** By term, the node that reported it first. */
-  readonly #initiators = new Map<number, NodeId>();
   #leaderships = 0;
 
   constructor(time: Simulation, inspect: (node: NodeId) => Promise<RoleInfo>) {
@@ -60,15 +58,10 @@ export class RoleProbe {
   }
 
   #interpret(node: NodeId, { role, term }: RoleInfo): RoleInfo {
-    if (term === 0) {
-      // The system reports no terms, so each new leader begins one.
-      const before = this.#roles.get(node);
-      if (role !== 'leader') return { role, term: this.#leaderships };
-      return before?.role === 'leader' ? before : { role, term: ++this.#leaderships };
-    }
-    if (!this.#initiators.has(term)) this.#initiators.set(term, node);
-    // A voter knows no leader either, but has its term from another node.
-    const isVoter = role !== 'leader' && this.#initiators.get(term) !== node;
-    return { role: isVoter ? 'follower' : role, term };
+    if (term !== 0) return { role, term };
+    // The system reports no terms, so each new leader begins one.
+    const before = this.#roles.get(node);
+    if (role !== 'leader') return { role, term: this.#leaderships };
+    return before?.role === 'leader' ? before : { role, term: ++this.#leaderships };
   }
 }
