@@ -17,7 +17,7 @@ import { kill } from '../../nemesis/kill.ts';
  * Each round polls n1, n2 and n3. `L4` leads term 4, `C4` knows no leader in it, `o4` only says that
  * it does not lead, `7:a` has the hash `a` at index 7, and `-` does not respond.
  */
-function findConflicts(rounds: string, durationNs = 1): string[] {
+function findConflicts(rounds: string, durationNs = 1, gapNs = 10): string[] {
   const log = new ReportLog();
   for (const [round, text] of rounds.split(', ').entries()) {
     for (const [at, word] of text.split(' ').entries()) {
@@ -29,7 +29,7 @@ function findConflicts(rounds: string, durationNs = 1): string[] {
           ? { leader, term: word.slice(1) }
           : { leader, appliedIndex, stateHash };
       const status = word === '-' ? null : parseLeadership(node, report, String);
-      log.add({ node, status, askedNs: 10 * round, answeredNs: 10 * round + durationNs });
+      log.add({ node, status, askedNs: gapNs * round, answeredNs: gapNs * round + durationNs });
     }
   }
   return listConflicts(log, historyOf([]), new Set()).map(({ anomaly, doubt }) =>
@@ -41,9 +41,14 @@ describe('the reports of nodes', () => {
   it.each([
     ['two nodes win one election', 'o3 o3 o3, L4 o3 o4, L4 L4 o4, o5 L4 o4', ['two leaders']],
     [
-      'the second winner was seen as a candidate',
-      'o3 o3 o3, o4 o3 o3, o4 o3 o3, L4 o4 o4, L4 L4 o4, L4 L4 o4',
+      'a failed campaign has shown that elections raise terms',
+      'o2 o2 o2, o3 o2 o2, o3 o2 o2, L4 o4 o4, L4 L4 o4, L4 L4 o4',
       ['two leaders'],
+    ],
+    [
+      'a follower applied an entry before its leader, and then won the next term',
+      'o3 o3 o3, o3 o4 o3, o3 o4 o3, o3 o4 L4, o3 L4 L4, o3 L4 o4',
+      ['doubt'],
     ],
     ['a deposed leader overlaps with its successor', 'L3 o3 o3, L3 L4 o4, L3 L4 o4', []],
     ['one report has an old role and a new term', 'L3 o3 o3, L4 L4 o4, o4 L4 o4', []],
@@ -74,6 +79,10 @@ describe('the reports of nodes', () => {
     ['one report has an old index and a new hash', '7:a 7:a 7:a, 7:a 7:b 7:a, 8:b 8:b 8:b', []],
   ])('if %s', (_, rounds, expected) => {
     expect(findConflicts(rounds)).toEqual(expected);
+  });
+
+  it('prove no election if they are far apart', () => {
+    expect(findConflicts('o3 o3 o3, L4 o3 o4, L4 L4 o4, o5 L4 o4', 1, 1e9)).toEqual(['doubt']);
   });
 
   it('are not confirmed by an overlapping request', () => {

@@ -17,7 +17,7 @@ export interface Claim {
   readonly sinceNs: number;
   /** When the last request that repeated it was sent. Absent if it was reported only once. */
   untilNs?: number;
-  /** Whether the node's previous report had a lower term. */
+  /** Whether the node's previous report, a moment before, had a lower term. */
   readonly hasRaisedTerm: boolean;
 }
 
@@ -29,6 +29,8 @@ export interface AppliedState {
   readonly sinceNs: number;
 }
 
+/** In a longer time, a node could apply an entry of one term and then win the next. */
+const maxRaiseNs = 250e6;
 /** Bounds the memory of a long run. The oldest indexes are forgotten first. */
 const maxIndexes = 10_000;
 
@@ -41,8 +43,6 @@ export class ShardLog {
   readonly claims = new Map<number, Claim[]>();
   /** The first two states that have the same index and different hashes. */
   divergence: readonly [AppliedState, AppliedState] | undefined;
-  /** Whether a node raised its term without a leader, so terms count elections and not commits. */
-  hasElectionTerms = false;
   /** Whether a term rose while its node kept leading, as that of the last applied entry does. */
   hasLaggingTerms = false;
   /** Whether any report had a hash. */
@@ -52,6 +52,21 @@ export class ShardLog {
   readonly #latest = new Map<NodeId, ShardStatus | undefined>();
   readonly #states = new Map<number, AppliedState & { isCompared?: true }>();
   readonly #lastInTermNs = new Map<string, number>();
+  /** By term, the node that was alone in it without leading. */
+  readonly #loneCandidates = new Map<number, NodeId>();
+
+  /**
+   * Whether terms count elections and not commits: some term had no leader, and only one node. A follower
+   * that applies an entry before its leader is also alone in a term, but only for a while.
+   */
+  get hasElectionTerms(): boolean {
+    const nodes = [...this.#latest.keys()];
+    return [...this.#loneCandidates].some(
+      ([term, candidate]) =>
+        !this.claims.has(term) &&
+        nodes.every((node) => node === candidate || !this.#lastInTermNs.has(`${node} ${term}`)),
+    );
+  }
 
   /** `status` is undefined if the node did not report on this shard. */
   add(poll: Poll, status: ShardStatus | undefined): void {
@@ -64,8 +79,8 @@ export class ShardLog {
     if (status.term <= 0 || status.term > Number.MAX_SAFE_INTEGER) return;
     this.#lastInTermNs.set(`${poll.node} ${status.term}`, poll.askedNs);
     if (status.role === 'leader') this.#addClaim(poll, status, previous);
-    else if (previous?.term === status.term)
-      this.hasElectionTerms ||= this.#isCampaigning(poll.node, status);
+    else if (previous?.term === status.term && this.#isCampaigning(poll.node, status))
+      this.#loneCandidates.set(status.term, poll.node);
   }
 
   /** Returns the last time at which a node is known to have been in a term. */
@@ -82,8 +97,10 @@ export class ShardLog {
     this.claims.set(term, claims);
     const own = claims.find((claim) => claim.node === node);
     if (own === undefined) {
-      const hasRaisedTerm = previous !== undefined && previous.term > 0 && previous.term < term;
-      this.hasLaggingTerms ||= hasRaisedTerm && previous.role === 'leader';
+      const hasRisen = previous !== undefined && previous.term > 0 && previous.term < term;
+      this.hasLaggingTerms ||= hasRisen && previous.role === 'leader';
+      const hasRaisedTerm =
+        hasRisen && answeredNs - this.getLastInTermNs(node, previous.term) < maxRaiseNs;
       claims.push({ node, term, sinceNs: answeredNs, hasRaisedTerm });
     } else if (previous?.role === 'leader' && previous.term === term) own.untilNs = askedNs;
   }
