@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import { rngOf } from '../core/rng.ts';
-import type { WorkloadOptions } from '../core/workload.ts';
 import { register } from './register.ts';
 
 it.each([true, false])(
@@ -9,7 +8,7 @@ it.each([true, false])(
     const faults = { injected: 1, healed: 0 };
     const context = { timeNs: 0, free: [0], workers: 1, rng: rngOf(1), faults, isAimed };
     const options = { keys: 2, concurrency: 1, opsPerKey: 200, readRatio: 0 };
-    let generator = register.generator(options as WorkloadOptions);
+    let generator = register.generator(options);
     const writtenKeys = new Set();
     for (let count = 0; count < 20; count++) {
       const next = generator.next(context);

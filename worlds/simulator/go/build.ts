@@ -1,5 +1,12 @@
 import { randomUUID } from 'node:crypto';
-import { existsSync, readFileSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  readFileSync,
+  renameSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { UsageError, messageOf } from '../../../core/failure.ts';
 import {
@@ -106,7 +113,11 @@ function prepareToolchain(toolchain: GoToolchain): GoOptions {
     return join(cache, name);
   };
   const write = (name: string, text: string): string =>
-    publish(name, (path) => writeFileSync(path, text));
+    publish(name, (path) => {
+      writeFileSync(path, text);
+      // Go does not index a file of the last two seconds, and then misses a package that is only in the overlay.
+      utimesSync(path, 1, 1);
+    });
   publish('root', (path) => symlinkSync(toolchain.root, path));
   const replacements = [...overlay].map(
     ([file, text]) =>
