@@ -28,6 +28,21 @@ function getSuccessor({ end }: FaultSpan): string | undefined {
     : undefined;
 }
 
+const maxAmbushSteps = 3;
+
+/** Describes the last things that an ambush did before a time. */
+function describeAmbushSteps({ active, end }: FaultSpan, untilNs: number): string[] {
+  const seen = end === undefined ? undefined : readFaultField(end, 'seen');
+  if (active === undefined || !isObject(seen)) return [];
+  return filterItems(seen.steps, isObject)
+    .flatMap(({ afterMs, step }) => {
+      if (!isFiniteNumber(afterMs) || !isString(step)) return [];
+      const timeNs = active.timeNs + 1e6 * afterMs;
+      return timeNs <= untilNs ? `; ${step} at ${formatSeconds(timeNs)}` : [];
+    })
+    .slice(-maxAmbushSteps);
+}
+
 /** An injection that takes longer than this has two times, because operations can succeed meanwhile. */
 const slowInjectionNs = 5e6;
 
@@ -61,6 +76,7 @@ export function listFaultSteps(scene: Scene): Candidate[] {
       `${begin.fault} fault: ${describeFault(begin)}`,
       isSlow ? ` (in effect by ${formatSeconds(active.timeNs)})` : '',
       successor === undefined ? '' : `; ${successor} took over`,
+      ...describeAmbushSteps(span, toNs),
       heal ? `; ${isRestart ? 'restarted' : 'healed'} at ${formatSeconds(heal.timeNs)}` : '',
       isNecessary
         ? `; shrinking found this fault necessary (0 of ${passes} runs failed without it)`

@@ -78,6 +78,20 @@ describe('an explanation on real processes', () => {
     expect(text.match(/pause of n1/gu)).toHaveLength(14);
   });
 
+  it('says what an ambush did before the violation', () => {
+    const steps = [
+      { afterMs: 0, step: 'n2 paused' },
+      { afterMs: 1e6, step: 'n3 paused' },
+    ];
+    const ambush = inject('ambush', ['begin', 'active', 'end']).map((event) => ({
+      ...event,
+      value: { summary: 'pauses', seen: { steps } },
+    }));
+    const text = explainLoss([...restart.slice(0, 2), ...ambush, ...restart.slice(-2)]);
+    expect(text).toContain('; n2 paused at ');
+    expect(text).not.toContain('n3 paused');
+  });
+
   it('states what the headline leaves out', () => {
     const details = { isCustom: true, guarantee: 'exactly once', weakerGuarantee: '--delivery x' };
     const verdict = { checker: 'jobs', valid: 'invalid', summary: 'twice', details } as const;
