@@ -187,6 +187,13 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     ).rejects.toThrow('does not damage the synced data');
   });
 
+  it('keeps a majority running if it says that it needs one', async () => {
+    const system = defineStore('http', { nodes: 3, fullRestart: false });
+    const { plan } = await createRunRequest({ ...defaults, system, nemesis: 'power,ambush' });
+    expect(plan.nemesis).toEqual(expect.arrayContaining(['power:one', 'ambush:pause']));
+    expect(plan.nemesis.join()).not.toMatch(/power:all|ambush:(?:kill|power)/);
+  });
+
   it('gets faults at the pace of its own elections, which its command reproduces', async () => {
     const system = join(root, 'examples/go-raft/kv.system.ts');
     const { plan, parts } = await createRunRequest({

@@ -21,14 +21,14 @@ export function formatCodeCoverage(coverage: CodeCoverageSummary): string {
 
 function formatShare({ system, statements, coveredStatements }: CodeCoverageSummary): string {
   const percent = Math.floor((100 * coveredStatements) / Math.max(1, statements));
-  return `${percent}% of ${plural(statements, 'statement')} of ${system}`;
+  return `${percent} % of ${plural(statements, 'statement')} of ${system}`;
 }
 
 /** Renders the functions that never ran. Returns `null` if the campaign has no Go program. */
 export function renderCodeSection({ codeCoverage = [] }: CampaignSummary): Markup | null {
   if (codeCoverage.length === 0) return null;
   return renderSection('code', 'Code coverage', [
-    markup`<p class="faint">A campaign says nothing about code that never ran. For each line, give <a href="${coverProfileFile}">${coverProfileFile}</a> to <code>go tool cover -html</code>.</p>`,
+    markup`<p class="faint">A campaign says nothing about code that never ran. To see it line by line, give <a href="${coverProfileFile}">${coverProfileFile}</a> to <code>go tool cover -html</code>.</p>`,
     codeCoverage.map(renderProgram),
   ]);
 }

@@ -63,7 +63,8 @@ function decodePackages(metadata: Buffer): CodeFunction[][] {
   };
   const readFunction = (strings: readonly string[]): CodeFunction => {
     const length = readNumber();
-    const name = strings[readNumber()] ?? '';
+    // The name of a method begins with its receiver, which may be a pointer.
+    const name = (strings[readNumber()] ?? '').replace('*', '');
     const file = strings[readNumber()] ?? '';
     const blocks = Array.from({ length }, () => ({
       line: readNumber(),

@@ -27,13 +27,21 @@ const faultsAtEvents = new Set(eventVariants.map((variant) => `ambush:${variant}
 const faultsAtElections = new Set(
   Object.keys(electionTriggers).map((variant) => `ambush:${variant}`),
 );
+const faultsOfMajorities = new Set([
+  'power:all',
+  'ambush:kill',
+  'ambush:power',
+  'ambush:second-election',
+]);
 const faultsOfSyncedData = new Set(['corrupt', 'wipe']);
 
 /** Why the system's kind of simulated machine lacks a fault, given as `KIND` or `KIND:VARIANT`; null if it has it. */
 export function whySimulatedFaultUnsupported(
-  { launch, driver, extensions }: System,
+  { launch, driver, extensions, traits }: System,
   fault: string,
 ): string | null {
+  if (launch.go !== undefined && traits?.fullRestart === false && faultsOfMajorities.has(fault))
+    return 'it can restart a majority, and the system has `fullRestart: false`';
   if (faultsAtEvents.has(fault))
     return launch.go === undefined ? 'the simulator has it only for Go programs' : null;
   if (launch.go === undefined)

@@ -116,7 +116,7 @@ export class EventAmbushes {
     const { time, backlog, rng } = this.#options;
     const { id } = machine;
     const afterMs = Math.round((time.nowNs() - this.#beginNs) / 1e6);
-    this.steps.push({ afterMs, step: `${id} ${outcomes[shape]} at +${afterMs} ms` });
+    this.steps.push({ afterMs, step: `${id} ${outcomes[shape]}` });
     this.#victim = machine;
     if (shape === 'kill' || shape === 'power') {
       const downMs = this.#drawMs('down');

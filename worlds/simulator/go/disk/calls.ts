@@ -31,6 +31,8 @@ export class DiskCalls {
 
   constructor(options: DiskCallOptions) {
     this.#options = options;
+    // The previous process may have ended between announcing a change and making it.
+    options.disk.confirmName(false);
   }
 
   /** Returns undefined for a request of another kind. */

@@ -42,8 +42,10 @@ func simOpen(a simArgs) int {
 	if a[2] = flags; fd == -int(EACCES) {
 		fd = simKernel(SYS_OPENAT, a)
 	}
-	if fd >= 0 && flags&(O_TRUNC|O_EXCL) != 0 {
+	if fd >= 0 && flags&O_TRUNC != 0 {
 		simResize(uintptr(fd), 0)
+	} else if fd >= 0 && flags&O_EXCL != 0 {
+		simTouch(uintptr(fd))
 	}
 	if flags&O_CREAT != 0 {
 		simConfirmName(fd)

@@ -215,6 +215,11 @@ func files() {
 	show("sendfile:", must(io.Copy(client, again)), read(server, 9))
 	show("times:", os.Chtimes("a/new", time.Unix(5, 0), time.Unix(7, 0)), must(file.Stat()).ModTime().Unix())
 	show("fallocate:", syscall.Fallocate(int(file.Fd()), 0, 0, 5000), must(file.Stat()).Size())
+	for _, flags := range []int{os.O_RDWR | os.O_EXCL, os.O_WRONLY | os.O_APPEND, os.O_WRONLY | os.O_CREATE, os.O_WRONLY | os.O_TRUNC} {
+		show("open:", must(must(os.OpenFile("a/new", flags, 0)).WriteString("more")), must(file.Stat()).Size())
+	}
+	show("truncate:", os.Truncate("a/new", 2), string(must(os.ReadFile("a/new"))), os.Truncate("a/none", 0), again.Truncate(0) != nil)
+	show("links:", os.Link("a/new", "a/hard"), os.Symlink("new", "a/soft"), os.Rename("a/soft", "none/soft"), os.Remove("a"))
 	show("entries:", must(os.ReadDir("a")))
 	show("removed:", os.RemoveAll(directory), errors.Is(failure(os.Stat(directory)), os.ErrNotExist))
 
