@@ -74,7 +74,7 @@ interface Exception {
 
 const exceptions: readonly Exception[] = [
   {
-    files: ['nemesis/ambush.ts', 'nemesis/simulated-machines.ts'],
+    files: ['nemesis/ambush.ts', 'nemesis/event-ambush.ts', 'nemesis/simulated-machines.ts'],
     imports: ['core/ambush.ts', 'core/cluster.ts'],
     reason: "They act on the simulator's internals: protocol states, power supplies and disks.",
   },
@@ -84,6 +84,7 @@ const exceptions: readonly Exception[] = [
       'core/election-triggers.ts',
       'core/run-control.ts',
       'core/node-status.ts',
+      'AmbushStep',
       'Clock',
       'Release',
       'TrafficHold',
