@@ -2,9 +2,12 @@ import type { CheckContext, Checker } from '../core/checker.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../core/event.ts';
 import { type History, historyOf } from '../core/history.ts';
 import type { Verdict } from '../core/verdict.ts';
+import { defaultMaxSteps } from './linearizability/linearizable.ts';
 
-/** A mismatch rules out the fast algorithms, so this limits what the second check adds to a run. */
-const maxSteps = 2_000_000;
+/** A mismatch rules out the fast algorithms, so this limits each search whose result is optional. */
+const maxOptionalSteps = 2_000_000;
+/** A limit is for all keys together, so it must grow with the run. */
+const stepsPerMismatch = 2000;
 
 /**
  * Extends the check of a run's registers to each cas that reported a mismatch, which is a read of
@@ -21,17 +24,24 @@ export function checkMismatches(dropping: Checker, asserting: Checker): Checker 
       if (verdict.valid !== 'valid') return verdict;
       const mismatches = [...history.events()].filter(isMismatch);
       const definite = mismatches.filter(isDefinite);
+      const maxSteps =
+        context.isPrefix === true
+          ? maxOptionalSteps
+          : defaultMaxSteps + stepsPerMismatch * definite.length;
       const check = async (asserted: readonly OpEvent[]): Promise<Verdict> =>
         asserted.length === 0
           ? verdict
-          : asserting.check(selectKeys(history, asserted), limitSearch(history, context));
+          : asserting.check(
+              selectKeys(history, asserted),
+              limitSearch(history, context, asserted === definite ? maxSteps : maxOptionalSteps),
+            );
 
       const hasDoubts = definite.length < mismatches.length && context.isPrefix !== true;
       const all = await check(hasDoubts ? mismatches : definite);
       const proven = hasDoubts && all.valid !== 'valid' ? await check(definite) : all;
       if (proven.valid === 'invalid') return proven;
       if (proven.valid === 'unknown') {
-        const summary = `some cas mismatches were not checked as reads; --failed-cas assert searches longer, and --failed-cas drop ignores them (${proven.summary})`;
+        const summary = `some cas mismatches were not checked as reads; --failed-cas drop ignores them (${proven.summary})`;
         return { ...proven, summary };
       }
       if (all.valid !== 'invalid') return verdict;
@@ -67,7 +77,7 @@ function selectKeys(history: History, asserted: readonly OpEvent[]): History {
   );
 }
 
-function limitSearch(history: History, context: CheckContext): CheckContext {
+function limitSearch(history: History, context: CheckContext, maxSteps: number): CheckContext {
   const { linearization: _, ...rest } = context;
   return { maxSteps, unfiltered: history, ...rest };
 }
