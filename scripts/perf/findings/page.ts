@@ -53,6 +53,11 @@ The counts are for the versions in [Testing databases](../guides/databases.md#ve
 
 ${table(['product', 'name', 'finding', 'invalid', 'time', 'command', 'mitigation', 'then valid'], shown)}
 
+## A stale read in simulated etcd
+
+etcd 3.4.23 can serve a stale linearizable read after its leader was paused ([issue 20418](https://github.com/etcd-io/etcd/issues/20418)). \`dtest campaign --systems ./etcd.system.ts\` finds it in the
+unmodified program. [Go findings](go-findings.md) has that file and the measurements.
+
 ## Anomalies that must not occur
 
 These versions have fixed the anomaly or guarantee its absence. An invalid run would be a bug in dtest or a new finding.
