@@ -24,9 +24,12 @@ export class SideEffects {
   readonly #calls = new Map<string, Change>();
   /** The keys that were missed in this case, and whether another store has been read since. */
   readonly #misses = new Map<string, boolean>();
-  /** The statements since the last response, or since the last compared change if that is later. */
-  #trailing: Statement[] = [];
-  readonly #trailingLabels = new Set<string>();
+  /** The statements of this case. */
+  #statements: Statement[] = [];
+  /** The index of the first one after both the last response and the last compared change. */
+  #trailingFrom = Infinity;
+  /** For each label, whether it has only ever followed all compared effects of a request. */
+  readonly #isTrailing = new Map<string, boolean>();
 
   constructor({ getRole }: Testbed, idle: IdleBehavior, ignored: readonly string[]) {
     this.#getRole = getRole;
@@ -38,32 +41,40 @@ export class SideEffects {
     this.lastWrite = undefined;
     this.#calls.clear();
     this.#misses.clear();
+    this.#statements = [];
+    this.#trailingFrom = Infinity;
   }
 
   noteResponse(): void {
-    this.#trailing = [];
+    this.#trailingFrom = this.#statements.length;
   }
 
   /** Learns the statements that followed all compared effects. Call it once a lone request's jobs have run. */
   learnTrailingWork(): void {
-    for (const statement of this.#trailing) this.#trailingLabels.add(this.#getLabel(statement));
+    for (const [at, statement] of this.#statements.entries()) {
+      const label = this.#getLabel(statement);
+      this.#isTrailing.set(
+        label,
+        at >= this.#trailingFrom && this.#isTrailing.get(label) !== false,
+      );
+    }
   }
 
   /** Whether a statement uses only what is ignored, or belongs to a job that changes nothing else. */
   isIgnored(statement: Statement): boolean {
     const { reads, writes } = statement.access;
     if (this.isCompared(statement)) return false;
-    if (writes.length > 0 || this.#trailingLabels.has(this.#getLabel(statement))) return true;
-    return reads.length > 0 && reads.every((name) => this.#isIgnored(name));
+    if (this.#isTrailing.get(this.#getLabel(statement)) === true) return true;
+    return reads.length + writes.length > 0 && reads.every((name) => this.#isIgnored(name));
   }
 
   record(statement: Statement, reply: StatementReply): void {
     const { protocol, access } = statement;
     if (isOwnRequest(statement)) return;
-    this.#trailing.push(statement);
+    this.#statements.push(statement);
     if (reply.hasChanged && this.isCompared(statement) && !this.#isBackground(statement)) {
       this.lastWrite = { statement, atMs: performance.now() };
-      this.#trailing = [];
+      this.#trailingFrom = this.#statements.length;
     }
     if (protocol === 'redis') {
       const isMiss = reply.rows === 0 || access.verb === 'EXISTS' || access.verb.endsWith('MGET');
