@@ -3,6 +3,7 @@ import type { Plan } from '../core/run.ts';
 import { bundledSystems } from '../systems/index.ts';
 import { workloads } from '../workloads/index.ts';
 import { UsageError } from '../core/failure.ts';
+import { UnsupportedUse } from '../core/unsupported-use.ts';
 import { findSystem } from '../api/registry/find-system.ts';
 import { type Parts, resolveParts } from '../api/registry/parts.ts';
 import { createPlan } from '../api/plan/plan.ts';
@@ -81,7 +82,8 @@ export async function expandCombinations(
         planners.push(await createMeasuredPlanner(await toCombination(choice, workload), onNote));
         for (const key of keys) supported.add(key);
       } catch (error) {
-        if (!(error instanceof Error)) throw error;
+        // A program that cannot be simulated with these values is untested, not inapplicable.
+        if (!(error instanceof Error) || error instanceof UnsupportedUse) throw error;
         skipped++;
         for (const key of keys) if (!errors.has(key)) errors.set(key, error);
       }

@@ -68,6 +68,24 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     expect(await search('overwrite', 3, options)).toBe('valid');
   });
 
+  it('is refused if one combination of its settings cannot be simulated', async () => {
+    const path = join(store, 'misbehaving.system.mts');
+    writeFileSync(
+      path,
+      `import { defineSystem, http } from 'dtest';
+      export default defineSystem({
+        name: 'store', go: '.', cwd: ${JSON.stringify(join(cwd, '../misbehaving'))}, nodes: 2, fixedPorts: true,
+        settings: { a: '0', b: '0' },
+        command: ({ program, settings }) => [program, settings.a + settings.b === '11' ? 'subprocess' : 'http'],
+        leader: () => false,
+        client: http({ read: 'GET /{key}', write: 'PUT /{key}={value}' }),
+      });`,
+    );
+    await expect(
+      campaign({ systems: path, set: { a: '0,1', b: '0,1' }, seeds: '1', store, workers: 1 }),
+    ).rejects.toThrow('a subprocess');
+  });
+
   it('has a cover profile of all shards, and a note on the files that were kept whole', async () => {
     const options = {
       systems: system,
