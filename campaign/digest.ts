@@ -47,7 +47,7 @@ export interface Digest {
   readonly reached?: readonly string[];
   /** The blocks that a simulated Go program ran. */
   readonly covered?: CoveredBlocks;
-  /** Its files that a power loss had to leave whole. */
+  /** The program's files for which power loss could not be simulated. */
   readonly sparedFiles?: readonly string[];
   /** Why no seed can have a verdict, for example because the program needs the real machine. */
   readonly endsCampaign?: string;

@@ -34,7 +34,7 @@ export class Tally {
   readonly effectiveFaultsPerRun: Histogram = [];
   /** By program, the blocks that any run has executed. */
   readonly coveredBlocks = new Map<string, Set<number>>();
-  /** Those of the first run that had any. */
+  /** See `sparedFiles` in a run's digest. Only the first list is kept. */
   sparedFiles: readonly string[] | undefined;
   readonly #combinations: CombinationTally[] = [];
   virtualMs = 0;

@@ -33,7 +33,7 @@ export type AmbushEvent = (typeof ambushEvents)[number];
 export interface EventAmbush {
   readonly shape: (typeof eventVariants)[number];
   readonly event: AmbushEvent;
-  /** Whether it waits for an unusual event of any node. Otherwise it takes any of the busiest node. */
+  /** Whether a rare event of any node triggers it, instead of any event of the busiest node. */
   readonly isRare: boolean;
 }
 

@@ -89,10 +89,10 @@ export const ambush: Nemesis = {
   sustain: sustainRealAmbush,
   async heal(fault, cluster) {
     if (!isAmbushable(cluster)) return healRealAmbush(fault, cluster);
-    const struck = await cluster.endAmbush();
-    if (!isEventVariant(fault.variant)) return { struck };
+    const count = await cluster.endAmbush();
+    if (!isEventVariant(fault.variant)) return { struck: count };
     return {
-      struck,
+      struck: count,
       ...describeSteps(cluster.listAmbushSteps?.() ?? [], 'no such event occurred'),
     };
   },

@@ -24,7 +24,7 @@ export function isEventVariant(variant: string): variant is EventVariant {
 }
 
 export function chooseEventAmbush(variant: EventVariant, rng: Rng): Fault {
-  // A crash matters most at the disk. A delay matters most to a leader whose request is under way.
+  // A crash matters most at the disk. A delay matters most to a leader whose request is in flight.
   const isCrash = variant === 'kill' || variant === 'power';
   const isUsual = !isCrash && rng.float() < 0.6;
   const event = isUsual ? 'send' : rng.pick(ambushEvents);

@@ -58,6 +58,8 @@ export async function measureProgram(
   const electionMs = medianMs && Number(medianMs.toPrecision(2));
   if (electionMs !== undefined)
     onNote?.(`${system.name} replaces a leader in about ${electionMs} ms`);
+  else if (plan.nodes > 1)
+    onNote?.(`no election of ${system.name} could be measured, so faults have default durations`);
   return { electionMs, code: world.getCodeCoverage() };
 }
 

@@ -274,7 +274,7 @@ export const runOptions = describeFallbacks({
       'Swarm testing. on: the seed also chooses the node count, ' +
       'timeouts and settings that you do not set and, with --nemesis all, ' +
       'a subset of the faults. wide: it also chooses the client load. ' +
-      'System files and databases keep their node count and timeout.',
+      'System files and databases keep their node count and, except for Go programs, their timeout.',
     fallback: 'off',
     campaign: 'varied',
     format: null,

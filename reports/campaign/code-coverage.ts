@@ -8,6 +8,7 @@ export const coverProfileFile = 'cover.out';
 
 const maxNamedFunctions = 5;
 const maxRows = 300;
+const allRan = 'every instrumented function ran; add packages with GOFLAGS=-coverpkg=…';
 
 /** Says in one line how much of a Go program ran, and names the largest functions that did not. */
 export function formatCodeCoverage(coverage: CodeCoverageSummary): string {
@@ -15,7 +16,7 @@ export function formatCodeCoverage(coverage: CodeCoverageSummary): string {
   const names = missed.slice(0, maxNamedFunctions).map(({ name }) => name);
   const more =
     missed.length > names.length ? ` and ${count(missed.length - names.length)} more` : '';
-  const rest = names.length === 0 ? 'every function ran' : `never ran: ${names.join(', ')}${more}`;
+  const rest = names.length === 0 ? allRan : `never ran: ${names.join(', ')}${more}`;
   return `${formatShare(coverage)}; ${rest}`;
 }
 
@@ -42,6 +43,6 @@ function renderProgram(coverage: CodeCoverageSummary): Markup {
   ];
   const left = missed.length - maxRows;
   return markup`<h3>${formatShare(coverage)}</h3>
-${missed.length === 0 ? renderNote('Every function ran.') : renderHtmlTable({ columns, rows: missed.slice(0, maxRows) })}
+${missed.length === 0 ? renderNote(allRan) : renderHtmlTable({ columns, rows: missed.slice(0, maxRows) })}
 ${left > 0 && renderNote(`and ${plural(left, 'smaller function')}, in summary.json`)}`;
 }

@@ -114,7 +114,7 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   return { mainEndNs, unissued, unhealed, stall, driver, isDecided };
 }
 
-/** Shows the operations to whatever times a fault by them. */
+/** Reports each operation to the trackers and the ambush, which use it to time faults. */
 function trackOperations(
   source: WorkSource,
   { test, cluster }: RunContext,

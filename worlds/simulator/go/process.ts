@@ -52,7 +52,7 @@ export class GoProcess {
   readonly #options: ProcessOptions;
   readonly #context: CallContext;
   readonly #diskCalls: DiskCalls;
-  /** It gets no turn while this has any reason. */
+  /** The reasons why the process is paused. It runs only if there is none. */
   readonly #pauses = new Set<'fault' | 'ambush'>();
   #isHalted = false;
   /** One for each turn. The first turn has none, because the runtime cannot handle it yet. */

@@ -13,8 +13,8 @@ export interface ElectionAmbushOptions extends Pick<System, 'driver'> {
   readonly electionMs: number;
 }
 
-/** The election time for which an ambush chooses the length of its cuts. */
-const bundledElectionMs = 100;
+/** The value of `Ambush.cutMs` that stands for one election of the program. */
+const cutMsPerElection = 100;
 
 /** Applies the simulator's election triggers to Go programs. */
 export class ElectionAmbushes {
@@ -58,7 +58,7 @@ export class ElectionAmbushes {
     // A trigger compares later terms with those at its start.
     for (const id of nodes) this.probe.ask(id);
     for (const id of nodes) await new Promise<void>((done) => this.probe.afterResponse(id, done));
-    const cutMs = (ambush.cutMs * this.#options.electionMs) / bundledElectionMs;
+    const cutMs = (ambush.cutMs * this.#options.electionMs) / cutMsPerElection;
     this.#ambush = { ...ambush, cutMs };
     await this.triggers.port.beginAmbush(this.#ambush);
   }
@@ -103,7 +103,7 @@ export class ElectionAmbushes {
   }
 
   /**
-   * One leader is kept down, or it would use up the next term in campaigns that nobody hears. When
+   * One leader is kept down, or it would use up the next term as an isolated candidate. When
    * that term's winner is cut off, it returns before the voters, and campaigns for the same term.
    */
   #arrangeSecondElection(leader: NodeId): void {

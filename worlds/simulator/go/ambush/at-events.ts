@@ -38,8 +38,8 @@ const lengths = {
   rest: [0, 0.2, 0.5],
 } as const;
 
-/** A fault that does not wait for a rare event comes at about one in this many of the busiest node. */
-const commonEvents = 8;
+/** Unless an ambush waits for rare events, one in this many events of the busiest node triggers it. */
+const eventsPerFault = 8;
 const maxRecentReceivers = 24;
 
 /** Injects faults right at the events of Go programs, one at a time. It needs no `leader` report. */
@@ -88,7 +88,7 @@ export class EventAmbushes {
     const draw = this.#options.rng.float();
     const isDue = this.#active.isRare
       ? draw * count < 1
-      : draw * commonEvents < 1 && this.#isBusiest(machine.id);
+      : draw * eventsPerFault < 1 && this.#isBusiest(machine.id);
     if (isDue) this.#inject(this.#active.shape, machine, describeEvent(event));
   }
 
@@ -132,10 +132,10 @@ export class EventAmbushes {
       backlog.hold(({ from, to }) => to.node === id && from !== to);
     } else {
       // What the node has just sent may still get out.
-      const isHeard = rng.float() < 0.5;
-      machine.note(`${isHeard ? 'hears no other node' : 'cut off'} (${why})`);
+      const canSend = rng.float() < 0.5;
+      machine.note(`${canSend ? 'cut off from incoming messages' : 'cut off'} (${why})`);
       backlog.hold(
-        ({ from, to }) => from.hasLinkTo(to) && (to.node === id || (from.node === id && !isHeard)),
+        ({ from, to }) => from.hasLinkTo(to) && (to.node === id || (from.node === id && !canSend)),
       );
     }
     this.#cancelTimer = time.timer(1e6 * this.#drawMs('held'), () => {

@@ -20,7 +20,7 @@ export interface DiskCallOptions {
   readonly onEvent: (event: NodeEvent) => void;
 }
 
-/** The changes and syncs of files that one process has under way. */
+/** The file changes and syncs of one process that are in progress. */
 export class DiskCalls {
   readonly #options: DiskCallOptions;
   readonly #syncs = new Map<number, Sync>();

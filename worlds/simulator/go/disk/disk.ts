@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DiskFault } from '../../../../core/cluster.ts';
+import { type DiskFault, healthyDisk } from '../../../../core/cluster.ts';
 import type { Rng } from '../../../../core/rng.ts';
 import { type ContentChange, dropChanges, tearChanges } from './unsynced-content.ts';
 import { type NameChange, UnsyncedNames } from './unsynced-names.ts';
@@ -26,7 +26,7 @@ const bytesPerRecord = 256;
  * disk knows only how to undo what has not been synced.
  */
 export class GoDisk {
-  fault: DiskFault = { slowMs: 0, full: false, failingSyncs: 0 };
+  fault: DiskFault = healthyDisk;
   /** The files that a fault has spared, because their changes cannot be undone. */
   readonly sparedPaths = new Set<string>();
   readonly #root: string;

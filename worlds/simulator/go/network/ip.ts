@@ -23,7 +23,7 @@ export interface IpNetwork {
   announce(from: IpHost, to: IpHost, bytes: Uint8Array): void;
   /** Called when data has reached a socket. */
   onArrival(flow: Flow, bytes: Uint8Array): void;
-  /** Every packet passes it last. */
+  /** Can hold a packet after it has crossed its link, before it reaches a socket. */
   readonly backlog: { receive(flow: Flow, deliver: () => void): void };
 }
 
