@@ -188,10 +188,14 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
   });
 
   it('keeps a majority running if it says that it needs one', async () => {
-    const system = defineStore('http', { nodes: 3, fullRestart: false });
-    const { plan } = await createRunRequest({ ...defaults, system, nemesis: 'power,ambush' });
-    expect(plan.nemesis).toEqual(expect.arrayContaining(['power:one', 'ambush:pause']));
-    expect(plan.nemesis.join()).not.toMatch(/power:all|ambush:(?:kill|power)/);
+    const listFaults = async (fullRestart: boolean) => {
+      const system = defineStore('http', { nodes: 3, fullRestart });
+      const options = { ...defaults, system, nemesis: 'power,ambush', time: '10m' };
+      const { plan } = await createRunRequest(options);
+      return new Set(plan.faults.map(({ kind, variant }) => `${kind}:${variant}`));
+    };
+    const leftOut = (await listFaults(true)).difference(await listFaults(false));
+    expect([...leftOut].sort()).toEqual(['ambush:kill', 'ambush:power', 'power:all']);
   });
 
   it('gets faults at the pace of its own elections, which its command reproduces', async () => {

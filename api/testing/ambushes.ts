@@ -22,9 +22,15 @@ export function testAmbushes(world: 'local' | 'docker', run: Run): void {
     expect(faults[0]?.effects).toMatchObject({ isolatedNewLeaders: 1, voterRestarts: 1 });
   });
 
-  it('an idle leader shows the stale reads that a write would have ended', async () => {
-    const options = { system: 'paxos', bug: 'paxos-leader-local-read', time: '3s' };
-    const { valid, reason } = await runWith('idle-leader', options);
+  it('an idle leader gets only reads once it has a successor, and they are stale', async () => {
+    const { valid, reason, faults } = await runWith('idle-leader', {
+      system: 'raft',
+      bug: 'raft-stale-leader-read',
+      // Otherwise the leader may step down before a randomly timed election has ended.
+      set: { checkQuorum: 'off' },
+      time: '6s',
+    });
     expect([valid, reason]).toEqual(['invalid', expect.stringContaining('stale read')]);
+    expect(faults[0]?.effects).toMatchObject({ isolatedLeaders: 1, idleLeaders: 1 });
   });
 }
