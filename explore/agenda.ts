@@ -160,7 +160,7 @@ export class Agenda {
     return { commit: count('commit'), request: count('request'), conflict: count('conflict') };
   }
 
-  /** A job that changes nothing compared is not awaited, so its statements stray into other cases. */
+  /** A statement on which nothing compared depends need not be reached. */
   #noteMiss({ plan, last, attemptsLeft }: Essential): void {
     if (attemptsLeft > 0 || last?.statement === undefined) return;
     if (this.#options.isIgnored?.(last.statement) === true) this.#essentials.delete(plan);

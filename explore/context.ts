@@ -81,6 +81,14 @@ export async function awaitJobs(jobs: Jobs): Promise<void> {
   await options?.scheduler.awaitJobs(jobs);
 }
 
+/** Call it at the end of a function of `concurrently`, to wait for work that is not to be interleaved. */
+export async function runUnscheduled(wait: () => Promise<void>, maxMs: number): Promise<void> {
+  const options = currentCase.getStore();
+  options?.onWait(maxMs);
+  options?.scheduler.detachStatements();
+  await wait();
+}
+
 /** Whether `request` has returned this very object, so that its `ok` is not the user's. */
 export function isOwnResponse(value: object): boolean {
   return ownResponses.has(value);

@@ -56,6 +56,7 @@ interface Request extends RequestIdentity {
   waitsForLock: boolean;
   hasStalled: boolean;
   awaitsJobs: boolean;
+  isDetached: boolean;
   isDone: boolean;
 }
 
@@ -164,6 +165,14 @@ export class Scheduler {
     }
   }
 
+  /** The calling request keeps its turn until it ends, but no more statements count as its own. */
+  detachStatements(): void {
+    const request = enclosingRequest.getStore();
+    if (request === undefined) return;
+    request.awaitsJobs = true;
+    request.isDetached = true;
+  }
+
   /** Resolves when the statement may be sent, with its request if that is known. */
   async admit(
     statement: Statement,
@@ -176,7 +185,7 @@ export class Scheduler {
     if (!this.#isControlling) return undefined;
     const owner = this.#findOwner(statement);
     this.#ownersByConnection.set(statement.connection, owner);
-    if (owner === undefined || owner.isDone || isBackground) return undefined;
+    if (owner === undefined || owner.isDone || owner.isDetached || isBackground) return undefined;
     // Holding a request's start has the same effect.
     if (isOwnRequest(statement)) return owner;
     this.hasOverlap ||= this.#requests.some((each) => each !== owner && each.gates[0]?.statement);
@@ -257,6 +266,7 @@ export class Scheduler {
       waitsForLock: false,
       hasStalled: false,
       awaitsJobs: false,
+      isDetached: false,
       isDone: false,
     };
     for (const other of others) other.isConcurrent = true;

@@ -3,20 +3,22 @@ import { UsageError, messageOf } from '../../core/failure.ts';
 import type { Statement } from '../../core/statement.ts';
 import type { Failure, Problem } from '../../reports/exploration/exploration.ts';
 import { withoutFaults } from '../cases.ts';
-import { awaitJobs, isAssertion, runOnNode } from '../context.ts';
+import { awaitJobs, isAssertion, runOnNode, runUnscheduled } from '../context.ts';
 import { type SuspectedLogin, listWrites, suspectLogin } from '../login-page.ts';
 import type { Placeholders } from '../placeholders.ts';
 import type { CaseRun } from '../run-case.ts';
 import { Runner, type RunnerOptions } from '../runner.ts';
 import type { RequestList, Scenario } from '../scenario.ts';
-import { type Jobs, isOwnRequest } from '../scheduler.ts';
+import { isOwnRequest } from '../scheduler.ts';
 import { getBareName } from '../snapshot/dialect.ts';
 import { type Snapshot, takeSnapshot } from '../snapshot/snapshot.ts';
 import type { Site } from '../trace.ts';
 import { listEffects, noNoise } from './effects.ts';
+import { JobTimes, lagsMs } from './job-times.ts';
 import { type Response, noResult, toResponse } from './response.ts';
 import { SideEffects } from './side-effects.ts';
 import { type Outcome, Specification } from './specification.ts';
+import type { TrailingWork } from './trailing-work.ts';
 import { assertIgnoredExist } from './validate.ts';
 
 /** A run without faults and without a race has failed. */
@@ -47,11 +49,6 @@ interface SingleRun {
   readonly outcome: Outcome;
 }
 
-/** How long rows may change after a response: by the same handler, by a queue, or by a worker that polls each second. */
-const lagsMs = { handler: 100, queue: 400, poll: 1500 };
-/** A job may take this many times as long as it has been seen to take. */
-const lagMargin = 4;
-
 /** Sends the listed requests to the prepared application, and records their serial runs. */
 export class Application implements AsyncDisposable {
   readonly serialRuns: Outcome[] = [];
@@ -70,7 +67,7 @@ export class Application implements AsyncDisposable {
   readonly #options: ApplicationOptions;
   readonly #sideEffects: SideEffects;
   readonly #resources = new AsyncDisposableStack();
-  readonly #lagsMs = new Map<string, number>();
+  readonly #jobTimes = new JobTimes((statement) => this.#sideEffects.isCompared(statement));
   #snapshot: Snapshot | undefined;
   #fixture: unknown;
   #responses: Response[] = [];
@@ -78,6 +75,7 @@ export class Application implements AsyncDisposable {
   #settledAtMs: number | undefined;
   #respondedAtMs = 0;
   #restarts: boolean;
+  #awaitsTrailingWork = false;
 
   constructor(list: RequestList, options: ApplicationOptions) {
     this.#list = list;
@@ -89,6 +87,10 @@ export class Application implements AsyncDisposable {
 
   get tables(): Snapshot['tables'] {
     return this.#snapshot?.tables ?? [];
+  }
+
+  get trailingWork(): TrailingWork {
+    return this.#sideEffects.trailingWork;
   }
 
   /** Runs the preparation, takes the snapshot, and learns what each request does alone. */
@@ -122,9 +124,7 @@ export class Application implements AsyncDisposable {
     for (const name of names) warmUps.push({ name, ...(await this.#measureLag(name)) });
     await idle.listen({ id: prepared.id, sites: warmUps.flatMap(({ run }) => run.sites) });
     for (const { name, run } of warmUps) {
-      if (this.#lagsMs.has(name) && idle.labels.size > 0) this.#lagsMs.set(name, lagsMs.poll);
-      if (!this.#lagsMs.has(name) && writesAfterResponse(run.sites))
-        this.#lagsMs.set(name, lagsMs.handler);
+      this.#jobTimes.learnFirstRun(name, run.sites, idle.labels.size > 0);
       await this.#learnAlone(name);
     }
     if (await this.#tryRestart(warmUps.map(({ outcome }) => outcome))) {
@@ -167,26 +167,27 @@ export class Application implements AsyncDisposable {
             body: messageOf(error),
           };
         }
+        if (this.#leavesTrailingWork(responses[at])) this.trailingWork.expect(request);
         this.#respondedAtMs = performance.now();
-        this.#sideEffects.noteResponse();
-        if (!hasJobs) return;
-        const jobs = this.#describeJobs(request);
-        const dueMs = performance.now() + jobs.lagMs;
-        // The first request to respond usually has its job, however late a busy machine runs it.
-        const isExpected =
-          targets.length > 1 && jobs.last !== undefined && this.#settledAtMs === undefined;
-        await awaitJobs(isExpected ? { ...jobs, lagMs: lagsMs.poll } : jobs);
-        // The job of the other request may have been queued behind this one.
-        const graceMs = targets.length > 1 ? Math.min(jobs.lagMs, lagsMs.queue) : 0;
-        this.#settledAtMs = Math.max(this.#settledAtMs ?? 0, dueMs, performance.now() + graceMs);
+        this.trailingWork.noteEffect();
+        if (hasJobs) await this.#awaitJobs(request, targets.length > 1);
+        if (this.#awaitsTrailingWork && targets.some((_, other) => responses[other] === undefined))
+          await runUnscheduled(() => this.trailingWork.finish(), lagsMs.poll);
       });
       return context.concurrently(...sends);
     };
   }
 
+  /** Runs cases in which no request goes on until the trailing work of the previous one is over. */
+  async runUndisturbed<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.#awaitsTrailingWork = true;
+    return await work().finally(() => (this.#awaitsTrailingWork = false));
+  }
+
   /** New processes start on the prepared state, since they may load it. */
   async restore(): Promise<void> {
     const { testbed, signal } = this.#options;
+    if (this.#awaitsTrailingWork) await this.trailingWork.finish();
     if (this.#restarts || testbed.needsReset) await testbed.stop();
     await this.#snapshot?.restore();
     if (testbed.needsReset) {
@@ -211,7 +212,7 @@ export class Application implements AsyncDisposable {
     const responses = this.#responses;
     placeholders.learn(sites);
     await testbed.waitForWorkers(signal);
-    const lagMs = Math.max(0, ...responses.map(({ request }) => this.#lagsMs.get(request) ?? 0));
+    const lagMs = Math.max(0, ...responses.map(({ request }) => this.#jobTimes.getLagMs(request)));
     await sleep(
       this.#settledAtMs === undefined ? lagMs : Math.max(0, this.#settledAtMs - performance.now()),
     );
@@ -316,7 +317,7 @@ export class Application implements AsyncDisposable {
     const suspected = await suspectLogin(run, async (scenario) => {
       await this.restore();
       const visit = await this.#run(`${name} without its cookies`, scenario);
-      await sleep(this.#lagsMs.get(name) ?? 0);
+      await sleep(this.#jobTimes.getLagMs(name));
       return visit;
     });
     if (suspected !== undefined) this.suspectedLogins.set(name, suspected);
@@ -338,24 +339,27 @@ export class Application implements AsyncDisposable {
     }
   }
 
-  /** On a busy machine, a reading is late, and so makes a job seem quicker than its last write shows. */
   #extendLag(name: string): void {
-    const lagMs = this.#lagsMs.get(name);
-    const seenMs = (this.#sideEffects.lastWrite?.atMs ?? 0) - this.#respondedAtMs;
-    if (lagMs !== undefined)
-      this.#lagsMs.set(name, Math.min(Math.max(lagMs, lagMargin * seenMs), lagsMs.poll));
+    const writtenAtMs = this.#sideEffects.lastWrite?.atMs ?? 0;
+    this.#jobTimes.noteLastWrite(name, writtenAtMs - this.#respondedAtMs);
   }
 
-  #describeJobs(name: string): Jobs {
-    const sites = listAfterResponse(this.runsAlone.get(name)?.sites ?? []);
-    const last = sites.findLast(
-      ({ moment, step, statement, isBackground }) =>
-        moment === 'before' &&
-        step.isCommitPoint &&
-        !isBackground &&
-        this.#sideEffects.isCompared(statement),
-    );
-    return { lagMs: this.#lagsMs.get(name) ?? 0, last };
+  /** A request with jobs is awaited anyway, and a writer that has written nothing causes no work. */
+  #leavesTrailingWork({ request, isRefused }: Response): boolean {
+    if (isRefused || this.#jobTimes.getLagMs(request) > 0) return false;
+    const isWriter = (this.comparedWrites.get(request)?.size ?? 0) > 0;
+    return !isWriter || (this.#sideEffects.lastWrite?.atMs ?? 0) > this.#respondedAtMs;
+  }
+
+  async #awaitJobs(name: string, isRace: boolean): Promise<void> {
+    const jobs = this.#jobTimes.describe(name, this.runsAlone.get(name)?.sites);
+    const dueMs = performance.now() + jobs.lagMs;
+    // The first request to respond usually has its job, however late a busy machine runs it.
+    const isExpected = isRace && jobs.last !== undefined && this.#settledAtMs === undefined;
+    await awaitJobs(isExpected ? { ...jobs, lagMs: lagsMs.poll } : jobs);
+    // The job of the other request may have been queued behind this one.
+    const graceMs = isRace ? Math.min(jobs.lagMs, lagsMs.queue) : 0;
+    this.#settledAtMs = Math.max(this.#settledAtMs ?? 0, dueMs, performance.now() + graceMs);
   }
 
   async #measureLag(name: string): Promise<SingleRun> {
@@ -372,15 +376,17 @@ export class Application implements AsyncDisposable {
     // A job may have run between the end of the trace and the first reading.
     const { lastWrite } = this.#sideEffects;
     if (lastWrite && !run.sites.some(({ statement }) => statement === lastWrite.statement))
-      this.#lagsMs.set(name, lagsMs.queue);
+      this.#jobTimes.raiseLag(name, lagsMs.queue);
     const second = await sleep(lagsMs.handler).then(() => this.observe());
     const outcome = await sleep(lagsMs.poll - lagsMs.queue).then(() => this.observe());
-    if (this.identify(outcome) !== this.identify(second)) this.#lagsMs.set(name, lagsMs.poll);
-    else if (this.identify(second) !== this.identify(first)) this.#lagsMs.set(name, lagsMs.queue);
-    else if (!this.#lagsMs.has(name) && lastWrite && lastWrite.atMs > this.#respondedAtMs)
-      this.#lagsMs.set(name, lagsMs.handler);
+    if (this.identify(outcome) !== this.identify(second))
+      this.#jobTimes.raiseLag(name, lagsMs.poll);
+    else if (this.identify(second) !== this.identify(first))
+      this.#jobTimes.raiseLag(name, lagsMs.queue);
+    else if (lastWrite && lastWrite.atMs > this.#respondedAtMs)
+      this.#jobTimes.raiseLag(name, lagsMs.handler);
     this.#extendLag(name);
-    this.#sideEffects.learnTrailingWork();
+    this.trailingWork.learn(name);
     return { run, outcome };
   }
 
@@ -389,15 +395,6 @@ export class Application implements AsyncDisposable {
     if (run.problem !== undefined) throw new SerialRunError(name, run.problem, run.steps);
     return run;
   }
-}
-
-function listAfterResponse(sites: readonly Site[]): readonly Site[] {
-  const responseAt = sites.findLastIndex(({ statement }) => isOwnRequest(statement));
-  return responseAt < 0 ? [] : sites.slice(responseAt + 1);
-}
-
-function writesAfterResponse(sites: readonly Site[]): boolean {
-  return listAfterResponse(sites).some(({ step }) => step.hasChanged && !step.isBackground);
 }
 
 /** Whether the node that served a request sent this statement before its response. */

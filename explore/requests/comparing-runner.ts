@@ -96,7 +96,19 @@ export class ComparingRunner extends Runner {
     return crash === undefined ? failure : { ...failure, finding: this.#toFinding(crash) };
   }
 
+  /** To wait for trailing work in every case would double the time, so only a disturbed race is repeated. */
   override async attempt(plan: Case): Promise<Attempt> {
+    const application = this.#application;
+    let attempt = await this.#attemptAndCompare(plan);
+    for (let repeats = 0; repeats < maxRepeats && this.#names.length > 1; repeats++) {
+      if (attempt.failure !== undefined || !application.trailingWork.hasDisturbed(attempt.run))
+        break;
+      attempt = await application.runUndisturbed(() => this.#attemptAndCompare(plan));
+    }
+    return attempt;
+  }
+
+  async #attemptAndCompare(plan: Case): Promise<Attempt> {
     const attempt = await super.attempt(plan);
     const { run } = attempt;
     const suspected = this.#judge(run);

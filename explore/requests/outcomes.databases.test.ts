@@ -66,6 +66,14 @@ it('a stale cache is a finding, unlike one that has not been loaded', async () =
   ]);
 });
 
+it('a job that changes nothing adds no conflicts to the next request', async () => {
+  const plain = await run('lend');
+  const { valid, reason, coverage } = await run('lendAndReport');
+  expect(valid, reason).toBe('valid');
+  expect(plain.coverage?.conflict.total).toBeGreaterThan(0);
+  expect(coverage).toEqual(plain.coverage);
+});
+
 it('two calls with one idempotency key count as one', async () => {
   const { valid, reason } = await run('remindOnce', {}, { mail });
   expect(valid, reason).toBe('valid');

@@ -27,9 +27,9 @@ it.each([
   const effects = new SideEffects(testbed, new IdleBehavior(testbed), ['log']);
   effects.beginCase();
   for (const step of steps) {
-    if (step === 'response') effects.noteResponse();
+    if (step === 'response') effects.trailingWork.noteEffect();
     else effects.record(step, { hasChanged: step !== read } as StatementReply);
   }
-  effects.learnTrailingWork();
+  effects.trailingWork.learn('book');
   expect(effects.isIgnored(statement)).toBe(expected);
 });

@@ -7,6 +7,7 @@ import { isOwnRequest } from '../scheduler.ts';
 import type { RowChange } from '../snapshot/sql.ts';
 import type { Testbed } from '../testbed.ts';
 import type { Change } from './effects.ts';
+import { TrailingWork } from './trailing-work.ts';
 
 /** A key that expires within this time may or may not outlast a case. */
 const shortLifeMs = 60_000;
@@ -17,6 +18,7 @@ export class SideEffects {
   readonly caches = new Set<string>();
   /** The last statement of this case that has changed something that is compared. */
   lastWrite: { readonly statement: Statement; readonly atMs: number } | undefined;
+  readonly trailingWork: TrailingWork;
   readonly #getRole: Testbed['getRole'];
   readonly #idle: IdleBehavior;
   readonly #ignored: readonly string[];
@@ -24,14 +26,9 @@ export class SideEffects {
   readonly #calls = new Map<string, Change>();
   /** The keys that were missed in this case, and whether another store has been read since. */
   readonly #misses = new Map<string, boolean>();
-  /** The statements of this case. */
-  #statements: Statement[] = [];
-  /** The index of the first one after both the last response and the last compared change. */
-  #trailingFrom = Infinity;
-  /** For each label, whether it has only ever followed all compared effects of a request. */
-  readonly #isTrailing = new Map<string, boolean>();
 
   constructor({ getRole }: Testbed, idle: IdleBehavior, ignored: readonly string[]) {
+    this.trailingWork = new TrailingWork((statement) => this.#getLabel(statement), idle.labels);
     this.#getRole = getRole;
     this.#idle = idle;
     this.#ignored = ignored;
@@ -41,40 +38,24 @@ export class SideEffects {
     this.lastWrite = undefined;
     this.#calls.clear();
     this.#misses.clear();
-    this.#statements = [];
-    this.#trailingFrom = Infinity;
-  }
-
-  noteResponse(): void {
-    this.#trailingFrom = this.#statements.length;
-  }
-
-  /** Learns the statements that followed all compared effects. Call it once a lone request's jobs have run. */
-  learnTrailingWork(): void {
-    for (const [at, statement] of this.#statements.entries()) {
-      const label = this.#getLabel(statement);
-      this.#isTrailing.set(
-        label,
-        at >= this.#trailingFrom && this.#isTrailing.get(label) !== false,
-      );
-    }
+    this.trailingWork.beginCase();
   }
 
   /** Whether a statement uses only what is ignored, or belongs to a job that changes nothing else. */
   isIgnored(statement: Statement): boolean {
     const { reads, writes } = statement.access;
     if (this.isCompared(statement)) return false;
-    if (this.#isTrailing.get(this.#getLabel(statement)) === true) return true;
+    if (this.trailingWork.isExclusive(statement)) return true;
     return reads.length + writes.length > 0 && reads.every((name) => this.#isIgnored(name));
   }
 
   record(statement: Statement, reply: StatementReply): void {
     const { protocol, access } = statement;
     if (isOwnRequest(statement)) return;
-    this.#statements.push(statement);
+    this.trailingWork.record(statement);
     if (reply.hasChanged && this.isCompared(statement) && !this.#isBackground(statement)) {
       this.lastWrite = { statement, atMs: performance.now() };
-      this.#trailingFrom = this.#statements.length;
+      this.trailingWork.noteEffect();
     }
     if (protocol === 'redis') {
       const isMiss = reply.rows === 0 || access.verb === 'EXISTS' || access.verb.endsWith('MGET');

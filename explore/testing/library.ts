@@ -23,6 +23,20 @@ async function remind(headers: Record<string, string>): Promise<void> {
   await write('loans', 1);
 }
 
+async function lend(): Promise<void> {
+  await read('loans');
+  await sql("UPDATE counts SET n = n + 1 WHERE name = 'loans'");
+}
+
+const dueReports: NodeJS.Timeout[] = [];
+
+/** A job that only reads, partly with the query of a handler. */
+async function report(): Promise<void> {
+  for (const timer of dueReports.splice(0)) clearTimeout(timer);
+  await read('loans');
+  await sql('SELECT sum(n) FROM counts');
+}
+
 let hasShelf = false;
 
 /** A string is the target of a redirect. */
@@ -36,6 +50,13 @@ const routes: Readonly<Record<string, () => unknown>> = {
     return (await sql(update, await read('loans'))).length > 0 ? '/loans' : '/loans?stale';
   },
   account: () => sql('INSERT INTO notes VALUES ($1)', randomUUID()).then(() => '/login'),
+  lend,
+  // Unless its job is awaited, that runs during the next request.
+  async lendAndReport() {
+    if (dueReports.length > 0) await report();
+    await lend();
+    dueReports.push(setTimeout(() => void report(), 300));
+  },
   // It can send two mails.
   remind: () => remind({}),
   remindOnce: () => remind({ 'Idempotency-Key': 'loan-1' }),
