@@ -1,5 +1,4 @@
 // Turns the blocks that a campaign's Go programs have run into its summary and a cover profile.
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CodeFunction } from '../core/code-coverage.ts';
 import type { CampaignSummary, CodeCoverageSummary } from '../reports/campaign/campaign-summary.ts';
@@ -42,9 +41,10 @@ async function writePrograms(path: string, programs: readonly Program[]): Promis
     await tryWriteArtifacts({ path }, [{ path: codeFile, content: JSON.stringify(distinct) }]);
 }
 
+/** A missing or damaged file must not cost a campaign its verdict. The summary says what is left out. */
 async function readPrograms(path: string): Promise<readonly Program[]> {
-  const file = join(path, codeFile);
-  return existsSync(file) ? ((await readJson(file)) as Program[]) : [];
+  const programs = await readJson(join(path, codeFile)).catch(() => undefined);
+  return Array.isArray(programs) ? (programs as Program[]) : [];
 }
 
 /** Writes the cover profile, in the format of `go test -coverprofile`, and adds its totals to a summary. */

@@ -119,5 +119,10 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     expect(stdout.split('\t').at(-1)).toBe(
       `${((100 * coveredStatements) / statements).toFixed(1)}%`,
     );
+
+    for (const folder of folders) writeFileSync(join(folder, 'code.json'), '[{"sys');
+    const damaged = await merge({ folders, store, system: [system] });
+    expect(damaged).toMatchObject({ valid: 'valid', codeCoverage: [] });
+    expect(damaged.problems).toContainEqual(expect.stringContaining('code.json does not describe'));
   });
 });
