@@ -26,7 +26,7 @@ export function buildLatencyChart(subject: ChartData): ChartDefinition {
   const drawn =
     chosen.length === seen.total
       ? `all ${describeOperationCount(subject)} drawn`
-      : `${count(chosen.length)} of ${describeOperationCount(subject)} drawn, dense areas downsampled (less near faults), outliers kept`;
+      : `${count(chosen.length)} of ${count(seen.total)} operations drawn, dense areas downsampled (less near faults), outliers kept`;
   return {
     name: 'latency-raw',
     title: 'Latency of every operation',
