@@ -1,4 +1,4 @@
-import { type DiskFault, healthyDisk } from '../core/cluster.ts';
+import type { DiskFault } from '../core/cluster.ts';
 import type { FaultCluster } from '../core/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { Nemesis } from '../core/nemesis.ts';
@@ -14,6 +14,8 @@ import {
 } from './storage.ts';
 import { countRunning, isReal, tallyEvidence } from './tally.ts';
 import { chooseOne, startNodes } from './targets.ts';
+
+const healthyDisk: DiskFault = { slowMs: 0, full: false, failingSyncs: 0 };
 
 /**
  * Temporarily makes a disk slow, full, read-only or unable to sync. A node that exits as a result
