@@ -105,7 +105,10 @@ export class ComparingRunner extends Runner {
         break;
       attempt = await application.runUndisturbed(() => this.#attemptAndCompare(plan));
     }
-    return attempt;
+    const { run, failure } = attempt;
+    const isUncertain =
+      failure === undefined && application.trailingWork.mayHaveMovedPreemption(run);
+    return isUncertain ? { run: { ...run, isReached: false } } : attempt;
   }
 
   async #attemptAndCompare(plan: Case): Promise<Attempt> {

@@ -93,6 +93,7 @@ it('a redirect is a refusal if the request says so', async () => {
 
 it.each([
   ['a conflict is never reached', 'vary', '1 essential conflict never ran'],
+  ['a job may have moved every preemption', 'lendWithBacklog', 'never ran'],
   ['a request only creates a session', 'account', 'login page (POST /account: 303 to /login)'],
   ['a request writes nothing', 'send', "add readOnly: ['send']"],
 ])('the verdict is unknown if %s', async (_, routes, expected) => {

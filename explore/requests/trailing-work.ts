@@ -67,35 +67,47 @@ export class TrailingWork {
     const labels = this.#labelsByRequest.get(name)?.difference(this.#background);
     if (labels === undefined || labels.size === 0) return;
     this.#announced = this.#announced.union(labels);
-    this.#pending = labels;
+    this.#pending = this.#pending.union(labels);
     this.#dueMs = performance.now() + lagsMs.poll;
   }
 
-  /** Waits for the work that was announced last, for a limited time. */
+  /** Waits for the announced work, for a limited time. */
   async finish(): Promise<void> {
     const isOver = (): boolean =>
       this.#pending.size === 0 && performance.now() >= this.#lastSeenMs + quietMs;
     while (!isOver() && performance.now() < this.#dueMs) await sleep(pollMs);
+    this.#pending.clear();
   }
 
-  /**
-   * Whether announced work was taken for a request's where that matters: in a serial order, from which
-   * the conflicts are derived, or if it may have moved an interruption.
-   */
-  hasDisturbed({ sites, switches, isReached }: CaseRun): boolean {
-    const isAnnounced = (statement: Statement | undefined): boolean =>
-      statement !== undefined && this.#announced.has(this.#getLabel(statement));
-    const preemptions = switches.filter(({ isPreemption }) => isPreemption);
-    const matters =
-      !isReached ||
-      preemptions.length === 0 ||
-      preemptions.some(({ statement }) => isAnnounced(statement));
-    return (
-      matters &&
-      sites.some(
-        ({ request, statement }) =>
-          request !== undefined && isAnnounced(statement) && this.isExclusive(statement),
-      )
+  /** Whether a run is unreliable. That includes a serial order, because the conflicts are derived from it. */
+  hasDisturbed(run: CaseRun): boolean {
+    const isSerial = !run.switches.some(({ isPreemption }) => isPreemption);
+    return isSerial || !run.isReached
+      ? this.#isMisattributed(run)
+      : this.mayHaveMovedPreemption(run);
+  }
+
+  /** A preemption is placed by counting a label, so it comes too early if trailing work has sent that label too. */
+  mayHaveMovedPreemption(run: CaseRun): boolean {
+    const isAtSharedLabel = run.switches.some(
+      ({ isPreemption, statement }) =>
+        isPreemption &&
+        statement !== undefined &&
+        this.#isAnnounced(statement) &&
+        !this.isExclusive(statement),
     );
+    return isAtSharedLabel && this.#isMisattributed(run);
+  }
+
+  /** Whether the scheduler has attributed trailing work to a request. */
+  #isMisattributed({ sites }: CaseRun): boolean {
+    return sites.some(
+      ({ request, statement }) =>
+        request !== undefined && this.#isAnnounced(statement) && this.isExclusive(statement),
+    );
+  }
+
+  #isAnnounced(statement: Statement): boolean {
+    return this.#announced.has(this.#getLabel(statement));
   }
 }

@@ -37,6 +37,7 @@ async function report(): Promise<void> {
   await sql('SELECT sum(n) FROM counts');
 }
 
+let hasBacklog = false;
 let hasShelf = false;
 
 /** A string is the target of a redirect. */
@@ -56,6 +57,14 @@ const routes: Readonly<Record<string, () => unknown>> = {
     if (dueReports.length > 0) await report();
     await lend();
     dueReports.push(setTimeout(() => void report(), 300));
+  },
+  // Its job runs during every request but the first, however long dtest waits.
+  async lendWithBacklog() {
+    if (hasBacklog) await report();
+    await lend();
+    await read('loans');
+    setTimeout(() => void report(), hasBacklog ? 20 : 300);
+    hasBacklog = true;
   },
   // It can send two mails.
   remind: () => remind({}),
