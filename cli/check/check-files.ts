@@ -18,9 +18,10 @@ import { validateOutputPaths, writeFiles } from '../shared/ci/output-files.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
 import { withProgress } from '../shared/with-progress.ts';
 import { parseCheckerFlags } from '../../api/options/option-values.ts';
-import { formatJoinAdvice } from './join-advice.ts';
+import { formatJoinAdvice, replaceFiles } from './join-advice.ts';
 import { describeChecking } from './progress.ts';
 import { formatFileResult, formatTotals } from './verdict-text.ts';
+import { shellQuote } from '../../core/shell-quote.ts';
 
 /** The command-line flags of `dtest check`. */
 export interface CheckFlags extends Given<typeof checkOptions> {
@@ -134,11 +135,18 @@ function createOutcome(
     ...files.map((file) => ('verdict' in file ? file.verdict.valid : 'unreadable')),
     ...paths.slice(files.length).map(() => 'not checked' as const),
   ];
-  const command = paths.length === 1 ? flags.command : undefined;
+  // No argument can contain this placeholder.
+  const template = replaceFiles(flags.command, paths, '\0');
+  const getCommand = (file: string): string | undefined => {
+    if (paths.length === 1) return flags.command;
+    return template.includes('\0') ? template.replace('\0', () => shellQuote(file)) : undefined;
+  };
   return {
     get text() {
       const results = files.map((file) =>
-        'verdict' in file ? formatFileResult(file, { ...flags, command }) : formatUnreadable(file),
+        'verdict' in file
+          ? formatFileResult(file, { ...flags, command: getCommand(file.file) })
+          : formatUnreadable(file),
       );
       const mayBeParts = checkedFiles.some(({ verdict }) => verdict.details?.mayBePart === true);
       const advice = mayBeParts ? formatJoinAdvice(paths, flags.command) : [];
