@@ -7,7 +7,7 @@ import type { ProgressLine } from '../shared/progress-line.ts';
  * register on paxos, seed 604`.
  */
 export function describeCampaign(step: CampaignStep): ProgressLine {
-  if (step.phase === 'saving') return { text: 'saving runs that failed', stage: 'saving' };
+  if (step.phase === 'saving') return { text: 'saving runs with findings', stage: 'saving' };
   const { done, total, seedsPerSecond, workload, system, seed, workers } = step;
   const parts = [`${count(done)}/${count(total)} runs`];
   if (seedsPerSecond > 0) {

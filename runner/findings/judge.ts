@@ -132,7 +132,9 @@ function judgeDivergence(
 function judgeOutage(seen: Outage, circumstances: Circumstances): Judgment {
   const faults = listFaults(circumstances, Infinity);
   if (seen.failedCall !== undefined && faults.some(({ effects }) => effects?.mayCrashNodes))
-    return excuse(`${seen.failedCall} in its process`);
+    return seen.wasNotRestarted === true
+      ? doubt('if it needs a restart then, add kill to --nemesis')
+      : excuse(`${seen.failedCall} in its process`);
   const reason = findReasonToStayDown(faults, circumstances);
   if (reason !== undefined)
     return seen.scope === 'node' ? excuse(reason) : doubt(`${reason}, so this may be intended`);

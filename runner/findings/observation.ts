@@ -86,4 +86,6 @@ export interface Outage {
   readonly isDeadlock?: boolean;
   /** A call that a fault had made fail in a process that still runs. */
   readonly failedCall?: string | undefined;
+  /** Whether that process was left running, so that it is unknown what a restart would do. */
+  readonly wasNotRestarted?: boolean;
 }

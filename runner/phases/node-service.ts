@@ -72,7 +72,7 @@ export class NodeService {
 
   /** Lists the nodes that have yet to serve, whether or not a client has asked them. */
   listPending(): readonly NodeId[] {
-    if (!this.#hasFaultBegun) return [];
+    if (!this.#hasFaultBegun) return this.#nodes.filter((node) => this.#hasBegunToHang(node));
     return this.#nodes.filter(
       (node) => this.#expected.has(node) && !this.#served.has(node) && !this.#isFollower(node),
     );
@@ -86,6 +86,16 @@ export class NodeService {
       const forMs = Math.round((last.timeNs - firstNs) / 1e6);
       return { node, attempts, lastError: last.error ?? last.phase, forMs };
     });
+  }
+
+  #hasBegunToHang(node: NodeId): boolean {
+    const last = this.#failures.get(node)?.last;
+    return (
+      last !== undefined &&
+      hasTimedOut(last) &&
+      this.#servedAtFirst.get(node) === true &&
+      !this.#isFollower(node)
+    );
   }
 
   /**

@@ -64,14 +64,15 @@ export function describeExit(
   const exception =
     exceptions.findLast(({ isConclusive }) => isConclusive) ??
     exceptions.findLast((each) => each.lines.includes(lines.at(-1) ?? ''));
+  const own = lines.filter((line) => !line.includes('[dtest] '));
   // The short log of a failed start names its cause before the stack trace, or the usage text.
-  const firstError = respondedNs === undefined ? findFirstError(lines) : undefined;
+  const firstError = respondedNs === undefined ? findFirstError(own) : undefined;
   return {
     node,
     atNs: endNs,
     code,
     signal,
-    cause: exception?.message ?? firstError ?? lines.at(-1) ?? '',
+    cause: exception?.message ?? firstError ?? own.at(-1) ?? '',
     log: exception?.lines ?? lines.slice(-maxExcerptLines),
   };
 }

@@ -135,7 +135,10 @@ export function classifyReason(text: string): string {
 /** Reduces a line of a node's log to its kind. A structured logger puts the message in quotes. */
 export function classifyLogLine(line: string): string {
   const withoutIds = line
-    .replaceAll(/\S*\/(?=[\w.-])/gu, '')
+    // Two plain words around a slash, as in `input/output`, are no path.
+    .replaceAll(/\S+/gu, (word) =>
+      /^[a-z]+\/[a-z]+$/iu.test(word) ? word : word.replace(/^.*\/(?=[\w.-])/u, ''),
+    )
     .replaceAll(/\b(?:0x)?(?=[a-f]*\d)[\da-f]{6,}\b/giu, '0')
     .replaceAll(/(?<=[a-z])(?<!\bn)\d+/giu, '');
   const isStructured = /"[:=]|[:=]"/u.test(line);

@@ -177,7 +177,7 @@ function findStalledNodes(
   const most = Math.max(maxUnanswered.count, maxUnanswered.share * late.length);
   if (!owesAnswers || unanswered <= most) return [];
   return [
-    `from ${formatSeconds(noticedNs)} on, living nodes left ${unanswered} of ${late.length} operations without an answer, although they had had time to notice who is dead (${faults.join('; ')})`,
+    `from ${formatSeconds(noticedNs)} on, running nodes left ${unanswered} of ${late.length} operations without an answer, long after other nodes had stopped (${faults.join('; ')})`,
   ];
 }
 

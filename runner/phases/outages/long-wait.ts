@@ -45,7 +45,7 @@ export class RecoveryWait implements LongWait {
     const { signal } = stopConditions;
     if (this.#totalMs === 0 || signal.aborted) return false;
     await this.#restartFailedProcesses();
-    if (this.isOver) return false;
+    if (this.isOver || this.findings.some(({ status }) => status === 'doubt')) return false;
     meter.say(`waiting up to ${this.#totalMs / 1000} s for the cluster to recover`);
     const { elapsedMs } = this;
     const pauseMs = Math.min(Math.max(minPauseMs, elapsedMs / 4), this.#totalMs - elapsedMs + 1);
@@ -74,8 +74,19 @@ export class RecoveryWait implements LongWait {
       const failedCall = node.getStart?.()?.failedCall;
       if (failedCall === undefined) continue;
       const seen = { kind: 'outage', scope: 'node', isLasting: false, failedCall } as const;
-      const judgment = judge(seen, getCircumstances(context));
+      const circumstances = getCircumstances(context);
+      const judgment = judge(seen, circumstances);
       if (judgment.status !== 'excused') continue;
+      if (!expectsRestarts(context)) {
+        this.findings.push({
+          kind: 'outage',
+          node: node.id,
+          cause: 'a node stopped serving after a disk error',
+          summary: `the cluster did not recover by itself after a ${failedCall} on ${node.id}`,
+          ...judge({ ...seen, wasNotRestarted: true }, circumstances),
+        });
+        continue;
+      }
       this.findings.push({
         kind: 'outage',
         node: node.id,
@@ -87,4 +98,15 @@ export class RecoveryWait implements LongWait {
       await whileStopped(context, { node, why: 'after a disk error' }, wait);
     }
   }
+}
+
+/** Nothing else says that a program can start on its old data, and a restart could cause a failure of its own. */
+function expectsRestarts({ test: { system, nemeses } }: RunContext): boolean {
+  return (
+    system.driver.reportsLeader === true ||
+    [...nemeses.values()].some(
+      ({ evidence, selection }) =>
+        evidence?.restartsWith !== undefined || selection?.isStateTriggered === true,
+    )
+  );
 }

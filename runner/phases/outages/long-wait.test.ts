@@ -1,0 +1,44 @@
+import { expect, it } from 'vitest';
+import { createSimulatedWorld } from '../../../worlds/simulator/world.ts';
+import { createRecorder, noSink } from '../../recorder.ts';
+import type { RunContext } from '../../run-context.ts';
+import { RecoveryWait } from './long-wait.ts';
+
+/** Returns how many seconds dtest waits for a cluster that had 500 events a second under load. */
+function measureWait(eventsPerSecond: number, traits = {}): Promise<number> {
+  const world = createSimulatedWorld();
+  const { time } = world;
+  const { clock } = time;
+  let rate = 500;
+  const tick = () => time.quietly.after(1e9 / rate, tick);
+  tick();
+  return time.run(async () => {
+    const context = {
+      test: { plan: { hasOpaqueNodes: true }, system: { traits }, world, clock },
+      recorder: createRecorder(noSink, clock, () => undefined),
+      cluster: { nodes: [] },
+      observer: { restFor: () => undefined },
+      meter: { say: () => undefined },
+      stopConditions: new AbortController(),
+    } as unknown as RunContext;
+    await clock.sleep(10_000);
+    rate = eventsPerSecond;
+    const wait = new RecoveryWait(context);
+    while (await wait.extend());
+    return Math.round(wait.elapsedMs / 1000);
+  });
+}
+
+it.each([10, 600])('waits ten minutes for a cluster with %i events a second', async (rate) => {
+  expect(await measureWait(rate)).toBe(600);
+});
+
+it('waits only for the longest back-off if the cluster is much busier than under load', async () => {
+  const seconds = await measureWait(1000);
+  expect(seconds).toBeGreaterThanOrEqual(130);
+  expect(seconds).toBeLessThan(170);
+});
+
+it('never shortens a declared wait', async () => {
+  expect(await measureWait(1000, { recoveryTimeoutMs: 300_000 })).toBe(300);
+});
