@@ -49,9 +49,15 @@ async function readPrograms(path: string): Promise<readonly Program[]> {
 
 /** Writes the cover profile, in the format of `go test -coverprofile`, and adds its totals to a summary. */
 export async function addCodeCoverage(
-  summary: CampaignSummary,
-  { coveredBlocks }: Tally,
+  plain: CampaignSummary,
+  { coveredBlocks, goals, lockOrders }: Tally,
 ): Promise<CampaignSummary> {
+  const neverHeld = [...goals.keys()].filter((goal) => goals.get(goal) === false).sort();
+  const summary = {
+    ...plain,
+    ...(neverHeld.length > 0 && { assertionsNeverHeld: neverHeld }),
+    ...(lockOrders.size > 0 && { oppositeLockOrders: [...lockOrders].sort() }),
+  };
   if (coveredBlocks.size === 0) return summary;
   const programs = (await readPrograms(summary.path)).flatMap((program) => {
     const blocks = coveredBlocks.get(program.code);

@@ -60,6 +60,8 @@ export interface Digest {
   readonly reached?: readonly string[];
   /** The blocks that a simulated Go program ran. */
   readonly covered?: CoveredBlocks;
+  /** See `SimulationResult`. Absent if there are none. */
+  readonly goals?: Readonly<Record<string, boolean>>;
   /** The program's files for which power loss could not be simulated. */
   readonly sparedFiles?: readonly string[];
   /** Why no seed can have a verdict, for example because the program needs the real machine. */

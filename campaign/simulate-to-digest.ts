@@ -47,6 +47,7 @@ async function simulateOnce(plan: Plan): Promise<Digest> {
       ...digest,
       ...(typeof checksum === 'string' && { checksum }),
       ...(run.covered && { covered: run.covered }),
+      ...(Object.keys(run.goals).length > 0 && { goals: run.goals }),
       ...(beyondExt4 !== undefined &&
         digest.outcome === 'invalid' && {
           kind: `${digest.kind ?? 'failure'}, after a power loss that POSIX allows but ext4 does not`,

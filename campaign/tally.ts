@@ -36,6 +36,9 @@ export class Tally {
   readonly effectiveFaultsPerRun: Histogram = [];
   /** By program, the blocks that any run has executed. */
   readonly coveredBlocks = new Map<string, Set<number>>();
+  readonly lockOrders = new Set<string>();
+  /** For each goal of a program, whether it has held in any run. */
+  readonly goals = new Map<string, boolean>();
   /** See `sparedFiles` in a run's digest. Only the first list is kept. */
   sparedFiles: readonly string[] | undefined;
   readonly #combinations: CombinationTally[] = [];
@@ -57,6 +60,9 @@ export class Tally {
       this.operations[name] += line[name] ?? 0;
     }
     if (line.covered !== undefined) addBlocks(this.coveredBlocks, line.covered);
+    for (const places of line.covered?.lockOrders ?? []) this.lockOrders.add(places);
+    for (const [goal, hasHeld] of Object.entries(line.goals ?? {}))
+      if (this.goals.get(goal) !== true) this.goals.set(goal, hasHeld);
     this.sparedFiles ??= line.sparedFiles;
     addFaults(this.faults, line);
     addToHistogram(this.operationsPerRun, countOperations(line));

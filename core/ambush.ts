@@ -1,4 +1,5 @@
 import type { Cluster } from './cluster.ts';
+import type { NodeId } from './node-id.ts';
 
 export const ambushVariants = [
   'files',
@@ -21,26 +22,72 @@ export interface Ambush {
   readonly holds: boolean;
 }
 
-/** What happens to a simulated Go program at one of its events. */
-export const eventVariants = ['kill', 'power', 'pause', 'isolate'] as const;
+/** What happens to a simulated program at one of its events. */
+export const eventVariants = ['kill', 'power', 'pause', 'isolate', 'stall'] as const;
 
-/** `file` is a creation, a rename or a removal. */
-export const ambushEvents = ['send', 'receive', 'sync', 'file'] as const;
+/** Real processes, simulated programs, and simulated protocols, whose state dtest sees. */
+export type AmbushStage = 'real' | 'program' | 'protocol';
+
+/** Where each variant runs. Seeds choose among them by position. */
+export const ambushStages: Readonly<Record<string, readonly AmbushStage[]>> = {
+  files: ['protocol'],
+  sync: ['protocol'],
+  'cut-off': ['protocol'],
+  'new-leader': ['real', 'program', 'protocol'],
+  'second-election': ['real', 'program', 'protocol'],
+  'hung-disk': ['protocol'],
+  'bare-majority': ['real', 'program', 'protocol'],
+  'late-votes': ['real', 'program'],
+  'late-acks': ['real', 'program'],
+  'idle-leader': ['real', 'program'],
+  'paused-leader': ['real', 'program'],
+  ...Object.fromEntries(eventVariants.map((variant) => [variant, ['program']])),
+};
+
+/** Whether a variant is a script that holds the traffic between nodes, and needs their `leader` reports. */
+export function isScripted(variant: string): boolean {
+  return ambushStages[variant]?.includes('real') === true;
+}
+
+/** `file` is any change of a name or of content, and `start` is one of the first events of a process. */
+export const ambushEvents = ['send', 'receive', 'reply', 'sync', 'file', 'start'] as const;
 
 export type AmbushEvent = (typeof ambushEvents)[number];
 
+/** The parts of a node that can be slow by themselves, with what that means. */
+export const slowParts = {
+  lock: 'some threads stall before a lock',
+  channel: 'some threads stall after reading a channel',
+  sync: 'some syncs stall',
+  file: 'some writes to files stall',
+  connection: 'one connection stalls',
+} as const;
+
+export type SlowPart = keyof typeof slowParts;
+
 /** A fault that is injected right at a system call. */
-export interface EventAmbush {
+export interface AmbushMove {
   readonly shape: (typeof eventVariants)[number];
   readonly event: AmbushEvent;
-  /** Whether a rare event of any node triggers it, instead of any event of the busiest node. */
+  /** Whether a rare event of any node triggers it, instead of any event of one node. */
   readonly isRare: boolean;
+  /** Whether it hits every node, and not only that of the event. Default: false. */
+  readonly hitsAll?: boolean;
+  /** What is slow until shortly after the fault. Default: nothing. */
+  readonly slowPart?: SlowPart;
+}
+
+/** Faults of which each arms the trigger of the next. */
+export interface EventAmbush extends Pick<AmbushMove, 'shape'> {
+  readonly moves: readonly AmbushMove[];
 }
 
 /** Something that an ambush did, and how long after its start. */
 export interface AmbushStep {
   readonly afterMs: number;
   readonly step: string;
+  readonly node?: NodeId;
+  readonly action?: AmbushMove['shape'];
 }
 
 /** A simulated cluster, whose nodes can be stopped between any two steps. */
@@ -50,8 +97,6 @@ export interface Ambushable {
    * Heals all of its partitions, and resolves with the number of times that the ambush triggered.
    */
   endAmbush(): Promise<number>;
-  /** Tells the active ambush that a client's update has succeeded. */
-  noteAcknowledgment?(): void;
   /** Lists what the latest `EventAmbush` did. */
   listAmbushSteps?(): readonly AmbushStep[];
 }

@@ -4,7 +4,6 @@ import type { NodeStart } from './node-start.ts';
 import type { Administration } from './protocol.ts';
 import type { StatementProxies } from './statement.ts';
 import type { VirtualNetwork } from './virtual-network.ts';
-import type { NodeStatus } from './node-status.ts';
 
 /** The environment in which nodes run. `there` is an existing cluster that dtest did not start. */
 export type WorldName = 'docker' | 'kubernetes' | 'local' | 'sim' | 'there';
@@ -44,8 +43,6 @@ export interface Cluster extends AsyncDisposable {
    * connections. Absent if clients connect to the nodes.
    */
   readonly openEntry?: () => Promise<Node>;
-  /** @internal Gives a world that asks its nodes for their status the function to ask with. */
-  readonly routeStatusRequests?: (ask: (node: Node) => Promise<NodeStatus>) => void;
   /** @internal Returns the facts that are known only at the end of a run. */
   readonly collectFacts?: () => Cluster['facts'];
   /** Describes each time that Kubernetes has restarted a container of a node. */

@@ -21,6 +21,8 @@ export interface CoveredBlocks {
   readonly code: string;
   /** A compressed bitmap, in base64. */
   readonly blocks: string;
+  /** The pairs of places that took the same two locks in opposite orders. */
+  readonly lockOrders?: readonly string[];
 }
 
 export interface CodeCoverage extends CoveredBlocks {

@@ -44,6 +44,8 @@ export interface FaultContext {
   readonly file?: string | undefined;
   /** Whether nodes are real processes. The simulator makes some random choices itself. */
   readonly isReal?: boolean;
+  /** @internal Whether the cluster has a `TrafficHold`. */
+  readonly canHoldTraffic?: boolean;
   readonly rng: Rng;
 }
 
@@ -182,6 +184,8 @@ export interface FaultRequirements {
   readonly setsCuts?: boolean;
   /** @internal On real nodes, it holds the traffic of those links. */
   readonly holdsTraffic?: boolean;
+  /** @internal A custom fault whose hooks dtest runs, and can therefore run in virtual time. */
+  readonly hasManagedHooks?: boolean;
   /** It degrades those links without cutting them. */
   readonly impairsLinks?: boolean;
   /** It cuts the links between clients and nodes. */
@@ -218,6 +222,15 @@ export interface FaultEffects {
 /** Whether a variant targets the leader. */
 export function targetsLeader({ selection }: Nemesis, variant: string): boolean {
   return variant === 'leader' || variant === selection?.leaderVariant;
+}
+
+/** Whether a variant holds the traffic of this cluster in order to steer its elections. */
+export function steersElections(
+  { selection }: Nemesis,
+  variant: string,
+  { network }: Cluster,
+): boolean {
+  return network.hold !== undefined && selection?.electionVariants?.includes(variant) === true;
 }
 
 /** Whether the targets of a variant depend on which node leads. */

@@ -5,6 +5,8 @@ import type { NodeStatus } from './node-status.ts';
 export interface RunControl {
   /** Aborts when the main phase ends. */
   readonly signal: AbortSignal;
+  /** How long the system takes to replace a leader, if that was measured. */
+  readonly electionMs?: number | undefined;
   readonly clients: ClientControl;
   /** Asks a node for its status. Resolves with null if it does not respond. */
   inspect(node: NodeId): Promise<NodeStatus | null>;

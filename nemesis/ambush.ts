@@ -1,14 +1,17 @@
-import { type AmbushVariant, ambushVariants, eventVariants, isAmbushable } from '../core/ambush.ts';
-import type { Nemesis } from '../core/nemesis.ts';
 import {
-  checkRealAmbush,
-  describeSteps,
-  healRealAmbush,
-  sustainRealAmbush,
-} from './elections/real-ambush.ts';
+  type AmbushVariant,
+  type Ambushable,
+  ambushStages,
+  ambushVariants,
+  isAmbushable,
+  isScripted,
+} from '../core/ambush.ts';
+import type { Nemesis } from '../core/nemesis.ts';
+import { checkScript, describeSteps, healScript, runScript } from './elections/scripts.ts';
 import { chooseEventAmbush, isEventVariant, parseEventAmbush } from './event-ambush.ts';
+import type { FaultCluster } from '../core/fault-cluster.ts';
 
-const realSummaries: Readonly<Record<string, string>> = {
+const scriptSummaries: Readonly<Record<string, string>> = {
   'second-election': 'each new leader is cut off as it wins, and its voters are restarted',
   'late-votes': 'a candidate is cut off, and gets its votes after the election',
   'late-acks': 'the leader is cut off, and keeps getting old acknowledgments',
@@ -16,35 +19,26 @@ const realSummaries: Readonly<Record<string, string>> = {
   'paused-leader': 'the leader is paused while it is idle, and then gets only reads',
 };
 
-const onlyReal = {
-  variants: ['late-votes', 'late-acks', 'idle-leader', 'paused-leader'],
-  why: 'it acts on the traffic and the clients of real nodes',
-};
+const variants = Object.keys(ambushStages);
 const onlySimulated = {
-  variants: ['files', 'sync', 'cut-off', 'hung-disk', ...eventVariants],
+  variants: variants.filter((variant) => !isScripted(variant)),
   why: 'only the simulator sees the steps and the disk operations of a node',
 };
 const realMechanism = 'holding the traffic between nodes while they report their leader';
 
 /**
- * State-triggered faults, for windows that are too short for a randomly timed fault to hit. In the
- * simulator it reserves no nodes, so that other faults can continue and drive nodes into those states.
- * On real nodes it runs alone, and causes the elections itself.
+ * State-triggered faults, for windows that are too short for a randomly timed fault to hit. A trigger in
+ * the simulator reserves no nodes, so that other faults can continue and drive nodes into those states.
+ * A script of elections/ runs alone, and causes the elections itself.
  */
 export const ambush: Nemesis = {
   name: 'ambush',
   summary:
     'cuts the power or the links of a node when it reaches a rare state: a file rename, a leader transfer, a vote or an election win',
-  variants: [...ambushVariants, ...onlyReal.variants, ...eventVariants],
+  variants,
   selection: {
     isStateTriggered: true,
-    electionVariants: [
-      'new-leader',
-      'second-election',
-      'hung-disk',
-      'bare-majority',
-      ...onlyReal.variants,
-    ],
+    electionVariants: [...variants.filter(isScripted), 'hung-disk'],
   },
   evidence: { unrecordedRestarts: 'all' },
   requires: {
@@ -54,7 +48,7 @@ export const ambush: Nemesis = {
       docker: realMechanism,
     },
     prerequisites: 'on real nodes, a `leader` report',
-    unavailableVariants: { sim: onlyReal, local: onlySimulated, docker: onlySimulated },
+    unavailableVariants: { local: onlySimulated, docker: onlySimulated },
     holdsTraffic: true,
   },
   unsupportedReason: (cluster) =>
@@ -62,23 +56,23 @@ export const ambush: Nemesis = {
       ? null
       : `the ${cluster.world} world cannot hold the traffic of these nodes`,
   preflight: (cluster, ...rest) =>
-    isAmbushable(cluster) ? Promise.resolve() : checkRealAmbush(cluster, ...rest),
-  choose(variant, { rng, nodes, isReal }) {
+    isAmbushable(cluster) ? Promise.resolve() : checkScript(cluster, ...rest),
+  choose(variant, { rng, nodes, isReal, canHoldTraffic }) {
     if (isEventVariant(variant)) return chooseEventAmbush(variant, rng, nodes.length > 1);
     const data = { cutMs: rng.pick([200, 500, 1500]), holds: rng.float() < 0.5 };
     const fault = { kind: 'ambush', variant, targets: [] };
-    if (isReal !== true && !onlyReal.variants.includes(variant))
+    if (isReal !== true && canHoldTraffic !== true && variant in summaries)
       return { ...fault, summary: summaries[parseVariant(variant)], data };
     if (nodes.length < 2) return null;
     return {
       ...fault,
       alone: true,
-      summary: realSummaries[variant] ?? summaries[parseVariant(variant)],
+      summary: scriptSummaries[variant] ?? summaries[parseVariant(variant)],
       data: { ...data, nodes, seed: rng.int(0, 2 ** 32 - 1) },
     };
   },
   async inject({ variant, data }, cluster) {
-    if (!isAmbushable(cluster)) return {};
+    if (!isTriggeredByWorld(cluster, variant)) return {};
     await cluster.beginAmbush(
       isEventVariant(variant)
         ? parseEventAmbush(variant, data)
@@ -86,9 +80,9 @@ export const ambush: Nemesis = {
     );
     return {};
   },
-  sustain: sustainRealAmbush,
+  sustain: runScript,
   async heal(fault, cluster) {
-    if (!isAmbushable(cluster)) return healRealAmbush(fault, cluster);
+    if (!isTriggeredByWorld(cluster, fault.variant)) return healScript(fault, cluster);
     const count = await cluster.endAmbush();
     if (!isEventVariant(fault.variant)) return { struck: count };
     return {
@@ -97,6 +91,13 @@ export const ambush: Nemesis = {
     };
   },
 };
+
+function isTriggeredByWorld(
+  cluster: FaultCluster,
+  variant: string,
+): cluster is FaultCluster & Ambushable {
+  return isAmbushable(cluster) && !(isScripted(variant) && cluster.network.hold !== undefined);
+}
 
 const summaries: Readonly<Record<AmbushVariant, string>> = {
   files: 'nodes lose power as they create, truncate, rename or remove a file',

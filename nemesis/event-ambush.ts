@@ -1,46 +1,113 @@
-// The variants of `ambush` for simulated Go programs, whose system calls dtest sees.
-import { type AmbushEvent, type EventAmbush, ambushEvents, eventVariants } from '../core/ambush.ts';
+// Composes the ambushes of simulated programs. A variant names the main action, and a seed draws its
+// trigger, its targets, and the faults that come before and after it.
+import {
+  type AmbushEvent,
+  type AmbushMove,
+  type EventAmbush,
+  type SlowPart,
+  ambushEvents,
+  eventVariants,
+  slowParts,
+} from '../core/ambush.ts';
 import type { Fault } from '../core/nemesis.ts';
 import type { Rng } from '../core/rng.ts';
 
-type EventVariant = EventAmbush['shape'];
+type Action = AmbushMove['shape'];
 
-const actions: Readonly<Record<EventVariant, string>> = {
+const actions: Readonly<Record<Action, string>> = {
   kill: 'is killed',
   power: 'loses power',
   pause: 'is paused',
   isolate: 'is cut off',
+  stall: 'slows down',
 };
 
 const eventNames: Readonly<Record<AmbushEvent, string>> = {
   send: 'sends a message',
   receive: 'receives a message',
+  reply: 'replies to a client',
   sync: 'syncs a file',
   file: 'changes a file',
+  start: 'recovers after a start',
 };
 
-export function isEventVariant(variant: string): variant is EventVariant {
+export function isEventVariant(variant: string): variant is Action {
   return eventVariants.some((each) => each === variant);
 }
 
-export function chooseEventAmbush(variant: EventVariant, rng: Rng, hasPeers: boolean): Fault {
-  // A crash matters most at the disk. A delay matters most to a leader whose request is in flight.
-  const isCrash = variant === 'kill' || variant === 'power';
-  const isUsual = hasPeers && !isCrash && rng.float() < 0.6;
-  const event = isUsual
-    ? 'send'
-    : rng.pick<AmbushEvent>(hasPeers ? ambushEvents : ['sync', 'file']);
-  const isRare = !isUsual && rng.float() < 0.6;
-  const summary = isRare
-    ? `a node ${actions[variant]} when it ${eventNames[event]} in a way that it rarely does`
-    : `the busiest node ${actions[variant]} at random moments when it ${eventNames[event]}`;
-  return { kind: 'ambush', variant, targets: [], summary, data: { event, isRare } };
+export function chooseEventAmbush(variant: Action, rng: Rng, hasPeers: boolean): Fault {
+  const moves =
+    variant === 'kill' || variant === 'power'
+      ? drawCrashes(variant, rng, hasPeers)
+      : [drawDelay(variant, rng, hasPeers)];
+  const { event, isRare } = moves.find(({ shape }) => shape === variant) as AmbushMove;
+  const summary = moves.map(describeMove).join('; then ');
+  const data = { event, isRare, moves: moves.map((move) => ({ ...move })) };
+  return { kind: 'ambush', variant, targets: [], summary, data };
 }
 
-export function parseEventAmbush(shape: EventVariant, data: Fault['data']): EventAmbush {
-  const event = ambushEvents.find((each) => each === data.event);
-  if (event !== undefined) return { shape, event, isRare: data.isRare === true };
+function drawTrigger(rng: Rng, hasPeers: boolean): Pick<AmbushMove, 'event' | 'isRare'> {
+  const own: readonly AmbushEvent[] = ['sync', 'file', 'file', 'reply'];
+  const event = rng.pick<AmbushEvent>(hasPeers ? [...own, 'send', 'receive'] : own);
+  return { event, isRare: rng.float() < 0.6 };
+}
+
+/** A slow disk leaves more to lose, a cut causes an election, and a second crash interrupts the recovery. */
+function drawCrashes(shape: Action, rng: Rng, hasPeers: boolean): AmbushMove[] {
+  const crash = { shape, ...drawTrigger(rng, hasPeers), hitsAll: hasPeers && rng.float() < 0.2 };
+  const slowDisk: AmbushMove = {
+    shape: 'stall',
+    ...drawTrigger(rng, hasPeers),
+    slowPart: rng.pick<SlowPart>(['sync', 'sync', 'file']),
+  };
+  return rng.pick<AmbushMove[]>([
+    [crash],
+    [crash],
+    [crash, { shape, event: 'start', isRare: false }],
+    [
+      slowDisk,
+      { ...crash, event: hasPeers ? rng.pick(['send', 'reply']) : 'reply', isRare: false },
+    ],
+    [drawDelay(hasPeers ? 'isolate' : 'stall', rng, hasPeers), crash],
+  ]);
+}
+
+/** Only one kind of part is slow, because a node in which everything stalls is merely paused. */
+function drawDelay(shape: Action, rng: Rng, hasPeers: boolean): AmbushMove {
+  // A delay matters most to a leader whose request is in flight.
+  const isUsual = hasPeers && rng.float() < 0.6;
+  const trigger = isUsual
+    ? ({ event: 'send', isRare: false } as const)
+    : drawTrigger(rng, hasPeers);
+  if (shape === 'pause' || (shape === 'isolate' && rng.float() < 0.3)) return { shape, ...trigger };
+  const parts: SlowPart[] = ['lock', 'lock', 'channel', 'channel', 'channel', 'sync'];
+  if (shape === 'stall') parts.push('lock', 'file', hasPeers ? 'connection' : 'sync');
+  return { shape, ...trigger, slowPart: rng.pick(parts) };
+}
+
+function describeMove({ shape, event, isRare, hitsAll, slowPart }: AmbushMove, at: number): string {
+  const usual = at === 0 ? 'the busiest node' : 'that node';
+  const node = isRare ? 'a node' : usual;
+  const trigger = `${eventNames[event]}${isRare ? ' in a way that it rarely does' : ''}`;
+  if (hitsAll === true) return `every node ${actions[shape]} when ${node} ${trigger}`;
+  const part = slowPart === undefined ? '' : ` (${slowParts[slowPart]})`;
+  return `${node} ${actions[shape]}${part} when it ${trigger}`;
+}
+
+/** A fault without `moves` has only its main action. */
+export function parseEventAmbush(shape: Action, data: Fault['data']): EventAmbush {
+  const { event, isRare, moves = [{ shape, event, isRare }] } = data;
+  if (Array.isArray(moves) && moves.length > 0 && moves.every(isMove)) return { shape, moves };
   throw new Error(
-    `expected an event (${ambushEvents.join(', ')}), got ${JSON.stringify(data.event)}`,
+    `expected moves with an event (${ambushEvents.join(', ')}) and an action (${eventVariants.join(', ')}), got ${JSON.stringify(moves)}`,
+  );
+}
+
+function isMove(value: unknown): value is AmbushMove {
+  const { shape = '', event, slowPart } = (value ?? {}) as Partial<AmbushMove>;
+  return (
+    isEventVariant(shape) &&
+    ambushEvents.some((each) => each === event) &&
+    (slowPart === undefined || Object.hasOwn(slowParts, slowPart))
   );
 }

@@ -165,7 +165,13 @@ function chooseSwarm(
     hints,
     workload: workload.name,
     focus,
-    ownRanges: planned.hasOpaqueNodes && listProgramRanges(options.electionMs ?? defaultElectionMs),
+    ownRanges:
+      planned.hasOpaqueNodes &&
+      listProgramRanges(
+        system,
+        options.nodes ?? getDefaultNodes(system),
+        options.electionMs ?? defaultElectionMs,
+      ),
   });
 }
 

@@ -1,5 +1,8 @@
-// The swarm of a simulated Go program. dtest cannot change its timeouts, so times and rates are
+// The swarm of a simulated program. dtest cannot change its timeouts, so times and rates are
 // multiples of the time that its elections take.
+import { isScripted } from '../../core/ambush.ts';
+import type { Nemesis } from '../../core/nemesis.ts';
+import type { System } from '../../core/system.ts';
 import { type SwarmRange, anyOf, narrowRange } from './swarm-ranges.ts';
 
 const electionsPerRun = 16;
@@ -8,39 +11,38 @@ const minTimeMs = 8000;
 const minTimeoutMs = 300;
 const rates = { min: 5, max: 200 };
 
-export function listProgramRanges(electionMs: number): readonly SwarmRange[] {
-  const toMs = (elections: number): number => 50 * Math.ceil((elections * electionMs) / 50);
-  const toRate = (opsPerElection: number): number =>
-    Math.min(rates.max, Math.max(rates.min, Math.round((1000 * opsPerElection) / electionMs)));
+const isElectionAmbush = ({ name }: Nemesis, variant: string): boolean =>
+  name === 'ambush' && isScripted(variant);
+const isCrash = anyOf('ambush:kill', 'ambush:power');
+/** No other node can move on while a single one is paused. */
+const needsPeers = anyOf('pause', 'ambush:pause', 'ambush:isolate');
+
+/** Lists the kinds of seeds that can affect a system. One that is listed twice is drawn twice as often. */
+export function listProgramRanges(
+  { driver, extensions }: System,
+  nodes: number,
+  electionMs: number,
+): readonly SwarmRange[] {
+  const { toMs, toRate } = createScale(electionMs);
+  const timeMs = Math.max(minTimeMs, toMs(electionsPerRun));
   const mixed: SwarmRange = {
     ...narrowRange,
-    timeMs: Math.max(minTimeMs, toMs(electionsPerRun)),
+    timeMs,
     timeoutsMs: [0.3, 0.5, 2].map((elections) => Math.max(minTimeoutMs, toMs(elections))),
     intervalsMs: [1, 2, 3].map(toMs),
     // A key that is soon retired keeps the evidence that later writes would destroy.
     opsPerKey: [5, 200, 200],
+    // An ambush on elections runs alone, and would leave the other faults no time. A disk error may need a restart.
+    omits: (...fault) =>
+      isElectionAmbush(...fault) ||
+      (driver.reportsLeader !== true && anyOf('disk')(...fault)) ||
+      (nodes === 1 && needsPeers(...fault)),
     load: (rng) => ({
       concurrency: rng.pick([6, 10, 15]),
-      rate: toRate(rng.pick([20, 40, 80])),
-      keys: rng.pick([1, 2, 5]),
+      rate: toRate(rng.pick([10, 20, 40, 80])),
+      keys: rng.pick([1, 2, 5, 20]),
       readRatio: rng.pick([0.2, 0.5, 0.8]),
     }),
-  };
-  // A node acts on old messages, which shows only if a read soon follows a write of the same key.
-  const staleNodes: SwarmRange = {
-    ...mixed,
-    intervalsMs: [toMs(4)],
-    opsPerKey: [200],
-    fewFaults: [anyOf('ambush:pause', 'ambush:isolate')],
-    load: (rng) => ({ ...mixed.load(rng), keys: 1, readRatio: 0.8 }),
-  };
-  // A leader that lasts for a few messages gets writes only if many clients are ready.
-  const elections: SwarmRange = {
-    ...mixed,
-    intervalsMs: [toMs(4)],
-    fewFaults: [anyOf('ambush:new-leader', 'ambush:second-election', 'ambush:bare-majority')],
-    opsPerKey: [3],
-    load: (rng) => ({ ...mixed.load(rng), concurrency: rng.pick([15, 30]), readRatio: 0.2 }),
   };
   // The second fault causes the elections and the catching up that the first one interrupts.
   const crashes: SwarmRange = {
@@ -50,5 +52,84 @@ export function listProgramRanges(electionMs: number): readonly SwarmRange[] {
       anyOf('partition:isolate-leader', 'power:all'),
     ],
   };
-  return [mixed, staleNodes, elections, crashes];
+  // What a failed write or sync has left behind shows only after a restart.
+  const disks: SwarmRange = {
+    ...mixed,
+    fewFaults: [anyOf('disk'), anyOf('power:all', 'ambush:power', 'kill:one')],
+  };
+  const stalls: SwarmRange = {
+    ...mixed,
+    intervalsMs: [toMs(1)],
+    fewFaults: [anyOf(nodes === 1 ? 'ambush:stall' : 'ambush:isolate'), anyOf('ambush:stall')],
+  };
+  // Enough writes for a program's default snapshots and log rotation, and for a follower to miss one.
+  const long: SwarmRange = {
+    ...mixed,
+    timeMs: 2 * timeMs,
+    intervalsMs: [2, 5].map(toMs),
+    fewFaults: [isCrash, anyOf('ambush:stall'), anyOf('kill:one', 'partition:isolate-leader')],
+    load: (rng) => ({
+      concurrency: 15,
+      rate: Math.ceil((1000 * rng.pick([2000, 3000, 4000, 12_000])) / (2 * timeMs)),
+      keys: rng.pick([5, 50]),
+      readRatio: 0.2,
+    }),
+  };
+  // An ambush interrupts what an operator has asked for, such as a transfer or a compaction.
+  const declared = extensions?.nemeses?.map(({ name }) => name) ?? [];
+  const operator: SwarmRange = {
+    ...mixed,
+    isFocused: true,
+    intervalsMs: [0.5, 1].map(toMs),
+    fewFaults: [
+      anyOf(...declared),
+      nodes === 1 ? isCrash : anyOf('ambush:kill', 'ambush:power', 'ambush:isolate'),
+    ],
+  };
+  const ranges = [mixed, mixed, crashes, crashes, disks, stalls, stalls, long];
+  const holdsElections = nodes > 2 && driver.reportsLeader === true;
+  ranges.push(...(nodes > 1 ? listClusterRanges(mixed, electionMs, holdsElections) : [disks]));
+  if (declared.length > 0) ranges.push(operator, operator, operator);
+  return ranges;
+}
+
+function listClusterRanges(
+  mixed: SwarmRange,
+  electionMs: number,
+  holdsElections: boolean,
+): SwarmRange[] {
+  const { toMs, toRate } = createScale(electionMs);
+  // A node acts on old messages, which shows only if a read soon follows a write of the same key.
+  const staleNodes: SwarmRange = {
+    ...mixed,
+    intervalsMs: [toMs(4)],
+    opsPerKey: [200],
+    fewFaults: [anyOf('ambush:pause', 'ambush:isolate')],
+    load: (rng) => ({
+      ...mixed.load(rng),
+      rate: toRate(rng.pick([20, 40, 80])),
+      keys: 1,
+      readRatio: 0.8,
+    }),
+  };
+  // A leader that lasts for a few messages gets writes only if many clients are ready.
+  const elections: SwarmRange = {
+    ...mixed,
+    intervalsMs: [toMs(2)],
+    fewFaults: [
+      anyOf('ambush:new-leader', 'ambush:second-election'),
+      isElectionAmbush,
+      isElectionAmbush,
+    ],
+    opsPerKey: [3],
+    load: (rng) => ({ ...mixed.load(rng), concurrency: rng.pick([15, 30]), readRatio: 0.2 }),
+  };
+  return [staleNodes, staleNodes, ...(holdsElections ? [elections, elections, elections] : [])];
+}
+
+function createScale(electionMs: number): Record<'toMs' | 'toRate', (amount: number) => number> {
+  const toMs = (elections: number): number => 50 * Math.ceil((elections * electionMs) / 50);
+  const toRate = (opsPerElection: number): number =>
+    Math.min(rates.max, Math.max(rates.min, Math.round((1000 * opsPerElection) / electionMs)));
+  return { toMs, toRate };
 }

@@ -12,6 +12,7 @@ import { createTest } from './create-test.ts';
 import { type Parts, getNemeses, loadParts } from '../registry/parts.ts';
 import type { NodeLog } from '../../checkers/log-patterns.ts';
 import type { CoveredBlocks } from '../../core/code-coverage.ts';
+import { collectGoals } from '../../runner/logs/assertions.ts';
 
 /** The result of a simulated run. Nothing is written to disk. */
 export interface SimulationResult {
@@ -24,6 +25,8 @@ export interface SimulationResult {
   readonly reached?: readonly string[];
   /** The blocks that a Go program ran. */
   readonly covered?: CoveredBlocks;
+  /** For each `Sometimes` and `Reachable` assertion that a program has logged, whether it held. */
+  readonly goals: Readonly<Record<string, boolean>>;
 }
 
 /** The options of `simulate`. */
@@ -78,7 +81,14 @@ export async function simulate(
     results,
     virtualNs: time.nowNs(),
     events: time.events(),
-    ...(covered && { covered: { code: covered.code, blocks: covered.blocks } }),
+    goals: collectGoals(logs),
+    ...(covered && {
+      covered: {
+        code: covered.code,
+        blocks: covered.blocks,
+        ...(covered.lockOrders && { lockOrders: covered.lockOrders }),
+      },
+    }),
   };
   const { simulation: { coveragePoints = [] } = {} } = test.system;
   return coveragePoints.length === 0 ? ended : { ...ended, reached: [...reached] };

@@ -139,7 +139,7 @@ export function createSwarm(seed: number, options: SwarmOptions): Swarm {
         range.changesMembers === true
           ? nemesis.name === 'membership' || rng.float() < 0.2
           : rng.float() < 0.5;
-      const some = atLeastOne(kinds, isOn, rng.split('kinds'));
+      const some = atLeastOne(omitFaults(range, kinds), isOn, rng.split('kinds'));
       return some.map(({ nemesis, variants }) => {
         const own = stream(nemesis.name);
         return { nemesis, variants: atLeastOne(variants, () => own.float() < 0.7, own) };
@@ -207,6 +207,19 @@ function pickRangeFaults(
     nemesis,
     variants: own.map(({ variant }) => variant),
   }));
+}
+
+function omitFaults(
+  { omits }: SwarmRange,
+  kinds: readonly NemesisChoice[],
+): readonly NemesisChoice[] {
+  if (omits === undefined) return kinds;
+  return kinds
+    .map(({ nemesis, variants }) => ({
+      nemesis,
+      variants: variants.filter((variant) => !omits(nemesis, variant)),
+    }))
+    .filter(({ variants }) => variants.length > 0);
 }
 
 function atLeastOne<T>(all: readonly T[], isOn: (item: T) => boolean, rng: Rng): T[] {

@@ -10,6 +10,7 @@ import raft from '../../examples/go-raft/kv.system.ts';
 import {
   type RunOptions,
   type SystemDefinition,
+  defineNemesis,
   defineSystem,
   grpc,
   http,
@@ -89,25 +90,43 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     ['kill', '[dtest] killed'],
     ['stop', 'exited with code 143'],
     ['pause', '[dtest] resumed'],
-    ['ambush:new-leader', /term (\d+): leading\n.*cut off \(leading term \1\)/],
-    ['ambush:second-election', 'lost power (after electing n'],
-    ['ambush:bare-majority', 'cut off (at the end of term'],
     ['ambush:kill', '[dtest] killed (it '],
     ['ambush:power', '[dtest] lost power (it '],
     ['ambush:pause', /paused \(it [^]*its backlog arrives/],
     ['ambush:isolate', 'its backlog arrives'],
+    ['ambush:stall', / stalls? .*for \d+ ms \(it /],
+    ['corrupt', /flipped a bit of byte \d+ of \/data/],
+    ['wipe', 'its data was wiped'],
     ['power:after-syncing', 'lost power (it synced'],
   ])('repeats under %s', async (nemesis, line) => {
     const system = { ...raft, cwd: join(root, 'examples/go-raft') };
     const { faults, log } = await simulateTwice({
       system,
       nemesis,
-      time: '15s',
-      nemesisInterval: '2s',
+      time: '7s',
+      nemesisInterval: '1s',
       rate: 10,
     });
     expect(faults[0]?.bit).toBeGreaterThan(0);
     expect(log).toMatch(line);
+  });
+
+  it.each([
+    ['new-leader', 'isolatedNewLeaders'],
+    ['second-election', 'voterRestarts'],
+    ['bare-majority', 'bareMajorities'],
+    ['late-votes', 'lateVotes'],
+    ['late-acks', 'lateAcks'],
+    ['idle-leader', 'idleLeaders'],
+    ['paused-leader', 'idleLeaders'],
+  ])('repeats under ambush:%s, which causes %s', async (variant, situation) => {
+    const { faults } = await simulateTwice({
+      system: { ...raft, cwd: join(root, 'examples/go-raft') },
+      nemesis: JSON.stringify([{ fault: `ambush:${variant}`, at: '500ms', for: '4s' }]),
+      time: '6s',
+      rate: 20,
+    });
+    expect(faults[0]?.effects[situation]).toBeGreaterThan(0);
   });
 
   it.each([
@@ -129,7 +148,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     const { log } = await simulateTwice({ system: defineStore('files') });
     expect(log).toContain('note: original <nil>');
     expect(log).toContain('[10.0.0.1] <nil>');
-    expect(log).toContain('[127.0.0.1/8 10.0.0.1/16] <nil>');
+    expect(log).toContain('[127.0.0.1/8 10.0.0.1/16 ::1/128] <nil>');
     expect(readFileSync(join(cwd, 'note.txt'), 'utf8')).toBe('original');
   });
 
@@ -242,10 +261,37 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     expect(connections).toBe(0);
   });
 
-  it('has no faults that damage synced data', async () => {
-    await expect(
-      simulateTwice({ system: defineStore('http'), nemesis: 'corrupt' }),
-    ).rejects.toThrow('does not damage the synced data');
+  it('gets the requests of a custom fault in virtual time', async () => {
+    const overwrite = defineNemesis({
+      name: 'overwrite',
+      async inject({ nodes: [node], sleep }) {
+        await sleep(100);
+        return node!.request('PUT /0=987654');
+      },
+    });
+    const system = defineStore('http', { nemeses: [overwrite] });
+    const { reason } = await simulateTwice({
+      system,
+      nemesis: 'overwrite',
+      nemesisInterval: '200ms',
+      keys: 1,
+      readRatio: 0.9,
+    });
+    expect(reason).toMatch(/not linearizable.*987654/);
+  });
+
+  it('has no verdict on a custom fault that waits in real time', async () => {
+    const slow = defineNemesis({ name: 'slow', inject: () => new Promise(() => undefined) });
+    const system = defineStore('http', { nemeses: [slow] });
+    const { valid, reason } = await simulateTwice({
+      system,
+      nemesis: 'slow',
+      nemesisInterval: '1s',
+    });
+    expect([valid, reason]).toEqual([
+      'unknown',
+      expect.stringContaining('needs a real socket, timer'),
+    ]);
   });
 
   it('keeps a majority running if it says that it needs one', async () => {

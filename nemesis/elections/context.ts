@@ -1,4 +1,4 @@
-import type { Clock } from '../../core/clock.ts';
+import { type Clock, withSleep } from '../../core/clock.ts';
 import type { FaultCluster } from '../../core/fault-cluster.ts';
 import type { NodeId } from '../../core/node-id.ts';
 import type { Rng } from '../../core/rng.ts';
@@ -15,7 +15,7 @@ export type Situation =
   | 'lateAcks'
   | 'idleLeaders';
 
-/** What an ambush on real nodes works with. */
+/** What a script works with. */
 export interface AmbushContext {
   readonly cluster: FaultCluster;
   /** The nodes that elect a leader among themselves. */
@@ -30,6 +30,19 @@ export interface AmbushContext {
   readonly signal: AbortSignal;
   /** Records a step for the history, and counts the situation that it completes. */
   readonly record: (step: string, situation: Situation) => void;
+}
+
+/** The scripts state their waits for a system that replaces a leader in this time. */
+const nominalElectionMs = 400;
+
+/** Returns a clock on which the elections of a slower system take the nominal time. */
+export function scaleClock(clock: Clock, electionMs = nominalElectionMs): Clock {
+  const scale = electionMs / nominalElectionMs;
+  if (scale <= 1) return clock;
+  return withSleep({
+    nowNs: () => clock.nowNs() / scale,
+    after: (delayMs, act) => clock.after(scale * delayMs, act),
+  });
 }
 
 /** An ambush gives up if an election takes longer than this, and its planned duration is over. */

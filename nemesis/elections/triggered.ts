@@ -4,6 +4,7 @@ import { settleAll } from '../../core/settle-all.ts';
 import { getNode } from '../targets.ts';
 import { type AmbushContext, repeatFor, repeatUntil } from './context.ts';
 import type { HeldLinks } from './held-links.ts';
+import { hasSimulatedPower, requirePowerControl } from '../simulated-machines.ts';
 
 /** A leader that is to commit something is spared until it has acknowledged this many updates. */
 const minUpdates = 2;
@@ -19,7 +20,7 @@ const headStartMs = 200;
 const maxFailedTerms = 2;
 
 /**
- * Applies a trigger of the simulator to real nodes. Each message waits until its sender has reported
+ * Applies a trigger to nodes whose state dtest cannot see. Each message waits until its sender has reported
  * its role, so a new leader is known before any other node has heard from it.
  */
 export class TriggeredAmbush implements ElectionContext {
@@ -161,7 +162,13 @@ export class TriggeredAmbush implements ElectionContext {
   }
 
   async #kill(ids: readonly NodeId[]): Promise<void> {
-    await settleAll(ids.map((id) => getNode(this.#context.cluster, id).kill()));
+    const { cluster } = this.#context;
+    // Where a power loss costs nothing, it also finds a vote that was written but not synced.
+    await settleAll(
+      hasSimulatedPower(cluster)
+        ? requirePowerControl(cluster, ids).map((node) => node.losePower())
+        : ids.map((id) => getNode(cluster, id).kill()),
+    );
   }
 
   async #restart(ids: readonly NodeId[], first: readonly NodeId[]): Promise<void> {

@@ -54,6 +54,10 @@ export interface CampaignSummary {
   readonly landmarks?: readonly CoverageSummary[];
   /** The code that each simulated Go program ran. Absent for other systems. */
   readonly codeCoverage?: readonly CodeCoverageSummary[];
+  /** The messages of the `Sometimes` and `Reachable` assertions that no run satisfied. */
+  readonly assertionsNeverHeld?: readonly string[];
+  /** The pairs of places that took the same two locks in opposite orders. They are no failure. */
+  readonly oppositeLockOrders?: readonly string[];
   readonly operations: {
     readonly ok: number;
     readonly fail: number;

@@ -7,6 +7,7 @@ import { type Column, renderHtmlTable } from '../table.ts';
 export const coverProfileFile = 'cover.out';
 
 const maxNamedFunctions = 5;
+const maxNamedHints = 2;
 const maxRows = 300;
 const allRan = 'every instrumented function ran; add packages with GOFLAGS=-coverpkg=…';
 
@@ -20,16 +21,49 @@ export function formatCodeCoverage(coverage: CodeCoverageSummary): string {
   return `${formatShare(coverage)}; ${rest}`;
 }
 
+interface Hints {
+  readonly title: string;
+  readonly items: readonly string[];
+}
+
+/** Lists what the runs have shown about a program's code without failing. */
+function listHints({
+  assertionsNeverHeld = [],
+  oppositeLockOrders = [],
+}: CampaignSummary): Hints[] {
+  return [
+    { title: 'Sometimes or Reachable assertions that never held', items: assertionsNeverHeld },
+    { title: 'Locks taken in opposite orders, which may deadlock', items: oppositeLockOrders },
+  ].filter(({ items }) => items.length > 0);
+}
+
+/** Returns one line for each kind of hint. */
+export function formatHints(summary: CampaignSummary): string[] {
+  return listHints(summary).map(({ title, items }) => {
+    const left = items.length - maxNamedHints;
+    return `${title}: ${items.slice(0, maxNamedHints).join('; ')}${left > 0 ? `; and ${count(left)} more` : ''}`;
+  });
+}
+
+function renderHints({ title, items }: Hints): Markup {
+  const columns: Column<string>[] = [{ title, cell: (item) => item }];
+  return renderHtmlTable({ columns, rows: items });
+}
+
 function formatShare({ system, statements, coveredStatements }: CodeCoverageSummary): string {
   const percent = Math.floor((100 * coveredStatements) / Math.max(1, statements));
   return `${percent} % of ${plural(statements, 'statement')} of ${system}`;
 }
 
-/** Renders the functions that never ran. Returns `null` if the campaign has no Go program. */
-export function renderCodeSection({ codeCoverage = [] }: CampaignSummary): Markup | null {
-  if (codeCoverage.length === 0) return null;
+/** Renders the functions that never ran. Returns `null` if nothing is known about the code. */
+export function renderCodeSection(summary: CampaignSummary): Markup | null {
+  const { codeCoverage = [] } = summary;
+  const hints = listHints(summary).map(renderHints);
+  if (codeCoverage.length + hints.length === 0) return null;
   return renderSection('code', 'Code coverage', [
-    markup`<p class="faint">A campaign says nothing about code that never ran. To see it line by line, give <a href="${coverProfileFile}">${coverProfileFile}</a> to <code>go tool cover -html</code>.</p>`,
+    hints,
+    codeCoverage.length > 0 &&
+      markup`<p class="faint">A campaign says nothing about code that never ran. To see it line by line, give <a href="${coverProfileFile}">${coverProfileFile}</a> to <code>go tool cover -html</code>.</p>`,
     codeCoverage.map(renderProgram),
   ]);
 }

@@ -10,7 +10,7 @@ import {
   labelGroup,
 } from './tables.ts';
 import { formatTotals } from './text.ts';
-import { formatCodeCoverage } from './code-coverage.ts';
+import { formatCodeCoverage, formatHints } from './code-coverage.ts';
 
 const maxGroups = 20;
 
@@ -26,6 +26,7 @@ export function renderCampaignMarkdown(summary: CampaignSummary): string {
     ...section('Inconclusive', unknowns),
     ...section('Other findings', summary.otherFindings ?? []),
     formatMarkdownTable(buildCampaignFaultTable(summary)),
+    ...formatHints(summary).map((line) => cell(line, 500)),
     ...(summary.codeCoverage ?? []).map((each) => `Covered ${cell(formatCodeCoverage(each), 500)}`),
     summary.problems
       .slice(0, 20)

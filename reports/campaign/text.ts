@@ -13,7 +13,7 @@ import {
   formatSeedRange,
   labelGroup,
 } from './tables.ts';
-import { coverProfileFile, formatCodeCoverage } from './code-coverage.ts';
+import { coverProfileFile, formatCodeCoverage, formatHints } from './code-coverage.ts';
 
 /** The HTML page has more. */
 const maxVerboseExamples = 3;
@@ -112,9 +112,12 @@ function selectExamples(examples: readonly Example[], maxExamples: number): read
   return [...smallest.slice(0, -1), saved];
 }
 
-function formatCode({ codeCoverage = [], path }: CampaignSummary): string[] {
-  if (codeCoverage.length === 0) return [];
+function formatCode(summary: CampaignSummary): string[] {
+  const { codeCoverage = [], path } = summary;
+  const hints = formatHints(summary).map((line) => `noticed    ${oneLine(line, 500)}`);
+  if (codeCoverage.length === 0) return hints;
   return [
+    ...hints,
     ...codeCoverage.map((each) => `covered    ${oneLine(formatCodeCoverage(each), 500)}`),
     `           go tool cover -html ${oneLine(path, 500)}/${coverProfileFile}`,
   ];

@@ -14,6 +14,8 @@ export interface ClientGateOptions {
   readonly nowNs: () => number;
   /** Opens the gate for good. */
   readonly signal: AbortSignal;
+  /** Set if the source repeats a simulated run, whose operations already include the waits and the reads. */
+  readonly onlyObserves?: boolean;
   readonly concurrency: number;
   readonly reads: ReadonlySet<string>;
   readonly nodeOf: (worker: number) => NodeId;
@@ -55,6 +57,8 @@ export class ClientGate implements ClientControl {
   /** The invocations of the latest updates, whatever became of them. */
   #recent: readonly OpEvent[] = [];
   readonly #sentOps = new Set<string>();
+  /** By node, the number of operations that its clients have taken. */
+  readonly #taken = new Map<NodeId, number>();
   #sentUpdates = 0;
   #acknowledged = 0;
   #rule = admitAll;
@@ -108,16 +112,16 @@ export class ClientGate implements ClientControl {
   }
 
   sendOnlyReads(node: NodeId): () => number {
-    let reads = 0;
+    const countTaken = (): number => this.#taken.get(node) ?? 0;
+    const before = countTaken();
     this.isAimed = false;
     this.#latestUpdate = undefined;
     this.#setRule((own, hasWaited) => {
       if (own !== node) return 'go';
       const read = hasWaited ? this.#findRead() : undefined;
-      if (read !== undefined) reads++;
       return read ?? 'wait';
     });
-    return () => reads;
+    return () => countTaken() - before;
   }
 
   resume(): void {
@@ -143,12 +147,13 @@ export class ClientGate implements ClientControl {
   async #take(worker: number, source: WorkSource): Promise<Draw | null> {
     this.#working.delete(worker);
     this.#reading.delete(worker);
-    const { clock, signal, nodeOf } = this.#options;
+    const { clock, signal, nodeOf, onlyObserves } = this.#options;
+    const node = nodeOf(worker);
     const next = this.#next.get(worker) ?? this.#draw(worker, source);
     for (let hasWaited = false; !signal.aborted && next.state !== 'ended'; hasWaited = true) {
-      const decision = this.#rule(nodeOf(worker), hasWaited, next.op);
+      const decision = onlyObserves === true ? 'go' : this.#rule(node, hasWaited, next.op);
       if (typeof decision !== 'string') {
-        this.#reading.add(worker);
+        this.#begin(worker, this.#reading);
         return { op: decision };
       }
       if (decision === 'wait') await clock.sleep(pollMs);
@@ -156,8 +161,14 @@ export class ClientGate implements ClientControl {
       else await new Promise<void>((resolve) => (next.wake = resolve));
     }
     this.#next.delete(worker);
-    this.#working.add(worker);
+    this.#begin(worker, this.#working);
     return next.draw;
+  }
+
+  #begin(worker: number, busy: Set<number>): void {
+    const node = this.#options.nodeOf(worker);
+    busy.add(worker);
+    this.#taken.set(node, (this.#taken.get(node) ?? 0) + 1);
   }
 
   #draw(worker: number, source: WorkSource): NextOperation {

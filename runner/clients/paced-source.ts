@@ -1,5 +1,6 @@
 import type { Draw } from '../../core/generator.ts';
 import { type OpSource, type OpSourceOptions, countOverdue, maxIdleNs } from './op-source.ts';
+import type { ServingWorkers } from './serving-workers.ts';
 
 /**
  * Creates a source for operations that fall due in the order in which they are drawn, as with a
@@ -7,7 +8,7 @@ import { type OpSource, type OpSourceOptions, countOverdue, maxIdleNs } from './
  * If each worker drew its own in advance, a `cas` would expect a value that was overwritten long
  * ago, and the holder of a lock would queue behind all others until its lease had expired.
  */
-export function createPacedSource(options: OpSourceOptions): OpSource {
+export function createPacedSource(options: OpSourceOptions, serving?: ServingWorkers): OpSource {
   const { clock, nowNs, rng, workers, maxOps } = options;
   let { generator } = options;
   let remainingOps = maxOps > 0 ? maxOps : Infinity;
@@ -27,8 +28,7 @@ export function createPacedSource(options: OpSourceOptions): OpSource {
       dispatch();
     } catch (error) {
       isOver = true;
-      const failure = error instanceof Error ? error : new Error(String(error));
-      for (const resolve of waiting.values()) resolve(Promise.reject(failure));
+      for (const resolve of waiting.values()) resolve(Promise.reject(toError(error)));
       waiting.clear();
     }
   };
@@ -55,7 +55,7 @@ export function createPacedSource(options: OpSourceOptions): OpSource {
   const dispatch = (): void => {
     cancelTimer();
     while (waiting.size > 0) {
-      const free = [...waiting.keys()];
+      const free = serving?.sort([...waiting.keys()]) ?? [...waiting.keys()];
       upcoming ??= drawNext(free);
       if (upcoming === undefined) return;
       const { dueNs = 0 } = upcoming;
@@ -81,6 +81,7 @@ export function createPacedSource(options: OpSourceOptions): OpSource {
       }),
     overdue: (untilNs) => countOverdue(generator, untilNs, options),
     update(event) {
+      serving?.add(event);
       const before = generator;
       generator = generator.update(event);
       if (generator !== before && upcoming === undefined) dispatch();
@@ -92,4 +93,8 @@ export function createPacedSource(options: OpSourceOptions): OpSource {
     },
     remaining: () => generator,
   };
+}
+
+function toError(thrown: unknown): Error {
+  return thrown instanceof Error ? thrown : new Error(String(thrown));
 }

@@ -3,11 +3,12 @@ import type { Plan, PlannedOperation } from '../../core/run.ts';
 import { arrivals, pending, timeLimit } from '../../workloads/generators/combinators.ts';
 import { recorded } from '../../workloads/generators/recorded.ts';
 import type { FaultLoop } from '../faults/fault-loop.ts';
-import { type OpSource, createOpSource } from './op-source.ts';
+import { type OpSource, type OpSourceOptions, createOpSource } from './op-source.ts';
 import { createPacedSource } from './paced-source.ts';
 import { type RunContext, createPhaseSource, getGenerators } from '../run-context.ts';
 import type { Test } from '../test.ts';
 import type { ClientGate } from './client-gate.ts';
+import { ServingWorkers } from './serving-workers.ts';
 
 export type ResumeStage = NonNullable<PlannedOperation['stage']>;
 
@@ -55,7 +56,7 @@ export function createWorkloadDriver(
   const createSource = isPaced ? createPacedSource : createOpSource;
   const main = createPhaseSource(context, 'main', timeLimit(endNs, operations), {
     maxOps: plan.ops,
-    createSource,
+    createSource: isPaced && !isRealTime ? createServingSource : createSource,
   });
   let last = main;
   return {
@@ -69,6 +70,14 @@ export function createWorkloadDriver(
       return last;
     },
   };
+}
+
+/** Only for a simulated program, since the figures of a real run must show what its clients would see. */
+function createServingSource(options: OpSourceOptions): OpSource {
+  return createPacedSource(
+    options,
+    new ServingWorkers(options.workers, options.rng.split('workers')),
+  );
 }
 
 /**

@@ -99,6 +99,7 @@ export function drawFault(
     intensity: aim.intensity,
     file: aim.file,
     isReal: worldTraits[cluster.world].hasRealProcesses,
+    canHoldTraffic: cluster.network.hold !== undefined,
     rng: rngOf(aim.draw, aim.variant),
   };
   for (const scope of listFaultScopes(aim, nemesis, {

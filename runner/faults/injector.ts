@@ -3,7 +3,7 @@ import { mutex } from '../../core/concurrent/mutex.ts';
 import type { FaultEvent } from '../../core/event.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { messageOf } from '../../core/message-of.ts';
-import type { Fault } from '../../core/nemesis.ts';
+import { type Fault, steersElections } from '../../core/nemesis.ts';
 import { worldTraits } from '../../core/world-traits.ts';
 import { type FaultLoopOptions, type NumberedFault, getNemesis } from './loop-options.ts';
 import { type ChosenFault, healBeside, injectBeside } from './overlap.ts';
@@ -108,12 +108,15 @@ export class Injector {
   }
 
   /** Whether a fault keeps acting while it is active. */
-  isSustained({ nemesis }: ActiveFault): boolean {
-    const { hasRealProcesses } = worldTraits[this.#options.cluster.world];
+  isSustained({ nemesis, fault }: ActiveFault): boolean {
+    const { cluster } = this.#options;
+    const { hasRealProcesses } = worldTraits[cluster.world];
     // The simulator sustains its other faults itself.
     return (
       nemesis.sustain !== undefined &&
-      (hasRealProcesses || nemesis.requires?.changes === 'wall-clock')
+      (hasRealProcesses ||
+        nemesis.requires?.changes === 'wall-clock' ||
+        steersElections(nemesis, fault.variant, cluster))
     );
   }
 

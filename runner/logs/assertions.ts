@@ -1,4 +1,5 @@
 import { type JsonObject, isObject } from '../../core/json.ts';
+import type { NodeLog } from '../../checkers/log-patterns.ts';
 
 // The Antithesis SDKs write one JSON object for each assertion to ANTITHESIS_SDK_LOCAL_OUTPUT.
 
@@ -18,8 +19,7 @@ export interface FailedAssertion {
 export function parseAssertion(
   line: string,
 ): FailedAssertion | 'passed' | 'unreadable' | undefined {
-  const fieldAt = line.indexOf(`"${field}"`);
-  const start = fieldAt < 0 ? -1 : line.lastIndexOf('{', fieldAt);
+  const start = findRecord(line);
   if (start < 0) return undefined;
   const record = parseRecord(line.slice(start));
   if (record === undefined) return 'unreadable';
@@ -33,6 +33,38 @@ export function parseAssertion(
   const { file, begin_line: number } = isObject(record.location) ? record.location : noLocation;
   const hasLocation = typeof file === 'string' && file !== '' && typeof number === 'number';
   return { message, ...(hasLocation && { location: `${file}:${number}` }) };
+}
+
+/**
+ * Parses a line as the record of a `Sometimes` or a `Reachable`, which some run should satisfy. Returns
+ * undefined for any other line.
+ */
+export function parseGoal(
+  line: string,
+): { readonly message: string; readonly hasHeld: boolean } | undefined {
+  const start = findRecord(line);
+  const record = start < 0 ? undefined : parseRecord(line.slice(start));
+  if (record === undefined) return undefined;
+  const { hit, must_hit: mustHit, assert_type: type, condition, id, message = id } = record;
+  const isReachable = type === 'reachability' && mustHit === true;
+  if (typeof message !== 'string' || (type !== 'sometimes' && !isReachable)) return undefined;
+  return { message, hasHeld: hit === true && (isReachable || condition === true) };
+}
+
+/** Returns for each goal in the logs whether it has held. */
+export function collectGoals(logs: readonly NodeLog[]): Record<string, boolean> {
+  const goals = new Map<string, boolean>();
+  for (const line of logs.flatMap(({ lines }) => [...lines])) {
+    const goal = parseGoal(line);
+    if (goal !== undefined && goals.get(goal.message) !== true)
+      goals.set(goal.message, goal.hasHeld);
+  }
+  return Object.fromEntries(goals);
+}
+
+function findRecord(line: string): number {
+  const fieldAt = line.indexOf(`"${field}"`);
+  return fieldAt < 0 ? -1 : line.lastIndexOf('{', fieldAt);
 }
 
 const noLocation: JsonObject = {};

@@ -2,7 +2,7 @@ import { type LogPattern, commonPatterns, findLogPattern } from '../../checkers/
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { isLogText, listExpectedExits } from '../findings/expected-exits.ts';
 import type { Declarations } from '../findings/observation.ts';
-import { parseAssertion } from './assertions.ts';
+import { parseAssertion, parseGoal } from './assertions.ts';
 import { isProcessNote } from './failed-calls.ts';
 import { fatalReport, listDeclaredPatterns } from './analyze.ts';
 import { detectException, maxReportLines, normalizeLine } from './uncaught-exceptions.ts';
@@ -92,6 +92,7 @@ export class LogExcerpt {
     if (findLogPattern(line, this.#declared) !== undefined) this.#keep('declared', at);
     if (isProcessNote(line) || (parseAssertion(line) ?? 'passed') !== 'passed')
       this.#keep('crash', at);
+    if (parseGoal(line) !== undefined) this.#keep('goal', at);
     const name = findLogPattern(line, commonPatterns)?.name;
     if (name !== undefined && !this.#isExpected(line)) {
       this.#keep(fatalReport.test(line) ? 'crash' : name, at);

@@ -2,7 +2,7 @@ import { isFaultEvent } from '../../core/event.ts';
 import type { TimeRange } from '../../core/run.ts';
 import { settleAll } from '../../core/settle-all.ts';
 import { blocksPeers } from '../../core/fault-evidence.ts';
-import { isUpdate, listReads } from '../clients/operation-kinds.ts';
+import { listReads } from '../clients/operation-kinds.ts';
 import type { WorkSource } from '../clients/workers.ts';
 import { type WorkloadDriver, createWorkloadDriver } from '../clients/workload-driver.ts';
 import { createFaultLoop } from '../faults/fault-loop.ts';
@@ -16,7 +16,6 @@ import type { RunContext } from '../run-context.ts';
 import { stabilizeNetwork } from './replica-catch-up.ts';
 import { getRecoveryTimeoutMs } from './readiness.ts';
 import { createRunControl } from './run-control.ts';
-import { isAmbushable } from '../../core/ambush.ts';
 
 export interface MainPhase {
   /** When the main phase ended, in nanoseconds of the run's clock. */
@@ -105,7 +104,7 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
     await Promise.allSettled([injecting]);
     return stopConditions.explainLostControl() ?? injecting;
   };
-  const tracked = trackOperations(source, context, trackers);
+  const tracked = trackOperations(source, trackers);
   const worked = workers.work(run?.clients.wrap(tracked) ?? tracked, recorder).then(() =>
     // Listed operations may be answered sooner than those of the record.
     plan.operations ? faults.exactFaultsBegun.then(recorder.nowNs) : recorder.nowNs(),
@@ -118,18 +117,14 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   return { mainEndNs, unissued, holds, unhealed, stall, driver, isDecided };
 }
 
-/** Reports each operation to the trackers and the ambush, which use it to time faults. */
+/** Reports each operation to the trackers, which use it to time faults. */
 function trackOperations(
   source: WorkSource,
-  { test, cluster }: RunContext,
   trackers: ReturnType<typeof createTrackers>,
 ): WorkSource {
-  const reads = listReads(test.workload.reads);
   const update: WorkSource['update'] = (event) => {
     source.update(event);
     if (isFaultEvent(event)) return;
-    if (event.phase === 'ok' && isAmbushable(cluster) && isUpdate(event, reads))
-      cluster.noteAcknowledgment?.();
     trackers?.pace.add(event);
     trackers?.updates.add(event);
   };

@@ -63,7 +63,6 @@ export function startRecording(
     onSample: listener.onSample,
   });
   cleanup.use(observer);
-  cluster.routeStatusRequests?.(observer.ask);
   const monitor = monitorCluster({ test, cluster, recorder, start }, ready.startupLogs, ready.logs);
   cleanup.use(monitor);
   return { ...ready, recorder, observer, monitor };

@@ -4,21 +4,28 @@ import { ClientGate } from '../clients/client-gate.ts';
 import { listReads } from '../clients/operation-kinds.ts';
 import type { RunContext } from '../run-context.ts';
 import { storesData } from './recovery.ts';
+import { steersElections } from '../../core/nemesis.ts';
 
-/** Creates the access to the run that ambushes on real nodes need, if the plan has any. */
+/** Creates the access to the run that ambushes on elections need, if the plan has any. */
 export function createRunControl(
   { test, cluster, observer, workers, recorder }: RunContext,
   signal: AbortSignal,
 ): (RunControl & { readonly clients: ClientGate }) | undefined {
   const { plan, clock, system, workload, world, nemeses } = test;
-  const isNeeded = [...nemeses.values()].some(({ requires }) => requires?.holdsTraffic === true);
-  if (!isNeeded || world.time !== undefined) return undefined;
+  const isSimulated = world.time !== undefined;
+  const isNeeded = plan.faults.some(({ kind, variant }) => {
+    const nemesis = nemeses.get(kind);
+    return nemesis !== undefined && steersElections(nemesis, variant, cluster);
+  });
+  if (!isNeeded) return undefined;
   return {
     signal,
+    electionMs: plan.electionMs,
     clients: new ClientGate({
       clock,
       nowNs: recorder.nowNs,
       signal,
+      onlyObserves: isSimulated && plan.operations !== undefined,
       concurrency: plan.concurrency,
       reads: listReads(workload.reads),
       nodeOf: (worker) => workers.nodeOf(worker),
@@ -26,7 +33,7 @@ export function createRunControl(
     }),
     async inspect(id) {
       const node = cluster.nodes.find((each) => each.id === id);
-      return node === undefined ? null : system.driver.inspect(node).catch(() => null);
+      return node === undefined ? null : observer.ask(node).catch(() => null);
     },
     // A report is evidence only if the node repeats it.
     recordStatus: () =>

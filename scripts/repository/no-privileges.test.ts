@@ -89,6 +89,7 @@ const exceptions: readonly Exception[] = [
       'Release',
       'TrafficHold',
       'rngOf',
+      'withSleep',
     ],
     reason:
       "They share the simulator's triggers, and step the traffic and the clients through interfaces that are not promised.",

@@ -56,3 +56,18 @@ export function runHook(
     ? runGuarded(signal, hook).result
     : runSimulatedHook(network, name, hook);
 }
+
+/** Runs the hook of a fault. In the simulator, one that needs the real world fails, and the run goes on. */
+export function runFaultHook(
+  name: string,
+  node: Node | undefined,
+  signal: AbortSignal,
+  hook: () => unknown,
+): Promise<unknown> {
+  const network = node?.virtualNetwork;
+  if (network === undefined) return runGuarded(signal, hook).result;
+  return new Promise((resolve, reject) => {
+    signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
+    runSimulatedHook(network, name, hook, reject).then(resolve, reject);
+  });
+}

@@ -18,8 +18,8 @@ const supportedImpairments = [
 /** Lets faults cut and impair the simulated links. */
 export function createNetworkControl(
   network: Links,
-  { isolated }: Ambushes,
   nodes: number,
+  ambushes?: Ambushes,
 ): Network & ImpairableNetwork {
   const probes = nodes * (nodes - 1);
   return {
@@ -32,6 +32,9 @@ export function createNetworkControl(
       network.impair(wanted);
       return Promise.resolve(undefined);
     },
-    dropped: () => Promise.resolve(network.counts.cut + network.counts.lost + isolated.stopped()),
+    dropped: () =>
+      Promise.resolve(
+        network.counts.cut + network.counts.lost + (ambushes?.isolated.stopped() ?? 0),
+      ),
   };
 }

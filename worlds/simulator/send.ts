@@ -58,7 +58,7 @@ export function createCarrier(context: SendContext): Carrier {
 }
 
 /** Sends a packet over a link, unless an ambush has cut it. */
-export function transmit(
+function transmit(
   { network, ambushes: { isolated } }: Pick<SendContext, 'network' | 'ambushes'>,
   from: NodeId,
   to: NodeId,

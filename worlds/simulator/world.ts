@@ -131,7 +131,7 @@ async function start(
   return {
     world: 'sim',
     nodes: [...machines.values()],
-    network: createNetworkControl(network, ambushes, nodes.length),
+    network: createNetworkControl(network, nodes.length, ambushes),
     ...ambushes.port,
     thrown,
     facts: describeConditions(conditions),

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { assertShape, formatGiven, shapes } from '../../../core/definitions.ts';
 import type { Nemesis } from '../../../core/nemesis.ts';
 import { defineNemesis } from './define-nemesis.ts';
@@ -75,7 +74,7 @@ function createTransfer(transfer: TransferHook): Nemesis {
 
 /** A transfer is evidence only once the nodes report it. */
 async function transferOnce(transfer: TransferHook, context: NemesisContext): Promise<object> {
-  const { nodes, findLeader, rng, signal } = context;
+  const { nodes, findLeader, rng, sleep } = context;
   const from = await findLeader();
   if (from === undefined) throw new Error('expected a leader to transfer from, but no node leads');
   const to = rng.pick(nodes.filter((node) => node !== from && node.role === from.role));
@@ -83,7 +82,7 @@ async function transferOnce(transfer: TransferHook, context: NemesisContext): Pr
   for (let polls = 0; polls < 8; polls++) {
     const leader = await findLeader();
     if (leader !== undefined && leader !== from) return { from: from.id, to: leader.id };
-    await sleep(retryIntervalMs, undefined, { signal });
+    await sleep(retryIntervalMs);
   }
   throw new Error(`expected ${from.id} to hand over to ${to.id}, but no other node took over`);
 }
@@ -91,15 +90,15 @@ async function transferOnce(transfer: TransferHook, context: NemesisContext): Pr
 async function retry(
   work: () => unknown,
   withinMs: number,
-  { signal }: NemesisContext,
+  { sleep, nowMs }: NemesisContext,
 ): Promise<unknown> {
-  const endMs = performance.now() + withinMs;
+  const endMs = nowMs() + withinMs;
   for (;;) {
     try {
       return await work();
     } catch (error) {
-      if (performance.now() >= endMs) throw error;
+      if (nowMs() >= endMs) throw error;
     }
-    await sleep(retryIntervalMs, undefined, { signal });
+    await sleep(retryIntervalMs);
   }
 }

@@ -22,6 +22,7 @@ import {
 import type { DescribedCluster } from './bound-nemesis.ts';
 import { HookCall, type Injection, createInjection } from './hook-call.ts';
 import { type FaultAbility, type NemesisContext, faultAbilities } from './nemesis-context.ts';
+import { getClock } from '../system-clock.ts';
 
 /** A custom fault: how to inject it and how to heal it. */
 export interface NemesisDefinition {
@@ -74,7 +75,7 @@ export function defineNemesis(declared: NemesisDefinition): Nemesis {
     name,
     summary: summary ?? `${name}, a custom fault`,
     variants: targets === undefined ? ['cluster'] : [targets].flat(),
-    ...(uses.length > 0 && { requires: listRequirements(uses) }),
+    requires: { ...(uses.length > 0 && listRequirements(uses)), hasManagedHooks: true },
     ...(effects && { effects }),
     unsupportedReason: (cluster) => explainUnsupported(uses, cluster),
     async preflight(_cluster, _variant, { tryMechanism }) {
@@ -203,12 +204,12 @@ const started: readonly WorldName[] = ['local', 'docker', 'kubernetes'];
 
 /** For each ability, the worlds that have it, and a bundled fault that needs the same of a system. */
 const support: Readonly<Record<FaultAbility, { worlds: readonly WorldName[]; like?: string }>> = {
-  kill: { worlds: [...started, 'there'], like: 'kill' },
-  pause: { worlds: [...started, 'there'], like: 'pause' },
-  wipe: { worlds: ['local', 'docker'] },
+  kill: { worlds: [...started, 'there', 'sim'], like: 'kill' },
+  pause: { worlds: [...started, 'there', 'sim'], like: 'pause' },
+  wipe: { worlds: ['local', 'docker', 'sim'] },
   files: { worlds: ['local', 'docker'] },
   exec: { worlds: started },
-  cut: { worlds: [...started, 'there'], like: 'partition' },
+  cut: { worlds: [...started, 'there', 'sim'], like: 'partition' },
   impair: { worlds: started, like: 'congestion' },
 };
 
@@ -255,9 +256,9 @@ async function callHook(
   const name = `${injection.fault.kind}.${hook}`;
   const timeoutMs = getHookTimeoutMs(cluster);
   const ended = new AbortController();
-  const timer = setTimeout(() => {
+  const cancelTimer = getClock(cluster.nodes[0]).after(timeoutMs, () => {
     ended.abort(new Error(`expected it to finish within ${timeoutMs / 1000} s, but it did not`));
-  }, timeoutMs);
+  });
   const interrupt = (): void => ended.abort(new Error('the run was interrupted'));
   signal?.addEventListener('abort', interrupt);
   try {
@@ -266,7 +267,7 @@ async function callHook(
   } catch (cause) {
     throw new Error(`\`${name}\` failed: ${messageOf(cause)}`, { cause });
   } finally {
-    clearTimeout(timer);
+    cancelTimer();
     signal?.removeEventListener('abort', interrupt);
   }
 }

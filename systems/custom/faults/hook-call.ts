@@ -1,5 +1,9 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { type Link, type LinkImpairments, formatLink } from '../../../core/cluster.ts';
+import {
+  type Link,
+  type LinkImpairments,
+  formatLink,
+  hasDiskControl,
+} from '../../../core/cluster.ts';
 import { formatGiven } from '../../../core/definitions.ts';
 import type { FaultNode } from '../../../core/fault-cluster.ts';
 import { type JsonObject, isObject } from '../../../core/json.ts';
@@ -10,10 +14,14 @@ import type { DataFiles } from '../../../core/real-node.ts';
 import { type Rng, rngOf } from '../../../core/rng.ts';
 import { requireNode } from '../../../nemesis/targets.ts';
 import { parseCommand } from '../commands.ts';
-import { runGuarded } from '../guarded.ts';
+import { runFaultHook, runGuarded } from '../guarded.ts';
 import { Changes } from './changes.ts';
 import type { DescribedCluster } from './bound-nemesis.ts';
 import type { FaultAbility, NemesisContext, NemesisNode, NodePair } from './nemesis-context.ts';
+import type { Clock } from '../../../core/clock.ts';
+import { createDeadline } from '../deadline.ts';
+import { trackRequest } from '../simulated/hooks.ts';
+import { getClock } from '../system-clock.ts';
 
 /** A request to a node that another fault has paused must not hold up the healing of that fault. */
 const requestTimeoutMs = 10_000;
@@ -44,7 +52,8 @@ export class HookCall {
   readonly #injection: Injection;
   readonly #cluster: DescribedCluster;
   readonly #signal: AbortSignal;
-  readonly #startMs = performance.now();
+  readonly #clock: Clock;
+  readonly #startNs: number;
   readonly #actions: Action[] = [];
   readonly #inFlight = new Set<Promise<unknown>>();
   #isOver = false;
@@ -53,13 +62,20 @@ export class HookCall {
     this.#injection = injection;
     this.#cluster = cluster;
     this.#signal = signal;
+    this.#clock = getClock(cluster.nodes[0]);
+    this.#startNs = this.#clock.nowNs();
   }
 
   /** Calls the hook, and resolves with the record of what it did and returned. */
   async run(hook: (context: NemesisContext) => unknown): Promise<JsonObject> {
     let returned: unknown;
     try {
-      returned = await runGuarded(this.#signal, () => hook(this.#createContext())).result;
+      returned = await runFaultHook(
+        this.#injection.fault.kind,
+        this.#cluster.nodes[0],
+        this.#signal,
+        () => hook(this.#createContext()),
+      );
     } catch (cause) {
       const done = this.#actions.map(({ action, node }) => [action, node].join(' ').trim());
       const after = done.length === 0 ? '' : ` (actions so far: ${done.join(', ')})`;
@@ -85,8 +101,10 @@ export class HookCall {
       targets: nodes.filter(({ id }) => fault.targets.includes(id)),
       rng,
       signal: this.#signal,
+      nowMs: () => this.#nowMs(),
+      sleep: (delayMs) => trackRequest(this.#sleep(delayMs)),
       findLeader: async () => {
-        const id = await this.#findLeader();
+        const id = await trackRequest(this.#findLeader());
         return nodes.find((node) => node.id === id);
       },
       cut: async (pairs) => {
@@ -115,9 +133,10 @@ export class HookCall {
     return {
       ...createTarget(node, this.#signal),
       index,
-      request: (...request) => {
-        const signal = AbortSignal.any([this.#signal, AbortSignal.timeout(requestTimeoutMs)]);
-        return createTarget(node, signal).request(...request);
+      request: async (...request) => {
+        using deadline = createDeadline(this.#clock, requestTimeoutMs);
+        const signal = AbortSignal.any([this.#signal, deadline.signal]);
+        return await createTarget(node, signal).request(...request);
       },
       kill: change(['kill'], 'kill', () => changes.kill(node)),
       start: change(['kill', 'wipe', 'files'], 'start', () => changes.start(node)),
@@ -125,7 +144,8 @@ export class HookCall {
       resume: change(['pause'], 'resume', () => changes.resume(node)),
       wipe: change(['wipe'], 'wipe', async () => {
         await changes.kill(node);
-        changes.count('wipedFiles', await requireNode(cluster, id, 'storage').storage.wipe());
+        if (hasDiskControl(node)) await node.wipeDisk();
+        else changes.count('wipedFiles', await requireNode(cluster, id, 'storage').storage.wipe());
       }),
       exec: async (given) => {
         const command = parseCommand(given);
@@ -135,7 +155,7 @@ export class HookCall {
         });
       },
       files: this.#createFiles(node),
-      waitUntilReady: () => this.#waitUntilReady(node),
+      waitUntilReady: () => trackRequest(this.#waitUntilReady(node)),
     };
   }
 
@@ -201,7 +221,7 @@ export class HookCall {
     if (this.#isOver) {
       throw new Error(`expected ${action.action} before its hook returned; await every action`);
     }
-    const afterMs = Math.round(performance.now() - this.#startMs);
+    const afterMs = Math.round(this.#nowMs());
     if (this.#actions.length < maxRecordedActions) this.#actions.push({ ...action, afterMs });
     const working = work();
     this.#inFlight.add(working);
@@ -225,6 +245,15 @@ export class HookCall {
     });
   }
 
+  #nowMs(): number {
+    return (this.#clock.nowNs() - this.#startNs) / 1e6;
+  }
+
+  async #sleep(delayMs: number): Promise<void> {
+    await this.#clock.sleep(delayMs, this.#signal);
+    this.#signal.throwIfAborted();
+  }
+
   async #findLeader(): Promise<string | undefined> {
     const { nodes, system } = this.#cluster;
     const statuses = await Promise.all(nodes.map((node) => system.inspect(node).catch(() => null)));
@@ -239,7 +268,7 @@ export class HookCall {
       if (!(await node.isRunning())) {
         throw new Error(`expected ${node.id} to become ready, but it is not running; see its log`);
       }
-      await sleep(pollIntervalMs, undefined, { signal: this.#signal });
+      await this.#sleep(pollIntervalMs);
     }
   }
 }

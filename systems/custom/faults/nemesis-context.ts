@@ -10,6 +10,10 @@ export type FaultAbility = (typeof faultAbilities)[number];
 
 /** The argument of a custom fault's `inject` and `heal`. Its actions end with that call. */
 export interface NemesisContext {
+  /** Waits on the run's clock, which is virtual in the simulator. Rejects if `signal` aborts. */
+  readonly sleep: (delayMs: number) => Promise<void>;
+  /** @internal The time since the hook was called, on the same clock. */
+  readonly nowMs: () => number;
   /** The nodes chosen for this injection. Only these can be killed, paused or changed. */
   readonly targets: readonly NemesisNode[];
   /** All nodes of the cluster. */

@@ -9,6 +9,7 @@ import type { VirtualNetwork } from '../../../core/virtual-network.ts';
 interface HookCall {
   readonly network: VirtualNetwork;
   readonly name: string;
+  readonly onRefusal: (error: Error) => void;
   pendingRequests: number;
   isOver: boolean;
 }
@@ -16,15 +17,16 @@ interface HookCall {
 const calls = new AsyncLocalStorage<HookCall>();
 let isWatchingSockets = false;
 
-/** Runs a hook, and ends the run without a verdict if it depends on the real world. */
+/** Runs a hook, and by default ends the run without a verdict if it depends on the real world. */
 export async function runSimulatedHook(
   network: VirtualNetwork,
   name: string,
   hook: () => unknown,
+  onRefusal = (error: Error): void => network.abort(error),
 ): Promise<unknown> {
   if (!isWatchingSockets) subscribe('net.client.socket', refuseSocket);
   isWatchingSockets = true;
-  const call = { network, name, pendingRequests: 0, isOver: false };
+  const call = { network, name, onRefusal, pendingRequests: 0, isOver: false };
   checkSoon(call);
   try {
     return await calls.run(call, hook);
@@ -61,8 +63,8 @@ function refuseSocket(message: unknown): void {
   refuse(call);
 }
 
-function refuse({ network, name }: HookCall): void {
-  network.abort(
+function refuse({ name, onRefusal }: HookCall): void {
+  onRefusal(
     new UnsupportedUse(
       `the function \`${name}\` needs a real socket, timer or file, but simulated nodes exist only in virtual time; send its requests with node.request(…), or use --world local`,
     ),

@@ -14,16 +14,10 @@ export interface Ambushes {
   activeTrigger(): Trigger | null;
 }
 
-/** The faults of a machine that an ambush can inject. */
-export type AmbushTarget = Pick<Machine, 'note' | 'powerCycle'> &
-  Partial<Pick<Machine, 'hangDisk'>>;
-
 export interface AmbushOptions extends Pick<TriggerContext, 'standing' | 'coveragePoints'> {
   readonly time: Simulation;
-  readonly machines: ReadonlyMap<NodeId, AmbushTarget>;
+  readonly machines: ReadonlyMap<NodeId, Machine>;
   readonly rng: Rng;
-  /** Called when a trigger has isolated a node. */
-  readonly onIsolated?: (node: NodeId) => void;
 }
 
 /** Long enough for several rounds of messages. */
@@ -53,14 +47,13 @@ export function createAmbushes(options: AmbushOptions): Ambushes {
     },
     hangDisk(node, reason) {
       injections++;
-      machines.get(node)?.hangDisk?.(hangMs, reason);
+      machines.get(node)?.hangDisk(hangMs, reason);
     },
     isolate(node, reason) {
       const companions = chooseCompanions(node, nodes, rng);
       const description =
         companions.length === 0 ? reason : `${node} with ${companions.join(', ')}: ${reason}`;
       begin({ ...ambush, sides: [[node, ...companions]] }, description);
-      options.onIsolated?.(node);
     },
     delayMessages(some, reason) {
       const sides = some.map((node) => [node]);
@@ -69,7 +62,7 @@ export function createAmbushes(options: AmbushOptions): Ambushes {
   });
   const port: Ambushable = {
     beginAmbush(ambush) {
-      if ('event' in ambush) throw new Error(`expected a Go program for ambush:${ambush.shape}`);
+      if ('moves' in ambush) throw new Error(`expected a program for ambush:${ambush.shape}`);
       injections = 0;
       activeTrigger = triggers[ambush.shape](createContext(ambush, [...machines.keys()]));
       return Promise.resolve();

@@ -12,6 +12,8 @@ export interface CoverageDump {
 
 /** Collects the blocks that any process of a cluster has run. */
 export class CoverageCollector {
+  /** See `CoveredBlocks`. */
+  readonly lockOrders = new Set<string>();
   readonly #programs = new Map<string, ProgramCoverage>();
 
   /** Returns the function that takes the dumps of a program. */
@@ -48,6 +50,7 @@ export class CoverageCollector {
       code: hash('sha256', Buffer.concat(programs.map(({ metadata }) => metadata))).slice(0, 16),
       functions: [...functions.values()],
       blocks: createBlockSet(covered),
+      ...(this.lockOrders.size > 0 && { lockOrders: [...this.lockOrders] }),
     };
   }
 }

@@ -4,29 +4,38 @@ import type { CoverageDump } from './coverage.ts';
 import type { LockSites } from './lock-sites.ts';
 
 export interface GoGuestOptions {
-  /** Absent if goroutines run in a fixed order. */
+  /** Absent if no goroutine ever stalls. */
   readonly lockSites?: LockSites | undefined;
+  /** Gets the places of two calls that take the same locks in opposite orders. */
+  readonly onLockOrder?: (places: string) => void;
   readonly onCoverage?: (dump: CoverageDump) => void;
 }
 
 /** The first argument of the requests that guest/host/host.go adds. */
-const ownRequests = ['lockSite', 'coverMetadata', 'coverCounters'] as const;
+const ownRequests = ['lockSite', 'coverMetadata', 'coverCounters', 'lockOrder'] as const;
 const maxFrames = 12;
 
 /** `executable` must have been built with the overlay. */
 export function createGoGuest(
   executable: string,
-  { lockSites, onCoverage }: GoGuestOptions = {},
+  { lockSites, onLockOrder, onCoverage }: GoGuestOptions = {},
 ): Guest {
+  const places = new Map<number, string>();
   return {
     executable,
     // Heaps are small and short-lived, so collecting them often only costs time.
     completeEnvironment: (given) => ({ GOGC: '400', ...given, GOMAXPROCS: '1' }),
-    answer: ({ args: [, fileLength, line], data }) =>
-      lockSites?.(
-        data.toString('utf8', 0, fileLength),
-        `${data.toString('utf8', fileLength)}+${line}`,
-      ) ?? -1,
+    answer({ args: [kind, ...args], data }) {
+      if (ownRequests[kind] === 'lockOrder') {
+        const both = args.slice(0, 2).map((address) => places.get(address) ?? '');
+        onLockOrder?.(both.sort().join(' and '));
+        return 0;
+      }
+      const [fileLength, lineInFunction, line, address] = args;
+      const file = data.toString('utf8', 0, fileLength);
+      places.set(address, `${file}:${line}`);
+      return lockSites?.(file, `${data.toString('utf8', fileLength)}+${lineInFunction}`) ?? -1;
+    },
     collect(requests) {
       const metadata: Buffer[] = [];
       const counters: Buffer[] = [];

@@ -19,9 +19,8 @@ export function createGoGuests(
     getGuest(id) {
       const { path, root, sha256 } = buildForSimulator(launch.goByNode?.get(id) ?? go);
       return createGoGuest(path, {
-        lockSites:
-          conditions?.goroutines &&
-          chooseLockSites(conditions.goroutines, root, rngOf(seed, 'locks')),
+        lockSites: chooseLockSites(conditions?.goroutines, root, rngOf(seed, 'locks')),
+        onLockOrder: (places) => coverage.lockOrders.add(places),
         onCoverage: coverage.watch(sha256),
       });
     },

@@ -15,10 +15,11 @@ export type LockSites = (file: string, place: string) => number;
  * computation takes no virtual time, and so two requests are rarely in progress together.
  */
 export function chooseLockSites(
-  { stallingLocks, maxStallMs }: GoroutineConditions,
+  conditions: GoroutineConditions | undefined,
   goRoot: string,
   rng: Rng,
 ): LockSites {
+  const { stallingLocks = 0, maxStallMs = 0 } = conditions ?? {};
   return (file, place) => {
     // Most locks are taken in the standard library, which is not under test.
     if (existsSync(join(goRoot, 'src', file))) return -1;

@@ -20,14 +20,17 @@ function disable(...names: readonly string[]): Edit[] {
   return names.map((name) => prepend(name, 'return'));
 }
 
-/** Passes the caller of each method to guest/runtime/sim_locks.go. */
-function watchLocks(...methods: readonly string[]): Edit[] {
+/** Passes each call of these methods to guest/runtime/sim_locks.go. */
+function watchLocks(locks: readonly string[], unlocks: readonly string[]): Edit[] {
+  const findMethod = (name: string): RegExp =>
+    new RegExp(String.raw`^func \((\w+) \*\w*Mutex\) ${name}\(\) \{$`, 'm');
   return [
     [/^package sync$/m, '$&; import "internal/runtime/sys"'],
-    ...methods.map((name): Edit => [
-      new RegExp(String.raw`^func \(\w+ \*\w*Mutex\) ${name}\(\) \{$`, 'm'),
-      '$& simBeforeLock(sys.GetCallerPC());',
+    ...locks.map((name): Edit => [
+      findMethod(name),
+      '$& simBeforeLock(sys.GetCallerPC(), $1.simAddress());',
     ]),
+    ...unlocks.map((name): Edit => [findMethod(name), '$& simBeforeUnlock($1.simAddress());']),
   ];
 }
 
@@ -60,6 +63,8 @@ function listRuntimeEdits({ minor, arch }: GoToolchain): Edits {
       [/^const randomizeScheduler = .*/m, 'var randomizeScheduler bool'],
       [/malg\(stackMin\)/, `malg(${stackBytes})`],
     ],
+    'runtime/select.go': [[/^\treturn casi, recvOK$/m, 'simAfterChannel(sys.GetCallerPC()); $&']],
+    'runtime/chan.go': [[/chanrecv\(c, elem, true\)$/gm, '$&; simAfterChannel(sys.GetCallerPC())']],
     'runtime/stack.go': [
       [/^(var startingStackSize uint32 =) .*/m, `$1 ${stackBytes}`],
       ...disable('gcComputeStartingStackSize', 'shrinkstack'),
@@ -110,8 +115,8 @@ function listRuntimeEdits({ minor, arch }: GoToolchain): Edits {
 
 function listLibraryEdits({ minor, arch }: GoToolchain): Edits {
   return {
-    'sync/mutex.go': watchLocks('Lock'),
-    'sync/rwmutex.go': watchLocks('Lock', 'RLock'),
+    'sync/mutex.go': watchLocks(['Lock'], ['Unlock']),
+    'sync/rwmutex.go': watchLocks(['Lock', 'RLock'], ['Unlock', 'RUnlock']),
     // The host collects the counters instead, also those of a killed process.
     'internal/coverage/cfile/hooks.go': disable('InitHook'),
     // FIPS mode gathers entropy from the jitter of the clock, and a virtual clock has none.

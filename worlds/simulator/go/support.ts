@@ -1,8 +1,7 @@
 import type { GoToolchain } from '../../../core/go-build.ts';
 import { getOs } from '../../../core/platform.ts';
 import type { System } from '../../../core/system.ts';
-import { eventVariants } from '../../../core/ambush.ts';
-import { electionTriggers } from '../../../core/election-triggers.ts';
+import { ambushStages, isScripted } from '../../../core/ambush.ts';
 
 const minMinor = 24;
 
@@ -23,17 +22,12 @@ export function whyToolchainUnsupported({ version, minor, arch }: GoToolchain): 
 }
 
 const faultsOfPrograms = new Set(['stop', 'wall-clock', 'reset']);
-const faultsAtEvents = new Set(eventVariants.map((variant) => `ambush:${variant}`));
-const faultsAtElections = new Set(
-  Object.keys(electionTriggers).map((variant) => `ambush:${variant}`),
-);
 const faultsOfMajorities = new Set([
   'power:all',
   'ambush:kill',
   'ambush:power',
   'ambush:second-election',
 ]);
-const faultsOfSyncedData = new Set(['corrupt', 'wipe']);
 
 /** Why the system's kind of simulated machine lacks a fault, given as `KIND` or `KIND:VARIANT`; null if it has it. */
 export function whySimulatedFaultUnsupported(
@@ -42,20 +36,19 @@ export function whySimulatedFaultUnsupported(
 ): string | null {
   if (launch.go !== undefined && traits?.fullRestart === false && faultsOfMajorities.has(fault))
     return 'it can restart a majority, and the system has `fullRestart: false`';
-  if (faultsAtEvents.has(fault))
-    return launch.go === undefined ? 'the simulator has it only for Go programs' : null;
-  if (launch.go === undefined)
-    return faultsOfPrograms.has(fault)
-      ? 'the simulator has it only for Go programs; use --world local or docker'
-      : null;
-  if (faultsOfSyncedData.has(fault))
-    return 'the simulator does not damage the synced data of a Go program; use --world local';
-  if (faultsAtElections.has(fault))
-    return driver.reportsLeader
-      ? null
-      : 'it needs to know the leader; add `leader` to the system file';
-  if (fault.startsWith('ambush:') || fault === 'power:in-the-act')
-    return 'the simulator cannot see the state of a Go program; use ambush:power or ambush:isolate';
-  const isCustom = extensions?.nemeses?.some(({ name }) => name === fault) === true;
-  return isCustom ? 'its hooks run in real time; use --world local' : null;
+  const [kind, variant = ''] = fault.split(':');
+  const stages = kind === 'ambush' ? ambushStages[variant] : undefined;
+  if (launch.go === undefined) {
+    if (!faultsOfPrograms.has(fault) && stages?.includes('protocol') !== false) return null;
+    const advice = stages?.includes('real') === false ? '' : '; use --world local or docker';
+    return `the simulator has it only for programs${advice}`;
+  }
+  if (stages?.includes('program') === false || fault === 'power:in-the-act')
+    return 'the simulator cannot see the state of a program; use ambush:power or ambush:isolate';
+  if (kind === 'ambush' && isScripted(variant) && !driver.reportsLeader)
+    return 'it needs to know the leader; add `leader` to the system file';
+  const custom = extensions?.nemeses?.find(({ name }) => name === fault);
+  return custom === undefined || custom.requires?.hasManagedHooks === true
+    ? null
+    : 'its functions run in real time; create it with defineNemesis, or use --world local';
 }

@@ -10,14 +10,15 @@ import type { Guests } from './guest.ts';
 import type { LinuxMachine } from './machine.ts';
 import { createLinuxMachines } from './machines.ts';
 import { Backlog } from './network/backlog.ts';
-import { createProgramAmbushes } from './ambush/ambushes.ts';
+import { SimulatedHold } from './network/traffic-hold.ts';
+import { EventAmbushes } from './ambush/at-events.ts';
 
 /** Starts programs on simulated machines. Their processes and files end with the simulation. */
 export async function startLinuxCluster(
   time: Simulation,
   guests: Guests,
   {
-    system: { launch, driver },
+    system: { launch },
     nodes,
     settings,
     seed = 0,
@@ -28,7 +29,8 @@ export async function startLinuxCluster(
   const rng = rngOf(seed, 'simulator');
   const network = createLinks(time, conditions.network, rng.split('links'));
   const backlog = new Backlog(time);
-  const ambushes = createProgramAmbushes(network, { time, backlog, driver, electionMs, rng });
+  const hold = new SimulatedHold(time.clock);
+  const ambushes = new EventAmbushes({ time, backlog, electionMs, rng: rng.split('events') });
   const created = createLinuxMachines({
     time,
     nodes,
@@ -40,12 +42,13 @@ export async function startLinuxCluster(
     backlog,
     electionMs,
     drawEnding: network.drawEnding,
-    ...ambushes.hooks,
+    hold,
+    transmit: (from, to, deliver) => network.send(from, to, deliver),
+    onEvent: (machine, event) => ambushes.observe(machine, event),
   });
   time.use(created);
   const { machines } = created;
   for (const machine of machines) {
-    ambushes.atElections.add(machine);
     await machine.start();
     if (launch.startIntervalMs === undefined) continue;
     await waitUntilListening(machine, time);
@@ -54,8 +57,13 @@ export async function startLinuxCluster(
   return {
     world: 'sim',
     nodes: machines,
-    network: createNetworkControl(network, ambushes.atElections.triggers, nodes.length),
-    ...ambushes.port,
+    network: { ...createNetworkControl(network, nodes.length), hold },
+    beginAmbush(ambush) {
+      ambushes.begin(ambush, machines);
+      return Promise.resolve();
+    },
+    endAmbush: () => Promise.resolve(ambushes.end()),
+    listAmbushSteps: () => ambushes.steps,
     facts: { ...describeConditions(conditions), ...guests.facts },
     collectFacts() {
       const [beyondExt4] = machines.flatMap(({ damageBeyondExt4 }) => damageBeyondExt4);

@@ -1,5 +1,6 @@
 import type {
   ClockControl,
+  DiskControl,
   DiskFault,
   Node,
   Pausable,
@@ -31,6 +32,8 @@ import { NodeLog } from './node-log.ts';
 import { GuestProcess } from './process.ts';
 import { type NodeEvent, describeEvent } from './node-event.ts';
 import { createStalls } from './stalls.ts';
+import { SlowParts } from './slow-parts.ts';
+import { flipBit, wipeFiles } from './disk/damage.ts';
 
 export interface LinuxMachineOptions extends Pick<Node, 'id' | 'addresses'> {
   readonly time: Simulation;
@@ -82,6 +85,7 @@ export class LinuxMachine
     ClockControl,
     WallClockControl,
     PowerControl,
+    DiskControl,
     Monitored,
     DataDirectory
 {
@@ -91,6 +95,8 @@ export class LinuxMachine
   readonly virtualNetwork: VirtualNetwork;
   /** What its power losses have done that POSIX allows, but ext4 would not do. */
   readonly damageBeyondExt4: string[] = [];
+  readonly slowParts: SlowParts;
+  readonly #damageRng: Rng;
   readonly #files: FileSystem;
   readonly #logCopies: LogCopies;
   readonly #options: LinuxMachineOptions;
@@ -111,6 +117,8 @@ export class LinuxMachine
     this.virtualNetwork = options.virtualNetwork;
     this.#options = options;
     this.#clock = createMachineClock(time, conditions.clocks, rng);
+    this.slowParts = new SlowParts(time, rng.split('slow parts'));
+    this.#damageRng = rng.split('damage');
     this.#log = new NodeLog(time);
     this.#logCopies = new LogCopies(options.logFiles);
     this.#files = new FileSystem({
@@ -162,6 +170,7 @@ export class LinuxMachine
       },
       onExit: (code) => this.#recordEnd(`exited with code ${code}`, code),
     });
+    this.observe({ kind: 'start', name: '' });
   }
 
   kill(): Promise<void> {
@@ -204,6 +213,19 @@ export class LinuxMachine
 
   setDiskFault(fault: DiskFault): Promise<void> {
     this.#files.disk.fault = fault;
+    return Promise.resolve();
+  }
+
+  flipBit(): Promise<boolean> {
+    const isData = (path: string): boolean => this.#options.includesData([path]);
+    const place = flipBit(this.#files, isData, this.#damageRng);
+    if (place !== undefined) this.note(`flipped a bit of ${place}`);
+    return Promise.resolve(place !== undefined);
+  }
+
+  wipeDisk(): Promise<void> {
+    this.note('its data was wiped');
+    wipeFiles(this.#files);
     return Promise.resolve();
   }
 
@@ -337,7 +359,7 @@ export class LinuxMachine
     const { moment, share } = this.#failing;
     const isCritical =
       moment === 'sending'
-        ? event.kind === 'send' && this.#files.disk.hasUnsyncedData()
+        ? (event.kind === 'send' || event.kind === 'reply') && this.#files.disk.hasUnsyncedData()
         : event.kind === 'synced';
     if (isCritical && rng.float() < share)
       this.crash({ why: describeEvent(event), losesPower: true });
@@ -345,14 +367,20 @@ export class LinuxMachine
 
   #createContext(start: NodeStart, rng: Rng): MachineContext {
     const { time, host, conditions } = this.#options;
+    const { slowParts } = this;
+    const drawStallMs = createStalls(time, conditions.goroutines, rng.split('stalls'));
     return {
+      slowParts,
       hostname: this.id,
       host,
       rng,
       files: this.#files,
       logs: this.#logCopies,
-      drawSyncMs: () => sampleMs(conditions.disk.syncMs, rng) + this.#files.disk.fault.slowMs,
-      drawStallMs: createStalls(time, conditions.goroutines, rng.split('stalls')),
+      drawSyncMs: () =>
+        sampleMs(conditions.disk.syncMs, rng) +
+        this.#files.disk.fault.slowMs +
+        slowParts.drawHoldMs('sync'),
+      drawStallMs: (change) => drawStallMs(change) + slowParts.drawHoldMs('file'),
       onEvent: (event) => this.observe(event),
       onFailedCall: (description) => {
         if (start.failedCall === undefined) this.note(`injected error: ${description}`);

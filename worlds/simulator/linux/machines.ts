@@ -19,11 +19,11 @@ import { createClientNetwork } from './network/client-network.ts';
 import { IpHost, type IpNetwork } from './network/ip.ts';
 import { loopback } from './network/socket-address.ts';
 import { includesData } from '../../local/data-files.ts';
-import { createMessageNamer } from './node-event.ts';
+import { type NodeEvent, createMessageNamer, nameSize } from './node-event.ts';
 
 export interface MachinesOptions
   extends
-    Pick<IpNetwork, 'transmit' | 'drawEnding' | 'backlog'>,
+    Pick<IpNetwork, 'transmit' | 'drawEnding' | 'backlog' | 'hold'>,
     Pick<LinuxMachineOptions, 'onEvent'> {
   readonly time: Simulation;
   readonly nodes: readonly NodeId[];
@@ -50,14 +50,7 @@ export function createLinuxMachines(options: MachinesOptions): LinuxMachines {
     checksum = crc32(bytes, (checksum ^ time.nowNs()) >>> 0);
     time.trace?.note(who, what, bytes);
   };
-  const silenceMs = options.electionMs / 2;
-  const namers = { send: createMessageNamer(silenceMs), receive: createMessageNamer(silenceMs) };
-  const observe = (kind: 'send' | 'receive', own: IpHost, other: IpHost, bytes: number): void => {
-    if (!own.hasLinkTo(other)) return;
-    const index = nodes.indexOf(own.node as NodeId);
-    const link = index * nodes.length + nodes.indexOf(other.node as NodeId);
-    machines[index]?.observe({ kind, name: namers[kind](link, bytes, time.nowNs()) });
-  };
+  const observe = createMessageObserver(options, (index, event) => machines[index]?.observe(event));
   const network: IpNetwork = {
     time,
     hosts: new Map(),
@@ -71,6 +64,7 @@ export function createLinuxMachines(options: MachinesOptions): LinuxMachines {
     },
     onArrival: ({ from, to }, bytes) => observe('receive', to, from, bytes.length),
     backlog: options.backlog,
+    hold: options.hold,
   };
 
   using cleanup = new DisposableStack();
@@ -120,6 +114,25 @@ export function createLinuxMachines(options: MachinesOptions): LinuxMachines {
     machines,
     getChecksum: () => checksum.toString(16).padStart(8, '0'),
     [Symbol.dispose]: () => owned.dispose(),
+  };
+}
+
+/** Creates a function that turns a message into an event of the machine `own`. */
+function createMessageObserver(
+  { time, nodes, electionMs }: MachinesOptions,
+  emit: (index: number, event: NodeEvent) => void,
+): (kind: 'send' | 'receive', own: IpHost, other: IpHost, bytes: number) => void {
+  const silenceMs = electionMs / 2;
+  const namers = { send: createMessageNamer(silenceMs), receive: createMessageNamer(silenceMs) };
+  return (kind, own, other, bytes) => {
+    if (own.node === null || own === other) return;
+    const index = nodes.indexOf(own.node);
+    if (other.node !== null) {
+      const link = index * nodes.length + nodes.indexOf(other.node);
+      emit(index, { kind, name: namers[kind](link, bytes, time.nowNs()) });
+    } else if (kind === 'send') {
+      emit(index, { kind: 'reply', name: nameSize(bytes) });
+    }
   };
 }
 

@@ -1,7 +1,7 @@
 /** Something that a program has just done, at which a fault can be injected. */
 export interface NodeEvent {
-  /** `send` and `receive` concern other nodes, and `file` is a change of a name or of content. */
-  readonly kind: 'send' | 'receive' | 'syncing' | 'synced' | 'file';
+  /** `send` and `receive` concern other nodes, `reply` a client, and `file` is a change of a name or of content. */
+  readonly kind: 'send' | 'receive' | 'reply' | 'syncing' | 'synced' | 'file' | 'start';
   /** Similar events have the same name, which tells the rare ones from the others. */
   readonly name: string;
 }
@@ -11,15 +11,21 @@ const verbs = {
   receive: 'received ',
   syncing: 'began to sync ',
   synced: 'synced ',
+  reply: 'replied to a client with ',
   file: '',
+  start: 'started',
 } as const;
 
-export function describeEvent({ kind, name }: NodeEvent): string {
-  return `it ${verbs[kind]}${name}`;
+export function describeEvent({ kind, name }: NodeEvent, subject = 'it'): string {
+  return `${subject} ${verbs[kind]}${name}`;
 }
 
 /** By the number of leading zeros. */
 const sizeNames = Array.from({ length: 33 }, (_, zeros) => `under ${2 ** (32 - zeros)} bytes`);
+
+export function nameSize(bytes: number): string {
+  return sizeNames[Math.clz32(bytes)] ?? '';
+}
 
 /**
  * Creates a function that names a message by its size. A link that carries data after a silence usually
@@ -32,7 +38,7 @@ export function createMessageNamer(
   return (link, bytes, nowNs) => {
     const wasSilent = nowNs - (lastNs.get(link) ?? 0) > 1e6 * silenceMs;
     lastNs.set(link, nowNs);
-    const size = sizeNames[Math.clz32(bytes)] ?? '';
+    const size = nameSize(bytes);
     return wasSilent ? `${size} after a silence` : size;
   };
 }

@@ -15,7 +15,16 @@ import { Inode } from './files/inodes.ts';
 import { GuestMemory } from './guest-memory.ts';
 import type { Guest } from './guest.ts';
 import type { Channel } from './launcher.ts';
-import { Message, type Request, blocked, dumpSignal, maxEvents, refused } from './protocol.ts';
+import {
+  Message,
+  type Request,
+  blocked,
+  dumpSignal,
+  maxEvents,
+  refused,
+  stallPointCall,
+  stallPoints,
+} from './protocol.ts';
 
 export interface ProcessOptions {
   readonly time: Simulation;
@@ -52,6 +61,8 @@ export class GuestProcess {
   /** By thread, what completes its blocked call. */
   readonly #continuations = new Map<number, () => CallResult>();
   readonly #resumedThreads: number[] = [];
+  /** Where the guest looks up which stall points to report, and what is stored there. */
+  readonly #watched = { address: 0, kind: 0 };
   #state: 'running' | 'waiting' | 'ended' = 'running';
   /** On the machine's clock: when the last turn is over, and when the next timer is due. */
   #busyUntilMs: number;
@@ -167,7 +178,23 @@ export class GuestProcess {
     afterTurn?.();
   }
 
+  #watchStallPoints(): void {
+    const { slowParts, memory } = this.#context;
+    const part = slowParts?.current;
+    const kind = part === 'lock' || part === 'channel' ? stallPoints.indexOf(part) : 0;
+    if (kind === this.#watched.kind || this.#watched.address === 0) return;
+    this.#watched.kind = kind;
+    memory.store(this.#watched.address, Uint8Array.of(kind));
+  }
+
+  #holdAtPoint({ thread, args: [kind] }: Request): number {
+    if (this.#continuations.delete(thread)) return 0;
+    const holdMs = this.#context.slowParts?.drawHoldMs(stallPoints[kind] ?? 'lock') ?? 0;
+    return holdMs === 0 ? 0 : this.#block(thread, { until: holdMs, resume: () => 0 });
+  }
+
   #finish(result: number): void {
+    this.#watchStallPoints();
     this.#context.addressSpace.protectCleanPages();
     this.#context.descriptors.describeUsed(this.#message);
     this.#message.add('finish', result);
@@ -224,7 +251,7 @@ export class GuestProcess {
     const { memory, descriptors, addressSpace, rng } = this.#context;
     switch (op) {
       case 'call':
-        return this.#call(request);
+        return request.number === stallPointCall ? this.#holdAtPoint(request) : this.#call(request);
       case 'consumed':
         descriptors.getCached(args[0]).read(args[1]);
         return undefined;
@@ -240,7 +267,7 @@ export class GuestProcess {
       case 'fault':
         return addressSpace.handleFault(args[0], args[1]);
       case 'start':
-        [memory.scratch, memory.pageBytes] = args;
+        [memory.scratch, memory.pageBytes, this.#watched.address] = args;
         memory.store(memory.scratch, drawBytes(seedBytes, rng));
         return Number(this.#options.hasRandomSchedule);
       default:

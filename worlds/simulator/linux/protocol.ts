@@ -6,6 +6,7 @@ import { noData, readLong } from './abi.ts';
 /** The kinds of requests, in the order of their numbers. The comments name their arguments. */
 const ops = [
   // The address of a page for the machine's use, which gets a seed, and the size of pages.
+  // Then the address of a byte that says which of `stallPoints` to report, or 0.
   // The result is 1 for a random schedule.
   'start',
   // The length of the turn and the time until the next timer, in microseconds.
@@ -73,6 +74,11 @@ export const descriptorStates = {
   writableByte: 256,
 } as const;
 
+/** The kinds of points at which the machine can hold a thread, by number. 0 stands for none. */
+export const stallPoints = [undefined, 'lock', 'channel'] as const;
+/** The number of the call with which a thread reports such a point. Its argument is the kind. */
+export const stallPointCall = 1 << 20;
+
 export const maxFds = 1 << 14;
 /** The result that makes a program print its stack and exit. */
 export const refused = -4095;
@@ -101,9 +107,10 @@ export function decodeRequest(bytes: Buffer, from: number, to: number): Request 
     number: isCall ? read(1) : 0,
     thread: isCall ? read(2) : 0,
     address: isCall ? read(3) : 0,
-    args: isCall
-      ? [read(4), read(5), read(6), read(7), read(8), read(9)]
-      : [read(4), read(5), read(6), 0, 0, 0],
+    args:
+      isCall || op === 'own'
+        ? [read(4), read(5), read(6), read(7), read(8), read(9)]
+        : [read(4), read(5), read(6), 0, 0, 0],
     data: end === dataAt ? noData : bytes.subarray(dataAt, end),
   };
 }

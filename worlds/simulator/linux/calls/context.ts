@@ -11,6 +11,7 @@ import type { IpHost } from '../network/ip.ts';
 import type { UnixNames } from '../network/unix.ts';
 import type { NodeEvent } from '../node-event.ts';
 import type { Arguments } from '../protocol.ts';
+import type { SlowParts } from '../slow-parts.ts';
 
 /** What a machine gives the system calls of a process. */
 export interface MachineContext {
@@ -19,6 +20,8 @@ export interface MachineContext {
   readonly files: FileSystem;
   readonly logs: LogCopies;
   readonly rng: Rng;
+  /** Absent on the machine of the clients. */
+  readonly slowParts?: SlowParts;
   readonly drawSyncMs: () => number;
   /** Returns how long a thread stalls after a change of a file. It is usually 0. */
   readonly drawStallMs: (change: string) => number;

@@ -35,6 +35,10 @@ export interface IpNetwork {
   onArrival(flow: Flow, bytes: Uint8Array): void;
   /** Can hold a packet after it has crossed its link, before it reaches a socket. */
   readonly backlog: { receive(flow: Flow, deliver: () => void): void };
+  /** Can hold or discard data after that, but lets connections open. */
+  readonly hold?:
+    | { receive(flow: Flow, deliver: () => void, reset?: () => void): void }
+    | undefined;
 }
 
 /** Packets that must arrive in order: one direction of a connection, or a single datagram. */

@@ -230,7 +230,15 @@ export class TcpSocket extends IpSocket {
 
   #send(deliver: (peer: TcpSocket) => void): void {
     const peer = this.#peer;
-    if (peer !== undefined) this.#stream?.send(() => deliver(peer));
+    const stream = this.#stream;
+    if (peer === undefined || stream === undefined) return;
+    const { hold } = this.host.network;
+    const arrive = (): void => deliver(peer);
+    const reset = (): void => {
+      this.#fail(errors.ECONNRESET);
+      peer.#fail(errors.ECONNRESET);
+    };
+    stream.send(hold === undefined ? arrive : () => hold.receive(stream, arrive, reset));
   }
 
   #flush(): void {

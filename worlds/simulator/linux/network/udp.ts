@@ -51,7 +51,9 @@ export class UdpSocket extends IpSocket {
         target.send(this.host, () => this.#refuse());
     };
     network.announce(this.host, target, bytes);
-    this.host.send(target, () => network.backlog.receive(flow, deliver));
+    const { hold } = network;
+    const arrive = hold === undefined ? deliver : () => hold.receive(flow, deliver);
+    this.host.send(target, () => network.backlog.receive(flow, arrive));
     return bytes.length;
   }
 

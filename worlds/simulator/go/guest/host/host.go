@@ -33,6 +33,14 @@ const (
 	LockSite = iota
 	coverMetadata
 	coverCounters
+	LockOrder
+)
+
+// The kinds of points at which the host can hold a goroutine, which reports one as the call SysStallPoint.
+const (
+	AtLock        = 1
+	AtChannel     = 2
+	SysStallPoint = 1 << 20
 )
 
 // The kinds of commands.
@@ -84,6 +92,8 @@ var (
 	Busy bool
 	// Scratch is where the host puts the arguments of a real system call.
 	Scratch [4096]byte
+	// WatchedPoints is set by the host to the kind of point that goroutines must report, or to 0.
+	WatchedPoints byte
 	// Counters is the memory in which `go build -cover` marks the blocks that have run.
 	Counters []byte
 

@@ -20,17 +20,20 @@ func simInterfaces(index int) ([]Interface, error) {
 }
 
 func simInterfaceAddrs(of *Interface) ([]Addr, error) {
-	all := []Addr{
+	loopback := []Addr{
 		&IPNet{IP: IPv4(127, 0, 0, 1), Mask: CIDRMask(8, 32)},
-		&IPNet{IP: simOwnIP(), Mask: CIDRMask(16, 32)},
+		&IPNet{IP: ParseIP("::1"), Mask: CIDRMask(128, 128)},
 	}
-	if of == nil {
-		return all, nil
+	own := &IPNet{IP: simOwnIP(), Mask: CIDRMask(16, 32)}
+	switch {
+	case of == nil:
+		return []Addr{loopback[0], own, loopback[1]}, nil
+	case of.Index == 1:
+		return loopback, nil
+	case of.Index == 2:
+		return []Addr{own}, nil
 	}
-	if of.Index < 1 || of.Index > len(all) {
-		return nil, nil
-	}
-	return all[of.Index-1 : of.Index], nil
+	return nil, nil
 }
 
 func simOwnIP() IP {

@@ -31,7 +31,7 @@ var (
 func simStart() {
 	host.DieWithParent()
 	simTrapCalls()
-	randomizeScheduler = host.Call(host.Start, host.Args{host.Address(&host.Scratch), physPageSize}, nil) != 0
+	randomizeScheduler = host.Call(host.Start, host.Args{host.Address(&host.Scratch), physPageSize, host.Address(&host.WatchedPoints)}, nil) != 0
 	copy(startupRand, host.Scratch[:])
 	host.Counters = unsafe.Slice((*byte)(unsafe.Pointer(firstmoduledata.covctrs)), firstmoduledata.ecovctrs-firstmoduledata.covctrs)
 	host.Sleep(0, 0)

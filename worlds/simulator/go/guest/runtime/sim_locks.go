@@ -1,5 +1,5 @@
-// Lets a goroutine lose the processor just before it takes a lock, as it can on a real machine.
-// ../../lock-sites.ts chooses the calls at which that happens.
+// Lets a goroutine lose the processor just before it takes a lock or after it reads a channel, as
+// it can on a real machine. ../../lock-sites.ts chooses the calls at which that happens.
 
 package runtime
 
@@ -15,34 +15,44 @@ const (
 	simRestFactor = 3
 	// Without a stall, one in this many visits yields.
 	simVisitsPerYield = 4
+	// The longest stall between two locks that are also taken in the opposite order.
+	simMaxInvertedStallUs = 100_000
 )
 
-// A simLockSite is a call of Lock or RLock.
-type simLockSite struct {
+// A simSite is a call of Lock or RLock, a receive, or a select.
+type simSite struct {
 	pc     uintptr
 	visits uint32
 	// Negative if goroutines never yield here.
 	maxStallUs int32
+	// See sim_lock_order.go.
+	isInverted bool
 }
 
 var (
-	simLockSites   [1 << 13]simLockSite
+	simSites       [1 << 13]simSite
 	simNextStallNs int64
 )
 
 //go:linkname simBeforeLock sync.simBeforeLock
-func simBeforeLock(pc uintptr) {
-	gp := getg()
-	if !randomizeScheduler || gp != gp.m.curg || !canPreemptM(gp.m) {
+func simBeforeLock(pc, address uintptr) {
+	simReportPoint(pc, host.AtLock)
+	if !randomizeScheduler {
 		return
 	}
-	site := simFindLockSite(pc)
-	if site == nil || site.maxStallUs < 0 {
+	site := simFindOwnSite(pc)
+	if site == nil {
 		return
 	}
 	site.visits++
-	if site.maxStallUs > 0 && host.NowNs >= simNextStallNs && randn(site.visits) < simEagerVisits {
-		stallNs := simMinSleepNs + 1e3*int64(randn(uint32(site.maxStallUs)))
+	maxStallUs := site.maxStallUs
+	if simTrackLock(site, address) && site.isInverted {
+		maxStallUs = simMaxInvertedStallUs
+	} else if randn(site.visits) >= simEagerVisits {
+		maxStallUs = 0
+	}
+	if maxStallUs > 0 && host.NowNs >= simNextStallNs {
+		stallNs := simMinSleepNs + 1e3*int64(randn(uint32(maxStallUs)))
 		simNextStallNs = host.NowNs + (1+simRestFactor)*stallNs
 		timeSleep(stallNs)
 	} else if randn(simVisitsPerYield) == 0 {
@@ -50,13 +60,36 @@ func simBeforeLock(pc uintptr) {
 	}
 }
 
-// simFindLockSite asks the host about a new call. It returns nil if the table has no room.
-func simFindLockSite(pc uintptr) *simLockSite {
+// simAfterChannel runs after a receive or a select, when what the goroutine checked before may be old.
+func simAfterChannel(pc uintptr) {
+	simReportPoint(pc, host.AtChannel)
+}
+
+// simReportPoint lets the host hold the goroutine, if it has asked for this kind of point.
+func simReportPoint(pc uintptr, kind byte) {
+	if host.WatchedPoints == kind && simFindOwnSite(pc) != nil {
+		simCall(host.SysStallPoint, host.Args{uintptr(kind)})
+	}
+}
+
+// simFindOwnSite returns nil unless the call is in the program's own code, and its goroutine can wait.
+func simFindOwnSite(pc uintptr) *simSite {
+	if gp := getg(); gp != gp.m.curg || !canPreemptM(gp.m) {
+		return nil
+	}
+	if site := simFindSite(pc); site != nil && site.maxStallUs >= 0 {
+		return site
+	}
+	return nil
+}
+
+// simFindSite asks the host about a new call. It returns nil if the table has no room.
+func simFindSite(pc uintptr) *simSite {
 	const maxProbes = 16
 	for probe := range uintptr(maxProbes) {
-		site := &simLockSites[(pc+probe)%uintptr(len(simLockSites))]
+		site := &simSites[(pc+probe)%uintptr(len(simSites))]
 		if site.pc == 0 {
-			systemstack(func() { *site = simLockSite{pc: pc, maxStallUs: simAskAboutLock(pc)} })
+			systemstack(func() { *site = simSite{pc: pc, maxStallUs: simAskAboutSite(pc)} })
 		}
 		if site.pc == pc {
 			return site
@@ -65,13 +98,13 @@ func simFindLockSite(pc uintptr) *simLockSite {
 	return nil
 }
 
-// simAskAboutLock names a call by its function and its line in that, which most edits leave alone.
-func simAskAboutLock(pc uintptr) int32 {
+// simAskAboutSite names a call by its function and its line in that, which most edits leave alone.
+func simAskAboutSite(pc uintptr) int32 {
 	unwinder, frame := newInlineUnwinder(findfunc(pc), pc-1)
 	file, line := unwinder.fileLine(frame)
 	function := unwinder.srcFunc(frame)
 	fileLength := copy(host.Scratch[:], file)
 	length := fileLength + copy(host.Scratch[fileLength:], function.name())
-	args := host.Args{host.LockSite, uintptr(fileLength), uintptr(line - int(function.startLine))}
+	args := host.Args{host.LockSite, uintptr(fileLength), uintptr(line - int(function.startLine)), uintptr(line), pc}
 	return int32(host.Call(host.Own, args, host.Scratch[:length]))
 }

@@ -1,4 +1,10 @@
 package sync
 
+import "unsafe"
+
 // Provided by the runtime.
-func simBeforeLock(pc uintptr)
+func simBeforeLock(pc, address uintptr)
+func simBeforeUnlock(address uintptr)
+
+func (m *Mutex) simAddress() uintptr    { return uintptr(unsafe.Pointer(m)) }
+func (rw *RWMutex) simAddress() uintptr { return uintptr(unsafe.Pointer(&rw.readerCount)) }

@@ -1,3 +1,4 @@
+// The ambushes on elections. Each is one script, for real nodes and for simulated programs.
 import type { TrafficHold } from '../../core/cluster.ts';
 import { type ElectionVariant, electionTriggers } from '../../core/election-triggers.ts';
 import type { FaultCluster } from '../../core/fault-cluster.ts';
@@ -7,7 +8,13 @@ import type { NodeId } from '../../core/node-id.ts';
 import type { Tally } from '../../core/real-node.ts';
 import { rngOf } from '../../core/rng.ts';
 import { startNodes } from '../targets.ts';
-import { type AmbushContext, repeatFor, repeatUntil, waitForClients } from './context.ts';
+import {
+  type AmbushContext,
+  repeatFor,
+  repeatUntil,
+  scaleClock,
+  waitForClients,
+} from './context.ts';
 import { HeldLinks } from './held-links.ts';
 import { deposeIdleLeader } from './idle-leader.ts';
 import { deliverAcksLate } from './late-acks.ts';
@@ -33,13 +40,14 @@ const scripts: Readonly<Record<string, Script>> = {
 const stepsByFault = new WeakMap<Fault, AmbushStep[]>();
 
 const pollMs = 50;
+const restMs = 200;
 const oldMessagesMs = 60;
 const catchUpMs = 100;
 const maxDrainMs = 400;
 const maxStepsInSummary = 6;
 
 /** Rejects if this cluster lacks what a variant needs. */
-export const checkRealAmbush: NonNullable<Nemesis['preflight']> = async (
+export const checkScript: NonNullable<Nemesis['preflight']> = async (
   cluster,
   variant,
   { tryMechanism },
@@ -49,36 +57,45 @@ export const checkRealAmbush: NonNullable<Nemesis['preflight']> = async (
 };
 
 /** Runs an ambush against whichever node leads now, and counts the situations that it created. */
-export async function sustainRealAmbush(
+export async function runScript(
   fault: Fault,
   cluster: FaultCluster,
-  { run, clock, signal }: FaultTime,
+  { run, clock: trueClock, signal }: FaultTime,
 ): Promise<Tally> {
   const script = scripts[fault.variant];
   if (script === undefined || run === undefined) {
     throw new Error(`expected an ambush on elections in \`dtest run\`, got ${fault.variant} here`);
   }
   const nodes = listVoters(fault, cluster);
-  const standings = new Standings(run, clock);
+  const clock = scaleClock(trueClock, run.electionMs);
   const tally: Record<string, number> = {};
-  const startNs = clock.nowNs();
+  const startNs = trueClock.nowNs();
   stepsByFault.set(fault, []);
   const record: AmbushContext['record'] = (step, situation) => {
-    stepsByFault.get(fault)?.push({ afterMs: Math.round((clock.nowNs() - startNs) / 1e6), step });
+    stepsByFault
+      .get(fault)
+      ?.push({ afterMs: Math.round((trueClock.nowNs() - startNs) / 1e6), step });
     tally[situation] = (tally[situation] ?? 0) + 1;
   };
 
-  const poll = (): Promise<unknown> => Promise.all([standings.refresh(nodes), clock.sleep(pollMs)]);
-  await repeatUntil(() => standings.adoptLeader() !== undefined, poll, { run, clock, signal });
-  const [leader] = standings.leaders;
-  if (leader === undefined) return tally;
   const rng = rngOf(Number(fault.data.seed ?? 0));
-  await script({ cluster, nodes, leader, standings, run, clock, rng, signal, record });
+  // Idle virtual time costs as much as another attempt, so the simulator repeats the script.
+  do {
+    const standings = new Standings(run, clock);
+    const poll = (): Promise<unknown> =>
+      Promise.all([standings.refresh(nodes), clock.sleep(pollMs)]);
+    await repeatUntil(() => standings.adoptLeader() !== undefined, poll, { run, clock, signal });
+    const [leader] = standings.leaders;
+    if (leader === undefined) break;
+    await script({ cluster, nodes, leader, standings, run, clock, rng, signal, record });
+    if (cluster.world !== 'sim') break;
+    await clock.sleep(restMs, signal);
+  } while (!signal.aborted);
   return tally;
 }
 
 /** Undoes what a failed ambush may have left, and returns what the ambush did. */
-export async function healRealAmbush(fault: Fault, cluster: FaultCluster): Promise<JsonObject> {
+export async function healScript(fault: Fault, cluster: FaultCluster): Promise<JsonObject> {
   await cluster.network.hold?.end();
   await cluster.network.apply({ cut: [] });
   if (fault.variant === 'second-election') {

@@ -1,0 +1,73 @@
+// Finds two locks that goroutines take in opposite orders. That alone is no deadlock, because a third
+// lock may keep them apart. So goroutines stall between the two, which gives a real one its chance.
+
+package runtime
+
+import (
+	"internal/runtime/host"
+	_ "unsafe" // for go:linkname
+)
+
+// A simHeldLock is a lock that a goroutine holds, or waits for.
+type simHeldLock struct {
+	address   uintptr
+	goroutine uint64
+}
+
+// A simLockOrder says that the call at pc took the inner lock while its goroutine held the outer one.
+type simLockOrder struct {
+	outer, inner, pc uintptr
+	// After a collection, an address may belong to another lock.
+	collections uint32
+}
+
+var (
+	simHeldLocks  [64]simHeldLock
+	simHeldCount  int
+	simLockOrders [4093]simLockOrder
+)
+
+// simTrackLock reports whether the goroutine holds another lock.
+func simTrackLock(site *simSite, address uintptr) (isNested bool) {
+	goroutine := getg().goid
+	for _, held := range simHeldLocks[:simHeldCount] {
+		if held.goroutine == goroutine && held.address != address {
+			isNested = true
+			simRecordOrder(site, held.address, address)
+		}
+	}
+	// A lock that another goroutine has released would stay here forever.
+	if simHeldCount == len(simHeldLocks) {
+		simHeldCount = 0
+	}
+	simHeldLocks[simHeldCount] = simHeldLock{address, goroutine}
+	simHeldCount++
+	return isNested
+}
+
+//go:linkname simBeforeUnlock sync.simBeforeUnlock
+func simBeforeUnlock(address uintptr) {
+	own := simHeldLock{address, getg().goid}
+	for i := simHeldCount - 1; i >= 0; i-- {
+		if simHeldLocks[i] == own {
+			simHeldCount--
+			simHeldLocks[i] = simHeldLocks[simHeldCount]
+			return
+		}
+	}
+}
+
+func simFindOrder(outer, inner uintptr) *simLockOrder {
+	return &simLockOrders[(31*outer+inner)%uintptr(len(simLockOrders))]
+}
+
+func simRecordOrder(site *simSite, outer, inner uintptr) {
+	opposite := *simFindOrder(inner, outer)
+	*simFindOrder(outer, inner) = simLockOrder{outer, inner, site.pc, memstats.numgc}
+	if site.isInverted || opposite != (simLockOrder{inner, outer, opposite.pc, memstats.numgc}) {
+		return
+	}
+	site.isInverted = true
+	simFindSite(opposite.pc).isInverted = true
+	systemstack(func() { host.Call(host.Own, host.Args{host.LockOrder, site.pc, opposite.pc}, nil) })
+}

@@ -1,0 +1,97 @@
+import { expect, it } from 'vitest';
+import { type AmbushMove, eventVariants } from '../../../../core/ambush.ts';
+import { rngOf } from '../../../../core/rng.ts';
+import { chooseEventAmbush, parseEventAmbush } from '../../../../nemesis/event-ambush.ts';
+import { createSimulation } from '../../virtual-time.ts';
+import { Backlog } from '../network/backlog.ts';
+import type { NodeEvent } from '../node-event.ts';
+import { SlowParts } from '../slow-parts.ts';
+import { EventAmbushes } from './at-events.ts';
+
+function setUp(moves: AmbushMove[], seed = 1) {
+  const time = createSimulation();
+  const rng = rngOf(seed);
+  const ambushes = new EventAmbushes({ time, rng, backlog: new Backlog(time), electionMs: 100 });
+  const crashes: string[] = [];
+  const machines = ['n1', 'n2'].map((id) => ({
+    id,
+    slowParts: new SlowParts(time, rng),
+    crash: ({ why }: { why: string }) => void crashes.push(`${id}: ${why}`),
+    note: () => undefined,
+    suspend: () => undefined,
+    wake: () => undefined,
+  }));
+  const emit = (times: number, kind: NodeEvent['kind'], name = '') => {
+    for (let count = 0; count < times; count++) ambushes.observe(machines[0]!, { kind, name });
+  };
+  emit(10_000, 'file', 'wrote to log');
+  ambushes.begin({ shape: 'kill', moves }, machines);
+  return { ambushes, crashes, emit, slowParts: machines[0]!.slowParts };
+}
+
+it('prefers rare events, and reaches each step of a rare sequence', () => {
+  const hit = new Set<string>();
+  for (let seed = 1; seed <= 20; seed++) {
+    const { crashes, emit } = setUp([{ shape: 'kill', event: 'file', isRare: true }], seed);
+    for (const name of ['wrote to log', 'created snapshot', 'renamed snapshot'])
+      emit(1, 'file', name);
+    for (const crash of crashes) hit.add(crash);
+  }
+  expect([...hit].sort()).toEqual(['n1: it created snapshot', 'n1: it renamed snapshot']);
+});
+
+it('arms a move only after the one before it', () => {
+  const { crashes, emit } = setUp([
+    { shape: 'kill', event: 'reply', isRare: false },
+    { shape: 'kill', event: 'start', isRare: false, hitsAll: true },
+  ]);
+  const recover = () => {
+    emit(1, 'start');
+    emit(40, 'file', 'resized log');
+  };
+  recover();
+  expect(crashes).toEqual([]);
+  emit(100, 'reply', 'ok');
+  recover();
+  expect(crashes).toEqual([
+    'n1: it replied to a client with ok',
+    'n1: it resized log',
+    'n2: n1 resized log',
+  ]);
+});
+
+it('holds threads at one kind of part, until the ambush ends', () => {
+  const { ambushes, emit, slowParts } = setUp([
+    { shape: 'isolate', event: 'send', isRare: false, slowPart: 'channel' },
+  ]);
+  const drawLongest = (part: 'lock' | 'channel') =>
+    Math.max(...Array.from({ length: 50 }, () => slowParts.drawHoldMs(part)));
+  emit(100, 'send');
+  expect(drawLongest('lock')).toBe(0);
+  expect(drawLongest('channel')).toBeGreaterThan(50);
+  expect(ambushes.end()).toBe(1);
+  expect(drawLongest('channel')).toBe(0);
+});
+
+it.each(eventVariants)(
+  'ambush:%s crashes a node only as its name says, and fits a single node',
+  (variant) => {
+    for (let seed = 0; seed < 200; seed++) {
+      const hasPeers = seed % 2 === 0;
+      const { moves } = parseEventAmbush(
+        variant,
+        chooseEventAmbush(variant, rngOf(seed), hasPeers).data,
+      );
+      for (const { shape, event } of moves) {
+        expect([variant, 'stall', 'isolate']).toContain(shape);
+        expect(hasPeers || !['send', 'receive'].includes(event)).toBe(true);
+      }
+    }
+  },
+);
+
+it('reads a saved fault that has no moves, and refuses an unknown event', () => {
+  const trigger = { event: 'sync', isRare: true };
+  expect(parseEventAmbush('power', trigger).moves).toEqual([{ shape: 'power', ...trigger }]);
+  expect(() => parseEventAmbush('power', { event: 'fork' })).toThrow('"fork"');
+});

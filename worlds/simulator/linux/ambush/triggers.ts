@@ -1,0 +1,76 @@
+import type { AmbushEvent, AmbushMove } from '../../../../core/ambush.ts';
+import type { NodeId } from '../../../../core/node-id.ts';
+import type { Rng } from '../../../../core/rng.ts';
+import type { NodeEvent } from '../node-event.ts';
+
+/** An event, with what the earlier ones say about it. */
+export interface Sighting {
+  readonly node: NodeId;
+  readonly kind: NodeEvent['kind'];
+  /** How often such an event has occurred since the cluster started. */
+  readonly count: number;
+  /** Whether it is the step of a node's recovery at which the trigger `start` fires. */
+  readonly isRecoveryStep: boolean;
+}
+
+const kindsByEvent: Readonly<Record<Exclude<AmbushEvent, 'start'>, readonly NodeEvent['kind'][]>> =
+  {
+    send: ['send'],
+    receive: ['receive'],
+    reply: ['reply'],
+    sync: ['syncing', 'synced'],
+    // A program that stores to a mapping changes files without a call.
+    file: ['file', 'synced'],
+  };
+
+/** Unless a move waits for rare events, one in this many triggers it. */
+const eventsPerFault = 8;
+/** Even a new event may pass, or no fault would ever reach the later steps of a snapshot. */
+const oddsOfNewEvent = 0.5;
+const maxRecoverySteps = 40;
+const maxRecentReceivers = 24;
+
+/** Keeps the statistics of a cluster's events, and decides which of them trigger a fault. */
+export class EventTriggers {
+  readonly #rng: Rng;
+  readonly #counts = new Map<NodeEvent['kind'], Map<string, number>>();
+  readonly #recentReceivers: NodeId[] = [];
+  readonly #recoveryStepsLeft = new Map<NodeId, number>();
+
+  constructor(rng: Rng) {
+    this.#rng = rng;
+  }
+
+  /** `isBacklog` keeps the messages that waited for a node from making it look busy. */
+  record(node: NodeId, { kind, name }: NodeEvent, isBacklog: boolean): Sighting {
+    if (kind === 'receive' && !isBacklog && this.#recentReceivers.push(node) > maxRecentReceivers)
+      this.#recentReceivers.shift();
+    // The names of snapshots and segments differ only in their numbers.
+    const key = kind === 'file' ? name.replaceAll(/[\da-f]+/g, '') : name;
+    const counts = this.#counts.get(kind) ?? new Map<string, number>();
+    const count = (counts.get(key) ?? 0) + 1;
+    this.#counts.set(kind, counts.set(key, count));
+    const stepsLeft =
+      kind === 'start'
+        ? Math.floor(maxRecoverySteps ** this.#rng.float())
+        : (this.#recoveryStepsLeft.get(node) ?? 0) - 1;
+    this.#recoveryStepsLeft.set(node, stepsLeft);
+    return { node, kind, count, isRecoveryStep: stepsLeft === 0 };
+  }
+
+  /** `victim` is the node of the previous move. Without one, common events count only on the busiest node. */
+  fires({ event, isRare }: AmbushMove, seen: Sighting, victim: NodeId | undefined): boolean {
+    if (event === 'start') return seen.isRecoveryStep;
+    if (!kindsByEvent[event].includes(seen.kind)) return false;
+    const draw = this.#rng.float();
+    if (isRare) return draw * seen.count < oddsOfNewEvent;
+    if (draw * eventsPerFault >= 1) return false;
+    return victim === undefined ? this.#isBusiest(seen.node) : victim === seen.node;
+  }
+
+  /** In a system with a leader, that node gets the most messages. */
+  #isBusiest(node: NodeId): boolean {
+    const groups = Map.groupBy(this.#recentReceivers, (id) => id);
+    return [...groups.values()].every(({ length }) => length <= (groups.get(node)?.length ?? 0));
+  }
+}

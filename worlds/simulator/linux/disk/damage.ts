@@ -1,0 +1,43 @@
+// Damage to data that a program has saved. No process may be running.
+import type { Rng } from '../../../../core/rng.ts';
+import { fromName, pageBytes } from '../abi.ts';
+import type { FileSystem } from '../files/file-system.ts';
+import { makeDirectories, virtualPaths } from '../files/initial-files.ts';
+
+/** Flips a bit in a file that the program has written, and says where. Returns undefined if there is none. */
+export function flipBit(
+  files: FileSystem,
+  isData: (path: string) => boolean,
+  rng: Rng,
+): string | undefined {
+  syncAll(files);
+  for (const file of rng.shuffle([...files.root.walk()])) {
+    const { content, modified } = file;
+    const path = fromName(file.getPath());
+    if (modified === undefined || !isData(path)) continue;
+    for (const page of rng.shuffle(content.listPages(0, content.size))) {
+      // Much of a preallocated log is zeros that nothing reads.
+      const used = content.read(page, pageBytes).findLastIndex((byte) => byte !== 0);
+      if (used < 0) continue;
+      const offset = page + rng.int(0, used);
+      content.write(
+        offset,
+        Uint8Array.of(content.read(offset, 1).readUInt8() ^ (1 << rng.int(0, 7))),
+      );
+      return `byte ${offset} of ${path}`;
+    }
+  }
+  return undefined;
+}
+
+/** Empties the data directory, as on a real node. */
+export function wipeFiles(files: FileSystem): void {
+  syncAll(files);
+  const directory = makeDirectories(files, virtualPaths.data);
+  for (const name of directory.list().keys()) directory.set(name, undefined);
+}
+
+/** Otherwise a later power loss would undo changes on top of the damage. */
+function syncAll({ disk }: FileSystem): void {
+  disk.endSync(disk.beginSync('all'));
+}
