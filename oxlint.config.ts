@@ -13,9 +13,10 @@ const outside = [
   'checkers/linearizability/search-thread.ts',
   // Between two events, it waits for all pending promises.
   'worlds/simulator/virtual-time.ts',
-  // Go programs are real processes, with which it talks in blocking calls.
+  // Simulated programs are real processes, with which it talks in blocking calls.
   'worlds/simulator/go/',
   'worlds/simulator/linux/',
+  'worlds/simulator/native/',
   'reports/package-files.ts',
   'bundled/server/',
   'bundled/async-node/',

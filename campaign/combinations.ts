@@ -184,8 +184,10 @@ async function toCombination(choice: Choice, name: string | undefined): Promise<
   });
   const system = await findSystem(choice.get('system') ?? 'raft');
   const workload = resolveParts(name, system).workload.name;
-  // The runs of a Go program follow its own time scale.
-  if (!choice.has('time') && system.launch.go === undefined) words.push('--time', '10s');
+  // The runs of a simulated program follow its own time scale.
+  const { go, isUserProgram } = system.launch;
+  const hasOwnScale = go !== undefined || (isUserProgram === true && !choice.has('world'));
+  if (!choice.has('time') && !hasOwnScale) words.push('--time', '10s');
   // `kv-cas` is `register` with deletes.
   const addsDeletes =
     name === undefined &&

@@ -29,7 +29,7 @@ function varied(name: Varied): SeveralOption {
       : option.description.replace(/ Default: .*/, ''),
     ...(name === 'time'
       ? [
-          'Default: 10s if simulated seeds choose the load (for a Go program, 16 of its elections), otherwise 60s.',
+          'Default: 10s if simulated seeds choose the load (for an external program, 16 of its elections), otherwise 60s.',
         ]
       : []),
     ...(values === undefined ? [] : [`Values: ${values.join(', ')}.`]),

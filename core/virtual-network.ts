@@ -7,12 +7,19 @@ export interface VirtualNetwork {
   connect(host: string, port: number, events: ConnectionEvents): VirtualConnection;
   /** Starts a process of the system's `program()` client, if it has one. */
   readonly startProgram?:
-    | ((args: readonly string[], events: ProgramEvents) => VirtualProgram)
+    | ((command: ClientCommand, events: ProgramEvents) => VirtualProgram)
     | undefined;
   /** Returns a number that no other request of the run has. */
   createUniqueNumber(): number;
   /** Ends the run without a verdict. */
   abort(error: Error): void;
+}
+
+/** @internal */
+export interface ClientCommand {
+  /** Default: the Go program that dtest has built. */
+  readonly program?: string | undefined;
+  readonly args: readonly string[];
 }
 
 /** @internal */

@@ -31,7 +31,7 @@ export const reset: Nemesis = {
   evidence: { counter: 'impairments' },
   requires: {
     needsPeers: true,
-    mechanisms: { sim: 'the simulated network, for Go programs', ...impairmentMechanisms },
+    mechanisms: { sim: 'the simulated network, for external programs', ...impairmentMechanisms },
     prerequisites: 'nodes that connect to each other',
     cutsLinks: true,
     impairsLinks: true,

@@ -24,7 +24,7 @@ export const stop: Nemesis = {
   },
   requires: {
     mechanisms: {
-      sim: 'a simulated SIGTERM, for a Go program',
+      sim: 'a simulated SIGTERM, for an external program',
       local: mechanism,
       docker: mechanism,
       kubernetes: 'a graceful deletion, and a new pod that waits until the fault is healed',

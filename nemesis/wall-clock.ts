@@ -20,7 +20,7 @@ export const wallClock: Nemesis = {
   selection: { optInVariants: ['back', 'strobe', 'drift'] },
   requires: {
     mechanisms: {
-      sim: 'the simulated wall clock, for a Go program',
+      sim: 'the simulated wall clock, for an external program',
       local: mechanism,
       docker: mechanism,
     },

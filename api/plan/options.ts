@@ -121,7 +121,7 @@ export const runOptions = describeFallbacks({
     min: 0,
     group: 'Workload',
     description:
-      'Operations per second, sent on schedule even if responses are late (open loop). With 0, each client waits for its previous response (closed loop). A simulated Go program gets 50 by default.',
+      'Operations per second, sent on schedule even if responses are late (open loop). With 0, each client waits for its previous response (closed loop). A simulated program gets 50 by default.',
     fallback: defaultLoad.rate,
     campaign: 'varied',
     format: ({ rate }) => rate,
@@ -262,7 +262,7 @@ export const runOptions = describeFallbacks({
     kind: 'text',
     group: 'Simulation',
     description:
-      'When the simulated wall clocks start, such as 2027-03-01 or 2027-03-01T14:30Z. Default for Go programs: the next midnight in UTC.',
+      'When the simulated wall clocks start, such as 2027-03-01 or 2027-03-01T14:30Z. Default for external programs: the next midnight in UTC.',
     campaign: 'varied',
     format: ({ conditions }) => conditions?.clocks.date,
   },
@@ -284,7 +284,7 @@ export const runOptions = describeFallbacks({
       'Swarm testing. on: the seed also chooses the node count, ' +
       'timeouts and settings that you do not set and, with --nemesis all, ' +
       'a subset of the faults. wide: it also chooses the client load. ' +
-      'System files and databases keep their node count and, except for Go programs, their timeout.',
+      'System files and databases keep their node count and, except for simulated programs, their timeout.',
     fallback: 'off',
     campaign: 'varied',
     format: null,

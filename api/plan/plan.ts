@@ -210,8 +210,10 @@ function planSimulation(
   const drawn = randomConditions(seed);
   const conditions = {
     ...drawn,
-    ...((launch.go ?? date) !== undefined && { clocks: { ...drawn.clocks, date: planDate(date) } }),
-    ...(launch.go && randomGoroutines(seed, electionMs ?? defaultElectionMs)),
+    ...((launch.isUserProgram ?? date) !== undefined && {
+      clocks: { ...drawn.clocks, date: planDate(date) },
+    }),
+    ...(launch.isUserProgram && randomGoroutines(seed, electionMs ?? defaultElectionMs)),
   };
   return {
     mode,

@@ -4,7 +4,7 @@ import { listSupportingWorlds } from '../../core/nemesis.ts';
 import { listFaultableRoles } from '../../core/roles.ts';
 import type { System } from '../../core/system.ts';
 import { type Parts, getNemeses } from '../registry/parts.ts';
-import { whyFaultUnsupported } from '../worlds/compatibility.ts';
+import { whyFaultUnsupported, whyWorldUnsupported } from '../worlds/compatibility.ts';
 import { listUnaimedElections } from './aimed-elections.ts';
 
 /** Lists the default faults, operations and checks that a run does not include, with the reasons. */
@@ -24,6 +24,13 @@ export function listUnsupported(
   });
   faults.push(...listUnaimedElections(plan, system));
   faults.push(...describeMissedPowerLoss(plan, system));
+  if (
+    plan.world === 'local' &&
+    plan.nemesis.length > 0 &&
+    system.launch.isUserProgram &&
+    whyWorldUnsupported(system, 'sim') === null
+  )
+    faults.push('faults at system calls (--world sim has them, and repeats a run from its seed)');
   const { networkFallback, networkRemedy, sharedMounts, sparedFiles } = facts;
   if (Array.isArray(sparedFiles)) faults.push(describeSparedFiles(sparedFiles.map(String)));
   if (typeof networkFallback === 'string' && plan.faults.some(({ kind }) => kind === 'partition')) {

@@ -20,6 +20,10 @@ import { type ReplayChoices, rejectHistoryOptions } from './options.ts';
 import { countMainOperations, planRepetition, readRecordedRun } from './repetition.ts';
 import { applySchedule } from './schedule-file.ts';
 import { planProgram } from '../plan/program.ts';
+import {
+  hasProcessorChanged,
+  listChangedFiles,
+} from '../../worlds/simulator/native/program-files.ts';
 
 /** What is replayed: a saved run or a history file. */
 export interface ReplaySource extends Repetition {
@@ -68,6 +72,10 @@ export async function openSaved(
   if (isOtherSystem) changes.unshift(system.name);
   const notes = changes.length > 0 ? [maskSecrets(`changed to ${changes.join(', ')}`)] : [];
   const edited = isOtherSystem ? [] : listEdits(plan, system, world.name);
+  const facts = world.name === old.world && !isOtherSystem ? saved.test.facts : {};
+  edited.push(...listChangedFiles(facts, system.launch.cwd));
+  if (hasProcessorChanged(facts))
+    notes.push('this processor has other features than the one of that run');
   const hasFileChanged = edited.length > 0;
   notes.push(...edited.map((what) => `${what} has changed since that run`));
   if (!isFinished(saved))

@@ -13,6 +13,7 @@ import {
   whyOsUnsupported,
   whySimulatedFaultUnsupported,
 } from '../../worlds/simulator/go/support.ts';
+import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
 
 /** Why a system cannot run in a world, as a clause; null if it can. */
 export function whyWorldUnsupported(system: System, world: WorldName): string | null {
@@ -25,8 +26,10 @@ export function whyWorldUnsupported(system: System, world: WorldName): string | 
   }
   if (world === 'sim' && system.launch.go !== undefined)
     return whyOsUnsupported() ?? system.constraints?.checkWorld?.(world) ?? null;
+  if (world === 'sim' && system.launch.isUserProgram)
+    return system.constraints?.checkWorld?.(world) ?? whyMachineUnsupported();
   if (world === 'sim' && system.simulation?.createProtocol === undefined) {
-    return 'it is an external program, which cannot be simulated; use --world docker or local, or `go` in the file of a Go program';
+    return 'its built-in client cannot be simulated; use --world docker or local, or write a system file for it';
   }
   return system.constraints?.checkWorld?.(world) ?? null;
 }

@@ -9,6 +9,8 @@ import type { Finding } from './finding.ts';
 import { loadWorld } from './worlds.ts';
 import { findToolchain } from '../../core/go-build.ts';
 import { whyOsUnsupported, whyToolchainUnsupported } from '../../worlds/simulator/go/support.ts';
+import { runAlone } from '../../worlds/simulator/linux/run-alone.ts';
+import { createNativeGuest } from '../../worlds/simulator/native/guest.ts';
 
 /**
  * Reports what works on this machine: worlds, images, and mechanisms for link, disk and clock
@@ -22,7 +24,13 @@ export async function diagnoseMachine({
     const { diagnoseKubernetes } = await import('./diagnose-kubernetes.ts');
     return [...machine(), ...(await diagnoseKubernetes(context, helperImage))];
   }
-  return [...machine(), describeGo(), ...(await localFindings()), ...(await dockerFindings())];
+  return [
+    ...machine(),
+    describeSimulator(),
+    describeGo(),
+    ...(await localFindings()),
+    ...(await dockerFindings()),
+  ];
 }
 
 function machine(): Finding[] {
@@ -36,6 +44,24 @@ function machine(): Finding[] {
       found: `${getOs()} ${getArch()}, ${availableParallelism()} cores, ${gib} GiB`,
     },
   ];
+}
+
+function describeSimulator(): Finding {
+  const what = 'world sim';
+  try {
+    const { code, log } = runAlone(createNativeGuest(), 1, {
+      command: () => ['/bin/sh', '-c', ':'],
+    });
+    if (code !== 0) throw new Error(`expected /bin/sh to run in the simulator, got: ${log}`);
+    return { what, state: 'good', found: 'runs Linux programs in any language' };
+  } catch (error) {
+    return {
+      what,
+      state: 'info',
+      found: 'cannot run the command of a system file',
+      help: messageOf(error),
+    };
+  }
 }
 
 function describeGo(): Finding {

@@ -5,6 +5,7 @@ import { basename, join } from 'node:path';
 import { compile } from './compile.js';
 import { findEntryPoints } from './entry-points.js';
 import { verifyImageContents } from './image-contents.js';
+import { prebuildGuest } from './native-guest.js';
 import { bundlePackages } from './packages.js';
 import { bundleProgram } from './program.js';
 import { verifyReplacements } from './replacements.js';
@@ -12,6 +13,7 @@ import { dropUnusedTypes } from './types.js';
 
 const root = join(import.meta.dirname, '../..');
 const dist = join(root, 'dist');
+const nativeGuest = 'worlds/simulator/native/guest';
 const data = [
   'reports/fonts',
   'docker/images',
@@ -19,6 +21,7 @@ const data = [
   'worlds/links',
   'worlds/local/storage',
   'worlds/simulator/go/guest',
+  nativeGuest,
 ];
 
 rmSync(dist, { recursive: true, force: true });
@@ -31,6 +34,7 @@ for (const directory of data) {
     filter: (source) => !source.endsWith('.ts') && basename(source) !== 'testing',
   });
 }
+prebuildGuest(join(dist, nativeGuest));
 const { name, version, exports, dependencies } = JSON.parse(
   readFileSync(join(root, 'package.json'), 'utf8'),
 );

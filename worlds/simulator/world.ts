@@ -20,7 +20,7 @@ import { createNetworkControl } from './network-control.ts';
 import { startLinuxCluster } from './linux/cluster.ts';
 import { getRoleInfo } from '../../core/protocol.ts';
 import type { CodeCoverage } from '../../core/code-coverage.ts';
-import { createGoGuests } from './go/guests.ts';
+import { createGuests } from './guests.ts';
 import { CoverageCollector } from './go/coverage.ts';
 
 export interface SimulatedWorld extends World {
@@ -49,9 +49,8 @@ export function createSimulatedWorld(
     getCodeCoverage: () => code.getCoverage(),
     unavailable: () => Promise.resolve(null),
     start(wanted) {
-      const { go } = wanted.system.launch;
-      return go
-        ? startLinuxCluster(time, createGoGuests(go, wanted, code), wanted)
+      return wanted.system.launch.isUserProgram
+        ? startLinuxCluster(time, createGuests(wanted, code), wanted)
         : start(time, reached, wanted, onThrow);
     },
     clean: () => Promise.resolve([]),

@@ -9,8 +9,8 @@ export interface ProgramClient {
  * Defines a client as a program that reads one JSON request per line on standard input and writes
  * one JSON response per line on standard output. The manual lists the fields.
  *
- * @param command The program and its arguments. With `['go', 'run', PACKAGE, ...]`, it can also run in
- * the simulator.
+ * @param command The program and its arguments. The simulator builds the package of
+ * `['go', 'run', PACKAGE, ...]` once.
  * @param operations The operations that it supports. Default: `read`, `write` and `cas`.
  */
 export function program(

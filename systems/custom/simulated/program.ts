@@ -9,10 +9,12 @@ export function startVirtualProcess(
   client: ProgramClient,
   events: ProcessEvents,
 ): ProcessHandle {
-  if (startProgram === undefined) throw new Error('expected the client to be a Go package');
+  if (startProgram === undefined)
+    throw new Error('expected the simulator to know the client program');
   const createStream = () => ({ decoder: new StringDecoder(), rest: '' });
   const streams = { 1: createStream(), 2: createStream() };
-  const process = startProgram(findGoCommand(client)?.args ?? [], {
+  const [program, ...args] = client.command;
+  const process = startProgram(findGoCommand(client) ?? { program, args }, {
     output(bytes, fd) {
       const stream = streams[fd];
       const lines = (stream.rest + stream.decoder.write(bytes)).split(/\r?\n/);

@@ -1,8 +1,15 @@
 import { findGoCommand } from '../clients/program.ts';
 import type { SystemDefinition } from '../definition.ts';
 
-/** Why a system with `go` cannot be simulated, as a clause; null if it can. */
+/** Why a system cannot be simulated, as a clause; null if it can. */
 export function whyNotSimulated(definition: SystemDefinition<unknown>): string | null {
+  const { command, roles = {} } = definition;
+  const parts = Object.values(roles);
+  if (
+    command === undefined &&
+    (parts.length === 0 || parts.some((role) => (role.command ?? role.database) === undefined))
+  )
+    return 'its definition has no `command`, and the simulator does not run images; add one, or use --world docker';
   const obstacle = findObstacle(definition);
   return obstacle === null ? null : `${obstacle}, or use --world local`;
 }
@@ -15,12 +22,16 @@ function findObstacle({
   commands,
   roles = {},
 }: SystemDefinition<unknown>): string | null {
-  const remedy = 'describe its requests with http(), grpc(), tcp() or resp()';
+  const remedy = 'describe its requests with http(), grpc(), tcp(), resp() or program()';
   if (!('kind' in client)) {
     if (Object.keys(client).length > 0)
       return `its client consists of functions, which need real sockets; ${remedy}`;
-  } else if (client.kind === 'program' && findGoCommand(client) === undefined) {
-    return "its client is a subprocess that is not built from Go; write it as program(['go', 'run', './client']), with any flags in GOFLAGS";
+  } else if (
+    client.kind === 'program' &&
+    client.command[0] === 'go' &&
+    findGoCommand(client) === undefined
+  ) {
+    return "its client would run the Go toolchain; write it as program(['go', 'run', './client']), with any flags in GOFLAGS";
   } else if (client.kind === 'text' && client.protocol === 'shell') {
     return `its client is a subprocess, which needs real sockets; ${remedy}`;
   }
@@ -28,10 +39,10 @@ function findObstacle({
     return "the TLS handshake of dtest's clients does not repeat from a seed; remove `tls`";
   if (Array.isArray(setup))
     return 'its `setup` runs commands, which need real sockets; make it a function that calls node.request(…)';
-  if (commands !== undefined) return 'its `commands` need a shell; replace them with `command`';
-  const [role] =
-    Object.entries(roles).find(
-      ([, each]) => each.database !== undefined || (each.go ?? go) === undefined,
-    ) ?? [];
-  return role === undefined ? null : `its role ${role} is not a Go program; remove it`;
+  if (commands !== undefined && go !== undefined)
+    return 'its `commands` need a shell; replace them with `command`';
+  const [role] = Object.entries(roles).find(([, each]) => each.database !== undefined) ?? [];
+  return role === undefined
+    ? null
+    : `its role ${role} is a \`database\`, which dtest prepares over real sockets; give it a \`command\` instead`;
 }

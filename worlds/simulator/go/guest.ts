@@ -1,5 +1,8 @@
 // Go as a guest of the simulated Linux.
+import { UnsupportedUse } from '../../../core/unsupported-use.ts';
+import { installFiles, virtualPaths } from '../linux/files/initial-files.ts';
 import type { Guest } from '../linux/guest.ts';
+import { GuestProcess, type Runtime } from '../linux/process.ts';
 import type { CoverageDump } from './coverage.ts';
 import type { LockSites } from './lock-sites.ts';
 
@@ -16,15 +19,34 @@ const ownRequests = ['lockSite', 'coverMetadata', 'coverCounters', 'lockOrder'] 
 const maxFrames = 12;
 
 /** `executable` must have been built with the overlay. */
-export function createGoGuest(
-  executable: string,
-  { lockSites, onLockOrder, onCoverage }: GoGuestOptions = {},
-): Guest {
+export function createGoGuest(executable: string, options: GoGuestOptions = {}): Guest {
+  const runtime = createRuntime(options);
+  return {
+    install: (files, installation) => installFiles(files, { ...installation, executable }),
+    start(given) {
+      const [program, ...args] = given.command;
+      if (program !== virtualPaths.program) {
+        throw new UnsupportedUse(
+          `expected the command of ${given.machine.hostname} to begin with \`program\`, got "${String(program)}"; the simulator runs only the package in \`go\`, so remove that field or use --world local`,
+        );
+      }
+      // The program inherits no variable, because they differ between machines.
+      const environment = {
+        // Heaps are small and short-lived, so collecting them often only costs time.
+        GOGC: '400',
+        HOME: virtualPaths.home,
+        ...given.environment,
+        GOMAXPROCS: '1',
+      };
+      const channel = given.launcher.start({ executable, args, environment });
+      return new GuestProcess({ ...given, runtime, channel });
+    },
+  };
+}
+
+function createRuntime({ lockSites, onLockOrder, onCoverage }: GoGuestOptions): Runtime {
   const places = new Map<number, string>();
   return {
-    executable,
-    // Heaps are small and short-lived, so collecting them often only costs time.
-    completeEnvironment: (given) => ({ GOGC: '400', ...given, GOMAXPROCS: '1' }),
     answer({ args: [kind, ...args], data }) {
       if (ownRequests[kind] === 'lockOrder') {
         const both = args.slice(0, 2).map((address) => places.get(address) ?? '');

@@ -12,6 +12,8 @@ import { createOverlay } from './overlay.ts';
 import { sequences } from '../linux/testing/call-scripts.ts';
 import { compareWithLinux } from '../linux/testing/compare-with-linux.ts';
 import { runAlone } from '../linux/run-alone.ts';
+import { createNativeGuest } from '../native/guest.ts';
+import { whyMachineUnsupported } from '../native/support.ts';
 
 const directory = join(import.meta.dirname, 'testing');
 const example = join(import.meta.dirname, '../../../examples/go-raft');
@@ -91,9 +93,12 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('the Go sources', () => {
     expect(() => buildForSimulator({ directory, path: './calls' })).toThrow(flag);
   });
 
-  it('of a program that needs cgo are refused', () => {
-    expect(() => buildForSimulator({ directory, path: './cgo' })).toThrow(
-      /does not support cgo, which example.com\/testing\/cgo uses; use --world local/,
-    );
-  });
+  it.skipIf(whyMachineUnsupported() !== null)(
+    'of a program that needs cgo are built for the native guest',
+    () => {
+      const { path, hasOverlay } = buildForSimulator({ directory, path: './cgo' });
+      expect(hasOverlay).toBe(false);
+      expect(runAlone(createNativeGuest({ executable: path }), 1).code).toBe(0);
+    },
+  );
 });

@@ -34,11 +34,11 @@ export function whySimulatedFaultUnsupported(
   { launch, driver, extensions, traits }: System,
   fault: string,
 ): string | null {
-  if (launch.go !== undefined && traits?.fullRestart === false && faultsOfMajorities.has(fault))
+  if (launch.isUserProgram && traits?.fullRestart === false && faultsOfMajorities.has(fault))
     return 'it can restart a majority, and the system has `fullRestart: false`';
   const [kind, variant = ''] = fault.split(':');
   const stages = kind === 'ambush' ? ambushStages[variant] : undefined;
-  if (launch.go === undefined) {
+  if (launch.isUserProgram !== true) {
     if (!faultsOfPrograms.has(fault) && stages?.includes('protocol') !== false) return null;
     const advice = stages?.includes('real') === false ? '' : '; use --world local or docker';
     return `the simulator has it only for programs${advice}`;

@@ -37,6 +37,16 @@ export const fileTypes = {
   socket: 0o140000,
 } as const;
 
+/** The bits of `poll` and `epoll`. Input and output include `POLLRDNORM` and `POLLWRNORM`. */
+export const pollEvents = {
+  input: 0x41,
+  output: 0x104,
+  error: 8,
+  hangUp: 0x10,
+  invalid: 0x20,
+  inputEnded: 0x2000,
+} as const;
+
 export type Timespec = readonly [seconds: number, nanoseconds: number];
 
 export const noData: Buffer = Buffer.alloc(0);

@@ -7,13 +7,15 @@ import type { OpenFile } from './files/open-file.ts';
 import type { GuestMemory, Span } from './guest-memory.ts';
 import type { Arguments } from './protocol.ts';
 
-export const protections = { read: 1, write: 2 } as const;
+export const protections = { read: 1, write: 2, execute: 4 } as const;
 export const mapFlags = {
   shared: 1,
+  private: 2,
   fixed: 0x10,
   anonymous: 0x20,
   locked: 0x2000,
   populate: 0x8000,
+  fixedIfFree: 0x100000,
 } as const;
 const remapFlags = { mayMove: 1, fixed: 2 } as const;
 
@@ -25,6 +27,7 @@ export interface Mapping {
   readonly base: number;
   readonly opened: OpenFile;
   readonly protection: number;
+  /** Whether stores reach the disk. */
   readonly isShared: boolean;
 }
 
@@ -43,12 +46,21 @@ export class AddressSpace {
   #mappings: Mapping[] = [];
   /** Their pages must be protected before the guest runs again. */
   readonly #cleaned = new Set<RegularFile>();
+  /** Some of their pages are writable. */
+  readonly #dirty = new Set<RegularFile>();
   #nextAddress = firstAddress;
 
   constructor(memory: GuestMemory, disk: Disk) {
     this.#memory = memory;
     this.#disk = disk;
     memory.beforeStore = (span) => void this.#makeDirty(span);
+  }
+
+  /** Takes over the mappings of the process from which this one was forked. */
+  inherit(parent: AddressSpace): void {
+    this.#replace([0, 0], parent.#mappings);
+    this.#nextAddress = parent.#nextAddress;
+    for (const file of parent.#dirty) this.#cleaned.add(file);
   }
 
   /** Returns the parts of the mappings that lie in a span. */
@@ -72,9 +84,12 @@ export class AddressSpace {
     const memory = this.#memory;
     // These two would fill the holes of a file with real memory.
     const flags = given & ~(mapFlags.populate | mapFlags.locked);
-    const isShared = opened !== undefined && hasFlag(flags, mapFlags.shared);
-    const fd = opened === undefined ? -1 : this.#openInGuest(opened.getFile(), isWritable);
-    const place = hasFlag(flags, mapFlags.fixed) ? wanted : this.#place(length);
+    const isShared =
+      opened !== undefined && hasFlag(flags, mapFlags.shared) && this.#disk.holds(opened.inode);
+    const fd = opened === undefined ? -1 : this.openInGuest(opened.getFile(), isWritable);
+    const place = hasFlag(flags, mapFlags.fixed | mapFlags.fixedIfFree)
+      ? wanted
+      : this.#place(length);
     const from = this.#execute(
       'mmap',
       place,
@@ -161,8 +176,13 @@ export class AddressSpace {
       this.#disk.prepareStore(file, from - base, to - from);
       this.protectCleanPages();
       this.#execute('mprotect', from, to - from, protection);
+      if (this.#dirty.has(file)) continue;
+      this.#dirty.add(file);
+      const protectInOtherProcesses = file.protectPages;
       file.protectPages = () => {
         file.protectPages = undefined;
+        protectInOtherProcesses?.();
+        this.#dirty.delete(file);
         this.#cleaned.add(file);
       };
     }
@@ -187,9 +207,12 @@ export class AddressSpace {
     this.#mappings = mappings;
   }
 
-  #openInGuest({ content }: RegularFile, isWritable: boolean): number {
+  /** Returns a real descriptor, which the caller must close. */
+  openInGuest(file: RegularFile, isWritable: boolean): number {
     const memory = this.#memory;
-    memory.store(memory.scratch, Buffer.from(`${content.getPath()}\0`));
+    const { content } = file;
+    const original = isWritable || this.#disk.holds(file) ? undefined : content.getOriginalPath();
+    memory.store(memory.scratch, Buffer.from(`${original ?? content.getPath()}\0`));
     const fd = memory.execute('openat', 0, memory.scratch, isWritable ? openFlags.readWrite : 0);
     return fd < 0 ? refuse('more open files than this machine allows') : fd;
   }

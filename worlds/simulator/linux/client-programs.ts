@@ -2,20 +2,16 @@ import type { VirtualNetwork } from '../../../core/virtual-network.ts';
 import { createMachineClock } from '../local-clock.ts';
 import { Disk } from './disk/disk.ts';
 import { FileSystem } from './files/file-system.ts';
-import { installFiles, virtualPaths } from './files/initial-files.ts';
+import { virtualPaths } from './files/initial-files.ts';
 import { LogCopies } from './files/log-copies.ts';
-import type { Launcher } from './launcher.ts';
 import { clientHostname } from './layout.ts';
 import type { LinuxMachineOptions } from './machine.ts';
 import { Pipe } from './network/pipe.ts';
-import { GuestProcess } from './process.ts';
 
-export interface ClientProgramOptions extends Pick<
+export type ClientProgramOptions = Pick<
   LinuxMachineOptions,
-  'time' | 'conditions' | 'rng' | 'host' | 'guest' | 'store' | 'installation'
-> {
-  readonly launcher: Launcher;
-}
+  'time' | 'conditions' | 'rng' | 'host' | 'guest' | 'store' | 'installation' | 'launcher'
+>;
 
 const stepMs = 1;
 
@@ -32,23 +28,20 @@ export function createClientPrograms(
     getWallMs: () => clock.wallMs(),
     onChange: ignore,
   });
-  installFiles(files, {
-    ...options.installation,
-    executable: guest.executable,
-    hostname: clientHostname,
-  });
-  const environment = guest.completeEnvironment({ HOME: virtualPaths.home });
+  guest.install(files, { ...options.installation, hostname: clientHostname });
   let count = 0;
-  return (args, events) => {
+  return ({ program = virtualPaths.program, args }, events) => {
     const rng = options.rng.split(`process ${count++}`);
     const input = new Pipe();
     input.capacityBytes = Infinity;
+    const writer = input.open({ input: false, output: true });
     // The client may respond to an event by ending the process, so none is reported during a turn.
-    const process = new GuestProcess({
+    const process = guest.start({
       time,
-      guest,
       clock,
-      channel: launcher.start({ executable: guest.executable, args, environment }),
+      launcher,
+      command: [program, ...args],
+      environment: {},
       machine: {
         hostname: clientHostname,
         host,
@@ -62,7 +55,7 @@ export function createClientPrograms(
       },
       bootMs: stepMs * (1 + rng.float()),
       hasRandomSchedule: conditions.goroutines !== undefined,
-      input: input.reader,
+      input: input.open({ input: true, output: false }),
       getWallOffsetMs: () => clock.getWallOffsetMs(),
       onOutput(bytes, fd) {
         const copy = Buffer.from(bytes);
@@ -70,6 +63,6 @@ export function createClientPrograms(
       },
       onExit: (code) => time.after(0, () => events.exit(code)),
     });
-    return { write: (bytes) => void input.writer.write(bytes), kill: () => process.kill() };
+    return { write: (bytes) => void writer.write(bytes), kill: () => process.kill() };
   };
 }

@@ -67,7 +67,11 @@ export async function startLinuxCluster(
     facts: { ...describeConditions(conditions), ...guests.facts },
     collectFacts() {
       const [beyondExt4] = machines.flatMap(({ damageBeyondExt4 }) => damageBeyondExt4);
-      return { checksum: created.getChecksum(), ...(beyondExt4 !== undefined && { beyondExt4 }) };
+      return {
+        ...guests.collectFacts?.(),
+        checksum: created.getChecksum(),
+        ...(beyondExt4 !== undefined && { beyondExt4 }),
+      };
     },
     calm: () => network.calm(),
     atRest: () => undefined,

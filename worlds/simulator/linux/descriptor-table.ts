@@ -1,4 +1,4 @@
-import { fileTypes, hasFlag, noData, openFlags } from './abi.ts';
+import { hasFlag, noData, openFlags } from './abi.ts';
 import type { Descriptor } from './descriptor.ts';
 import { fail } from './errors.ts';
 import { type Message, descriptorStates, maxEventBytes, maxEvents, maxFds } from './protocol.ts';
@@ -8,21 +8,41 @@ export interface Description {
   readonly target: Descriptor;
   /** The access mode and the status flags. */
   flags: number;
-  readonly fds: Set<number>;
+  /** The descriptors of all processes, and the messages in transit. The last one closes it. */
+  readonly holders: Set<Watcher>;
+  /** These do not keep it open. */
+  readonly watchers: Set<Watcher>;
   /** Wake the threads that are blocked on it. */
   readonly waiters: (() => void)[];
 }
 
+/** Is called when a description has changed. */
+export type Watcher = () => void;
+
+export function releaseDescription(
+  { target, holders, watchers }: Description,
+  holder: Watcher,
+): void {
+  holders.delete(holder);
+  if (holders.size > 0) return;
+  target.onChange = undefined;
+  target.close();
+  for (const notify of watchers) notify();
+}
+
 /** The descriptors of one process, and what its guest has yet to learn about them. */
 export class DescriptorTable {
+  readonly pid: number;
   readonly closedOnExec = new Set<number>();
   readonly #open: (Description | undefined)[] = [];
+  readonly #holders: Watcher[] = [];
   readonly #changed = new Set<number>();
   /** The current call may have changed these. */
   readonly #used: number[] = [];
-  readonly #onChange: () => void;
+  readonly #onChange: (() => void) | undefined;
 
-  constructor(onChange: () => void) {
+  constructor(pid: number, onChange?: () => void) {
+    this.pid = pid;
     this.#onChange = onChange;
   }
 
@@ -30,13 +50,14 @@ export class DescriptorTable {
     const description: Description = {
       target,
       flags: flags & ~openFlags.closeOnExec,
-      fds: new Set(),
+      holders: new Set(),
+      watchers: new Set(),
       waiters: [],
     };
     target.onChange = () => {
-      for (const fd of description.fds) this.#changed.add(fd);
+      for (const notify of description.holders) notify();
+      for (const notify of description.watchers) notify();
       while (description.waiters.length > 0) description.waiters.shift()?.();
-      this.#onChange();
     };
     return this.duplicate(description, 0, hasFlag(flags, openFlags.closeOnExec));
   }
@@ -46,11 +67,16 @@ export class DescriptorTable {
     let fd = minFd;
     while (this.has(fd)) fd++;
     if (fd >= maxFds) {
-      if (description.fds.size === 0) description.target.close();
+      if (description.holders.size === 0) description.target.close();
       fail('EMFILE');
     }
     this.#open[fd] = description;
-    description.fds.add(fd);
+    const holder = (): void => {
+      this.#changed.add(fd);
+      this.#onChange?.();
+    };
+    this.#holders[fd] = holder;
+    description.holders.add(holder);
     if (closesOnExec) this.closedOnExec.add(fd);
     this.#used.push(fd);
     return fd;
@@ -58,6 +84,22 @@ export class DescriptorTable {
 
   has(fd: number): boolean {
     return this.#open[fd] !== undefined;
+  }
+
+  list(): number[] {
+    return [...this.#open.keys()].filter((fd) => this.has(fd));
+  }
+
+  /** Returns the description for a call that does not change it. */
+  find(fd: number): Description | undefined {
+    return this.#open[fd];
+  }
+
+  /** Creates the table of a child process. */
+  copy(pid: number): DescriptorTable {
+    const table = new DescriptorTable(pid);
+    for (const fd of this.list()) table.duplicate(this.get(fd), fd, this.closedOnExec.has(fd));
+    return table;
   }
 
   /** Returns the description for a system call, after which the guest's cache of it is replaced. */
@@ -73,15 +115,12 @@ export class DescriptorTable {
   }
 
   close(fd: number): void {
-    const { target, fds } = this.get(fd);
+    const description = this.get(fd);
     this.#open[fd] = undefined;
     this.#changed.delete(fd);
     this.closedOnExec.delete(fd);
-    fds.delete(fd);
-    target.inode.locks?.release(this);
-    if (fds.size > 0) return;
-    target.onChange = undefined;
-    target.close();
+    description.target.inode.locks?.release(this);
+    releaseDescription(description, this.#holders[fd] as Watcher);
   }
 
   closeAll(): void {
@@ -101,8 +140,8 @@ export class DescriptorTable {
     let count = 0;
     for (const fd of this.#changed) {
       this.#changed.delete(fd);
-      const { target, fds } = this.#open[fd] as Description;
-      const isCached = fds.size === 1 && target.isReadable !== undefined;
+      const { target, holders } = this.#open[fd] as Description;
+      const isCached = holders.size === 1 && target.isReadable !== undefined;
       const input = (isCached ? target.peek?.(maxEventBytes) : undefined) ?? noData;
       message.add(
         'describe',
@@ -117,15 +156,14 @@ export class DescriptorTable {
   #getState(fd: number, cachedBytes: number): number {
     const description = this.#open[fd];
     if (description === undefined) return 0;
-    const { target, flags, fds } = description;
-    const { drained, pollable, writableByte } = descriptorStates;
-    if (target.inode.type !== fileTypes.socket && target.inode.type !== fileTypes.pipe) return 0;
+    const { target, flags, holders } = description;
+    const { drained, pollable, blocking, writableByte } = descriptorStates;
+    if (target.poll === undefined) return 0;
+    const kind = pollable + (hasFlag(flags, openFlags.nonBlocking) ? 0 : blocking);
     // The caches of duplicates would contradict each other.
-    if (fds.size > 1) return pollable;
+    if (holders.size > 1) return kind;
     const isDrained =
       hasFlag(flags, openFlags.nonBlocking) && target.isReadable?.(cachedBytes) === false;
-    return (
-      pollable + (isDrained ? drained : 0) + writableByte * (target.countWritableBytes?.() ?? 0)
-    );
+    return kind + (isDrained ? drained : 0) + writableByte * (target.countWritableBytes?.() ?? 0);
   }
 }

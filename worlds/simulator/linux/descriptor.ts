@@ -10,6 +10,8 @@ export interface Descriptor {
   /** Returns the number of bytes that it has copied. */
   write(bytes: Uint8Array): number;
   close(): void;
+  /** Returns its `pollEvents`. Only a descriptor on which a call can block has them. */
+  poll?(): number;
   /** Returns the start of the input of a stream, without consuming it. */
   peek?(maxBytes: number): Uint8Array;
   /**

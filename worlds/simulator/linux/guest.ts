@@ -1,24 +1,62 @@
 import type { Cluster } from '../../../core/cluster.ts';
 import type { NodeId } from '../../../core/node-id.ts';
-import type { Request } from './protocol.ts';
+import type { LocalClock } from '../local-clock.ts';
+import type { Simulation } from '../virtual-time.ts';
+import type { MachineContext } from './calls/context.ts';
+import type { Descriptor } from './descriptor.ts';
+import type { FileSystem } from './files/file-system.ts';
+import type { Installation } from './files/initial-files.ts';
+import type { Launcher } from './launcher.ts';
 
-/** A program that speaks `protocol.ts`, with everything that depends on its language. */
+/** A way to run programs on one machine, so that they speak `protocol.ts`. */
 export interface Guest {
-  readonly executable: string;
-  /** Adds what the program's runtime needs to the variables of the system file. */
-  completeEnvironment(given: Readonly<Record<string, string>>): Record<string, string>;
-  /** Returns the result of a request of the kind `own`. */
-  answer(request: Request): number;
-  /** Receives what a process sends as it ends, such as its coverage. */
-  collect(requests: Iterable<Request>): void;
-  /** Returns the stack of a refused call, from what the program has printed since. */
-  locateRefusal(output: string): string[];
+  /** Creates the files that the machine starts with. */
+  install(files: FileSystem, installation: Installation): void;
+  start(options: ProgramOptions): Program;
+}
+
+export interface Invocation {
+  readonly command: readonly string[];
+  /** The variables of the system file. */
+  readonly environment: Readonly<Record<string, string>>;
+}
+
+export interface ProgramOptions extends Invocation {
+  readonly time: Simulation;
+  readonly machine: MachineContext;
+  readonly launcher: Launcher;
+  readonly clock: LocalClock;
+  /** The delay before its first turn. */
+  readonly bootMs: number;
+  readonly hasRandomSchedule: boolean;
+  /** Its standard input. Default: /dev/null. */
+  readonly input?: Descriptor;
+  readonly afterTurn?: () => void;
+  readonly getWallOffsetMs: () => number;
+  readonly onOutput: (bytes: Uint8Array, fd: 1 | 2) => void;
+  /** Called if the program exits by itself. As in a shell, a signal adds its number to 128. */
+  readonly onExit: (code: number) => void;
+}
+
+/** A running program, with any processes that it has started. */
+export interface Program {
+  signal(number: number): void;
+  setPaused(reason: 'fault' | 'ambush', isPaused: boolean): void;
+  /** Answers no more requests, so that the program can be killed in the middle of its turn. */
+  halt(): void;
+  /** Returns the stacks of all threads, without running any of them. */
+  dumpStacks?(): string;
+  kill(): void;
+  /** Brings the next turn forward if necessary. It must be called when the machine's clock changes. */
+  schedule(): void;
 }
 
 /** The programs of one cluster. */
 export interface Guests {
   /** For the run's record. */
   readonly facts: Cluster['facts'];
+  /** The facts that are known only after the run. */
+  readonly collectFacts?: () => Cluster['facts'];
   /** That of a `program()` client. */
   readonly client?: Guest | undefined;
   getGuest(id: NodeId): Guest;

@@ -30,7 +30,6 @@ export interface ProgramStart {
 
 /** The pipes to a process, which runs only while dtest reads from it. */
 export interface Channel {
-  readonly pid: string;
   /** Returns null if the process has died. */
   read(): Request | null;
   write(reply: Uint8Array): void;
@@ -87,12 +86,26 @@ export class Launcher implements Disposable {
     const pid = this.#run(
       `${command} 3>${name}.out 4<${name}.in >${name}.stdio 2>&1 <${name}.stdio & echo $!`,
     );
+    return this.#connect(name, pid);
+  }
+
+  /** Creates the channel of a process that is about to be forked. `open` must open both pipes in its parent. */
+  prepareFork(open: (requestsPath: string, repliesPath: string) => void): Channel {
+    const name = this.#freeNames.pop() ?? this.#createPipes();
+    // While a pipe has both a reader and a writer, opening it does not block.
+    using ends = new DisposableStack();
+    for (const pipe of [`${name}.out`, `${name}.in`]) ends.adopt(this.#open(pipe, 'r+'), closeSync);
+    open(join(this.directory, `${name}.out`), join(this.directory, `${name}.in`));
+    return this.#connect(name);
+  }
+
+  /** The shell does not know the `pid` of a forked process. */
+  #connect(name: string, pid?: string): Channel {
     const requests = this.#open(`${name}.out`, 'r');
     const replies = this.#open(`${name}.in`, 'w');
     const input = new DisposableStack();
     input.adopt(replies, closeSync);
     const channel: Channel = {
-      pid,
       hangUp: () => input.dispose(),
       read: createRequestReader(requests),
       write: (reply) => writeAll(replies, reply),
@@ -101,7 +114,7 @@ export class Launcher implements Disposable {
         this.#freeNames.push(name);
         closeSync(requests);
         input.dispose();
-        return Number(this.#run(`wait ${pid}; echo $?`));
+        return pid === undefined ? 0 : Number(this.#run(`wait ${pid}; echo $?`));
       },
     };
     this.#channels.add(channel);
@@ -128,7 +141,7 @@ export class Launcher implements Disposable {
     return name;
   }
 
-  #open(name: string, flags: 'r' | 'w'): number {
+  #open(name: string, flags: 'r' | 'r+' | 'w'): number {
     return openSync(join(this.directory, name), flags);
   }
 

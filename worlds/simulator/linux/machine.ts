@@ -23,13 +23,12 @@ import type { MachineContext } from './calls/context.ts';
 import { Disk } from './disk/disk.ts';
 import type { ContentStore } from './files/content.ts';
 import { FileSystem } from './files/file-system.ts';
-import { type Installation, installFiles } from './files/initial-files.ts';
+import type { Installation } from './files/initial-files.ts';
 import { LogCopies } from './files/log-copies.ts';
-import type { Guest } from './guest.ts';
-import type { Channel } from './launcher.ts';
+import type { Guest, Invocation, Program } from './guest.ts';
+import type { Launcher } from './launcher.ts';
 import type { IpHost } from './network/ip.ts';
 import { NodeLog } from './node-log.ts';
-import { GuestProcess } from './process.ts';
 import { type NodeEvent, describeEvent } from './node-event.ts';
 import { createStalls } from './stalls.ts';
 import { SlowParts } from './slow-parts.ts';
@@ -49,7 +48,8 @@ export interface LinuxMachineOptions extends Pick<Node, 'id' | 'addresses'> {
   readonly logFiles: readonly string[];
   /** Whether any of the files that the program has written holds data. */
   readonly includesData: (paths: readonly string[]) => boolean;
-  readonly launch: (kind: StartKind, files: FileSystem) => Channel;
+  readonly launcher: Launcher;
+  readonly prepareStart: (kind: StartKind, files: FileSystem) => Invocation;
   readonly onOutput: (bytes: Uint8Array) => void;
   readonly onEvent: (machine: LinuxMachine, event: NodeEvent) => void;
 }
@@ -103,8 +103,8 @@ export class LinuxMachine
   readonly #clock: LocalClock;
   readonly #log: NodeLog;
   readonly #lives: Life[] = [];
-  #process: GuestProcess | undefined;
-  #suspended: GuestProcess | undefined;
+  #process: Program | undefined;
+  #suspended: Program | undefined;
   #wallAheadMs = 0;
   #failing: { readonly moment: PowerMoment; readonly share: number } | undefined;
   /** The latest message that the process has yet to handle. */
@@ -127,7 +127,7 @@ export class LinuxMachine
       getWallMs: () => this.#clock.nowMs() + this.#getWallOffsetMs(),
       onChange: (name) => this.observe({ kind: 'file', name }),
     });
-    installFiles(this.#files, { ...installation, executable: guest.executable, hostname: id });
+    guest.install(this.#files, { ...installation, hostname: id });
   }
 
   start(): Promise<void> {
@@ -138,7 +138,7 @@ export class LinuxMachine
   /** Starts the process unless it is running. */
   boot(): void {
     if (this.#process !== undefined) return;
-    const { time, host, guest, conditions, launch, onOutput } = this.#options;
+    const { time, host, guest, conditions, launcher, prepareStart, onOutput } = this.#options;
     host.hasPower = true;
     const rng = this.#options.rng.split(`life ${this.#lives.length}`);
     const start = new NodeStart(this.#lives.length === 0 ? 'first' : 'restart', () =>
@@ -151,11 +151,11 @@ export class LinuxMachine
       logPosition: this.#log.getPosition(),
       ended: new AbortController(),
     });
-    this.#process = new GuestProcess({
+    this.#process = guest.start({
       time,
-      guest,
+      launcher,
       machine: this.#createContext(start, rng),
-      channel: launch(start.kind, this.#files),
+      ...prepareStart(start.kind, this.#files),
       clock: this.#clock,
       bootMs: sampleMs(bootMs, rng),
       hasRandomSchedule: conditions.goroutines !== undefined,
@@ -203,7 +203,7 @@ export class LinuxMachine
   }
 
   failWhen(): Promise<void> {
-    return Promise.reject(new Error('the simulator cannot see the state of a Go program'));
+    return Promise.reject(new Error('the simulator cannot see the state of a program'));
   }
 
   neverFail(): Promise<void> {
@@ -295,7 +295,10 @@ export class LinuxMachine
   }
 
   storesData(): Promise<boolean> {
-    const written = [...this.#files.root.walk()].filter(({ modified }) => modified !== undefined);
+    const { root, disk } = this.#files;
+    const written = [...root.walk()].filter(
+      (file) => file.modified !== undefined && disk.holds(file),
+    );
     return Promise.resolve(
       this.#options.includesData(written.map((file) => fromName(file.getPath()))),
     );
@@ -327,7 +330,7 @@ export class LinuxMachine
   }
 
   dumpStacks(): Promise<string> {
-    const stacks = this.#process?.dumpStacks() ?? '';
+    const stacks = this.#process?.dumpStacks?.() ?? '';
     if (stacks !== '') this.note(`the stacks of the running process:${stacks}`);
     return Promise.resolve(stacks);
   }

@@ -5,14 +5,13 @@ import type { NodeId } from '../../../core/node-id.ts';
 import type { Rng } from '../../../core/rng.ts';
 import type { Settings } from '../../../core/settings.ts';
 import type { Launch, NodeConfig } from '../../../core/system.ts';
-import { UnsupportedUse } from '../../../core/unsupported-use.ts';
 import type { Simulation } from '../virtual-time.ts';
 import { createClientPrograms } from './client-programs.ts';
 import { ContentStore } from './files/content.ts';
 import type { FileSystem } from './files/file-system.ts';
-import { installText, virtualPaths } from './files/initial-files.ts';
-import type { Guest, Guests } from './guest.ts';
-import { Launcher, type ProgramStart } from './launcher.ts';
+import { installText } from './files/initial-files.ts';
+import type { Guests, Invocation } from './guest.ts';
+import { Launcher } from './launcher.ts';
 import { clientIp, configureNodes, formatHosts, getNodeIp } from './layout.ts';
 import { LinuxMachine, type LinuxMachineOptions } from './machine.ts';
 import { createClientNetwork } from './network/client-network.ts';
@@ -71,7 +70,7 @@ export function createLinuxMachines(options: MachinesOptions): LinuxMachines {
   const launcher = cleanup.use(new Launcher(nodes.length));
   const store = cleanup.use(new ContentStore(launcher.directory));
   const installation = { cwd: launch.cwd, hosts: formatHosts(nodes) };
-  const common = { time, conditions, store, installation };
+  const common = { time, conditions, store, installation, launcher };
   const clients = {
     host: new IpHost(network, null, clientIp, rng.split('clients')),
     rng: rng.split('client programs'),
@@ -79,8 +78,7 @@ export function createLinuxMachines(options: MachinesOptions): LinuxMachines {
   const virtualNetwork = {
     ...createClientNetwork(clients.host),
     startProgram:
-      guests.client &&
-      createClientPrograms({ ...common, ...clients, launcher, guest: guests.client }),
+      guests.client && createClientPrograms({ ...common, ...clients, guest: guests.client }),
   };
   const machines: readonly LinuxMachine[] = configs.map((config, index) => {
     const { id } = config;
@@ -104,8 +102,7 @@ export function createLinuxMachines(options: MachinesOptions): LinuxMachines {
           { system: { launch }, settings },
           config,
         ),
-      launch: (start, files) =>
-        launcher.start(prepareStart({ ...config, start }, files, guest, options)),
+      prepareStart: (start, files) => prepareStart({ ...config, start }, files, options),
       onOutput: (bytes) => record(id, 'prints', bytes),
     });
   });
@@ -140,25 +137,17 @@ function listPorts({ listen }: NodeConfig): number[] {
   return Object.values(listen).map(({ port }) => port);
 }
 
-/** The program inherits no variable, because they differ between machines. */
 function prepareStart(
   config: NodeConfig,
   files: FileSystem,
-  guest: Guest,
   { launch, settings }: MachinesOptions,
-): ProgramStart {
-  const [program, ...args] = launch.command(config, settings);
-  if (program !== virtualPaths.program) {
-    throw new UnsupportedUse(
-      `expected the command of ${config.id} to begin with \`program\`, got "${String(program)}"; the simulator runs only the package in \`go\`, so use --world local`,
-    );
-  }
+): Invocation {
+  const command = launch.command(config, settings);
   for (const [path, content] of Object.entries(launch.files?.(config, settings) ?? {}))
     installText(files, join(config.dataDir, path), content);
-  const environment = guest.completeEnvironment({
-    HOME: virtualPaths.home,
+  const environment = {
     ...launch.environment?.(config, settings),
     ANTITHESIS_SDK_LOCAL_OUTPUT: '/dev/stderr',
-  });
-  return { executable: guest.executable, args, environment };
+  };
+  return { command, environment };
 }

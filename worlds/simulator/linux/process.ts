@@ -1,19 +1,14 @@
 import { UnsupportedUse } from '../../../core/unsupported-use.ts';
-import type { LocalClock } from '../local-clock.ts';
-import type { Simulation } from '../virtual-time.ts';
-import { fileTypes, openFlags } from './abi.ts';
 import { AddressSpace } from './address-space.ts';
-import type { CallContext, CallResult, MachineContext, Wait } from './calls/context.ts';
+import type { CallContext, CallResult, Wait } from './calls/context.ts';
 import { makeCall } from './calls/index.ts';
 import { getCallName } from './calls/numbers.ts';
 import { DescriptorTable } from './descriptor-table.ts';
-import type { Descriptor } from './descriptor.ts';
 import { CallError, Refusal, refuse } from './errors.ts';
-import { createOutput, drawBytes, openDevice } from './files/devices.ts';
+import { drawBytes, openStandardStreams } from './files/devices.ts';
 import { makeDirectories, virtualPaths } from './files/initial-files.ts';
-import { Inode } from './files/inodes.ts';
 import { GuestMemory } from './guest-memory.ts';
-import type { Guest } from './guest.ts';
+import type { Program, ProgramOptions } from './guest.ts';
 import type { Channel } from './launcher.ts';
 import {
   Message,
@@ -26,30 +21,27 @@ import {
   stallPoints,
 } from './protocol.ts';
 
-export interface ProcessOptions {
-  readonly time: Simulation;
-  readonly machine: MachineContext;
-  readonly guest: Guest;
+/** What depends on the language of a program whose own runtime speaks `protocol.ts`. */
+export interface Runtime {
+  /** Returns the result of a request of the kind `own`. */
+  answer(request: Request): number;
+  /** Receives what a process sends as it ends, such as its coverage. */
+  collect(requests: Iterable<Request>): void;
+  /** Returns the stack of a refused call, from what the program has printed since. */
+  locateRefusal(output: string): string[];
+}
+
+export interface ProcessOptions extends ProgramOptions {
+  readonly runtime: Runtime;
   readonly channel: Channel;
-  readonly clock: LocalClock;
-  /** The delay before its first turn. */
-  readonly bootMs: number;
-  readonly hasRandomSchedule: boolean;
-  /** Its standard input. Default: /dev/null. */
-  readonly input?: Descriptor;
-  readonly afterTurn?: () => void;
-  readonly getWallOffsetMs: () => number;
-  readonly onOutput: (bytes: Uint8Array, fd: 1 | 2) => void;
-  /** Called if the program exits by itself. As in a shell, a signal adds its number to 128. */
-  readonly onExit: (code: number) => void;
 }
 
 /** The time from an event to the turn that handles it. Events within it share the turn. */
-const wakeUpNs = 20_000;
+export const wakeUpNs = 20_000;
 const seedBytes = 16;
 
 /** A program in virtual time. In each turn, it runs until all of its threads are blocked. */
-export class GuestProcess {
+export class GuestProcess implements Program {
   readonly #options: ProcessOptions;
   readonly #context: CallContext;
   readonly #message = new Message();
@@ -76,11 +68,12 @@ export class GuestProcess {
     const { machine, channel, input } = options;
     const { files, rng } = machine;
     const memory = new GuestMemory(channel, this.#message);
-    const descriptors = new DescriptorTable(() => this.schedule());
+    const pid = rng.int(100, 30_000);
+    const descriptors = new DescriptorTable(pid, () => this.schedule());
     this.#options = options;
     this.#context = {
       ...machine,
-      pid: rng.int(100, 30_000),
+      pid,
       memory,
       addressSpace: new AddressSpace(memory, files.disk),
       descriptors,
@@ -91,12 +84,7 @@ export class GuestProcess {
       signal: (number) => this.signal(number),
       noteGap: (what, symptom) => void (this.#gap = { what, symptom, output: '' }),
     };
-    descriptors.add(input ?? openDevice(new Inode(fileTypes.device, 0o666), rng), 0);
-    for (const fd of [1, 2] as const)
-      descriptors.add(
-        createOutput((bytes) => this.#print(bytes, fd)),
-        openFlags.writeOnly,
-      );
+    openStandardStreams(descriptors, input, rng, (bytes, fd) => this.#print(bytes, fd));
     this.#busyUntilMs = options.clock.nowMs() + options.bootMs;
     // The guest waits before it runs any of the program.
     this.#serve();
@@ -113,12 +101,10 @@ export class GuestProcess {
     this.schedule();
   }
 
-  /** Answers no more requests, so that the program can be killed in the middle of its turn. */
   halt(): void {
     this.#isHalted = true;
   }
 
-  /** Returns the stacks of all threads, without running any of them. */
   dumpStacks(): string {
     const { channel } = this.#options;
     if (this.#state !== 'waiting' || this.#signals[0] === 0) return '';
@@ -133,15 +119,14 @@ export class GuestProcess {
   kill(): void {
     if (this.#state === 'ended') return;
     this.#state = 'ended';
-    const { channel, guest } = this.#options;
+    const { channel, runtime } = this.#options;
     channel.hangUp();
-    guest.collect(readAll(channel));
+    runtime.collect(readAll(channel));
     channel.close();
     this.#context.descriptors.closeAll();
     this.#context.addressSpace.clear();
   }
 
-  /** Brings the next turn forward if necessary. It must be called when the machine's clock changes. */
   schedule(): void {
     if (!this.#isRunnable()) return;
     const { time, clock } = this.#options;
@@ -271,7 +256,7 @@ export class GuestProcess {
         memory.store(memory.scratch, drawBytes(seedBytes, rng));
         return Number(this.#options.hasRandomSchedule);
       default:
-        return this.#options.guest.answer(request);
+        return this.#options.runtime.answer(request);
     }
   }
 
@@ -308,8 +293,8 @@ export class GuestProcess {
   }
 
   #createRefusal({ what, output }: Readonly<Record<'what' | 'output', string>>): UnsupportedUse {
-    const { machine, guest } = this.#options;
-    const stack = guest.locateRefusal(output).map((frame) => `\n    at ${frame}`);
+    const { machine, runtime } = this.#options;
+    const stack = runtime.locateRefusal(output).map((frame) => `\n    at ${frame}`);
     return new UnsupportedUse(
       `the simulator does not support ${what}, which ${machine.hostname} needs; use --world local${stack.join('')}`,
     );

@@ -1,6 +1,6 @@
 // The messages between a guest and the machine. A guest reports each system call with its raw
 // arguments, and the machine alone decides what it means. The reply is a list of commands, with which
-// the machine reads and writes the guest's memory. go/guest/host/ implements the other end.
+// the machine reads and writes the guest's memory. go/guest/host/ and native/guest/ implement the other end.
 import { noData, readLong } from './abi.ts';
 
 /** The kinds of requests, in the order of their numbers. The comments name their arguments. */
@@ -28,6 +28,8 @@ const ops = [
   'fault',
   // A request that only one kind of guest makes.
   'own',
+  // No reply. A call whose thread already waits for `resume`.
+  'deferredCall',
 ] as const;
 
 /** Each command has two numbers, and may have data. A message ends with one of `finish`, `load` and `execute`. */
@@ -42,12 +44,16 @@ const commands = {
   execute: 3,
   /** A descriptor and its state. The data is the start of its input. */
   describe: 4,
-  /** A blocked thread, which repeats its call. */
+  /** A blocked thread, which repeats its call. The native guest gets the call's result instead. */
   resume: 5,
   /** The monotonic time in nanoseconds, and the offset of the wall clock in microseconds. */
   setClock: 6,
-  /** A signal. */
+  /** A signal. The native guest also gets a thread, or 0 for the process, and a `siginfo_t`. */
   raise: 7,
+  /** A pending signal that has been read from a `signalfd`. */
+  dropSignal: 8,
+  /** Gives the real process back to the parent of a `vfork`. */
+  endVfork: 9,
 } as const;
 
 export type Arguments = readonly [number, number, number, number, number, number];
@@ -71,6 +77,7 @@ export const descriptorStates = {
   drained: 1,
   pollable: 2,
   changed: 4,
+  blocking: 8,
   writableByte: 256,
 } as const;
 
@@ -101,7 +108,7 @@ export function decodeRequest(bytes: Buffer, from: number, to: number): Request 
   const op = ops[bytes.readInt32LE(from)];
   if (op === undefined) throw new Error('expected a request from the program, got other data');
   const read = (index: number): number => readLong(bytes, from + 8 * index);
-  const isCall = op === 'call';
+  const isCall = op === 'call' || op === 'deferredCall';
   return {
     op,
     number: isCall ? read(1) : 0,

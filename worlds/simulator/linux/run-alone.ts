@@ -1,3 +1,4 @@
+import type { Conditions } from '../../../core/conditions.ts';
 import type { NodeExit } from '../../../core/incarnation.ts';
 import { rngOf } from '../../../core/rng.ts';
 import type { Launch } from '../../../core/system.ts';
@@ -12,7 +13,12 @@ import { Backlog } from './network/backlog.ts';
 const maxSeconds = 600;
 
 /** Runs a program on a single simulated machine until it exits. */
-export function runAlone(guest: Guest, seed: number, launch: Partial<Launch> = {}): NodeExit {
+export function runAlone(
+  guest: Guest,
+  seed: number,
+  launch: Partial<Launch> = {},
+  conditions: Conditions = defaultConditions,
+): NodeExit {
   const time = createSimulation();
   using created = createLinuxMachines({
     time,
@@ -24,7 +30,7 @@ export function runAlone(guest: Guest, seed: number, launch: Partial<Launch> = {
       ...launch,
     },
     settings: {},
-    conditions: defaultConditions,
+    conditions,
     rng: rngOf(seed),
     guests: { facts: {}, getGuest: () => guest },
     transmit: (_from, _to, deliver) => deliver(),

@@ -1,5 +1,6 @@
 // The calls that duplicate, configure, lock and close descriptors.
 import { encodeIntegers, encodeLongs, hasFlag, openFlags, readLong } from '../abi.ts';
+import { DescriptorTable } from '../descriptor-table.ts';
 import { errors, fail, refuse } from '../errors.ts';
 import { RegularFile } from '../files/inodes.ts';
 import { type FileLock, FileLocks, flockRange } from '../files/locks.ts';
@@ -58,7 +59,7 @@ const lockActions = ['get', 'set', 'wait'] as const;
 const firstLockCommands = { ofProcess: 5, ofDescription: 36 } as const;
 
 function lockRange(context: CallContext, [fd, command, address]: Arguments): CallResult {
-  const { memory, descriptors, pid } = context;
+  const { memory, descriptors } = context;
   const { ofProcess, ofDescription } = firstLockCommands;
   const action =
     lockActions[command - ofProcess] ??
@@ -96,7 +97,7 @@ function lockRange(context: CallContext, [fd, command, address]: Arguments): Cal
       lockKinds.indexOf(other.kind),
       other.from,
       length,
-      other.owner === descriptors ? pid : -1,
+      other.owner instanceof DescriptorTable ? other.owner.pid : -1,
     ),
   );
 }
@@ -145,7 +146,9 @@ export const descriptorCalls: Calls = {
     from === to ? errors.EINVAL : duplicateTo(context, from, to, flags),
   pipe2({ descriptors, memory }, [address, flags]) {
     if (hasFlag(flags, openFlags.direct)) refuse('a pipe with O_DIRECT');
-    const { reader, writer } = new Pipe();
+    const pipe = new Pipe();
+    const reader = pipe.open({ input: true, output: false });
+    const writer = pipe.open({ input: false, output: true });
     return memory.store(
       address,
       encodeIntegers(

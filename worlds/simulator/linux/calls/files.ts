@@ -40,6 +40,7 @@ function finishChange(
   result: number,
 ): CallResult {
   file.touch(context.files.now());
+  if (!context.files.disk.holds(file)) return result;
   context.onEvent({ kind: 'file', name: `${verb} ${fromName(file.getPath())}` });
   const stallMs = context.drawStallMs(verb);
   return stallMs === 0 ? result : { until: stallMs, resume: () => result };
@@ -79,7 +80,9 @@ export function writeFile(
   if (bytes.length === 0) return { length: 0, result: 0 };
   const offset = hasFlag(flags, openFlags.append) ? file.content.size : (at ?? opened.position);
   if (offset >= maxFileBytes) fail('EFBIG');
-  const length = disk.fault.full ? file.content.countAllocated(offset, bytes.length) : bytes.length;
+  const length = disk.isFullFor(file)
+    ? file.content.countAllocated(offset, bytes.length)
+    : bytes.length;
   context.logs.record(file, length === 0 ? bytes : bytes.subarray(0, length));
   if (length === 0) injectError(context, 'write to', opened, 'ENOSPC');
   if (length < bytes.length)
@@ -165,7 +168,7 @@ function allocate(context: CallContext, [fd, mode, offset, length]: Arguments): 
   const file = target.getFile();
   const { content } = file;
   if (!hasFlag(mode, punchHole)) {
-    if (disk.fault.full && content.countAllocated(offset, length) < length)
+    if (disk.isFullFor(file) && content.countAllocated(offset, length) < length)
       injectError(context, 'fallocate of', target, 'ENOSPC');
     content.reserve(offset, end);
   }

@@ -48,11 +48,17 @@ const successors: Readonly<Record<string, (args: Arguments) => readonly [string,
   unlink: ([path]) => ['unlinkat', cwd, path],
 };
 
+for (const [name, convert] of Object.entries(successors)) {
+  calls.set(name, (context, args) => {
+    const [successor, a = 0, b = 0, c = 0, d = 0] = convert(args);
+    return makeCall(context, successor, [a, b, c, d, 0, 0]);
+  });
+}
+
+/** The calls that are the same for every guest. */
+export const commonCalls: Calls = Object.fromEntries(calls);
+
 /** Makes a system call, or refuses it by name. */
 export function makeCall(context: CallContext, name: string, args: Arguments): CallResult {
-  const call = calls.get(name);
-  if (call !== undefined) return call(context, args);
-  const [successor, a = 0, b = 0, c = 0, d = 0] =
-    successors[name]?.(args) ?? refuse(`the system call ${name}`);
-  return makeCall(context, successor, [a, b, c, d, 0, 0]);
+  return (calls.get(name) ?? refuse(`the system call ${name}`))(context, args);
 }

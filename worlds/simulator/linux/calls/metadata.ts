@@ -26,7 +26,7 @@ function getSize(inode: Inode): number {
 function countLinks(inode: Inode): number {
   if (!(inode instanceof Directory)) return inode.parent === undefined ? 1 : inode.links;
   // ext4 also reports 1 for a directory whose subdirectories it has not counted.
-  if (inode.links === 0 || inode.importers.length > 0) return inode.links;
+  if (inode.links === 0 || !inode.isComplete()) return inode.links;
   return 2 + [...inode.list().values()].filter((child) => child instanceof Directory).length;
 }
 
@@ -37,7 +37,7 @@ function storeStat({ files, memory }: CallContext, inode: Inode, address: number
   const links = countLinks(inode);
   const size = getSize(inode);
   const times = [inode.accessed, inode.modified, inode.changed].flatMap(
-    (time) => time ?? files.installed,
+    (time) => time ?? inode.installed ?? files.installed,
   );
   return memory.store(
     address,

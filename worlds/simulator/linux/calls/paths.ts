@@ -7,6 +7,7 @@ import { type Entry, isSpecial } from '../files/file-system.ts';
 import { Directory, type Inode, RegularFile, Symlink, permissions } from '../files/inodes.ts';
 import { OpenFile } from '../files/open-file.ts';
 import { maxPathBytes } from '../guest-memory.ts';
+import { Pipe } from '../network/pipe.ts';
 import type { Arguments } from '../protocol.ts';
 import type { CallContext, CallResult, Calls } from './context.ts';
 import { getOpen, isReadable, isWritable, resizeFile } from './files.ts';
@@ -26,7 +27,7 @@ function getStart({ cwd, descriptors }: CallContext, at: number): Inode {
   return (at | 0) === workingDirectory ? cwd : descriptors.get(at).target.inode;
 }
 
-function locate(context: CallContext, at: number, pathOrAddress: string | number): Entry {
+export function locate(context: CallContext, at: number, pathOrAddress: string | number): Entry {
   const { files, memory } = context;
   const path = typeof pathOrAddress === 'string' ? pathOrAddress : memory.loadPath(pathOrAddress);
   // The note lapses if the call succeeds.
@@ -62,6 +63,8 @@ function openAt(context: CallContext, [at, path, given, mode]: Arguments): CallR
   if (created === undefined && !has('path')) checkAccess(inode, flags);
   if (inode.type === fileTypes.device && !has('path'))
     return openSpecial(context, inode, flags & ~creationFlags);
+  if (inode instanceof Pipe && !has('path'))
+    return openPipe(context, inode, flags & ~creationFlags);
   const file = new OpenFile(inode, files.disk);
   const fd = descriptors.add(file, flags & ~creationFlags);
   if (!(inode instanceof RegularFile)) return fd;
@@ -94,10 +97,21 @@ function checkAccess(inode: Inode, flags: number): void {
   if (inode.type === fileTypes.socket) fail('ENXIO');
 }
 
+/** Opens a named pipe, which usually waits for its other end. */
+function openPipe({ descriptors }: CallContext, pipe: Pipe, flags: number): CallResult {
+  const input = isReadable(flags);
+  const waits = !hasFlag(flags, openFlags.nonBlocking);
+  if (!input && !waits && pipe.readers.size === 0) fail('ENXIO');
+  const fd = descriptors.add(pipe.open({ input, output: isWritable(flags) }), flags);
+  const isAlone = pipe.readers.size === 0 || pipe.writers.size === 0;
+  return waits && isAlone ? { until: descriptors.get(fd).waiters, resume: () => fd } : fd;
+}
+
 const standardStreams = ['stdin', 'stdout', 'stderr'];
 
 function openSpecial({ descriptors, rng }: CallContext, inode: Inode, flags: number): number {
-  const fd = standardStreams.indexOf(inode.name);
+  // A number is the name of a descriptor in /dev/fd.
+  const fd = /^\d+$/.test(inode.name) ? Number(inode.name) : standardStreams.indexOf(inode.name);
   return fd < 0
     ? descriptors.add(openDevice(inode, rng), flags)
     : descriptors.duplicate(descriptors.get(fd), 0, hasFlag(flags, openFlags.closeOnExec));
@@ -126,7 +140,7 @@ function listDirectory(context: CallContext, [fd, address, capacity]: Arguments)
   for (; target.position < target.listing.length; target.position++) {
     const name = target.listing[target.position] as string;
     const inode =
-      [directory, directory.parent ?? directory][target.position] ?? directory.list().get(name);
+      [directory, directory.parent ?? directory][target.position] ?? directory.get(name);
     if (inode === undefined) continue;
     const record = Buffer.alloc(alignUp(nameAt + name.length + 1, 8));
     if (length === 0 && record.length > capacity) fail('EINVAL');

@@ -14,19 +14,20 @@ import { Inode, permissions } from '../files/inodes.ts';
 import { type Span, countBytes } from '../guest-memory.ts';
 import type { IpSocket } from '../network/ip.ts';
 import { decodeAddress, families, isMulticast } from '../network/socket-address.ts';
-import { Socket, socketTypes } from '../network/socket.ts';
+import { type Rights, Socket, socketTypes } from '../network/socket.ts';
 import { TcpSocket } from '../network/tcp.ts';
 import { UdpSocket } from '../network/udp.ts';
 import { UnixSocket } from '../network/unix.ts';
 import type { Arguments } from '../protocol.ts';
 import { type CallContext, type CallResult, type Calls, waitIfBlocking } from './context.ts';
+import { loadRights, storeRights } from './rights.ts';
 import { maxSendBytes } from './transfers.ts';
 
 export const multicast = 'multicast or broadcast';
 export const ipProtocols = { tcp: 6, udp: 17 } as const;
 const typeMask = 15;
 const rawType = 3;
-const messageFlags = {
+export const messageFlags = {
   peek: 2,
   truncated: 0x20,
   dontWait: 0x40,
@@ -34,6 +35,7 @@ const messageFlags = {
   more: 0x8000,
   closeOnExec: 0x40000000,
 } as const;
+const controlTruncated = 8;
 const knownFlags = Object.values<number>(messageFlags).reduce((all, flag) => all | flag);
 
 export function getSocket(
@@ -184,10 +186,25 @@ function send(context: CallContext, transfer: Transfer, to: Span): CallResult {
   return finishTransfer(context, transfer, result);
 }
 
+/** Sends descriptors over a connected Unix socket. */
+function sendRights(
+  context: CallContext,
+  socket: UnixSocket,
+  transfer: Transfer,
+  control: Span,
+): CallResult {
+  checkFlags(transfer.flags);
+  const bytes = context.memory.gather(transfer.spans, maxSendBytes);
+  const rights = loadRights(context, control);
+  const result = socket.write(bytes, rights);
+  if (result < 0 || (result === 0 && socket.type === socketTypes.stream)) rights.release();
+  return finishTransfer(context, transfer, result);
+}
+
 function receive(
   context: CallContext,
   transfer: Transfer,
-  report: (from: Uint8Array, isTruncated: boolean) => void,
+  report: (from: Uint8Array, isTruncated: boolean, rights: Rights | undefined) => void,
 ): CallResult {
   const { fd, spans, flags } = transfer;
   checkFlags(flags);
@@ -196,9 +213,10 @@ function receive(
     hasFlag(flags, messageFlags.peek),
   );
   if (typeof received === 'number') return finishTransfer(context, transfer, received);
-  const { bytes, from = noData } = received;
+  const { bytes, from = noData, rights } = received;
   const length = context.memory.scatter(spans, bytes);
-  report(from, length < bytes.length);
+  report(from, length < bytes.length, rights);
+  if (!hasFlag(flags, messageFlags.peek)) rights?.release();
   return hasFlag(flags, messageFlags.truncated) ? bytes.length : length;
 }
 
@@ -208,19 +226,20 @@ const header = {
   nameLength: 8,
   spans: 16,
   spanCount: 24,
+  control: 32,
   controlLength: 40,
   flags: 48,
 } as const;
 
-function loadMessage(
+export function loadMessage(
   { memory }: CallContext,
   address: number,
-): { readonly name: Span; readonly spans: Span[]; readonly hasControl: boolean } {
+): { readonly name: Span; readonly spans: Span[]; readonly control: Span } {
   const bytes = memory.load(address, header.flags);
   return {
     name: [readLong(bytes, header.name), bytes.readUInt32LE(header.nameLength)],
     spans: memory.loadSpans(readLong(bytes, header.spans), readLong(bytes, header.spanCount)),
-    hasControl: readLong(bytes, header.controlLength) > 0,
+    control: [readLong(bytes, header.control), readLong(bytes, header.controlLength)],
   };
 }
 
@@ -268,18 +287,28 @@ export const socketCalls: Calls = {
       storeName(context, from, name, nameLength),
     ),
   sendmsg(context, [fd, address, flags]) {
-    const { name, spans, hasControl } = loadMessage(context, address);
-    if (hasControl && getSocket(context, fd) instanceof UnixSocket)
-      refuse('descriptors or credentials in a message');
-    return send(context, { fd, spans, flags }, name);
+    const { name, spans, control } = loadMessage(context, address);
+    const socket = getSocket(context, fd);
+    if (control[1] === 0 || !(socket instanceof UnixSocket))
+      return send(context, { fd, spans, flags }, name);
+    if (name[1] > 0) refuse('descriptors in a message with an address');
+    return sendRights(context, socket, { fd, spans, flags }, control);
   },
   recvmsg(context, [fd, address, flags]) {
-    const { name, spans } = loadMessage(context, address);
-    return receive(context, { fd, spans, flags }, (from, isTruncated) => {
+    const { name, spans, control } = loadMessage(context, address);
+    return receive(context, { fd, spans, flags }, (from, isTruncated, rights) => {
       storeName(context, from, name[0], address + header.nameLength);
+      const { length, isComplete } = storeRights(
+        context,
+        control,
+        rights,
+        hasFlag(flags, messageFlags.closeOnExec),
+      );
       const reported =
-        (flags & messageFlags.closeOnExec) | (isTruncated ? messageFlags.truncated : 0);
-      context.memory.store(address + header.controlLength, encodeLongs(0, reported));
+        (flags & messageFlags.closeOnExec) |
+        (isTruncated ? messageFlags.truncated : 0) |
+        (isComplete ? 0 : controlTruncated);
+      context.memory.store(address + header.controlLength, encodeLongs(length, reported));
     });
   },
 };

@@ -14,7 +14,7 @@ export function flipBit(
   for (const file of rng.shuffle([...files.root.walk()])) {
     const { content, modified } = file;
     const path = fromName(file.getPath());
-    if (modified === undefined || !isData(path)) continue;
+    if (modified === undefined || !files.disk.holds(file) || !isData(path)) continue;
     for (const page of rng.shuffle(content.listPages(0, content.size))) {
       // Much of a preallocated log is zeros that nothing reads.
       const used = content.read(page, pageBytes).findLastIndex((byte) => byte !== 0);

@@ -3,7 +3,7 @@ import type { FileSystemRules } from '../../../../core/conditions.ts';
 import type { Rng } from '../../../../core/rng.ts';
 import type { Simulation } from '../../virtual-time.ts';
 import { fromName } from '../abi.ts';
-import { type Inode, RegularFile } from '../files/inodes.ts';
+import { Directory, type Inode, RegularFile } from '../files/inodes.ts';
 import { Journal, type JournalEntry, type Slot } from './journal.ts';
 import { UnsyncedContent } from './unsynced-content.ts';
 
@@ -36,6 +36,8 @@ const maxEntries = 512;
  */
 export class Disk {
   fault: DiskFault = healthyDisk;
+  /** If set, the disk has only this directory. All other files are durable at once, and have no faults. */
+  mountPoint: Directory | undefined;
   readonly #time: Simulation;
   readonly #isExt4: boolean;
   readonly #journal: Journal;
@@ -54,9 +56,20 @@ export class Disk {
     });
   }
 
+  holds(inode: Inode): boolean {
+    if (this.mountPoint === undefined) return true;
+    if (inode instanceof RegularFile && this.#contents.has(inode)) return true;
+    return (inode instanceof Directory ? inode : inode.parent)?.isWithin(this.mountPoint) === true;
+  }
+
+  isFullFor(file: RegularFile): boolean {
+    return this.fault.full && this.holds(file);
+  }
+
   write(file: RegularFile, offset: number, bytes: Uint8Array): void {
     file.protectPages?.();
-    this.#prepare(file).write(++this.#sequence, offset, bytes);
+    if (this.holds(file)) this.#prepare(file).write(++this.#sequence, offset, bytes);
+    else file.content.write(offset, bytes);
   }
 
   /** Must be called before a program stores to a mapped range. */
@@ -66,6 +79,7 @@ export class Disk {
   }
 
   resize(file: RegularFile, size: number): void {
+    if (!this.holds(file)) file.content.resize(size);
     if (size === file.content.size) return;
     this.#prepare(file).resize(++this.#sequence, size);
     this.#record({ slots: [], file, isResize: true });
@@ -101,7 +115,8 @@ export class Disk {
 
   /** Fails the sync of a file if the fault says so, and loses what it has covered. */
   failSync({ scope, sequence }: Sync): boolean {
-    if (!(scope instanceof RegularFile) || this.fault.failingSyncs === 0) return false;
+    if (!(scope instanceof RegularFile) || this.fault.failingSyncs === 0 || !this.holds(scope))
+      return false;
     this.fault = { ...this.fault, failingSyncs: this.fault.failingSyncs - 1 };
     scope.failedSyncs++;
     this.#contents.get(scope)?.discard(sequence);

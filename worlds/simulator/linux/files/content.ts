@@ -30,11 +30,11 @@ export class ContentStore implements Disposable {
     return `${this.#directory}/${this.#count++}`;
   }
 
-  open(path: string): number {
+  open(path: string, flags: number = constants.O_RDWR | constants.O_CREAT): number {
     let fd = this.#fds.get(path);
     if (fd !== undefined) return fd;
     if (this.#fds.size === maxOpenFiles) this.close(this.#fds.keys().next().value as string);
-    fd = openSync(path, constants.O_RDWR | constants.O_CREAT, 0o600);
+    fd = openSync(path, flags, 0o600);
     this.#fds.set(path, fd);
     return fd;
   }
@@ -87,11 +87,22 @@ export class Content {
     return path;
   }
 
+  /** Returns the real file that it shows, unless it has become a copy. */
+  getOriginalPath(): string | undefined {
+    return this.#path !== undefined || this.#initial instanceof Uint8Array
+      ? undefined
+      : this.#initial?.path;
+  }
+
   read(offset: number, maxBytes: number): Buffer {
+    if (this.#path === undefined && this.#initial instanceof Uint8Array)
+      return Buffer.from(this.#initial.subarray(offset, offset + maxBytes));
     const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(maxBytes, this.size - offset)));
-    return bytes.length === 0
-      ? bytes
-      : bytes.subarray(0, readSync(this.#open(), bytes, 0, bytes.length, offset));
+    if (bytes.length === 0) return bytes;
+    const original = this.getOriginalPath();
+    const fd =
+      original === undefined ? this.#open() : this.#store.open(original, constants.O_RDONLY);
+    return bytes.subarray(0, readSync(fd, bytes, 0, bytes.length, offset));
   }
 
   write(offset: number, bytes: Uint8Array): void {

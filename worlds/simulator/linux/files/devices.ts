@@ -1,5 +1,6 @@
 import type { Rng } from '../../../../core/rng.ts';
-import { fileTypes, noData } from '../abi.ts';
+import { fileTypes, noData, openFlags, pollEvents } from '../abi.ts';
+import type { DescriptorTable } from '../descriptor-table.ts';
 import type { Descriptor } from '../descriptor.ts';
 import { errors } from '../errors.ts';
 import { Inode } from './inodes.ts';
@@ -31,8 +32,23 @@ export function openDevice(inode: Inode, rng: Rng): Descriptor {
   };
 }
 
+/** Opens the first three descriptors. Without `input`, the first is /dev/null. */
+export function openStandardStreams(
+  descriptors: DescriptorTable,
+  input: Descriptor | undefined,
+  rng: Rng,
+  print: (bytes: Uint8Array, fd: 1 | 2) => void,
+): void {
+  descriptors.add(input ?? openDevice(new Inode(fileTypes.device, 0o666), rng), 0);
+  for (const fd of [1, 2] as const)
+    descriptors.add(
+      createOutput((bytes) => print(bytes, fd)),
+      openFlags.writeOnly,
+    );
+}
+
 /** Creates a pipe that dtest reads at once. */
-export function createOutput(receive: (bytes: Uint8Array) => void): Descriptor {
+function createOutput(receive: (bytes: Uint8Array) => void): Descriptor {
   return {
     inode: new Inode(fileTypes.pipe, 0o600),
     read: () => errors.EBADF,
@@ -40,6 +56,7 @@ export function createOutput(receive: (bytes: Uint8Array) => void): Descriptor {
       receive(bytes);
       return bytes.length;
     },
+    poll: () => pollEvents.output,
     countWritableBytes: () => 2 ** 30,
     close: () => undefined,
   };

@@ -161,6 +161,12 @@ export class FileSystem {
       directory.touch(now);
       for (const inode of [before, after]) if (inode !== undefined) inode.changed = now;
     }
+    if (!slots.some(({ directory }) => this.disk.holds(directory))) {
+      for (const { before } of slots) before?.retain();
+      for (const { directory, name, after } of slots) directory.set(name, after);
+      for (const { before } of slots) before?.release();
+      return;
+    }
     const [{ directory, name }] = slots;
     const path = fromName(`${directory === this.root ? '' : directory.getPath()}/${name}`);
     this.disk.changeNames(path, slots);
@@ -172,9 +178,9 @@ function lookUp(directory: Inode, name: string, hasTrailingSlash: boolean): Entr
   if (!(directory instanceof Directory)) fail('ENOTDIR');
   directory.demand(permissions.search);
   if (name.length > maxNameBytes) fail('ENAMETOOLONG');
-  let inode = directory.list().get(name);
-  if (name === '' || name === '.') inode = directory;
-  else if (name === '..') inode = directory.parent ?? directory;
+  let inode: Inode | undefined = directory;
+  if (name === '..') inode = directory.parent ?? directory;
+  else if (name !== '' && name !== '.') inode = directory.get(name);
   return { directory, name, inode, hasTrailingSlash };
 }
 

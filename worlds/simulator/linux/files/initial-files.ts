@@ -22,33 +22,41 @@ const timeZones = '/usr/share/zoneinfo';
 export interface Installation {
   /** The real working directory of the system. */
   readonly cwd: string | undefined;
-  readonly executable: string;
   readonly hostname: string;
   /** The content of /etc/hosts. */
   readonly hosts: string;
 }
 
+/** Installs one program, which sees only its working directory of the real machine. */
 export function installFiles(
   files: FileSystem,
-  { cwd, executable, hostname, hosts }: Installation,
+  installation: Installation & { readonly executable: string },
 ): void {
-  for (const path of [
-    virtualPaths.data,
-    virtualPaths.cwd,
-    virtualPaths.home,
-    '/tmp',
-    '/var/tmp',
-    '/dev/shm',
-  ])
-    makeDirectories(files, path);
-  for (const name of deviceNames)
-    install(files, `/dev/${name}`, new Inode(fileTypes.device, 0o666));
+  const { cwd, executable } = installation;
+  installSystemFiles(files, installation);
+  installProgram(files, executable);
+  install(files, procPath('self/exe'), new Symlink(virtualPaths.program));
+  importDirectory(files, makeDirectories(files, timeZones), timeZones);
+  makeDirectories(files, virtualPaths.cwd);
+  if (cwd === undefined) return;
+  for (const path of new Set([virtualPaths.cwd, cwd]))
+    importDirectory(files, makeDirectories(files, path), cwd);
+}
+
+export function installProgram(files: FileSystem, path: string): void {
   install(
     files,
     virtualPaths.program,
-    files.createFile(0o755, { path: executable, length: statSync(executable).size }),
+    files.createFile(0o755, { path, length: statSync(path).size }),
   );
-  install(files, procPath('self/exe'), new Symlink(virtualPaths.program));
+}
+
+/** Installs the devices, and the files that describe the machine. */
+export function installSystemFiles(files: FileSystem, { hostname, hosts }: Installation): void {
+  for (const path of [virtualPaths.data, virtualPaths.home, '/tmp', '/var/tmp', '/dev/shm'])
+    makeDirectories(files, path);
+  for (const name of deviceNames)
+    install(files, `/dev/${name}`, new Inode(fileTypes.device, 0o666));
   const kilobytes = memoryBytes / 1024;
   const texts = {
     '/etc/hosts': hosts,
@@ -62,17 +70,13 @@ export function installFiles(
     [procPath('sys/net/core/somaxconn')]: '4096\n',
   };
   for (const [path, text] of Object.entries(texts)) installText(files, path, text);
-  importDirectory(files, makeDirectories(files, timeZones), timeZones);
-  if (cwd === undefined) return;
-  for (const path of new Set([virtualPaths.cwd, cwd]))
-    importDirectory(files, makeDirectories(files, path), cwd);
 }
 
 export function installText(files: FileSystem, path: string, text: string): void {
   install(files, path, files.createFile(0o644, Buffer.from(text)));
 }
 
-function install(files: FileSystem, path: string, inode: Inode): void {
+export function install(files: FileSystem, path: string, inode: Inode): void {
   makeDirectories(files, dirname(path)).set(toName(basename(path)), inode);
 }
 
@@ -81,7 +85,7 @@ export function makeDirectories({ root }: FileSystem, path: string): Directory {
 }
 
 function makeDirectory(parent: Directory, name: string): Directory {
-  const existing = parent.list().get(name);
+  const existing = parent.get(name);
   if (existing instanceof Directory) return existing;
   const directory = new Directory(0o755);
   parent.set(name, directory);
@@ -105,7 +109,7 @@ function importDirectory(files: FileSystem, directory: Directory, source: string
   });
 }
 
-function isReadable(path: string): boolean {
+export function isReadable(path: string): boolean {
   try {
     accessSync(path, constants.R_OK);
     return true;

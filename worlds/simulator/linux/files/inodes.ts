@@ -17,6 +17,8 @@ export class Inode {
   accessed: Timespec | undefined;
   modified: Timespec | undefined;
   changed: Timespec | undefined;
+  /** The time of the real file that it shows. */
+  installed: Timespec | undefined;
   locks: FileLocks | undefined;
   /** Where it was last linked. */
   parent: Directory | undefined;
@@ -84,23 +86,53 @@ export class Symlink extends Inode {
   }
 }
 
+/** The entries of a directory that are created only when a program asks for them. */
+export interface DirectorySource {
+  /** Whether each lookup creates its entry again, as in /proc. */
+  readonly isVolatile?: boolean;
+  listNames(): readonly string[];
+  create(name: string): Inode | undefined;
+}
+
 export class Directory extends Inode {
   /** Add the entries that it starts with, on first use. */
   readonly importers: (() => void)[] = [];
+  source: DirectorySource | undefined;
   readonly #entries = new Map<string, Inode>();
+  /** The names for which the source is not asked again. */
+  readonly #settled = new Set<string>();
 
-  constructor(mode: number) {
+  constructor(mode: number, source?: DirectorySource) {
     super(fileTypes.directory, mode);
+    this.source = source;
+  }
+
+  /** Whether all of its entries have been created. */
+  isComplete(): boolean {
+    return this.importers.length === 0 && this.source === undefined;
+  }
+
+  get(name: string): Inode | undefined {
+    const { source } = this;
+    if (source === undefined) return this.list().get(name);
+    if (!this.#settled.has(name)) {
+      this.set(name, source.create(name));
+      if (source.isVolatile === true) this.#settled.delete(name);
+    }
+    return this.#entries.get(name);
   }
 
   list(): ReadonlyMap<string, Inode> {
     if (this.importers.length > 0) for (const addEntries of this.importers.splice(0)) addEntries();
+    if (this.source !== undefined)
+      for (const name of [...this.#entries.keys(), ...this.source.listNames()]) this.get(name);
     return this.#entries;
   }
 
   /** Links an inode, or removes a name. */
   set(name: string, inode: Inode | undefined): void {
     const old = this.#entries.get(name);
+    if (this.source !== undefined) this.#settled.add(name);
     if (inode === undefined) {
       this.#entries.delete(name);
     } else {

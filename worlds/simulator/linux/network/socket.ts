@@ -1,4 +1,5 @@
 import { fileTypes } from '../abi.ts';
+import type { Description } from '../descriptor-table.ts';
 import type { Descriptor } from '../descriptor.ts';
 import { errors } from '../errors.ts';
 import { Inode } from '../files/inodes.ts';
@@ -21,11 +22,18 @@ const defaultOptions = {
 
 export type SocketOptions = typeof defaultOptions;
 
+/** Descriptors in transit (`SCM_RIGHTS`). */
+export interface Rights {
+  readonly descriptions: readonly Description[];
+  release(): void;
+}
+
 export interface Received {
   /** A whole datagram, even if it is longer than the caller's buffer. */
   readonly bytes: Uint8Array;
   /** The `sockaddr` of the sender. */
   readonly from?: Uint8Array | undefined;
+  readonly rights?: Rights | undefined;
 }
 
 export type Directions = Readonly<Record<'input' | 'output', boolean>>;
@@ -47,6 +55,7 @@ export abstract class Socket implements Descriptor {
   abstract write(bytes: Uint8Array): number;
   abstract shutDown(directions: Directions): number;
   abstract close(): void;
+  abstract poll(): number;
   /** Returns a `sockaddr`. */
   abstract getName(): Uint8Array;
   /** Returns undefined unless it is connected. */
@@ -54,7 +63,9 @@ export abstract class Socket implements Descriptor {
 
   read(maxBytes: number): Uint8Array | number {
     const received = this.receive(maxBytes, false);
-    return typeof received === 'number' ? received : received.bytes.subarray(0, maxBytes);
+    if (typeof received === 'number') return received;
+    received.rights?.release();
+    return received.bytes.subarray(0, maxBytes);
   }
 
   listen(): number {

@@ -1,4 +1,5 @@
 import type { Address } from '../../../../core/cluster.ts';
+import { pollEvents } from '../abi.ts';
 import { ByteQueue } from './byte-queue.ts';
 import { errors, refuse } from '../errors.ts';
 import { type IpHost, IpSocket, type Path } from './ip.ts';
@@ -101,6 +102,21 @@ export class TcpSocket extends IpSocket {
       this.#hasInputEnded ||
       this.#state === 'new' ||
       this.isListening()
+    );
+  }
+
+  poll(): number {
+    const { input, output, error, hangUp, inputEnded } = pollEvents;
+    if (this.isListening()) return this.#backlog.length > 0 ? input : 0;
+    if (this.#state === 'connecting') return 0;
+    if (this.#state === 'new') return output | hangUp;
+    const hasOutputEnded = this.#hasOutputEnded || this.#state === 'reset';
+    return (
+      (this.#input.length > 0 ? input : 0) |
+      (this.#hasInputEnded ? input | inputEnded : 0) |
+      (hasOutputEnded || this.#unreadBytes < windowBytes ? output : 0) |
+      (hasOutputEnded && this.#hasInputEnded ? hangUp : 0) |
+      (this.error === 0 ? 0 : error)
     );
   }
 

@@ -1,4 +1,5 @@
 import type { Address } from '../../../../core/cluster.ts';
+import { pollEvents } from '../abi.ts';
 import { errors, refuse } from '../errors.ts';
 import { IpSocket } from './ip.ts';
 import { encodeAddress, nameServer } from './socket-address.ts';
@@ -77,6 +78,11 @@ export class UdpSocket extends IpSocket {
 
   isReadable(): boolean {
     return this.#queue.length > 0 || this.error !== 0;
+  }
+
+  poll(): number {
+    const { input, output, error } = pollEvents;
+    return output | (this.#queue.length > 0 ? input : 0) | (this.error === 0 ? 0 : error);
   }
 
   close(): void {

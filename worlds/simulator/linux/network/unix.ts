@@ -1,8 +1,8 @@
-import { noData } from '../abi.ts';
+import { noData, pollEvents } from '../abi.ts';
 import { errors } from '../errors.ts';
 import type { Inode } from '../files/inodes.ts';
 import { families } from './socket-address.ts';
-import { type Directions, type Received, Socket, socketTypes } from './socket.ts';
+import { type Directions, type Received, type Rights, Socket, socketTypes } from './socket.ts';
 
 /** The bound sockets, by their file or their abstract name. */
 export type UnixNames = Map<Inode | string, UnixSocket>;
@@ -84,13 +84,29 @@ export class UnixSocket extends Socket {
     return 0;
   }
 
-  write(bytes: Uint8Array): number {
-    const isStream = this.type === socketTypes.stream;
-    if (!isStream && this.error !== 0) return this.takeError();
-    return this.#peer === undefined ? errors.ENOTCONN : this.sendTo(this.#peer, bytes);
+  poll(): number {
+    const { input, output, error, hangUp, inputEnded } = pollEvents;
+    const peer = this.#peer;
+    const isFull = peer !== undefined && !peer.isClosed && peer.#inputBytes >= bufferBytes;
+    const isUnconnected =
+      this.type !== socketTypes.datagram && peer === undefined && !this.isListening();
+    if (isFull) peer.#blockedSenders.add(this);
+    return (
+      ((this.#backlog ?? this.#input).length > 0 ? input : 0) |
+      (this.#hasInputEnded ? input | inputEnded : 0) |
+      (isFull || this.isListening() ? 0 : output) |
+      (isUnconnected || (this.#hasInputEnded && this.#hasOutputEnded) ? hangUp : 0) |
+      (this.error === 0 ? 0 : error)
+    );
   }
 
-  sendTo(other: UnixSocket, data: Uint8Array): number {
+  write(bytes: Uint8Array, rights?: Rights): number {
+    const isStream = this.type === socketTypes.stream;
+    if (!isStream && this.error !== 0) return this.takeError();
+    return this.#peer === undefined ? errors.ENOTCONN : this.sendTo(this.#peer, bytes, rights);
+  }
+
+  sendTo(other: UnixSocket, data: Uint8Array, rights?: Rights): number {
     const isStream = this.type === socketTypes.stream;
     if (!isStream && data.length > bufferBytes) return errors.EMSGSIZE;
     if (!isStream && this.error !== 0) return this.takeError();
@@ -109,6 +125,7 @@ export class UnixSocket extends Socket {
     other.#input.push({
       bytes: Buffer.from(data),
       from: this.name === '' ? undefined : this.getName(),
+      rights,
     });
     other.#inputBytes += data.length;
     other.onChange?.();
@@ -123,7 +140,7 @@ export class UnixSocket extends Socket {
     if (this.error !== 0 && (!isStream || first === undefined)) return this.takeError();
     if (first === undefined)
       return isConnection && this.#hasInputEnded ? { bytes: noData } : errors.EAGAIN;
-    const received = isStream ? { ...first, bytes: this.#join(maxBytes) } : first;
+    const received = isStream ? this.#readStream(first, maxBytes) : first;
     if (!isPeek) this.#consume(received.bytes.length);
     return received;
   }
@@ -141,6 +158,7 @@ export class UnixSocket extends Socket {
 
   #close(resets: boolean): void {
     this.isClosed = true;
+    for (const { rights } of this.#input) rights?.release();
     if (resets && this.#peer !== undefined && this.type !== socketTypes.datagram)
       this.#peer.error = errors.ECONNRESET;
     this.shutDown({ input: true, output: true });
@@ -164,6 +182,17 @@ export class UnixSocket extends Socket {
     this.onChange?.();
   }
 
+  /** A read ends with the first message that has descriptors. */
+  #readStream({ from }: Received, maxBytes: number): Received {
+    let length = 0;
+    for (const { bytes, rights } of this.#input) {
+      length += bytes.length;
+      if (rights !== undefined || length >= maxBytes)
+        return { from, rights, bytes: this.#join(Math.min(length, maxBytes)) };
+    }
+    return { from, bytes: this.#join(maxBytes) };
+  }
+
   #join(maxBytes: number): Uint8Array {
     return Buffer.concat(
       this.#input.map(({ bytes }) => bytes),
@@ -177,7 +206,7 @@ export class UnixSocket extends Socket {
     do {
       const first = this.#input.shift() as Received;
       if (first.bytes.length > left)
-        this.#input.unshift({ ...first, bytes: first.bytes.subarray(left) });
+        this.#input.unshift({ from: first.from, bytes: first.bytes.subarray(left) });
       left -= first.bytes.length;
     } while (left > 0);
     this.#wakeSenders();

@@ -3,8 +3,17 @@
 // Each line has the number of a call and its arguments: an integer, `<HEX` for a buffer with these bytes,
 // `>LENGTH` for the buffer that the call fills, `$LINE` for the result of an earlier line, or `@LINE` for its
 // buffer. For each line, the interpreter prints the result or the negated errno, and the buffer in hex.
+// One that can poll also knows `=HEX`, a buffer that the call reads and changes.
 import type { Rng } from '../../../../core/rng.ts';
-import { encodeIntegers, encodeLongs, fileTypes, isArm64, openFlags, readLong } from '../abi.ts';
+import {
+  encodeIntegers,
+  encodeLongs,
+  fileTypes,
+  isArm64,
+  openFlags,
+  pollEvents,
+  readLong,
+} from '../abi.ts';
 import { workingDirectory as cwd } from '../calls/paths.ts';
 import { encodeAddress, families, loopback } from '../network/socket-address.ts';
 import { socketTypes } from '../network/socket.ts';
@@ -14,6 +23,7 @@ type Call = readonly [name: string, ...args: Argument[]];
 
 export class Script {
   readonly calls: Call[] = [];
+  canPoll = false;
 
   /** Returns the argument that stands for its result. */
   add(...call: Call): string {
@@ -146,7 +156,14 @@ function listSocketActions(script: Script, rng: Rng, minLength = 0): ((fd: numbe
     (fd) => script.add('getpeername', fd, '>32', integers(32)),
     (fd) => script.add('getsockopt', fd, 1, rng.pick([3, 4, 4, 9, 30, 39]), '>4', integers(4)),
     (fd) => script.add('setsockopt', fd, 1, rng.pick([9, 13]), integers(rng.int(0, 1), 0), 8),
+    ...(script.canPoll ? [() => addPoll(script)] : []),
   ];
+}
+
+function addPoll(script: Script): void {
+  const events = pollEvents.input | pollEvents.output | pollEvents.inputEnded;
+  const entries = encodeIntegers(...slots.flatMap((fd) => [fd, events]));
+  script.add('poll', `=${entries.toString('hex')}`, slots.length, 0);
 }
 
 /** Binds a socket to a free port, and returns its address. The scripts send only to ports that they hold. */

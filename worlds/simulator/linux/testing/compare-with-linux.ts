@@ -14,15 +14,17 @@ import { Script, addSequence, describeResult, type sequences } from './call-scri
 export interface Interpreter {
   readonly executable: string;
   readonly guest: Guest;
+  readonly canPoll?: boolean;
 }
 
 /** Runs a sequence of calls for each seed in both places. Returns each that differs, up to its first difference. */
 export function compareWithLinux(
-  { executable, guest }: Interpreter,
+  { executable, guest, canPoll = false }: Interpreter,
   kind: keyof typeof sequences,
   seeds: readonly number[],
 ): string[] {
   const script = new Script();
+  script.canPoll = canPoll;
   const ranges = seeds.map((seed) => {
     const from = script.calls.length;
     addSequence(script, kind, rngOf(seed, kind));

@@ -1,0 +1,45 @@
+// Chooses the guest of each program of a system. Go has its own, unless it needs cgo.
+import { rngOf } from '../../core/rng.ts';
+import type { WorldOptions } from '../../core/world.ts';
+import { buildForSimulator } from './go/build.ts';
+import type { CoverageCollector } from './go/coverage.ts';
+import { createGoGuest } from './go/guest.ts';
+import { chooseLockSites } from './go/lock-sites.ts';
+import type { Guest, Guests } from './linux/guest.ts';
+import { createNativeGuest } from './native/guest.ts';
+import { ProgramFiles } from './native/program-files.ts';
+
+/** Only the nodes stall, and count for the coverage. */
+export function createGuests(
+  { system: { launch, traits }, seed = 0, conditions }: WorldOptions,
+  coverage: CoverageCollector,
+): Guests {
+  const { go, goByNode, goClient } = launch;
+  const programFiles = new ProgramFiles(launch.cwd);
+  const stalls = conditions?.goroutines && {
+    ...conditions.goroutines,
+    sites: rngOf(seed, 'locks'),
+  };
+  const createClient = (): Guest => {
+    const built = goClient && buildForSimulator(goClient);
+    return built?.hasOverlay === true
+      ? createGoGuest(built.path)
+      : createNativeGuest({ executable: built?.path, programFiles });
+  };
+  return {
+    facts: go === undefined ? {} : { go: buildForSimulator(go).version },
+    collectFacts: () => programFiles.toFacts(),
+    client: traits?.hasClientProcesses === true ? createClient() : undefined,
+    getGuest(id) {
+      const source = traits?.roles === undefined ? go : goByNode?.get(id);
+      const built = source && buildForSimulator(source);
+      if (built?.hasOverlay !== true)
+        return createNativeGuest({ executable: built?.path, programFiles, stalls });
+      return createGoGuest(built.path, {
+        lockSites: chooseLockSites(conditions?.goroutines, built.root, rngOf(seed, 'locks')),
+        onLockOrder: (places) => coverage.lockOrders.add(places),
+        onCoverage: coverage.watch(built.sha256),
+      });
+    },
+  };
+}

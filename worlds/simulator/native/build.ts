@@ -1,0 +1,68 @@
+// Compiles the guest. A package has it prebuilt, if the machine that packed it could compile it.
+import { hash, randomUUID } from 'node:crypto';
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  renameSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
+import { execaSync } from 'execa';
+import { UsageError } from '../../../core/failure.ts';
+import { getCacheDirectory } from '../../../core/platform.ts';
+import { whyMachineUnsupported } from './support.ts';
+
+export const sourceDirectory = join(import.meta.dirname, 'guest');
+const prebuiltPath = join(sourceDirectory, 'dtest-guest');
+
+let built: string | undefined;
+
+/** Returns the path of the guest's executable. */
+export function buildGuest(): string {
+  const problem = whyMachineUnsupported();
+  if (problem !== null) throw new UsageError(problem);
+  if (built !== undefined) return built;
+  const inputs = existsSync(prebuiltPath) ? [prebuiltPath] : listSources(/\.(?:[chS]|ld|txt)$/);
+  const key = hash('sha256', Buffer.concat(inputs.map((input) => readFileSync(input))));
+  const path = join(getCacheDirectory(), 'native', key.slice(0, 16), 'dtest-guest');
+  if (!existsSync(path)) {
+    mkdirSync(dirname(path), { recursive: true });
+    // Another process may be doing the same.
+    const temporary = `${path}.${randomUUID()}`;
+    // Some package managers do not keep a file executable.
+    if (existsSync(prebuiltPath)) copyFileSync(prebuiltPath, temporary);
+    else compileGuest(temporary);
+    chmodSync(temporary, 0o755);
+    renameSync(temporary, path);
+  }
+  built = path;
+  return path;
+}
+
+export function listSources(pattern: RegExp): string[] {
+  return readdirSync(sourceDirectory, { recursive: true, encoding: 'utf8' })
+    .filter((name) => pattern.test(name))
+    .sort()
+    .map((name) => join(sourceDirectory, name));
+}
+
+export function compileGuest(output: string, flags: readonly string[] = []): void {
+  const { exitCode, stderr } = execaSync(
+    'cc',
+    ['@compile_flags.txt', '@link_flags.txt', ...flags, ...listSources(/\.[cS]$/), '-o', output],
+    { cwd: sourceDirectory, reject: false },
+  );
+  const remedy =
+    'install GCC 11 or newer with the C headers (on Debian or Ubuntu: apt install gcc libc6-dev), or use --world local';
+  if (exitCode === undefined)
+    throw new UsageError(
+      `expected \`cc\` on the PATH, to build the simulator's guest once; ${remedy}`,
+    );
+  if (exitCode !== 0)
+    throw new Error(
+      `expected \`cc\` to build the simulator's guest; ${remedy}. It printed:\n${stderr}`,
+    );
+}

@@ -1,0 +1,119 @@
+// The calls on files and descriptors that C libraries make, and Go does not.
+import { encodeIntegers, fileTypes, hasFlag, openFlags } from '../../linux/abi.ts';
+import { getOpen, isWritable } from '../../linux/calls/files.ts';
+import { makeCall } from '../../linux/calls/index.ts';
+import { atFlags, locate, workingDirectory } from '../../linux/calls/paths.ts';
+import { errors, fail, refuse } from '../../linux/errors.ts';
+import { RegularFile } from '../../linux/files/inodes.ts';
+import { OpenFile } from '../../linux/files/open-file.ts';
+import { Pipe } from '../../linux/network/pipe.ts';
+import { UdpSocket } from '../../linux/network/udp.ts';
+import type { Arguments } from '../../linux/protocol.ts';
+import type { Call, Calls, Outcome, Process } from '../kernel/state.ts';
+import { describeInterface } from './interfaces.ts';
+
+const requests = {
+  countInput: 0x541b,
+  setNonBlocking: 0x5421,
+  keepOnExec: 0x5450,
+  closeOnExec: 0x5451,
+} as const;
+/** The second byte of a request. */
+const requestGroups = { socket: 0x89, fileAttributes: 0x66, version: 0x76 } as const;
+
+function control(process: Process, [fd, given, address]: Arguments): Outcome {
+  const { descriptors, memory } = process;
+  const description = getOpen(process, fd);
+  const { target } = description;
+  const request = given >>> 0;
+  const group = (request >> 8) & 0xff;
+  if (group === requestGroups.socket) return describeInterface(process, request, address);
+  // Many file systems lack these.
+  if (group === requestGroups.fileAttributes || group === requestGroups.version)
+    return errors.ENOTTY;
+  if (request === requests.setNonBlocking) {
+    description.flags &= ~openFlags.nonBlocking;
+    if (memory.load(address, 4).some(Boolean)) description.flags |= openFlags.nonBlocking;
+  } else if (request === requests.closeOnExec) {
+    descriptors.closedOnExec.add(fd);
+  } else if (request === requests.keepOnExec) {
+    descriptors.closedOnExec.delete(fd);
+  } else if (request === requests.countInput && target instanceof UdpSocket) {
+    const next = target.receive(0, true);
+    memory.store(address, encodeIntegers(typeof next === 'number' ? 0 : next.bytes.length));
+  } else if (request === requests.countInput && target.inode.type === fileTypes.device) {
+    fail('ENOTTY');
+  } else {
+    return makeCall(process, 'ioctl', [fd, request, address, 0, 0, 0]);
+  }
+  return 0;
+}
+
+const typeMask = 0o170000;
+
+function makeNode(process: Process, at: number, path: number, mode: number): number {
+  if ((mode & typeMask) !== fileTypes.pipe) refuse('mknod for anything but a named pipe');
+  process.files.link(locate(process, at, path), new Pipe(mode & 0o777 & ~process.umask));
+  return 0;
+}
+
+function open(process: Process, [at, path, flags, mode]: Arguments): Outcome {
+  // Not every file system has it, so its users fall back to a named file.
+  if (hasFlag(flags, openFlags.temporary)) {
+    process.noteGap('O_TMPFILE', 'not supported');
+    fail('EOPNOTSUPP');
+  }
+  const result = makeCall(process, 'openat', [at, path, flags, mode, 0, 0]);
+  const inode =
+    typeof result === 'number' ? process.descriptors.find(result)?.target.inode : undefined;
+  if (inode instanceof RegularFile && !isWritable(flags))
+    process.kernel.programFiles.addOpened(inode);
+  return result;
+}
+
+/** `preadv2` and `pwritev2` */
+function createFlaggedTransfer(name: 'readv' | 'writev'): Call {
+  return (process, args) => {
+    const [fd, , , offset, , flags] = args;
+    if (flags === 0 && getOpen(process, fd).target instanceof OpenFile)
+      return makeCall(process, offset === -1 ? name : `p${name}`, args);
+    process.noteGap(`p${name}2 with flags or on a stream`, 'not supported');
+    return errors.EOPNOTSUPP;
+  };
+}
+
+const marksOnly = 4;
+
+export const fileCalls: Calls = {
+  ioctl: control,
+  openat: open,
+  open: (process, [path, flags, mode]) =>
+    open(process, [workingDirectory, path, flags, mode, 0, 0]),
+  creat: (process, [path, mode]) =>
+    open(process, [
+      workingDirectory,
+      path,
+      openFlags.create | openFlags.truncate | openFlags.writeOnly,
+      mode,
+      0,
+      0,
+    ]),
+  chown: (process, [path, user, group]) =>
+    makeCall(process, 'fchownat', [workingDirectory, path, user, group, 0, 0]),
+  lchown: (process, [path, user, group]) =>
+    makeCall(process, 'fchownat', [workingDirectory, path, user, group, atFlags.noFollow, 0]),
+  mknod: (process, [path, mode]) => makeNode(process, workingDirectory, path, mode),
+  mknodat: (process, [at, path, mode]) => makeNode(process, at, path, mode),
+  preadv2: createFlaggedTransfer('readv'),
+  pwritev2: createFlaggedTransfer('writev'),
+  close_range({ descriptors }, [first, last, flags]) {
+    if (first >>> 0 > last >>> 0) fail('EINVAL');
+    for (const fd of descriptors
+      .list()
+      .filter((each) => each >= first >>> 0 && each <= last >>> 0)) {
+      if (hasFlag(flags, marksOnly)) descriptors.closedOnExec.add(fd);
+      else descriptors.close(fd);
+    }
+    return 0;
+  },
+};

@@ -1,0 +1,187 @@
+// The files of /proc and /sys that runtimes and servers read. Sizes and counters are constants.
+import { procPath, sysPath } from '../../../../core/platform.ts';
+import { fileTypes, hasFlag, pageBytes, userId } from '../../linux/abi.ts';
+import { protections } from '../../linux/address-space.ts';
+import type { FileSystem } from '../../linux/files/file-system.ts';
+import { install, installText, makeDirectories } from '../../linux/files/initial-files.ts';
+import { Directory, type DirectorySource, Inode, Symlink } from '../../linux/files/inodes.ts';
+import { OpenFile } from '../../linux/files/open-file.ts';
+import { maxFds } from '../../linux/protocol.ts';
+import type { Process } from '../kernel/state.ts';
+import type { Region } from '../loader/image.ts';
+import { readProcessorFeatures } from '../support.ts';
+import { addresses } from '../x86-64/layout.ts';
+
+const residentPages = 16_384;
+const mounts = '/dev/root / ext4 rw,relatime 0 0';
+
+const machineFiles = {
+  [procPath('diskstats')]: '8 0 root 0 0 0 0 0 0 0 0 0 0 0',
+  [procPath('filesystems')]: '\text4',
+  [procPath('loadavg')]: '0.00 0.00 0.00 1/1 1',
+  [procPath('mounts')]: mounts,
+  [procPath('stat')]: 'cpu  1 0 1 1 0 0 0 0 0 0\ncpu0 1 0 1 1 0 0 0 0 0 0\nctxt 1\nbtime 1',
+  [procPath('version')]: 'Linux version 6.1.0',
+  [procPath('sys/fs/file-max')]: '1048576',
+  [procPath('sys/kernel/ngroups_max')]: '65536',
+  [procPath('sys/kernel/osrelease')]: '6.1.0',
+  [procPath('sys/kernel/pid_max')]: '4194304',
+  [procPath('sys/vm/max_map_count')]: '65530',
+  [procPath('sys/vm/overcommit_memory')]: '1',
+  [sysPath('devices/system/clocksource/clocksource0/current_clocksource')]: 'tsc',
+  [sysPath('devices/system/cpu/online')]: '0',
+  [sysPath('devices/system/cpu/possible')]: '0',
+  [sysPath('devices/system/cpu/present')]: '0',
+  [sysPath('devices/system/cpu/cpu0/topology/core_id')]: '0',
+  [sysPath('devices/system/cpu/cpu0/topology/physical_package_id')]: '0',
+};
+
+type Entries = Readonly<Record<string, () => Inode | string>>;
+
+export function installKernelFiles(files: FileSystem, getCaller: () => Process | undefined): void {
+  makeDirectories(files, procPath()).source = createSource(files, () => {
+    const caller = getCaller();
+    if (caller === undefined) return {};
+    const { processes, nowNs } = caller.kernel;
+    return {
+      self: () => new Symlink(String(caller.pid)),
+      uptime: () => `${(nowNs / 1e9).toFixed(2)} 0.00\n`,
+      cpuinfo: describeProcessor,
+      ...listNumbered(processes.keys(), (pid) =>
+        createProcessDirectory(processes.get(pid) as Process, pid),
+      ),
+    };
+  });
+  for (const [path, text] of Object.entries(machineFiles)) installText(files, path, `${text}\n`);
+  install(files, '/dev/fd', new Symlink(procPath('self/fd')));
+}
+
+function createSource(files: FileSystem, list: () => Entries): DirectorySource {
+  return {
+    isVolatile: true,
+    listNames: () => Object.keys(list()),
+    create(name) {
+      const entries = list();
+      const entry = Object.hasOwn(entries, name) ? entries[name]?.() : undefined;
+      return typeof entry === 'string'
+        ? files.createFile(0o444, Buffer.from(entry, 'latin1'))
+        : entry;
+    },
+  };
+}
+
+function listNumbered(numbers: Iterable<number>, create: (number: number) => Inode): Entries {
+  return Object.fromEntries(Array.from(numbers, (number) => [number, () => create(number)]));
+}
+
+function createProcessDirectory(process: Process, thread: number): Directory {
+  const { files, descriptors, threads, executable, image } = process;
+  const createDirectory = (list: () => Entries): Directory =>
+    new Directory(0o555, createSource(files, list));
+  const listMappings = (): string =>
+    image.regions
+      .toSorted((one, other) => one.from - other.from)
+      .map(formatRegion)
+      .join('');
+  return createDirectory(() => ({
+    cmdline: () => `${executable.args.join('\0')}\0`,
+    comm: () => `${threads.get(thread) ?? ''}\n`,
+    cwd: () => new Symlink(process.cwd.getPath()),
+    exe: () => new Symlink(executable.program.file.getPath()),
+    fd: () =>
+      createDirectory(() =>
+        listNumbered(descriptors.list(), (fd) => linkToDescriptor(process, fd)),
+      ),
+    limits: () =>
+      `Limit  Soft Limit  Hard Limit  Units\nMax open files  ${maxFds}  ${maxFds}  files\n`,
+    maps: listMappings,
+    smaps: listMappings,
+    mountinfo: () => '1 1 0:1 / / rw,relatime - ext4 /dev/root rw\n',
+    mounts: () => `${mounts}\n`,
+    stat: () => formatStat(process, thread),
+    statm: () => `${residentPages} ${residentPages} 0 0 0 0 0\n`,
+    status: () => formatStatus(process, thread),
+    task: () =>
+      createDirectory(() =>
+        listNumbered(threads.keys(), (id) => createProcessDirectory(process, id)),
+      ),
+  }));
+}
+
+/** Opening a device that is named after a descriptor duplicates that. */
+function linkToDescriptor({ descriptors }: Process, fd: number): Inode {
+  const target = descriptors.find(fd)?.target;
+  return target instanceof OpenFile && target.inode.links > 0
+    ? new Symlink(target.inode.getPath())
+    : new Inode(fileTypes.device, 0o600);
+}
+
+function formatFields(
+  fields: Readonly<Record<string, string | number>>,
+  separator: string,
+): string {
+  return Object.entries(fields)
+    .map((field) => `${field.join(separator)}\n`)
+    .join('');
+}
+
+function describeProcessor(): string {
+  const fields = {
+    processor: 0,
+    'model name': 'Simulated processor',
+    'cpu MHz': '1000.000',
+    'physical id': 0,
+    siblings: 1,
+    'core id': 0,
+    'cpu cores': 1,
+    flags: readProcessorFeatures(),
+  };
+  return `${formatFields(fields, '\t: ')}\n`;
+}
+
+function formatRegion({ from, to, offset, protection, file }: Region): string {
+  const access = hasFlag(protection, protections.execute) ? 'r-xp' : 'rw-p';
+  return `${from.toString(16)}-${to.toString(16)} ${access} ${offset.toString(16).padStart(8, '0')} 00:00 0 ${file?.getPath() ?? '[stack]'}\n`;
+}
+
+function formatStat({ threads, status, parent, group, session }: Process, thread: number): string {
+  // By their numbers in proc_pid_stat(5).
+  const fields: Readonly<Record<number, string | number>> = {
+    1: thread,
+    2: `(${threads.get(thread) ?? ''})`,
+    3: status === undefined ? 'R' : 'Z',
+    4: parent?.pid ?? 1,
+    5: group,
+    6: session,
+    20: threads.size,
+    22: 1,
+    23: residentPages * pageBytes,
+    24: residentPages,
+    28: addresses.stackEnd - pageBytes,
+  };
+  return `${Array.from({ length: 52 }, (_, index) => fields[index + 1] ?? 0).join(' ')}\n`;
+}
+
+function formatStatus({ threads, status, pid, parent }: Process, thread: number): string {
+  const ids = Array.from({ length: 4 }, () => userId).join('\t');
+  const size = `${(residentPages * pageBytes) / 1024} kB`;
+  return formatFields(
+    {
+      Name: threads.get(thread) ?? '',
+      State: status === undefined ? 'R (running)' : 'Z (zombie)',
+      Tgid: pid,
+      Pid: thread,
+      PPid: parent?.pid ?? 1,
+      TracerPid: 0,
+      Uid: ids,
+      Gid: ids,
+      VmPeak: size,
+      VmSize: size,
+      VmHWM: size,
+      VmRSS: size,
+      Threads: threads.size,
+      Cpus_allowed_list: 0,
+    },
+    ':\t',
+  );
+}

@@ -1,0 +1,155 @@
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { procPath } from '../../../core/platform.ts';
+import { rngOf } from '../../../core/rng.ts';
+import { isInstalled } from '../../../core/testing/programs.ts';
+import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
+import { defaultConditions } from '../conditions.ts';
+import { runAlone } from '../linux/run-alone.ts';
+import { sequences } from '../linux/testing/call-scripts.ts';
+import { compareWithLinux } from '../linux/testing/compare-with-linux.ts';
+import { compileGuest, listSources } from './build.ts';
+import { createNativeGuest } from './guest.ts';
+import { ProgramFiles, listChangedFiles } from './program-files.ts';
+import { whyMachineUnsupported } from './support.ts';
+
+const cwd = createSuiteDirectory();
+const programs = ['calls', 'idioms', 'unusual'];
+const getSource = (name: string): string => join(import.meta.dirname, `testing/${name}.c`);
+const goroutines = { stallingLocks: 1, maxStallMs: 1 };
+
+/** Even seeds have a random schedule, with stalls. */
+function simulate(command: readonly string[], seed = 1) {
+  const guest = createNativeGuest({ stalls: { ...goroutines, sites: rngOf(seed) } });
+  const conditions = { ...defaultConditions, ...(seed % 2 === 0 && { goroutines }) };
+  const { code, log } = runAlone(guest, seed, { cwd, command: () => command }, conditions);
+  return { code, log, output: log.replaceAll(/^[\d.]+ \| (?:\[dtest\].*\n)?/gm, '').trimEnd() };
+}
+
+async function expectSameAsLinux(program: string, ...args: readonly string[]): Promise<void> {
+  const { stdout } = await execa(program, args, { cwd });
+  expect(stdout).not.toBe('');
+  for (const seed of [1, 2])
+    expect(simulate([program, ...args], seed)).toMatchObject({ code: 0, output: stdout });
+}
+
+function expectRepeatable(...command: readonly string[]): string {
+  const first = simulate(command, 2);
+  expect(first).toMatchObject({ code: 0, log: simulate(command, 2).log });
+  expect(simulate(command, 4).output).not.toBe(first.output);
+  return first.output;
+}
+
+describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the native guest', () => {
+  beforeAll(async () => {
+    const flags = ['-std=gnu2x', '-D_GNU_SOURCE', '-pthread', '-Wall', '-Wextra', '-Werror'];
+    for (const name of programs)
+      await execa('cc', [...flags, getSource(name), '-o', name], { cwd });
+    await execa('cc', [...flags, '-static', '-s', getSource('unusual'), '-o', 'static'], { cwd });
+  });
+
+  it.each(Object.keys(sequences) as (keyof typeof sequences)[])(
+    'gives random system calls the results of Linux: %s',
+    (kind) => {
+      const first = 100 * Number(process.env.DTEST_PROPERTY_SEED ?? 0);
+      const seeds = Array.from({ length: 60 }, (_, index) => first + index);
+      const executable = join(cwd, 'calls');
+      const interpreter = { executable, guest: createNativeGuest({ executable }), canPoll: true };
+      expect(compareWithLinux(interpreter, kind, seeds)[0]).toBeUndefined();
+    },
+  );
+
+  it.each(readFileSync(getSource('idioms'), 'utf8').match(/(?<=IDIOM\()\w+(?=\);)/g) ?? [])(
+    'behaves as Linux does: %s',
+    (name) => expectSameAsLinux('./idioms', name),
+  );
+
+  it.each([
+    'seq 50000 | sort -rn | head -2; echo ${PIPESTATUS[@]}',
+    'timeout 0.05 sleep 100; echo $?',
+    'mkfifo queue; echo sent > queue & cat queue; wait; rm queue',
+    'cat <(echo one) - <<< two; trap "echo caught" USR1; kill -USR1 $$',
+    "printf '#!/usr/bin/env sh\\necho $0 $1' > script; chmod +x script; ./script a; rm script",
+    'cp /bin/echo copy; ./copy copied; rm copy',
+  ])('runs the script %s', (script) => expectSameAsLinux('bash', '-c', script));
+
+  it.each(['./unusual', './static'])('takes all entropy of %s from the seed', (program) => {
+    expect(expectRepeatable(program, 'entropy')).toContain('core 0, rdrand 0');
+  });
+
+  it('repeats Node.js', () => {
+    const script =
+      'crypto.randomBytes(8, (_, bytes) => setTimeout(() => console.log(bytes, Math.random(), Date.now()), 60000))';
+    expect(expectRepeatable(process.execPath, '-e', script)).toContain('<Buffer');
+  });
+
+  it.skipIf(!existsSync('/usr/bin/python3'))('repeats Python', () => {
+    const script =
+      'import random, threading; threading.Timer(60, print, [random.random(), hash("a"), object()]).start()';
+    expect(expectRepeatable('/usr/bin/python3', '-c', script)).toContain('<object');
+  });
+
+  it('lets another thread run between two critical sections', () => {
+    expect(simulate(['./unusual', 'race'], 1).output).toBe('40');
+    const counts = Array.from({ length: 20 }, (_, index) =>
+      Number(simulate(['./unusual', 'race'], 2 * index).output),
+    );
+    expect(Math.min(...counts)).toBeLessThan(40);
+  });
+
+  it('shows the real files, and keeps changes private', () => {
+    mkdirSync(join(cwd, 'real'));
+    for (const name of ['a', 'b']) writeFileSync(join(cwd, 'real', name), `${name}\n`);
+    const script = `cd real; echo more >> a; mv b c; cat ${cwd}/real/*; ls`;
+    expect(simulate(['sh', '-c', script]).output).toBe('a\nmore\nb\na\nc');
+    expect(readFileSync(join(cwd, 'real/a'), 'utf8')).toBe('a\n');
+    expect(existsSync(join(cwd, 'real/c'))).toBe(false);
+  });
+
+  it('records the files of a program, and notices their changes', () => {
+    const programFiles = new ProgramFiles(cwd);
+    writeFileSync(join(cwd, 'start.sh'), './unusual race');
+    runAlone(createNativeGuest({ programFiles }), 1, { cwd, command: () => ['sh', 'start.sh'] });
+    const facts = programFiles.toFacts();
+    expect(JSON.stringify(facts)).toMatch(/"unusual":"[\da-f]{64}".*sse2/);
+    expect(JSON.stringify(facts)).toContain('libc.so');
+    expect(listChangedFiles(facts, cwd)).toEqual([]);
+    writeFileSync(join(cwd, 'start.sh'), '');
+    expect(listChangedFiles(facts, cwd)).toEqual(['start.sh']);
+  });
+
+  it.each([
+    [['./unusual', 'queue'], /the system call msgget, which .*unusual on n1 needs/],
+    [['./unusual', 'watch'], /the system call inotify_init, which .* asked for before it failed/],
+    [['cat', procPath('modules')], /the file .proc.modules, which .* asked for before it failed/],
+    [['./unusual', 'spin'], /a thread that spins .*spin_forever at .*unusual\+0x/],
+    [['./missing'], /to name an executable file, got ".\/missing"/],
+  ])('refuses %s by name', (command, message) => {
+    expect(() => simulate(command)).toThrow(message);
+  });
+
+  it('blames the program for a crash long after a gap', () => {
+    const { code, log } = simulate([
+      'sh',
+      '-c',
+      `cat ${procPath('modules')}; sleep 5; exec ./unusual crash`,
+    ]);
+    expect(code).toBe(128 + 4);
+    expect(log).toContain('signal 4 in main');
+  });
+
+  it('compiles without warnings', () => {
+    expect(() => compileGuest(join(cwd, 'guest'), ['-Werror'])).not.toThrow();
+  });
+
+  it.skipIf(!isInstalled('clang-format') || !isInstalled('clang-tidy'))(
+    'passes clang-format and clang-tidy',
+    async () => {
+      const sources = [...listSources(/\.[ch]$/), ...programs.map(getSource)];
+      expect((await execa('clang-format', ['--dry-run', ...sources])).stderr).toBe('');
+      expect((await execa('clang-tidy', ['--quiet', ...listSources(/\.c$/)])).stdout).toBe('');
+    },
+  );
+});

@@ -1,0 +1,102 @@
+// Any Linux program as a guest of the simulated Linux.
+import { realpathSync } from 'node:fs';
+import { join } from 'node:path';
+import { UnsupportedUse } from '../../../core/unsupported-use.ts';
+import { toName } from '../linux/abi.ts';
+import { CallError } from '../linux/errors.ts';
+import {
+  installProgram,
+  installSystemFiles,
+  makeDirectories,
+  virtualPaths,
+} from '../linux/files/initial-files.ts';
+import type { Directory } from '../linux/files/inodes.ts';
+import type { Guest, ProgramOptions } from '../linux/guest.ts';
+import { buildGuest } from './build.ts';
+import { installKernelFiles } from './files/kernel-files.ts';
+import { showRealFiles } from './files/real-files.ts';
+import type { Kernel } from './kernel/state.ts';
+import { type Executable, findExecutable } from './loader/executable.ts';
+import { ProgramFiles } from './program-files.ts';
+import { NativeProgram } from './program.ts';
+import { type StallOptions, createThreadStalls } from './stalls.ts';
+
+export interface NativeGuestOptions extends Partial<Pick<Kernel, 'programFiles'>> {
+  /** A program that dtest has built, which the command calls `program`. */
+  readonly executable?: string | undefined;
+  /** Default: threads never stall. */
+  readonly stalls?: StallOptions | undefined;
+}
+
+/** These say where programs and their libraries are. Any other variable would make a seed depend on the shell. */
+const inheritedVariables =
+  /^(?:PATH|HOME|LD_LIBRARY_PATH|CLASSPATH|VIRTUAL_ENV|CONDA_PREFIX|PYTHON(?:PATH|HOME)|NODE_PATH|GEM_(?:HOME|PATH)|JAVA_HOME|DOTNET_ROOT|(?:PY|RB|NOD|J)ENV_(?:ROOT|VERSION)|(?:ASDF|MISE)_DATA_DIR)$/;
+
+function inheritEnvironment(): Record<string, string> {
+  const names = Object.keys(process.env)
+    .filter((name) => inheritedVariables.test(name))
+    .sort();
+  return {
+    PATH: '/usr/local/bin:/usr/bin:/bin',
+    HOME: virtualPaths.home,
+    USER: 'user',
+    LANG: 'C.UTF-8',
+    ...Object.fromEntries(names.map((name) => [name, process.env[name] ?? ''])),
+  };
+}
+
+export function createNativeGuest({
+  executable,
+  stalls,
+  programFiles = new ProgramFiles(),
+}: NativeGuestOptions = {}): Guest {
+  const guestPath = buildGuest();
+  const inherited = inheritEnvironment();
+  const harmlessGaps = new Set<string>();
+  let cwdPath: string = virtualPaths.home;
+  let running: Kernel | undefined;
+  return {
+    install(files, installation) {
+      if (installation.cwd !== undefined) cwdPath = realpathSync(installation.cwd);
+      showRealFiles(files, cwdPath);
+      installKernelFiles(files, () => running?.current);
+      installSystemFiles(files, installation);
+      if (executable !== undefined) installProgram(files, executable);
+      files.disk.mountPoint = makeDirectories(files, virtualPaths.data);
+    },
+    start(given) {
+      const { time, machine } = given;
+      const cwd = makeDirectories(machine.files, cwdPath);
+      const options = { ...given, environment: { ...inherited, ...given.environment } };
+      return new NativeProgram({
+        ...options,
+        guestPath,
+        programFiles,
+        cwd,
+        harmlessGaps,
+        stalls: createThreadStalls(time, machine.rng.split('threads'), stalls),
+        findExecutable: () => searchPath(options, cwd),
+        onTurn: (kernel) => void (running = kernel),
+      });
+    },
+  };
+}
+
+function searchPath({ command, environment, machine }: ProgramOptions, cwd: Directory): Executable {
+  const [name = ''] = command;
+  const paths = name.includes('/')
+    ? [name]
+    : (environment.PATH ?? '').split(':').map((directory) => join(directory, name));
+  let problem = 'ENOENT';
+  for (const path of paths) {
+    try {
+      return findExecutable({ files: machine.files, cwd }, toName(path), command.map(toName));
+    } catch (error) {
+      if (!(error instanceof CallError)) throw error;
+      if (error.message !== 'ENOENT') problem = error.message;
+    }
+  }
+  throw new UnsupportedUse(
+    `expected the command of ${machine.hostname} to name an executable file, got "${name}" (${problem}); build or install it, or correct its path`,
+  );
+}

@@ -1,0 +1,190 @@
+// The part of the simulated Linux that must run inside a program's process.
+//
+// The guest is a static executable without a C library. The host (dtest) maps the program into it.
+// Every system call of the program then traps into the guest, which answers those on threads,
+// signal handlers, clocks and private memory, and reports all others to the host.
+//
+// A process has one real thread, and runs only while the host waits for it. So nothing needs a
+// lock.
+#pragma once
+
+#include <errno.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <sys/time.h>
+#include <time.h>
+
+#pragma GCC visibility push(hidden)
+
+// An argument of a system call.
+typedef union {
+  long value;
+  int integer;
+  void *pointer;
+} Argument;
+
+typedef struct {
+  long number;
+  Argument args[6];
+} Call;
+
+// Signal n is bit n - 1.
+typedef uint64_t SignalSet;
+
+#include "protocol.h"
+#include "x86-64/processor.h"
+
+#define MICROSECOND 1000L
+#define MILLISECOND 1000000L
+#define SECOND 1000000000L
+#define NEVER LONG_MAX
+
+// Makes a real system call, and returns its result or a negated error number.
+#define KERNEL(name, ...) KERNEL_PADDED(SYS_##name, __VA_ARGS__, 0, 0, 0, 0, 0, 0)
+#define KERNEL_PADDED(number, a, b, c, d, e, f, ...)                                               \
+  call_kernel(&(Call){                                                                             \
+      number, {{(long)(a)}, {(long)(b)}, {(long)(c)}, {(long)(d)}, {(long)(e)}, {(long)(f)}}})
+
+static inline long min(long one, long other) {
+  return one < other ? one : other;
+}
+
+static inline long max(long one, long other) {
+  return one > other ? one : other;
+}
+
+// Calls that the guest itself makes from the program's stack, in order to enter a trap.
+enum { CALL_PREEMPT = MAX_CALLS, CALL_STALL, CALL_HOLD };
+
+typedef struct {
+  // The threads of a parent are frozen while its child of vfork uses the memory.
+  enum { THREAD_FREE, THREAD_LIVE, THREAD_FROZEN } state;
+  int id;
+  // It can run from this time on.
+  long wake_ns;
+  // How often it has yielded since it last blocked.
+  int yields;
+  // The program's registers, and the guest's while another thread runs.
+  Frame *frame;
+  Coroutine coroutine;
+
+  // BLOCKED until the host has completed its call.
+  long result;
+
+  int *futex;
+  unsigned futex_bits;
+  long futex_ticket;
+  int *id_to_clear;
+  struct robust_list_head *robust_list;
+
+  SignalSet mask;
+  SignalSet pending;
+  // The mask to restore after a call such as ppoll.
+  SignalSet saved_mask;
+  bool has_saved_mask;
+  stack_t signal_stack;
+} Thread;
+
+// start.c
+extern Setup setup;
+extern char scratch[PAGE_BYTES];
+uint64_t draw_random(void);
+
+// traps.c
+void install_traps(void);
+void start_spin_timer(void);
+
+// calls.c
+long make_call(const Call *call);
+long forward_call(const Call *call);
+
+// host.c
+void post(Request request, const void *data);
+long ask(Request request, const void *data);
+long ask_own(OwnRequest kind, long argument);
+long await_reply(void);
+_Noreturn void refuse(const char *what);
+void exit_if_abandoned(void);
+
+// streams.c
+void describe_stream(long fd, long state, const char *input, long length);
+void expire_stream_input(void);
+void forget_streams(void);
+bool is_blocking_stream(int fd);
+long transfer(const Call *call);
+
+// scheduler.c
+extern Thread threads[];
+extern Thread *threads_end;
+extern Thread *current;
+extern long steps;
+#define FOR_EACH_THREAD(thread)                                                                    \
+  for (Thread *thread = find_live_thread(threads); (thread) != NULL;                               \
+       (thread) = find_live_thread((thread) + 1))
+Thread *find_live_thread(Thread *from);
+Thread *find_thread(long id);
+Thread *add_thread(int id);
+stack_t get_trap_stack(const Thread *thread);
+void begin_turn(void);
+void end_turn(long until_ns);
+void schedule(void);
+long block(long deadline_ns);
+void stall(long duration_ns);
+void yield(void);
+void finish_step(void);
+
+// stalls.c
+extern LockFunction *const lock_hooks[LOCK_FUNCTIONS];
+extern LockFunction *lock_functions[LOCK_FUNCTIONS];
+extern uint8_t slow_point;
+void hold_at_slow_point(void);
+void stall_at_site(long site);
+void stall_before_call(const Call *call);
+
+// futex.c
+long call_futex(const Call *call);
+void release_futexes(const Thread *thread);
+
+// lifecycle.c
+long clone_task(const Call *call);
+long replace_program(const Call *call);
+void end_vfork(void);
+_Noreturn void exit_thread(int status);
+_Noreturn void exit_process(int status);
+
+// signals.c
+void ignore_signals(SignalSet set);
+SignalSet get_ignored_signals(void);
+void fork_signals(void);
+void restore_parent_signals(void);
+void raise_signal(Thread *thread, const siginfo_t *info);
+void drop_signal(int number);
+void report_held_signals(void);
+void exit_if_killed(void);
+bool has_signal(void);
+void mask_during_call(const SignalSet *mask);
+void deliver_signal(const Call *interrupted);
+void deliver_fault(const siginfo_t *info);
+void return_from_handler(void);
+long call_signals(const Call *call);
+
+// clock.c
+extern long now_ns;
+void set_clock(long monotonic_ns, long offset_ns);
+long read_clock(int clock);
+bool is_valid_time(const struct timespec *time);
+long to_deadline(const struct timespec *duration);
+long to_absolute_deadline(int clock, const struct timespec *time);
+long vdso_clock_gettime(int clock, struct timespec *time);
+long vdso_gettimeofday(struct timeval *time, struct timezone *zone);
+long vdso_time(long *seconds);
+long call_clock(const Call *call);
+
+// memory.c
+bool may_be_shared(long address, long length);
+long call_memory(const Call *call);

@@ -1,0 +1,135 @@
+// Private memory is real, but the guest chooses its addresses, so that they are the same in every
+// run. It never reuses one. The host maps files, and handles every call on memory that may be
+// shared.
+#include "guest.h"
+
+#include <sys/mman.h>
+
+// No mapping can be larger, which leaves addresses for others.
+#define MAX_MAPPING_BYTES (1UL << 43)
+
+static long next_address = PRIVATE_START;
+static long heap_end = HEAP_START;
+
+// Encloses the shared mappings that the program has put at addresses of its own choice.
+static long fixed_shared_start = LONG_MAX;
+static long fixed_shared_end;
+
+static long align_up(long length) {
+  return (length + PAGE_BYTES - 1) & -PAGE_BYTES;
+}
+
+bool may_be_shared(long address, long length) {
+  return (address < SHARED_END && address + length > SHARED_START) ||
+         (address < fixed_shared_end && address + length > fixed_shared_start);
+}
+
+static long take_addresses(long length) {
+  const long address = next_address;
+  next_address += align_up(length);
+  if (next_address > PRIVATE_END) refuse("a process that maps more than 46 TiB in its life");
+  return address;
+}
+
+// The program is not to blame if the real machine runs out of memory.
+static long check_memory(long result) {
+  if (result == -ENOMEM) refuse("more memory than this machine has");
+  return result;
+}
+
+static long map_at(Call call, long address, int added_flags) {
+  call.args[0].value = address;
+  call.args[3].value =
+      (call.args[3].integer | added_flags | MAP_NORESERVE) & ~(MAP_LOCKED | MAP_POPULATE);
+  const bool is_own =
+      (call.args[3].integer & MAP_ANONYMOUS) && !may_be_shared(address, call.args[1].value);
+  return is_own ? check_memory(call_kernel(&call)) : forward_call(&call);
+}
+
+static long map(const Call *call) {
+  const long wanted = call->args[0].value;
+  const long length = call->args[1].value;
+  const int flags = call->args[3].integer;
+  const bool is_fixed = flags & (MAP_FIXED | MAP_FIXED_NOREPLACE);
+  if (is_fixed && wanted + length > GUEST_START && wanted < TRAP_STACKS_END) {
+    refuse("a mapping at the simulator's own addresses, such as that of a sanitizer");
+  }
+  if (is_fixed && (size_t)length > MAX_MAPPING_BYTES)
+    refuse("a fixed mapping of more than 8 TiB, such as that of a sanitizer");
+  if ((flags & MAP_HUGETLB) || (size_t)length > MAX_MAPPING_BYTES) return -ENOMEM;
+  if (flags & MAP_SHARED) {
+    if (is_fixed && (wanted < SHARED_START || wanted >= SHARED_END)) {
+      fixed_shared_start = min(fixed_shared_start, wanted);
+      fixed_shared_end = max(fixed_shared_end, wanted + align_up(length));
+    }
+    return forward_call(call);
+  }
+  if (is_fixed) return map_at(*call, wanted, 0);
+  if (flags & MAP_32BIT) refuse("mmap with MAP_32BIT");
+  const bool is_usable = wanted >= LOWEST_ADDRESS &&
+                         wanted + length <= (wanted < PRIVATE_START ? SHARED_START : next_address);
+  long result = is_usable ? map_at(*call, wanted & -PAGE_BYTES, MAP_FIXED_NOREPLACE) : -EEXIST;
+  while (result == -EEXIST) result = map_at(*call, take_addresses(length), MAP_FIXED_NOREPLACE);
+  return result;
+}
+
+static long remap(const Call *call) {
+  const Argument *args = call->args;
+  const long length = args[2].value;
+  const int flags = args[3].integer;
+  if ((flags & MREMAP_FIXED) || (length <= args[1].value && flags <= MREMAP_MAYMOVE))
+    return call_kernel(call);
+  if (!(flags & MREMAP_MAYMOVE) || (size_t)length > MAX_MAPPING_BYTES) return -ENOMEM;
+  return check_memory(KERNEL(mremap, args[0].value, args[1].value, length, flags | MREMAP_FIXED,
+                             take_addresses(length)));
+}
+
+static long move_break(long end) {
+  if (end < HEAP_START || end >= PRIVATE_START) return heap_end;
+  const long old_limit = align_up(heap_end);
+  const long limit = align_up(end);
+  if (limit < old_limit) KERNEL(munmap, limit, old_limit - limit);
+  if (limit > old_limit) {
+    check_memory(KERNEL(mmap, old_limit, limit - old_limit, PROT_READ | PROT_WRITE,
+                        MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED, -1));
+  }
+  heap_end = end;
+  return end;
+}
+
+static long advise(const Call *call) {
+  switch (call->args[2].integer) {
+  // After a real MADV_FREE, the content would depend on the pressure on the real machine.
+  case MADV_FREE:
+    return KERNEL(madvise, call->args[0].value, call->args[1].value, MADV_DONTNEED);
+  case MADV_DONTNEED:
+  case MADV_REMOVE:
+  case MADV_DONTFORK:
+  case MADV_DOFORK:
+  case MADV_WIPEONFORK:
+  case MADV_KEEPONFORK:
+    return call_kernel(call);
+  default: {
+    // The other advice of Linux 6.1 leaves the content alone.
+    enum { LAST_ADVICE = 25 };
+    return (unsigned)call->args[2].integer <= LAST_ADVICE ? 0 : -EINVAL;
+  }
+  }
+}
+
+// The machine has no swap, so every mapped page is resident.
+static long list_resident_pages(const Call *call) {
+  const long result = call_kernel(call);
+  if (result == 0) memset(call->args[2].pointer, 1, align_up(call->args[1].value) / PAGE_BYTES);
+  return result;
+}
+
+long call_memory(const Call *call) {
+  if (call->number == SYS_mmap) return map(call);
+  if (call->number == SYS_brk) return move_break(call->args[0].value);
+  if (call->number == SYS_mincore) return list_resident_pages(call);
+  if (may_be_shared(call->args[0].value, call->args[1].value)) return forward_call(call);
+  if (call->number == SYS_mremap) return remap(call);
+  if (call->number == SYS_madvise) return advise(call);
+  return call_kernel(call);
+}

@@ -1,0 +1,169 @@
+// How processes begin, change their program, and end.
+import { alignUp, encodeLongs, readLong } from '../../linux/abi.ts';
+import type { CallContext, MachineContext } from '../../linux/calls/context.ts';
+import { DescriptorTable } from '../../linux/descriptor-table.ts';
+import { drawBytes } from '../../linux/files/devices.ts';
+import type { Executable } from '../loader/executable.ts';
+import { Image } from '../loader/image.ts';
+import { loadProgram } from '../loader/load.ts';
+import { forgetCall } from './pending-calls.ts';
+import { describeEnd, listHeldSignals, sendSignal } from './signals.ts';
+import { type Kernel, type OwnState, type Process, wakeAll } from './state.ts';
+
+export interface Launch {
+  readonly executable: Executable;
+  readonly environment: readonly string[];
+  /** The sets of blocked and of ignored signals. */
+  readonly signalSets: Buffer;
+}
+
+const stackLimit = 3;
+const defaultStackBytes = 8 << 20;
+const maxStackBytes = 1 << 30;
+export const maxThreadNameBytes = 15;
+
+function createOwnState(): OwnState {
+  return {
+    threads: new Map(),
+    pendingCalls: new Map(),
+    results: new Map(),
+    signals: [],
+    sentSignals: new Map(),
+    heldSignals: 0n,
+    childWaiters: [],
+    timers: new Map(),
+    wakeNs: 0,
+    emptyPolls: 0,
+    parentDeathSignal: 0,
+    borrower: undefined,
+    status: undefined,
+  };
+}
+
+function useImage(image: Image): Pick<Process, 'image' | 'memory' | 'addressSpace'> {
+  return { image, memory: image.memory, addressSpace: image.addressSpace };
+}
+
+export function startFirstProcess(
+  kernel: Kernel,
+  context: MachineContext & Pick<CallContext, 'cwd' | 'noteGap'>,
+  launch: Launch,
+): Process {
+  const pid = ++kernel.lastId;
+  const process: Process = {
+    ...context,
+    ...createOwnState(),
+    ...useImage(Image.start(kernel)),
+    kernel,
+    pid,
+    parent: undefined,
+    group: pid,
+    session: pid,
+    ignoresChildren: false,
+    executable: launch.executable,
+    descriptors: new DescriptorTable(pid),
+    unixNames: new Map(),
+    limits: new Map([[stackLimit, encodeLongs(defaultStackBytes, -1)]]),
+    umask: 0o22,
+    signal: (number) => sendSignal(process, { number }),
+  };
+  kernel.processes.set(pid, process);
+  load(process, launch);
+  return process;
+}
+
+export function forkProcess(parent: Process, isVfork: boolean): Process {
+  const { kernel } = parent;
+  const pid = ++kernel.lastId;
+  const child: Process = {
+    ...parent,
+    ...createOwnState(),
+    ...useImage(isVfork ? parent.image : parent.image.prepareFork()),
+    pid,
+    parent,
+    descriptors: parent.descriptors.copy(pid),
+    limits: new Map(parent.limits),
+    signal: (number) => sendSignal(child, { number }),
+  };
+  child.threads.set(pid, parent.threads.get(parent.pid) ?? '');
+  if (isVfork) parent.borrower = child;
+  kernel.processes.set(pid, child);
+  return child;
+}
+
+export function replaceProgram(process: Process, launch: Launch): void {
+  const { kernel, descriptors, timers } = process;
+  leaveImage(process);
+  for (const fd of descriptors.closedOnExec) descriptors.close(fd);
+  for (const [id, timer] of timers) {
+    // Only the alarm survives.
+    if (id === 0) continue;
+    kernel.armedTimers.delete(timer);
+    timers.delete(id);
+  }
+  process.signals.push(...listHeldSignals(process));
+  Object.assign(process, useImage(Image.start(kernel)));
+  load(process, launch);
+}
+
+export function endProcess(process: Process, status: number): void {
+  const { kernel, parent } = process;
+  leaveImage(process);
+  process.status = status;
+  process.descriptors.closeAll();
+  for (const timer of process.timers.values()) kernel.armedTimers.delete(timer);
+  for (const child of kernel.processes.values()) {
+    if (child.parent !== process) continue;
+    child.parent = undefined;
+    if (child.status !== undefined) kernel.processes.delete(child.pid);
+    sendSignal(child, { number: child.parentDeathSignal });
+  }
+  if (parent === undefined || parent.ignoresChildren) kernel.processes.delete(process.pid);
+  if (parent === undefined) return;
+  sendSignal(parent, describeEnd(process));
+  wakeAll(parent.childWaiters);
+}
+
+function leaveImage(process: Process): void {
+  const { parent, image } = process;
+  for (const call of process.pendingCalls.values()) forgetCall(process, call);
+  process.results.clear();
+  process.threads.clear();
+  if (parent?.borrower === process) {
+    parent.borrower = undefined;
+    image.message.add('endVfork', 0);
+  } else {
+    image.close();
+  }
+}
+
+/** Fills the guest's `Setup`. The program begins in the process's next turn. */
+function load(process: Process, { executable, environment, signalSets }: Launch): void {
+  const { kernel, image, pid, rng } = process;
+  const limit = readLong(process.limits.get(stackLimit) as Buffer, 0);
+  const stackBytes =
+    limit < 0
+      ? maxStackBytes
+      : alignUp(Math.min(Math.max(limit, defaultStackBytes), maxStackBytes));
+  const { entry, stackPointer } = loadProgram(image, {
+    ...executable,
+    environment,
+    stackBytes,
+    rng,
+  });
+  image.memory.store(
+    image.symbols.setup,
+    Buffer.concat([
+      encodeLongs(entry, stackPointer, pid, kernel.stepsPerYield),
+      drawBytes(8, rng),
+      signalSets,
+      kernel.routes,
+    ]),
+  );
+  image.reply(0);
+  // The guest's `wait`.
+  image.channel.read();
+  process.executable = executable;
+  process.threads.set(pid, executable.program.file.name.slice(0, maxThreadNameBytes));
+  process.wakeNs = 0;
+}

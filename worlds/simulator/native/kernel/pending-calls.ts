@@ -1,0 +1,68 @@
+// The calls that block. The host attempts such a call again whenever it is woken, and the guest learns only its result.
+import type { Simulation } from '../../virtual-time.ts';
+import { errors } from '../../linux/errors.ts';
+import { type Request, blocked } from '../../linux/protocol.ts';
+import { restartable } from '../protocol.ts';
+import type { Outcome, PendingCall, Process, Sleep } from './state.ts';
+
+export function createCall({ kernel }: Process, request: Request): PendingCall {
+  const call: PendingCall = {
+    request,
+    isAwake: true,
+    sleep: undefined,
+    deadlineNs: undefined,
+    wake() {
+      call.isAwake = true;
+      kernel.schedule();
+    },
+  };
+  return call;
+}
+
+export function suspendCall(
+  process: Process,
+  call: PendingCall,
+  outcome: Exclude<Outcome, number>,
+  time: Simulation,
+): void {
+  let sleep: Sleep;
+  if ('on' in outcome) {
+    sleep = outcome;
+  } else {
+    const { until, resume } = outcome;
+    // A call that has already had an effect cannot be interrupted.
+    sleep = {
+      on: typeof until === 'number' ? [] : [until],
+      resume,
+      interrupted: resume === undefined ? restartable : blocked,
+    };
+    if (typeof until === 'number') time.quietly.after(1e6 * until, call.wake);
+  }
+  stopWaiting(call);
+  for (const waiters of sleep.on) waiters.push(call.wake);
+  call.sleep = sleep;
+  call.isAwake = false;
+  process.pendingCalls.set(call.request.thread, call);
+}
+
+export function forgetCall({ pendingCalls }: Process, call: PendingCall): void {
+  stopWaiting(call);
+  pendingCalls.delete(call.request.thread);
+}
+
+/** Returns the result for a blocked thread that has a signal to handle. */
+export function interruptCall(process: Process, thread: number): number {
+  const call = process.pendingCalls.get(thread);
+  const result = process.results.get(thread) ?? call?.sleep?.interrupted ?? errors.EINTR;
+  process.results.delete(thread);
+  if (call !== undefined && result !== blocked) forgetCall(process, call);
+  return result;
+}
+
+function stopWaiting({ sleep, wake }: PendingCall): void {
+  if (sleep === undefined) return;
+  for (const waiters of sleep.on) {
+    const index = waiters.indexOf(wake);
+    if (index >= 0) waiters.splice(index, 1);
+  }
+}

@@ -1,0 +1,54 @@
+// What the native guest adds to linux/protocol.ts. guest/protocol.h is the other end.
+//
+// Its `start` has the addresses of `symbolNames`. Its `wait` has the current time and that of its next
+// timer, in nanoseconds, and its `exit` has a status as `wait4` reports it.
+
+export const symbolNames = [
+  'scratch',
+  'setup',
+  'now',
+  'clock_gettime',
+  'gettimeofday',
+  'time',
+  'lockHooks',
+  'lockFunctions',
+  'slowPoint',
+] as const;
+
+export type Symbols = Readonly<Record<(typeof symbolNames)[number], number>>;
+
+/** The functions before which threads stall, in the order of `lockHooks`. */
+export const lockFunctions = [
+  'pthread_mutex_lock',
+  'pthread_rwlock_rdlock',
+  'pthread_rwlock_wrlock',
+];
+
+/** The first argument of an `own` request. The comments name the others. */
+export const ownRequests = [
+  // A blocked thread that has a signal. The result is that of its call, which may remain `blocked`.
+  'interrupt',
+  // A site, and the address of its counter. The result is the length of the stall in nanoseconds.
+  'stall',
+  // One of `stallPoints`. The result is as for `stall`.
+  'hold',
+  // No reply. The data is the set of signals that are pending and blocked.
+  'heldSignals',
+  // No reply. A thread.
+  'threadExit',
+  // No reply. Whether children are reaped without a `wait4`.
+  'ignoresChildren',
+  // The address of the code.
+  'spin',
+  // No reply. The address of the code, and the signal.
+  'crash',
+  // The number of the system call.
+  'badPointer',
+] as const;
+
+/** The result of an interrupted call that `SA_RESTART` repeats. */
+export const restartable = -512;
+
+export const maxCalls = 512;
+
+export const routeFlags = { inProcess: 1, deferred: 2, reads: 4, stalls: 8, hasPath: 16 } as const;

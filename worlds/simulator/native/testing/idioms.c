@@ -1,0 +1,278 @@
+// Usage: idioms NAME. Each idiom prints the same on Linux and in the simulator.
+#include <errno.h>
+#include <fcntl.h>
+#include <ifaddrs.h>
+#include <poll.h>
+#include <pthread.h>
+#include <semaphore.h>
+#include <setjmp.h>
+#include <signal.h>
+#include <spawn.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
+#include <sys/mman.h>
+#include <sys/shm.h>
+#include <sys/signalfd.h>
+#include <sys/socket.h>
+#include <sys/time.h>
+#include <sys/timerfd.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define SHOW(expression) show(#expression, (long)(expression))
+
+static int fds[2];
+static char bytes[1 << 20];
+static int status;
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+static volatile int flag;
+
+static void show(const char *expression, long result) {
+  dprintf(1, "%s = %ld%s\n", expression, result, result == -1 ? strerror(errno) : "");
+}
+
+static pthread_t start(void *(*function)(void *)) {
+  pthread_t thread;
+  pthread_create(&thread, NULL, function, NULL);
+  return thread;
+}
+
+static void show_child(void) {
+  SHOW(wait(&status) > 0);
+  SHOW(status);
+}
+
+static void spawn(void) {
+  char *words[] = {"sh", "-c", "exit $CODE", NULL};
+  char *variables[] = {"CODE=3", NULL};
+  pid_t child;
+  SHOW(posix_spawn(&child, "./missing", NULL, NULL, words, NULL));
+  SHOW(posix_spawn(&child, "/bin/sh", NULL, NULL, words, variables));
+  siginfo_t info;
+  SHOW(waitid(P_PID, child, &info, WEXITED | WNOWAIT));
+  SHOW(info.si_status);
+  show_child();
+  SHOW(wait(NULL));
+}
+
+static void child_signals(void) {
+  const pid_t child = fork();
+  if (child == 0) pause();
+  SHOW(waitpid(child, NULL, WNOHANG));
+  SHOW(setpgid(child, child));
+  SHOW(kill(-child, SIGKILL));
+  show_child();
+  pipe(fds);
+  close(fds[0]);
+  if (fork() == 0) _exit(write(fds[1], "a", 1));
+  show_child();
+}
+
+static void *take_mutex(void *) {
+  pthread_mutex_lock(&mutex);
+  return NULL;
+}
+
+static void robust_mutex(void) {
+  pthread_mutexattr_t kind;
+  pthread_mutexattr_init(&kind);
+  pthread_mutexattr_setrobust(&kind, PTHREAD_MUTEX_ROBUST);
+  pthread_mutex_init(&mutex, &kind);
+  pthread_join(start(take_mutex), NULL);
+  SHOW(pthread_mutex_trylock(&mutex));
+}
+
+static void *read_byte(void *) {
+  return (void *)read(fds[0], bytes, 1);
+}
+
+static void cancellation(void) {
+  void *result;
+  pipe(fds);
+  const pthread_t thread = start(read_byte);
+  usleep(1000);
+  pthread_cancel(thread);
+  pthread_join(thread, &result);
+  SHOW(result == PTHREAD_CANCELED);
+}
+
+static void write_after_flag(int) {
+  if (flag) write(fds[1], "a", 1);
+}
+
+static void interruption(void) {
+  pipe(fds);
+  sigaction(SIGALRM, &(struct sigaction){.sa_handler = write_after_flag}, NULL);
+  setitimer(ITIMER_REAL, &(struct itimerval){{0, 5000}, {0, 5000}}, NULL);
+  SHOW(read(fds[0], bytes, 1));
+  signal(SIGALRM, write_after_flag);
+  SHOW(poll(NULL, 0, -1));
+  SHOW(usleep(100000000));
+  flag = 1;
+  SHOW(read(fds[0], bytes, 1));
+}
+
+static void blocked_signals(void) {
+  sigset_t set;
+  sigset_t old;
+  sigemptyset(&set);
+  sigaddset(&set, SIGALRM);
+  sigprocmask(SIG_BLOCK, &set, &old);
+  timer_t timer;
+  timer_create(CLOCK_MONOTONIC, NULL, &timer);
+  timer_settime(timer, 0, &(struct itimerspec){.it_value = {0, 1000000}}, NULL);
+  SHOW(read(signalfd(-1, &set, 0), bytes, 256));
+  SHOW(bytes[0]);
+  SHOW(sigtimedwait(&set, NULL, &(struct timespec){0, 1000}));
+  kill(getpid(), SIGALRM);
+  SHOW(sigwaitinfo(&set, NULL));
+  signal(SIGALRM, write_after_flag);
+  raise(SIGALRM);
+  SHOW(ppoll(NULL, 0, NULL, &old));
+}
+
+static sigjmp_buf recovery;
+
+static void recover(int number, siginfo_t *info, void *) {
+  SHOW(info->si_addr);
+  SHOW((char *)&number > bytes && (char *)&number < bytes + sizeof bytes);
+  siglongjmp(recovery, 1);
+}
+
+static void fault(void) {
+  int *volatile invalid = (int *)8;
+  sigaltstack(&(stack_t){.ss_sp = bytes, .ss_size = sizeof bytes}, NULL);
+  sigaction(SIGSEGV,
+            &(struct sigaction){.sa_sigaction = recover, .sa_flags = SA_SIGINFO | SA_ONSTACK},
+            NULL);
+  if (sigsetjmp(recovery, 1) == 0) *invalid = 1;
+}
+
+static void polling(void) {
+  const int epoll = epoll_create1(0);
+  const int counter = eventfd(0, 0);
+  const int modes[] = {0, EPOLLET, EPOLLONESHOT};
+  struct epoll_event event;
+  for (int mode = 0; mode < 3; mode++) {
+    SHOW(epoll_ctl(epoll, mode == 0 ? EPOLL_CTL_ADD : EPOLL_CTL_MOD, counter,
+                   &(struct epoll_event){EPOLLIN | modes[mode], {.u64 = -7}}));
+    for (int round = 0; round < 4; round++) {
+      if (round % 2 == 0) eventfd_write(counter, 2);
+      SHOW(epoll_wait(epoll, &event, 1, 1));
+    }
+  }
+  SHOW(event.data.u64);
+  SHOW(read(counter, bytes, 8) + bytes[0]);
+  const int timer = timerfd_create(CLOCK_MONOTONIC, 0);
+  epoll_ctl(epoll, EPOLL_CTL_ADD, timer, &(struct epoll_event){.events = EPOLLIN});
+  timerfd_settime(timer, 0, &(struct itimerspec){.it_value = {0, 1000000}}, NULL);
+  fd_set set = {0};
+  FD_SET(epoll, &set);
+  SHOW(select(epoll + 1, &set, NULL, NULL, NULL));
+  close(timer);
+  SHOW(select(epoll + 1, &set, NULL, NULL, &(struct timeval){0, 1000}));
+  SHOW(FD_ISSET(epoll, &set));
+}
+
+static void blocking_socket(void) {
+  socketpair(AF_UNIX, SOCK_STREAM, 0, fds);
+  if (fork() == 0) _exit(write(fds[1], bytes, sizeof bytes) != sizeof bytes);
+  SHOW(recv(fds[0], bytes, sizeof bytes, MSG_WAITALL));
+  show_child();
+  setsockopt(fds[0], SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){0, 1000}, sizeof(struct timeval));
+  SHOW(read(fds[0], bytes, 1));
+}
+
+static void passed_descriptor(void) {
+  int ends[2];
+  pipe(ends);
+  socketpair(AF_UNIX, SOCK_STREAM, 0, fds);
+  long control[3];
+  struct msghdr message = {.msg_iov = &(struct iovec){bytes, 1},
+                           .msg_iovlen = 1,
+                           .msg_control = control,
+                           .msg_controllen = sizeof control};
+  *CMSG_FIRSTHDR(&message) = (struct cmsghdr){CMSG_LEN(sizeof(int)), SOL_SOCKET, SCM_RIGHTS};
+  control[2] = ends[1];
+  SHOW(sendmsg(fds[1], &message, 0));
+  close(ends[1]);
+  SHOW(recvmsg(fds[0], &message, 0));
+  SHOW(write(control[2], "abc", 3));
+  close(control[2]);
+  SHOW(read(ends[0], bytes, 9));
+  SHOW(read(ends[0], bytes, 9));
+}
+
+static void shared_memory(void) {
+  sem_t *semaphore =
+      mmap(NULL, sizeof *semaphore, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  const int segment = shmget(IPC_PRIVATE, 64, 0600);
+  int *value = shmat(segment, NULL, 0);
+  SHOW(shmctl(segment, IPC_RMID, NULL));
+  sem_init(semaphore, 1, 0);
+  if (fork() == 0) {
+    usleep(1000);
+    *value = 7;
+    _exit(sem_post(semaphore));
+  }
+  SHOW(sem_wait(semaphore));
+  SHOW(*value);
+}
+
+static void lock_owner(void) {
+  const int file = fileno(tmpfile());
+  struct flock lock = {.l_type = F_WRLCK};
+  SHOW(fcntl(file, F_SETLK, &lock));
+  if (fork() == 0) _exit(fcntl(file, F_GETLK, &lock) == 0 && lock.l_pid == getppid());
+  show_child();
+}
+
+static void *count_slowly(void *) {
+  while (flag < 3) {
+    usleep(1000);
+    flag++;
+  }
+  return NULL;
+}
+
+static void spins(void) {
+  start(count_slowly);
+  while (flag < 1) __builtin_ia32_pause();
+  while (flag < 2) time(NULL);
+  while (flag < 3) {
+    pthread_mutex_lock(&mutex);
+    pthread_mutex_unlock(&mutex);
+  }
+  SHOW(flag);
+}
+
+static void introspection(void) {
+  struct ifaddrs *interfaces;
+  pthread_attr_t attributes;
+  SHOW(getifaddrs(&interfaces));
+  SHOW(strcmp(interfaces->ifa_name, "lo"));
+  SHOW(pthread_getattr_np(pthread_self(), &attributes));
+  SHOW(access("/proc/self/status", R_OK));
+}
+
+int main(int, char **words) {
+#define IDIOM(name)                                                                                \
+  if (strcmp(words[1], #name) == 0) name()
+  IDIOM(spawn);
+  IDIOM(child_signals);
+  IDIOM(robust_mutex);
+  IDIOM(cancellation);
+  IDIOM(interruption);
+  IDIOM(blocked_signals);
+  IDIOM(fault);
+  IDIOM(polling);
+  IDIOM(blocking_socket);
+  IDIOM(passed_descriptor);
+  IDIOM(shared_memory);
+  IDIOM(lock_owner);
+  IDIOM(spins);
+  IDIOM(introspection);
+}

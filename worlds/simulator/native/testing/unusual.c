@@ -1,0 +1,61 @@
+// Usage: unusual NAME. Does what the simulator must make repeatable, or refuse.
+#include <cpuid.h>
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/auxv.h>
+#include <sys/inotify.h>
+#include <sys/msg.h>
+#include <sys/random.h>
+#include <unistd.h>
+#include <x86intrin.h>
+
+__attribute__((target("rdrnd"))) static void print_entropy(void) {
+  unsigned long long drawn[2];
+  unsigned registers[4];
+  struct timespec now;
+  _rdrand64_step(&drawn[0]);
+  getrandom(&drawn[1], sizeof drawn[1], 0);
+  __cpuid(1, registers[0], registers[1], registers[2], registers[3]);
+  clock_gettime(CLOCK_REALTIME, &now);
+  printf("%llx %llx %llx %lx\n", drawn[0], drawn[1], __rdtsc(), *(long *)getauxval(AT_RANDOM));
+  printf("%p %p %p %d %ld\n", (void *)&now, malloc(1), malloc(1 << 24), getpid(), now.tv_nsec);
+  printf("core %u, rdrand %u\n", registers[1] >> 24, registers[2] & bit_RDRND);
+}
+
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+static int counter;
+
+static void *increment_in_two_steps(void *) {
+  for (int round = 0; round < 20; round++) {
+    pthread_mutex_lock(&mutex);
+    const int seen = counter;
+    pthread_mutex_unlock(&mutex);
+    pthread_mutex_lock(&mutex);
+    counter = seen + 1;
+    pthread_mutex_unlock(&mutex);
+  }
+  return NULL;
+}
+
+static void race(void) {
+  pthread_t thread;
+  pthread_create(&thread, NULL, increment_in_two_steps, NULL);
+  increment_in_two_steps(NULL);
+  pthread_join(thread, NULL);
+  printf("%d\n", counter);
+}
+
+static void spin_forever(void) {
+  for (;;) counter++;
+}
+
+int main(int, char **words) {
+  if (strcmp(words[1], "entropy") == 0) print_entropy();
+  if (strcmp(words[1], "race") == 0) race();
+  if (strcmp(words[1], "spin") == 0) spin_forever();
+  if (strcmp(words[1], "queue") == 0) msgget(IPC_PRIVATE, 0);
+  if (strcmp(words[1], "watch") == 0 && inotify_init() < 0) abort();
+  if (strcmp(words[1], "crash") == 0) __builtin_trap();
+}

@@ -1,0 +1,17 @@
+// The parts of a process's address space that the host maps. guest/x86-64/processor.h has the others.
+
+export const addresses = {
+  program: 0x3f00_0000_0000,
+  interpreter: 0x3f80_0000_0000,
+  /** Its symbols point into the guest, which follows it. */
+  vdso: 0x3fff_ffff_0000,
+  stackEnd: 0x4002_0000_0000,
+} as const;
+
+/** `EM_X86_64` */
+export const elfMachine = 62;
+export const platformName = 'x86_64';
+/** `AT_HWCAP`: the features of `cpuid` leaf 1 that every x86-64 processor has. */
+export const hardwareCapabilities = 0x078b_fbff;
+/** `epoll_event` is packed only on this architecture. */
+export const epollEventBytes = 12;
