@@ -41,11 +41,12 @@ async function simulateOnce(plan: Plan): Promise<Digest> {
   try {
     const run = await simulate(plan, { onThrow: ({ stack }) => void (threw ??= stack) });
     const ended = { ...run, history: run.execution.history };
-    const { checksum, beyondExt4 } = run.execution.facts;
+    const { checksum, beyondExt4, sparedFiles } = run.execution.facts;
     const digest = createDigest(ended, threw ?? null);
     return {
       ...digest,
       ...(typeof checksum === 'string' && { checksum }),
+      ...(Array.isArray(sparedFiles) && { sparedFiles: sparedFiles.map(String) }),
       ...(run.covered && { covered: run.covered }),
       ...(Object.keys(run.goals).length > 0 && { goals: run.goals }),
       ...(beyondExt4 !== undefined &&

@@ -51,10 +51,10 @@ export function listUnsupported(
 
 const maxNamedFiles = 3;
 
-/** Says which files of a simulated Go program a power loss did not affect. */
+/** Says which files of a simulated program a power loss did not affect. */
 export function describeSparedFiles(paths: readonly string[]): string {
   const more = paths.length > maxNamedFiles ? ' and others' : '';
-  return `power loss in ${paths.slice(0, maxNamedFiles).join(', ')}${more} (the simulator keeps a file whole if it cannot see the writes, as with a writable mapping)`;
+  return `power loss in ${paths.slice(0, maxNamedFiles).join(', ')}${more} (it reaches only dataDir and the working directory)`;
 }
 
 /** A kill leaves the page cache intact, so a run with kills can be mistaken for a test of fsync. */

@@ -86,7 +86,10 @@ export class AddressSpace {
     const flags = given & ~(mapFlags.populate | mapFlags.locked);
     const isShared =
       opened !== undefined && hasFlag(flags, mapFlags.shared) && this.#disk.holds(opened.inode);
-    const fd = opened === undefined ? -1 : this.openInGuest(opened.getFile(), isWritable);
+    const fd =
+      opened === undefined
+        ? -1
+        : this.openInGuest(this.#choosePath(opened.getFile(), isWritable), isWritable);
     const place = hasFlag(flags, mapFlags.fixed | mapFlags.fixedIfFree)
       ? wanted
       : this.#place(length);
@@ -208,13 +211,18 @@ export class AddressSpace {
   }
 
   /** Returns a real descriptor, which the caller must close. */
-  openInGuest(file: RegularFile, isWritable: boolean): number {
+  openInGuest(path: string, isWritable: boolean): number {
     const memory = this.#memory;
-    const { content } = file;
-    const original = isWritable || this.#disk.holds(file) ? undefined : content.getOriginalPath();
-    memory.store(memory.scratch, Buffer.from(`${original ?? content.getPath()}\0`));
+    memory.store(memory.scratch, Buffer.from(`${path}\0`));
     const fd = memory.execute('openat', 0, memory.scratch, isWritable ? openFlags.readWrite : 0);
     return fd < 0 ? refuse('more open files than this machine allows') : fd;
+  }
+
+  /** A mapping must show later writes, but copying a large file of a runtime would be slow. */
+  #choosePath(file: RegularFile, isWritable: boolean): string {
+    const original =
+      isWritable || this.#disk.holds(file) ? undefined : file.content.getOriginalPath();
+    return original ?? file.content.getPath();
   }
 
   #place(length: number): number {

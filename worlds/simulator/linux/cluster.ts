@@ -67,8 +67,12 @@ export async function startLinuxCluster(
     facts: { ...describeConditions(conditions), ...guests.facts },
     collectFacts() {
       const [beyondExt4] = machines.flatMap(({ damageBeyondExt4 }) => damageBeyondExt4);
+      const sparedFiles = [
+        ...new Set(machines.flatMap((machine) => [...machine.sparedFiles])),
+      ].slice(0, maxSparedFiles);
       return {
         ...guests.collectFacts?.(),
+        ...(sparedFiles.length > 0 && { sparedFiles }),
         checksum: created.getChecksum(),
         ...(beyondExt4 !== undefined && { beyondExt4 }),
       };
@@ -81,6 +85,7 @@ export async function startLinuxCluster(
   };
 }
 
+const maxSparedFiles = 10;
 const maxListenWaitMs = 10_000;
 const pollIntervalMs = 50;
 

@@ -20,7 +20,7 @@ import { type LocalClock, createMachineClock } from '../local-clock.ts';
 import type { Simulation } from '../virtual-time.ts';
 import { fromName } from './abi.ts';
 import type { MachineContext } from './calls/context.ts';
-import { Disk } from './disk/disk.ts';
+import { Disk, type PathKind } from './disk/disk.ts';
 import type { ContentStore } from './files/content.ts';
 import { FileSystem } from './files/file-system.ts';
 import type { Installation } from './files/initial-files.ts';
@@ -95,6 +95,8 @@ export class LinuxMachine
   readonly virtualNetwork: VirtualNetwork;
   /** What its power losses have done that POSIX allows, but ext4 would not do. */
   readonly damageBeyondExt4: string[] = [];
+  /** The files that may hold data, but that its power losses have not reached. */
+  readonly sparedFiles = new Set<string>();
   readonly slowParts: SlowParts;
   readonly #damageRng: Rng;
   readonly #files: FileSystem;
@@ -295,12 +297,8 @@ export class LinuxMachine
   }
 
   storesData(): Promise<boolean> {
-    const { root, disk } = this.#files;
-    const written = [...root.walk()].filter(
-      (file) => file.modified !== undefined && disk.holds(file),
-    );
     return Promise.resolve(
-      this.#options.includesData(written.map((file) => fromName(file.getPath()))),
+      this.#listWritten('data').length + this.#listWritten('other').length > 0,
     );
   }
 
@@ -343,6 +341,18 @@ export class LinuxMachine
   async *streamLogs(): AsyncIterable<LogChunk> {
     yield* this.#log.read();
     yield* this.#logCopies.read(this.#files.root);
+  }
+
+  /** Lists the files that the program has written, without its logs and PID files. */
+  #listWritten(kind: PathKind): string[] {
+    const { root, disk } = this.#files;
+    return [...root.walk()]
+      .filter(
+        (file) =>
+          file.modified !== undefined && (disk.classify?.(file.getPath()) ?? 'data') === kind,
+      )
+      .map((file) => fromName(file.getPath()))
+      .filter((path) => this.#options.includesData([path]));
   }
 
   #setSuspended(isSuspended: boolean): void {
@@ -396,6 +406,7 @@ export class LinuxMachine
     const { host, rng } = this.#options;
     host.hasPower = false;
     this.#kill(how);
+    for (const path of this.#listWritten('other')) this.sparedFiles.add(path);
     const damages = this.#files.disk.losePower(rng.split(`power ${this.#lives.length}`));
     for (const { description, isPossibleOnExt4 } of damages) {
       this.note(

@@ -8,7 +8,7 @@ const shownLines = 8;
 
 /** Many real machines and containers lack these too, so their absence is not the simulator's fault. */
 const commonGaps =
-  /cgroup|hugepage|coredump_filter|selinux|fips_enabled|if_inet6|ipv6_route|version_signature|system\/(?:node|cpu\/cpu\d+\/(?:cpufreq|cache|microcode|tsc))|proc\/\d+(?:\/(?:stat|cmdline))?$|option 56 of level 1$/;
+  /io_uring|cgroup|hugepage|coredump_filter|selinux|fips_enabled|if_inet6|ipv6_route|version_signature|system\/(?:node|cpu\/cpu\d+\/(?:cpufreq|cache|microcode|tsc))|proc\/\d+(?:\/(?:stat|cmdline))?$|option 56 of level 1$/;
 
 interface Gap {
   readonly what: string;
@@ -35,7 +35,7 @@ export class Gaps {
     this.#note = note;
   }
 
-  /** Names the gap that the current call has met if it fails. */
+  /** Names a gap that the current call has met. A file is one only if the call fails. */
   suspect(what: string, symptom: string): void {
     // IDs differ between the starts of a program.
     this.#suspected = {
@@ -48,7 +48,8 @@ export class Gaps {
   finishCall(hasFailed: boolean): void {
     const gap = this.#suspected;
     this.#suspected = undefined;
-    if (gap === undefined || !hasFailed || this.#recent.has(gap.what)) return;
+    if (gap === undefined || this.#recent.has(gap.what)) return;
+    if (!hasFailed && gap.symptom.startsWith('/')) return;
     if (commonGaps.test(gap.what)) this.#harmless.add(gap.what);
     if (!this.#harmless.has(gap.what)) this.#note(`the simulator lacks ${gap.what}`);
     if (this.#recent.size === 0) this.#output = '';

@@ -68,6 +68,7 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
 
   it.each([
     'seq 50000 | sort -rn | head -2; echo ${PIPESTATUS[@]}',
+    'stat -c %d / /dev/shm | uniq | wc -l',
     'timeout 0.05 sleep 100; echo $?',
     'mkfifo queue; echo sent > queue & cat queue; wait; rm queue',
     'cat <(echo one) - <<< two; trap "echo caught" USR1; kill -USR1 $$',

@@ -13,6 +13,7 @@ import {
 import type { Directory } from '../linux/files/inodes.ts';
 import type { Guest, ProgramOptions } from '../linux/guest.ts';
 import { buildGuest } from './build.ts';
+import { classifyPath } from './files/data-paths.ts';
 import { installKernelFiles } from './files/kernel-files.ts';
 import { showRealFiles } from './files/real-files.ts';
 import type { Kernel } from './kernel/state.ts';
@@ -62,7 +63,8 @@ export function createNativeGuest({
       installKernelFiles(files, () => running?.current);
       installSystemFiles(files, installation);
       if (executable !== undefined) installProgram(files, executable);
-      files.disk.mountPoint = makeDirectories(files, virtualPaths.data);
+      const project = toName(cwdPath);
+      files.disk.classify = (path) => classifyPath(path, project);
     },
     start(given) {
       const { time, machine } = given;

@@ -30,9 +30,14 @@ function countLinks(inode: Inode): number {
   return 2 + [...inode.list().values()].filter((child) => child instanceof Directory).length;
 }
 
-const device = 1;
+/** A program may conclude that a file on the same device as /dev/shm needs no sync, as MariaDB does. */
+function getDevice({ files }: CallContext, inode: Inode): number {
+  const directory = inode instanceof Directory ? inode : inode.parent;
+  return directory?.isWithin(files.root.get('dev')) === true ? 2 : 1;
+}
 
-function storeStat({ files, memory }: CallContext, inode: Inode, address: number): number {
+function storeStat(context: CallContext, inode: Inode, address: number): number {
+  const { files, memory } = context;
   const mode = inode.type | inode.mode;
   const links = countLinks(inode);
   const size = getSize(inode);
@@ -42,7 +47,7 @@ function storeStat({ files, memory }: CallContext, inode: Inode, address: number
   return memory.store(
     address,
     Buffer.concat([
-      encodeLongs(device, files.getNumber(inode)),
+      encodeLongs(getDevice(context, inode), files.getNumber(inode)),
       isArm64
         ? encodeIntegers(mode, links, userId, userId, 0, 0)
         : encodeIntegers(links, 0, mode, userId, userId, 0),

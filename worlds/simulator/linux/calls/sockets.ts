@@ -127,6 +127,9 @@ function connect(context: CallContext, [fd, address, length]: Arguments): CallRe
   const socket = getSocket(context, fd);
   if (socket instanceof UnixSocket)
     return socket.connect(findUnixSocket(context, socket, [address, length]));
+  // glibc disconnects a socket with `AF_UNSPEC` when it sorts the addresses of a name.
+  if (socket instanceof UdpSocket && context.memory.load(address, 1)[0] === 0)
+    return socket.disconnect();
   const result = socket.connect(loadIpAddress(context, socket, [address, length]));
   const { flags, waiters } = context.descriptors.get(fd);
   const isPending = result === errors.EINPROGRESS || result === errors.EALREADY;

@@ -3,7 +3,7 @@ import type { FileSystemRules } from '../../../../core/conditions.ts';
 import type { Rng } from '../../../../core/rng.ts';
 import type { Simulation } from '../../virtual-time.ts';
 import { fromName } from '../abi.ts';
-import { Directory, type Inode, RegularFile } from '../files/inodes.ts';
+import { type Inode, RegularFile } from '../files/inodes.ts';
 import { Journal, type JournalEntry, type Slot } from './journal.ts';
 import { UnsyncedContent } from './unsynced-content.ts';
 
@@ -14,6 +14,9 @@ export interface Sync {
   /** Default: the whole file. */
   readonly range?: readonly [from: number, to: number] | undefined;
 }
+
+/** Only data is on the disk. All other files are durable at once, and have no faults. */
+export type PathKind = 'data' | 'cache' | 'other';
 
 /** Something that a power loss has done. */
 export interface Damage {
@@ -36,8 +39,8 @@ const maxEntries = 512;
  */
 export class Disk {
   fault: DiskFault = healthyDisk;
-  /** If set, the disk has only this directory. All other files are durable at once, and have no faults. */
-  mountPoint: Directory | undefined;
+  /** Default: every file is data. */
+  classify: ((path: string) => PathKind) | undefined;
   readonly #time: Simulation;
   readonly #isExt4: boolean;
   readonly #journal: Journal;
@@ -57,9 +60,9 @@ export class Disk {
   }
 
   holds(inode: Inode): boolean {
-    if (this.mountPoint === undefined) return true;
+    if (this.classify === undefined) return true;
     if (inode instanceof RegularFile && this.#contents.has(inode)) return true;
-    return (inode instanceof Directory ? inode : inode.parent)?.isWithin(this.mountPoint) === true;
+    return this.classify(inode.getPath()) === 'data';
   }
 
   isFullFor(file: RegularFile): boolean {

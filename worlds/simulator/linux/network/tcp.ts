@@ -1,7 +1,7 @@
 import type { Address } from '../../../../core/cluster.ts';
 import { pollEvents } from '../abi.ts';
 import { ByteQueue } from './byte-queue.ts';
-import { errors, refuse } from '../errors.ts';
+import { errors } from '../errors.ts';
 import { type IpHost, IpSocket, type Path } from './ip.ts';
 import type { NodeId } from '../../../../core/node-id.ts';
 import { KeepAlive } from './keep-alive.ts';
@@ -153,7 +153,10 @@ export class TcpSocket extends IpSocket {
   }
 
   shutDown({ input, output }: Directions): number {
-    if (this.#state === 'connecting') refuse('the shutdown of a socket that is connecting');
+    if (this.#state === 'connecting') {
+      this.#abort(errors.ECONNRESET);
+      return 0;
+    }
     if (this.isListening()) {
       if (input) this.#stopListening();
       return 0;

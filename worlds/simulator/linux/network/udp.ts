@@ -19,13 +19,22 @@ export class UdpSocket extends IpSocket {
   readonly protocol = 'udp';
   readonly type = socketTypes.datagram;
   readonly #queue: Datagram[] = [];
+  /** Its address before the first `connect`. */
+  #unconnected: Address | undefined;
 
   /** Succeeds for any address, because programs connect to a public one to learn their own. */
   connect(to: Address): number {
     const path = this.findPath(to);
     if (typeof path === 'number') return path;
+    this.#unconnected ??= this.local;
     this.local = path.from;
     this.remote = path.to;
+    return 0;
+  }
+
+  disconnect(): number {
+    this.local = this.#unconnected ?? this.local;
+    this.remote = undefined;
     return 0;
   }
 

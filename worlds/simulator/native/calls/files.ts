@@ -2,9 +2,9 @@
 import { encodeIntegers, fileTypes, hasFlag, openFlags } from '../../linux/abi.ts';
 import { getOpen, isWritable } from '../../linux/calls/files.ts';
 import { makeCall } from '../../linux/calls/index.ts';
-import { atFlags, locate, workingDirectory } from '../../linux/calls/paths.ts';
+import { atFlags, findInode, locate, workingDirectory } from '../../linux/calls/paths.ts';
 import { errors, fail, refuse } from '../../linux/errors.ts';
-import { RegularFile } from '../../linux/files/inodes.ts';
+import { Directory, RegularFile, permissions } from '../../linux/files/inodes.ts';
 import { OpenFile } from '../../linux/files/open-file.ts';
 import { Pipe } from '../../linux/network/pipe.ts';
 import { UdpSocket } from '../../linux/network/udp.ts';
@@ -17,6 +17,7 @@ const requests = {
   setNonBlocking: 0x5421,
   keepOnExec: 0x5450,
   closeOnExec: 0x5451,
+  setAsynchronous: 0x5452,
 } as const;
 /** The second byte of a request. */
 const requestGroups = { socket: 0x89, fileAttributes: 0x66, version: 0x76 } as const;
@@ -34,6 +35,9 @@ function control(process: Process, [fd, given, address]: Arguments): Outcome {
   if (request === requests.setNonBlocking) {
     description.flags &= ~openFlags.nonBlocking;
     if (memory.load(address, 4).some(Boolean)) description.flags |= openFlags.nonBlocking;
+  } else if (request === requests.setAsynchronous) {
+    // nginx insists on this, but does not wait for the signal.
+    process.noteGap('SIGIO', 'SIGIO');
   } else if (request === requests.closeOnExec) {
     descriptors.closedOnExec.add(fd);
   } else if (request === requests.keepOnExec) {
@@ -57,12 +61,37 @@ function makeNode(process: Process, at: number, path: number, mode: number): num
   return 0;
 }
 
+/** `O_TMPFILE`. The file has no name, but is on the disk of its directory. */
+function openUnnamed(process: Process, [at, path, flags, mode]: Arguments): number {
+  const { files, descriptors, umask } = process;
+  if (!isWritable(flags)) fail('EINVAL');
+  const directory = findInode(process, at, path);
+  if (!(directory instanceof Directory)) fail('ENOTDIR');
+  directory.demand(permissions.write);
+  const file = files.createFile(mode & 0o7777 & ~umask);
+  file.parent = directory;
+  file.name = `#${files.getNumber(file)}`;
+  file.touch(files.now());
+  return descriptors.add(new OpenFile(file, files.disk), flags);
+}
+
+/** An unnamed file gets its name through its descriptor. */
+function link(process: Process, args: Arguments): Outcome {
+  const [fromAt, from, toAt, to, flags] = args;
+  const path = process.memory.loadPath(from);
+  const fd =
+    path === '' && hasFlag(flags, atFlags.emptyPath)
+      ? fromAt
+      : /^\/proc\/\w+\/fd\/(\d+)$/.exec(path)?.[1];
+  if (fd === undefined) return makeCall(process, 'linkat', args);
+  const { inode } = process.descriptors.get(Number(fd)).target;
+  process.files.link(locate(process, toAt, to), inode.parent === undefined ? fail('EXDEV') : inode);
+  return 0;
+}
+
 function open(process: Process, [at, path, flags, mode]: Arguments): Outcome {
-  // Not every file system has it, so its users fall back to a named file.
-  if (hasFlag(flags, openFlags.temporary)) {
-    process.noteGap('O_TMPFILE', 'not supported');
-    fail('EOPNOTSUPP');
-  }
+  if (hasFlag(flags, openFlags.temporary))
+    return openUnnamed(process, [at, path, flags, mode, 0, 0]);
   const result = makeCall(process, 'openat', [at, path, flags, mode, 0, 0]);
   const inode =
     typeof result === 'number' ? process.descriptors.find(result)?.target.inode : undefined;
@@ -83,9 +112,16 @@ function createFlaggedTransfer(name: 'readv' | 'writev'): Call {
 }
 
 const marksOnly = 4;
+/** `F_SETOWN`, which matters only for SIGIO, and `F_SET_RW_HINT`. */
+const harmlessCommands = new Set([8, 1036]);
 
 export const fileCalls: Calls = {
   ioctl: control,
+  fcntl: (process, args) =>
+    harmlessCommands.has(args[1]) && process.descriptors.has(args[0])
+      ? 0
+      : makeCall(process, 'fcntl', args),
+  linkat: link,
   openat: open,
   open: (process, [path, flags, mode]) =>
     open(process, [workingDirectory, path, flags, mode, 0, 0]),

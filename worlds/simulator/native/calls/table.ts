@@ -56,13 +56,15 @@ const optional = split(`
 /** These fail with `ENOSYS` too, but a program that fails after one gets no verdict. */
 const missing = split(`
   io_uring_setup io_setup inotify_init inotify_init1 perf_event_open sched_getattr sched_setattr
-  name_to_handle_at adjtimex clock_adjtime`);
+  name_to_handle_at adjtimex clock_adjtime seccomp landlock_create_ruleset process_vm_readv personality
+  keyctl userfaultfd`);
 
 /** The file system has no extended attributes. */
 const extendedAttribute = /^[lf]?(?:get|set|list|remove)xattr$/;
 
 /** Programs probe the options of these calls. An unknown one fails as on an older kernel, and counts like a missing call. */
 const probed: Readonly<Record<string, readonly [error: number, symptom: string]>> = {
+  socket: [errors.EPROTONOSUPPORT, 'not supported'],
   getsockopt: [errors.ENOPROTOOPT, 'not available'],
   setsockopt: [errors.ENOPROTOOPT, 'not available'],
   ioctl: [errors.ENOTTY, 'ioctl'],
@@ -132,6 +134,11 @@ const attachments: Readonly<
   sendto: [2, 3, 1],
   connect: [2, 3, 1],
   setsockopt: [4, 5, 1],
+  getsockopt: [5, 0, 4],
+  getsockname: [3, 0, 4],
+  getpeername: [3, 0, 4],
+  accept4: [3, 0, 4],
+  recvmsg: [2, 0, 56],
   readv: [2, 3, 16],
   writev: [2, 3, 16],
   poll: [1, 2, 8],

@@ -1,7 +1,7 @@
 // The three kinds of timers: the alarm, POSIX timers and `timerfd`.
 import { encodeIntegers, encodeLongs, hasFlag, openFlags, pollEvents } from '../../linux/abi.ts';
 import type { Descriptor } from '../../linux/descriptor.ts';
-import { errors, fail, refuse } from '../../linux/errors.ts';
+import { errors, fail } from '../../linux/errors.ts';
 import { Inode } from '../../linux/files/inodes.ts';
 import type { Arguments } from '../../linux/protocol.ts';
 import { sendSignal, signalCodes, signalNumbers } from '../kernel/signals.ts';
@@ -17,10 +17,9 @@ import {
 
 const absoluteFlag = 1;
 const notifications = { signal: 0, none: 1, thread: 4 } as const;
-const cpuTimer = 'a timer of CPU time';
+const cpuClock = 2;
 
 function createTimer(clock: number, fire: Timer['fire']): Timer {
-  if (!Object.values<number>(clocks).includes(clock)) refuse(cpuTimer);
   return { clock, fire, dueNs: 0, intervalNs: 0 };
 }
 
@@ -70,6 +69,14 @@ function arm(process: Process, timer: Timer, timeNs: number, isAbsolute: boolean
   const { kernel } = process;
   kernel.armedTimers.delete(timer);
   if (timeNs === 0) return;
+  // Such timers limit or profile computation, which takes no virtual time.
+  if (!Object.values<number>(clocks).includes(timer.clock)) {
+    process.noteGap(
+      `a timer on the clock ${Math.max(timer.clock | 0, cpuClock)}, which never expires`,
+      'timer',
+    );
+    return;
+  }
   timer.dueNs = isAbsolute
     ? toMonotonicNs(kernel, timer.clock, timeNs)
     : readNowNs(process) + timeNs;
@@ -110,11 +117,8 @@ function getAlarm(process: Process): Timer {
 }
 
 function exchangeInterval(process: Process, which: number, wanted: number, old: number): number {
-  const { memory } = process;
-  if (which === 0)
-    return exchange(process, getAlarm(process), { wanted, old, unitNs: unitsNs.timeval });
-  if (wanted !== 0 && memory.load(wanted, 32).some(Boolean)) refuse(cpuTimer);
-  return old === 0 ? 0 : memory.store(old, Buffer.alloc(32));
+  const timer = which === 0 ? getAlarm(process) : createTimer(cpuClock, () => undefined);
+  return exchange(process, timer, { wanted, old, unitNs: unitsNs.timeval });
 }
 
 function createPosixTimer(process: Process, [clock, eventAddress, idAddress]: Arguments): number {

@@ -39,6 +39,7 @@ const machineFiles = {
 type Entries = Readonly<Record<string, () => Inode | string>>;
 
 export function installKernelFiles(files: FileSystem, getCaller: () => Process | undefined): void {
+  makeDirectories(files, sysPath('block'));
   makeDirectories(files, procPath()).source = createSource(files, () => {
     const caller = getCaller();
     if (caller === undefined) return {};
@@ -64,7 +65,7 @@ function createSource(files: FileSystem, list: () => Entries): DirectorySource {
       const entries = list();
       const entry = Object.hasOwn(entries, name) ? entries[name]?.() : undefined;
       return typeof entry === 'string'
-        ? files.createFile(0o444, Buffer.from(entry, 'latin1'))
+        ? files.createFile(name === 'comm' ? 0o644 : 0o444, Buffer.from(entry, 'latin1'))
         : entry;
     },
   };

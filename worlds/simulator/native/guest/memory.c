@@ -6,7 +6,7 @@
 #include <sys/mman.h>
 
 // No mapping can be larger, which leaves addresses for others.
-#define MAX_MAPPING_BYTES (1UL << 43)
+#define MAX_MAPPING_BYTES (1UL << 44)
 
 static long next_address = PRIVATE_START;
 static long heap_end = HEAP_START;
@@ -46,6 +46,20 @@ static long map_at(Call call, long address, int added_flags) {
   return is_own ? check_memory(call_kernel(&call)) : forward_call(&call);
 }
 
+// The second GiB is small, so its addresses are used again.
+static long map_low(const Call *call) {
+  enum { LOW_START = 1 << 30, LOW_BYTES = 1 << 30, STRIDE_BYTES = 1 << 16 };
+  static long offset;
+  const long length = align_up(call->args[1].value);
+  for (int tries = 0; tries < LOW_BYTES / STRIDE_BYTES && length <= LOW_BYTES; tries++) {
+    if (offset + length > LOW_BYTES) offset = 0;
+    const long result = map_at(*call, LOW_START + offset, MAP_FIXED_NOREPLACE);
+    offset += result == -EEXIST ? STRIDE_BYTES : length;
+    if (result != -EEXIST) return result;
+  }
+  return -ENOMEM;
+}
+
 static long map(const Call *call) {
   const long wanted = call->args[0].value;
   const long length = call->args[1].value;
@@ -54,7 +68,7 @@ static long map(const Call *call) {
   if (is_fixed && wanted + length > GUEST_START && wanted < TRAP_STACKS_END) {
     refuse("a mapping at the simulator's own addresses, such as that of a sanitizer");
   }
-  if (is_fixed && (size_t)length > MAX_MAPPING_BYTES)
+  if (is_fixed && (size_t)length > MAX_MAPPING_BYTES / 2)
     refuse("a fixed mapping of more than 8 TiB, such as that of a sanitizer");
   if ((flags & MAP_HUGETLB) || (size_t)length > MAX_MAPPING_BYTES) return -ENOMEM;
   if (flags & MAP_SHARED) {
@@ -65,7 +79,7 @@ static long map(const Call *call) {
     return forward_call(call);
   }
   if (is_fixed) return map_at(*call, wanted, 0);
-  if (flags & MAP_32BIT) refuse("mmap with MAP_32BIT");
+  if (flags & MAP_32BIT) return map_low(call);
   const bool is_usable = wanted >= LOWEST_ADDRESS &&
                          wanted + length <= (wanted < PRIVATE_START ? SHARED_START : next_address);
   long result = is_usable ? map_at(*call, wanted & -PAGE_BYTES, MAP_FIXED_NOREPLACE) : -EEXIST;

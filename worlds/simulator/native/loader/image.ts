@@ -117,7 +117,10 @@ export class Image {
     // A node's own files are in /dev/shm, which containers mount with noexec.
     const isCopied = isCode && file.content.getOriginalPath() === undefined;
     const isChanged = isCopied || patches.length > 0;
-    const fd = this.addressSpace.openInGuest(file, false);
+    const fd = this.addressSpace.openInGuest(
+      file.content.getOriginalPath() ?? file.content.getPath(),
+      false,
+    );
     const result = memory.execute(
       'mmap',
       from,

@@ -230,6 +230,24 @@ static void lock_owner(void) {
   show_child();
 }
 
+static void unnamed_file(void) {
+  const int file = open("/dev/shm", O_TMPFILE | O_RDWR, 0600);
+  char name[64];
+  snprintf(name, sizeof name, "/dev/shm/dtest-idiom-%d", getpid());
+  snprintf(bytes, sizeof bytes, "/proc/self/fd/%d", file);
+  SHOW(write(file, "abc", 3));
+  SHOW(linkat(AT_FDCWD, bytes, AT_FDCWD, name, AT_SYMLINK_FOLLOW));
+  close(file);
+  SHOW(read(open(name, O_RDONLY), bytes, 9));
+  SHOW(unlink(name));
+}
+
+static void unusual_mappings(void) {
+  const int flags = MAP_PRIVATE | MAP_ANONYMOUS;
+  SHOW((long)mmap(NULL, 1, PROT_READ, flags | MAP_32BIT, -1, 0) >> 31);
+  SHOW(mmap(NULL, 9L << 40, PROT_NONE, flags, -1, 0) == MAP_FAILED);
+}
+
 static void *count_slowly(void *) {
   while (flag < 3) {
     usleep(1000);
@@ -273,6 +291,8 @@ int main(int, char **words) {
   IDIOM(passed_descriptor);
   IDIOM(shared_memory);
   IDIOM(lock_owner);
+  IDIOM(unnamed_file);
+  IDIOM(unusual_mappings);
   IDIOM(spins);
   IDIOM(introspection);
 }
