@@ -10,7 +10,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::{env, process, thread};
 
-const RECORDS_PER_SNAPSHOT: usize = 10;
+const RECORDS_PER_SNAPSHOT: usize = 4;
 
 struct Store {
     directory: PathBuf,
