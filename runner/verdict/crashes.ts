@@ -65,8 +65,9 @@ export function describeExit(
     exceptions.findLast(({ isConclusive }) => isConclusive) ??
     exceptions.findLast((each) => each.lines.includes(lines.at(-1) ?? ''));
   const own = lines.filter((line) => !line.includes('[dtest] '));
-  // The short log of a failed start names its cause before the stack trace, or the usage text.
-  const firstError = respondedNs === undefined ? findFirstError(own) : undefined;
+  // Unless it ends with its cause, the log of a failed start names that before a stack trace or a usage text.
+  const firstError =
+    respondedNs === undefined ? (findFirstError(own.slice(-1)) ?? findFirstError(own)) : undefined;
   return {
     node,
     atNs: endNs,

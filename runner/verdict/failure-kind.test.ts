@@ -158,3 +158,13 @@ it.each([
 ])('crashes with %s and %s have one cause: %s', (one, other, isSame) => {
   expect(classifyLogLine(one) === classifyLogLine(other)).toBe(isSame);
 });
+
+it('names the cause of a line in JSON by its message and its error', () => {
+  const line = {
+    ts: 17,
+    caller: 'db/tx.go:28',
+    msg: 'failed to commit',
+    error: 'input/output error',
+  };
+  expect(classifyLogLine(JSON.stringify(line))).toBe('failed to commit: input/output error');
+});

@@ -3,9 +3,10 @@ import { type Level, findRuledOutLevels } from '../../checkers/transactions/leve
 import type { LinearizabilityFailure, TransactionCycle } from '../../core/evidence.ts';
 import { findFirstCountedKind, omitGuarantees } from '../../core/old-verdicts.ts';
 import type { InvariantViolation } from '../../core/invariant.ts';
-import type { JsonObject } from '../../core/json.ts';
+import { type JsonObject, isObject } from '../../core/json.ts';
 import { type Verdict, findDecidingPart } from '../../core/verdict.ts';
 import type { Results } from '../../core/run.ts';
+import { tryParseExactJson } from '../../core/exact-json.ts';
 
 /** What all failures of one kind have in common, regardless of values, nodes and times. */
 export interface FailureKind {
@@ -133,7 +134,8 @@ export function classifyReason(text: string): string {
 }
 
 /** Reduces a line of a node's log to its kind. A structured logger puts the message in quotes. */
-export function classifyLogLine(line: string): string {
+export function classifyLogLine(whole: string): string {
+  const line = extractMessage(whole) ?? whole;
   const withoutIds = line
     // Two plain words around a slash, as in `input/output`, are no path.
     .replaceAll(/\S+/gu, (word) =>
@@ -147,6 +149,15 @@ export function classifyLogLine(line: string): string {
     /^[#\s:.,TZ-]*\s/u,
     '',
   );
+}
+
+/** Returns the message and the error of a line in JSON, without its time, caller and stack. */
+function extractMessage(line: string): string | undefined {
+  const record = line.startsWith('{') ? tryParseExactJson(line) : undefined;
+  if (!isObject(record)) return undefined;
+  const { msg, message = msg, error } = record;
+  if (typeof message !== 'string') return undefined;
+  return typeof error === 'string' ? `${message}: ${error}` : message;
 }
 
 /** Reduces the stack trace of a JavaScript exception to its message and its innermost function. */
