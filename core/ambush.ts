@@ -49,8 +49,8 @@ export function isScripted(variant: string): boolean {
   return ambushStages[variant]?.includes('real') === true;
 }
 
-/** `file` is any change of a name or of content, and `start` is one of the first events of a process. */
-export const ambushEvents = ['send', 'receive', 'reply', 'sync', 'file', 'start'] as const;
+/** `file` is mostly a change of a name or a size, and `start` is one of the first events of a process. */
+export const ambushEvents = ['send', 'receive', 'reply', 'sync', 'file', 'write', 'start'] as const;
 
 export type AmbushEvent = (typeof ambushEvents)[number];
 

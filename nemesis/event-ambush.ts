@@ -28,6 +28,7 @@ const eventNames: Readonly<Record<AmbushEvent, string>> = {
   reply: 'replies to a client',
   sync: 'syncs a file',
   file: 'changes a file',
+  write: 'writes to a file',
   start: 'recovers after a start',
 };
 
@@ -47,7 +48,7 @@ export function chooseEventAmbush(variant: Action, rng: Rng, hasPeers: boolean):
 }
 
 function drawTrigger(rng: Rng, hasPeers: boolean): Pick<AmbushMove, 'event' | 'isRare'> {
-  const own: readonly AmbushEvent[] = ['sync', 'file', 'file', 'reply'];
+  const own: readonly AmbushEvent[] = ['sync', 'file', 'file', 'write', 'reply'];
   const event = rng.pick<AmbushEvent>(hasPeers ? [...own, 'send', 'receive'] : own);
   return { event, isRare: rng.float() < 0.6 };
 }

@@ -1,7 +1,7 @@
 /** Something that a program has just done, at which a fault can be injected. */
 export interface NodeEvent {
-  /** `send` and `receive` concern other nodes, `reply` a client, and `file` is a change of a name or of content. */
-  readonly kind: 'send' | 'receive' | 'reply' | 'syncing' | 'synced' | 'file' | 'start';
+  /** `send` and `receive` concern other nodes, `reply` a client, and `file` is a change of a name or a size. */
+  readonly kind: 'send' | 'receive' | 'reply' | 'syncing' | 'synced' | 'file' | 'write' | 'start';
   /** Similar events have the same name, which tells the rare ones from the others. */
   readonly name: string;
 }
@@ -13,6 +13,7 @@ const verbs = {
   synced: 'synced ',
   reply: 'replied to a client with ',
   file: '',
+  write: '',
   start: 'started',
 } as const;
 

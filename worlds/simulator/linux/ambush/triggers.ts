@@ -20,13 +20,16 @@ const kindsByEvent: Readonly<Record<Exclude<AmbushEvent, 'start'>, readonly Node
     reply: ['reply'],
     sync: ['syncing', 'synced'],
     // A program that stores to a mapping changes files without a call.
-    file: ['file', 'synced'],
+    write: ['write', 'synced'],
+    file: ['file', 'write', 'synced'],
   };
 
 /** Unless a move waits for rare events, one in this many triggers it. */
 const eventsPerFault = 8;
 /** Even a new event may pass, or no fault would ever reach the later steps of a snapshot. */
 const oddsOfNewEvent = 0.5;
+/** Writes would drown the changes of names and sizes, but some programs make no others. */
+const weightOfNames = 20;
 const maxRecoverySteps = 40;
 const maxRecentReceivers = 24;
 
@@ -46,7 +49,7 @@ export class EventTriggers {
     if (kind === 'receive' && !isBacklog && this.#recentReceivers.push(node) > maxRecentReceivers)
       this.#recentReceivers.shift();
     // The names of snapshots and segments differ only in their numbers.
-    const key = kind === 'file' ? name.replaceAll(/[\da-f]+/g, '') : name;
+    const key = name.includes('/') ? name.replaceAll(/[\da-f]+/g, '') : name;
     const counts = this.#counts.get(kind) ?? new Map<string, number>();
     const count = (counts.get(key) ?? 0) + 1;
     this.#counts.set(kind, counts.set(key, count));
@@ -62,7 +65,7 @@ export class EventTriggers {
   fires({ event, isRare }: AmbushMove, seen: Sighting, victim: NodeId | undefined): boolean {
     if (event === 'start') return seen.isRecoveryStep;
     if (!kindsByEvent[event].includes(seen.kind)) return false;
-    const draw = this.#rng.float();
+    const draw = this.#rng.float() * (event === 'file' && seen.kind !== 'file' ? weightOfNames : 1);
     if (isRare) return draw * seen.count < oddsOfNewEvent;
     if (draw * eventsPerFault >= 1) return false;
     return victim === undefined ? this.#isBusiest(seen.node) : victim === seen.node;

@@ -35,13 +35,16 @@ export function getOpen(
 /** A fault or another thread can come between two changes of a file. */
 function finishChange(
   context: CallContext,
-  verb: string,
+  verb: 'resized' | 'wrote to',
   file: RegularFile,
   result: number,
 ): CallResult {
   file.touch(context.files.now());
   if (!context.files.disk.holds(file)) return result;
-  context.onEvent({ kind: 'file', name: `${verb} ${fromName(file.getPath())}` });
+  context.onEvent({
+    kind: verb === 'resized' ? 'file' : 'write',
+    name: `${verb} ${fromName(file.getPath())}`,
+  });
   const stallMs = context.drawStallMs(verb);
   return stallMs === 0 ? result : { until: stallMs, resume: () => result };
 }
@@ -117,7 +120,7 @@ export function syncFile(
   const { files, onEvent } = context;
   const { inode, knownFailures } = opened;
   const sync = files.disk.beginSync(inode, range);
-  const name = `${inode instanceof RegularFile ? 'file' : 'directory'} ${files.getNumber(inode)}`;
+  const name = fromName(inode.getPath());
   onEvent({ kind: 'syncing', name });
   return {
     until: context.drawSyncMs(),
