@@ -294,3 +294,7 @@ describe('a run', () => {
     expect((await runScript({ ...createScript(), system }, calm)).valid).toBe('valid');
   });
 });
+
+it('does not excuse two leaders because another was elected again between two reports', () => {
+  expect(judgePolls(parsePolls('L4 L4 o4, L4 L4 o4, o5 o5 L5, o7 o7 L7'), {})).toBe('doubt');
+});

@@ -104,7 +104,9 @@ export class ShardLog {
       this.#lastFollowingNs.set(key, askedNs);
       return;
     }
-    if (previous?.role === 'leader' && previous.term > 0 && previous.term < term)
+    // A term that lags is that of an earlier leader. Its own term also rises if a leader is elected again between two reports.
+    const firstClaimant = this.claims.get(previous?.term ?? 0)?.[0]?.node ?? node;
+    if (previous?.role === 'leader' && previous.term < term && firstClaimant !== node)
       this.termLag ??= `the term of ${node} rose from ${previous.term} to ${term} while it kept leading`;
     const claims = this.claims.get(term) ?? [];
     this.claims.set(term, claims);
