@@ -47,13 +47,13 @@ function machine(): Finding[] {
 }
 
 function describeSimulator(): Finding {
-  const what = 'world sim';
+  const what = 'simulator';
   try {
     const { code, log } = runAlone(createNativeGuest(), 1, {
       command: () => ['/bin/sh', '-c', ':'],
     });
     if (code !== 0) throw new Error(`expected /bin/sh to run in the simulator, got: ${log}`);
-    return { what, state: 'good', found: 'runs Linux programs in any language' };
+    return { what, state: 'good', found: 'Linux programs in any language can run in --world sim' };
   } catch (error) {
     return {
       what,

@@ -2,12 +2,14 @@
 import { hash, randomUUID } from 'node:crypto';
 import {
   chmodSync,
+  constants,
   copyFileSync,
   existsSync,
   mkdirSync,
   readFileSync,
   readdirSync,
   renameSync,
+  statSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execaSync } from 'execa';
@@ -15,7 +17,7 @@ import { UsageError } from '../../../core/failure.ts';
 import { getCacheDirectory } from '../../../core/platform.ts';
 import { whyMachineUnsupported } from './support.ts';
 
-export const sourceDirectory = join(import.meta.dirname, 'guest');
+const sourceDirectory = join(import.meta.dirname, 'guest');
 const prebuiltPath = join(sourceDirectory, 'dtest-guest');
 
 let built: string | undefined;
@@ -25,6 +27,8 @@ export function buildGuest(): string {
   const problem = whyMachineUnsupported();
   if (problem !== null) throw new UsageError(problem);
   if (built !== undefined) return built;
+  if (((statSync(prebuiltPath, { throwIfNoEntry: false })?.mode ?? 0) & constants.S_IXOTH) !== 0)
+    return prebuiltPath;
   const inputs = existsSync(prebuiltPath) ? [prebuiltPath] : listSources(/\.(?:[chS]|ld|txt)$/);
   const key = hash('sha256', Buffer.concat(inputs.map((input) => readFileSync(input))));
   const path = join(getCacheDirectory(), 'native', key.slice(0, 16), 'dtest-guest');

@@ -35,7 +35,7 @@ export class Gaps {
     this.#note = note;
   }
 
-  /** Names a gap that the current call has met. A file is one only if the call fails. */
+  /** Names a gap that the current call has met. A file is one only if the call cannot find or open it. */
   suspect(what: string, symptom: string): void {
     // IDs differ between the starts of a program.
     this.#suspected = {
@@ -45,11 +45,11 @@ export class Gaps {
     };
   }
 
-  finishCall(hasFailed: boolean): void {
+  finishCall(lacksFile: boolean): void {
     const gap = this.#suspected;
     this.#suspected = undefined;
     if (gap === undefined || this.#recent.has(gap.what)) return;
-    if (!hasFailed && gap.symptom.startsWith('/')) return;
+    if (!lacksFile && gap.symptom.startsWith('/')) return;
     if (commonGaps.test(gap.what)) this.#harmless.add(gap.what);
     if (!this.#harmless.has(gap.what)) this.#note(`the simulator lacks ${gap.what}`);
     if (this.#recent.size === 0) this.#output = '';

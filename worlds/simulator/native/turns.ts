@@ -2,7 +2,7 @@
 import type { Simulation } from '../virtual-time.ts';
 import { encodeLongs } from '../linux/abi.ts';
 import { getCallName } from '../linux/calls/numbers.ts';
-import { CallError, refuse } from '../linux/errors.ts';
+import { CallError, errors, refuse } from '../linux/errors.ts';
 import { type Request, blocked, stallPoints } from '../linux/protocol.ts';
 import { setHeldSignals } from './calls/signals.ts';
 import { findCall } from './calls/table.ts';
@@ -185,7 +185,7 @@ export class Turns {
       if (!(error instanceof CallError)) throw error;
       outcome = error.result;
     }
-    this.#options.gaps.finishCall(typeof outcome === 'number' && outcome < 0);
+    this.#options.gaps.finishCall(outcome === errors.ENOENT || outcome === errors.EACCES);
     if (typeof outcome === 'number') return outcome;
     suspendCall(process, call, outcome, this.#options.time);
     return blocked;

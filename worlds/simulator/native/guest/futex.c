@@ -44,7 +44,7 @@ static long requeue(const Argument *args) {
          move_waiters(args[0].pointer, args[4].pointer, args[3].integer, FUTEX_BITSET_MATCH_ANY);
 }
 
-long call_futex(const Call *call) {
+static long wait_or_wake(const Call *call) {
   const Argument *args = call->args;
   int *word = args[0].pointer;
   const int operation = args[1].integer;
@@ -73,12 +73,56 @@ long call_futex(const Call *call) {
   }
 }
 
-static void store_and_wake(int *word, int value) {
+static void store(int *word, int value) {
   // The page may be write-protected, and the guest cannot handle a fault of its own.
   if (may_be_shared((long)word, sizeof *word))
     ask((Request){.op = OP_FAULT, .args = {SIGSEGV, (long)word}}, NULL);
   *word = value;
-  call_futex(&(Call){SYS_futex, {{.pointer = word}, {FUTEX_WAKE}, {1}}});
+}
+
+static void store_and_wake(int *word, int value) {
+  store(word, value);
+  wait_or_wake(&(Call){SYS_futex, {{.pointer = word}, {FUTEX_WAKE}, {1}}});
+}
+
+// Threads have no priorities, so a priority-inheriting futex is an ordinary lock that holds its
+// owner's ID.
+static long lock(int *word, void *deadline) {
+  while ((*word & FUTEX_TID_MASK) != 0) {
+    if ((*word & FUTEX_TID_MASK) == current->id) return -EDEADLK;
+    store(word, (int)(*word | FUTEX_WAITERS));
+    const Call wait = {SYS_futex,
+                       {{.pointer = word},
+                        {FUTEX_WAIT_BITSET | FUTEX_CLOCK_REALTIME},
+                        {*word},
+                        {.pointer = deadline},
+                        {0},
+                        {FUTEX_BITSET_MATCH_ANY}}};
+    const long result = wait_or_wake(&wait);
+    if (result == -EINTR || result == INTERRUPTED) return ALWAYS_REPEATED;
+    if (result != 0) return result;
+  }
+  store(word, (int)(*word | FUTEX_WAITERS) | current->id);
+  return 0;
+}
+
+long call_futex(const Call *call) {
+  int *word = call->args[0].pointer;
+  switch (call->args[1].integer & FUTEX_CMD_MASK) {
+  case FUTEX_LOCK_PI:
+    return lock(word, call->args[3].pointer);
+  case FUTEX_UNLOCK_PI:
+    if ((*word & FUTEX_TID_MASK) != current->id) return -EPERM;
+    store_and_wake(word, 0);
+    return 0;
+  default:
+    return wait_or_wake(call);
+  }
+}
+
+// The lowest bit of a link marks a priority-inheriting mutex.
+static const struct robust_list *get_next(const struct robust_list *entry) {
+  return (const struct robust_list *)((long)entry->next & ~1L);
 }
 
 static bool is_mapped(const void *address) {
@@ -89,13 +133,13 @@ static bool is_mapped(const void *address) {
 void release_futexes(const Thread *thread) {
   const struct robust_list_head *head = thread->robust_list;
   if (head != NULL && is_mapped(head)) {
-    const struct robust_list *entry = head->list.next;
+    const struct robust_list *entry = get_next(&head->list);
     for (int count = 0; entry != &head->list && count < ROBUST_LIST_LIMIT && is_mapped(entry);
          count++) {
       int *word = (int *)((char *)entry + head->futex_offset);
       if ((*word & FUTEX_TID_MASK) == thread->id)
         store_and_wake(word, (int)(*word & FUTEX_WAITERS) | FUTEX_OWNER_DIED);
-      entry = entry->next;
+      entry = get_next(entry);
     }
   }
   if (thread->id_to_clear != NULL && is_mapped(thread->id_to_clear))

@@ -6,7 +6,7 @@ enum { REQUEST_FD = 3, REPLY_FD = 4 };
 enum { MAX_DATA_BYTES = 1 << 16, MAX_FDS = 1 << 14, MAX_CALLS = 512, LOCK_FUNCTIONS = 3 };
 
 // Results that the program never sees.
-enum { BLOCKED = -4094, INTERRUPTED = -512 };
+enum { BLOCKED = -4094, INTERRUPTED = -512, ALWAYS_REPEATED = -513 };
 
 typedef enum {
   OP_START,

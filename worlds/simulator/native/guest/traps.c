@@ -24,6 +24,7 @@ static void on_system_call(int, siginfo_t *info, Frame *frame) {
   } else {
     result = make_call(&call);
     set_result(frame, result);
+    if (result == ALWAYS_REPEATED) repeat_call(frame, &call);
   }
   finish_step();
   deliver_signal(result == INTERRUPTED ? &call : NULL);

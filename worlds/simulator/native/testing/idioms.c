@@ -85,6 +85,21 @@ static void robust_mutex(void) {
   SHOW(pthread_mutex_trylock(&mutex));
 }
 
+static void priority_mutex(void) {
+  pthread_mutexattr_t kind;
+  pthread_mutexattr_init(&kind);
+  pthread_mutexattr_setrobust(&kind, PTHREAD_MUTEX_ROBUST);
+  pthread_mutexattr_setprotocol(&kind, PTHREAD_PRIO_INHERIT);
+  SHOW(pthread_mutex_init(&mutex, &kind));
+  SHOW(pthread_mutex_lock(&mutex));
+  const pthread_t thread = start(take_mutex);
+  usleep(5000);
+  SHOW(pthread_tryjoin_np(thread, NULL));
+  SHOW(pthread_mutex_unlock(&mutex));
+  pthread_join(thread, NULL);
+  SHOW(pthread_mutex_lock(&mutex));
+}
+
 static void *read_byte(void *) {
   return (void *)read(fds[0], bytes, 1);
 }
@@ -282,6 +297,7 @@ int main(int, char **words) {
   IDIOM(spawn);
   IDIOM(child_signals);
   IDIOM(robust_mutex);
+  IDIOM(priority_mutex);
   IDIOM(cancellation);
   IDIOM(interruption);
   IDIOM(blocked_signals);
