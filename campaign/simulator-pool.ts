@@ -11,9 +11,11 @@ import { listBuilds } from '../worlds/simulator/go/build.ts';
 
 /** CPU time limit per run. A simulated minute normally takes less than a second. */
 const deadlineMs = 120_000;
+/** A program is slower, and its seed may wait twice for an outage to end. */
+const programDeadlineMs = 600_000;
 
 /** Saving repeats a run that may have come close to its limit, and also writes its reports. */
-const saveDeadlineMs = 3 * deadlineMs;
+const saveFactor = 3;
 
 /** Heap limit per thread in megabytes. A run needs tens of megabytes. */
 const heapMb = 1024;
@@ -84,7 +86,7 @@ export function createSimulatorPool(workers: number): RunPool {
 type TaskOutcome =
   | TaskResponse
   | { readonly kind: 'died'; readonly error: Error }
-  | { readonly kind: 'overdue' };
+  | { readonly kind: 'overdue'; readonly budgetMs: number };
 
 interface Reply {
   readonly answer: TaskOutcome;
@@ -98,7 +100,7 @@ interface Thread {
 
 function toDigest(answer: TaskOutcome): Digest {
   if (answer.kind === 'simulated') return answer.digest;
-  if (answer.kind === 'overdue') return createTimeoutDigest(deadlineMs);
+  if (answer.kind === 'overdue') return createTimeoutDigest(answer.budgetMs);
   return createHarnessErrorDigest(
     answer.kind === 'died' ? answer.error : new Error(describeTaskFailure(answer)),
   );
@@ -107,7 +109,7 @@ function toDigest(answer: TaskOutcome): Digest {
 function describeTaskFailure(answer: TaskOutcome): string {
   if (answer.kind === 'unsaved') return answer.message;
   if (answer.kind === 'overdue')
-    return `did not finish within ${saveDeadlineMs / 1000} s of CPU time`;
+    return `did not finish within ${answer.budgetMs / 1000} s of CPU time`;
   return answer.kind === 'died'
     ? answer.error.message
     : `expected another kind of response, got ${answer.kind}`;
@@ -148,8 +150,11 @@ function runTask(worker: Worker, task: Task): Promise<TaskOutcome> {
         kind: 'died',
         error: new Error(`the thread exited (code ${code}) before it responded`),
       });
-    const budgetMs = task.kind === 'save' ? saveDeadlineMs : deadlineMs;
-    const cancelDeadline = watchTimeBudget(worker, budgetMs, () => settle({ kind: 'overdue' }));
+    const runMs = task.plan.hasOpaqueNodes ? programDeadlineMs : deadlineMs;
+    const budgetMs = task.kind === 'save' ? saveFactor * runMs : runMs;
+    const cancelDeadline = watchTimeBudget(worker, budgetMs, () =>
+      settle({ kind: 'overdue', budgetMs }),
+    );
     worker.on('message', settle).on('error', onError).on('exit', onExit);
     worker.postMessage({ ...task, builds: listBuilds() });
   });

@@ -4,12 +4,12 @@ import { createRecorder, noSink } from '../../recorder.ts';
 import type { RunContext } from '../../run-context.ts';
 import { RecoveryWait } from './long-wait.ts';
 
-/** Returns how many seconds dtest waits for a cluster that had 500 events a second under load. */
+/** Returns how many seconds dtest waits for a cluster that never recovers. */
 function measureWait(eventsPerSecond: number, traits = {}): Promise<number> {
   const world = createSimulatedWorld();
   const { time } = world;
   const { clock } = time;
-  let rate = 500;
+  let rate = 2000;
   const tick = () => time.quietly.after(1e9 / rate, tick);
   tick();
   return time.run(async () => {
@@ -33,12 +33,12 @@ it.each([10, 600])('waits ten minutes for a cluster with %i events a second', as
   expect(await measureWait(rate)).toBe(600);
 });
 
-it('waits only for the longest back-off if the cluster is much busier than under load', async () => {
-  const seconds = await measureWait(1000);
+it('waits only for the longest back-off if the cluster stays very busy', async () => {
+  const seconds = await measureWait(1500);
   expect(seconds).toBeGreaterThanOrEqual(130);
   expect(seconds).toBeLessThan(170);
 });
 
 it('never shortens a declared wait', async () => {
-  expect(await measureWait(1000, { recoveryTimeoutMs: 300_000 })).toBe(300);
+  expect(await measureWait(1500, { recoveryTimeoutMs: 300_000 })).toBe(300);
 });

@@ -5,8 +5,8 @@ import { findLastFault, whileStopped } from './late-faults.ts';
 
 /** Five times the longest back-off of TCP and of gRPC. */
 const defaultVirtualWaitMs = 600_000;
-/** A cluster that is much busier than it was under load is not backing off, and is costly to simulate. */
-const livelock = { minWaitMs: 130_000, minEvents: 100_000, minRateRatio: 1.5 };
+/** A cluster that is this busy without load is hardly backing off, and is costly to simulate. */
+const livelock = { minWaitMs: 130_000, minEventsPerMs: 1 };
 const minPauseMs = 2000;
 const restartDowntimeMs = 200;
 
@@ -17,7 +17,6 @@ export class RecoveryWait implements LongWait {
   readonly #totalMs: number;
   readonly #startNs: number;
   readonly #startEvents: number;
-  readonly #eventsPerNs: number;
   #hasLivelock = false;
 
   constructor(context: RunContext) {
@@ -25,7 +24,6 @@ export class RecoveryWait implements LongWait {
     this.#context = context;
     this.#startNs = context.recorder.nowNs();
     this.#startEvents = this.#countEvents();
-    this.#eventsPerNs = this.#startEvents / context.test.clock.nowNs();
     this.#totalMs =
       system.traits?.recoveryTimeoutMs ?? (plan.hasOpaqueNodes ? defaultVirtualWaitMs : 0);
   }
@@ -61,9 +59,9 @@ export class RecoveryWait implements LongWait {
   #isLivelock(): boolean {
     const { test, recorder } = this.#context;
     if (test.system.traits?.recoveryTimeoutMs !== undefined) return false;
-    const usual = this.#eventsPerNs * (recorder.nowNs() - this.#startNs);
+    const waitedMs = (recorder.nowNs() - this.#startNs) / 1e6;
     const events = this.#countEvents() - this.#startEvents;
-    this.#hasLivelock ||= events > Math.max(livelock.minEvents, livelock.minRateRatio * usual);
+    this.#hasLivelock ||= events > livelock.minEventsPerMs * waitedMs;
     return this.#hasLivelock;
   }
 
