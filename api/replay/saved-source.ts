@@ -72,7 +72,7 @@ export async function openSaved(
   if (isOtherSystem) changes.unshift(system.name);
   const notes = changes.length > 0 ? [maskSecrets(`changed to ${changes.join(', ')}`)] : [];
   const edited = isOtherSystem ? [] : listEdits(plan, system, world.name);
-  const facts = world.name === old.world && !isOtherSystem ? saved.test.facts : {};
+  const facts = world.name === old.world && !isOtherSystem ? { ...saved.test.facts } : {};
   edited.push(...listChangedFiles(facts, system.launch.cwd));
   if (hasProcessorChanged(facts))
     notes.push('this processor has other features than the one of that run');
