@@ -12,6 +12,7 @@ import type { OutageReport } from './report.ts';
 import { sampleStates } from '../../leader-reports/idle-states.ts';
 
 const pollIntervalMs = 200;
+const rejoining = { elections: 2, minMs: 1000 };
 
 /**
  * Stops each node of a simulated program in turn, and reads every key from the others. A replica
@@ -24,6 +25,7 @@ export async function readWithoutEachNode(context: RunContext): Promise<OutageRe
   if (nodes.length > 0) await sampleStates(context);
   for (const node of nodes) {
     if (stopConditions.violated()) return undefined;
+    if (node !== nodes[0]) await waitForRejoin(context);
     meter.say(`reading every key without ${node.id}`);
     const why = 'to read from the other nodes';
     const outage = await whileStopped(context, { node, why }, async () => {
@@ -44,6 +46,13 @@ export async function readWithoutEachNode(context: RunContext): Promise<OutageRe
     if (summary !== null) return { scope: 'cluster', summary };
   }
   return undefined;
+}
+
+/** A node may respond before it has caught up. The loss of the next one would then be a second fault. */
+async function waitForRejoin({ test: { plan, clock }, observer }: RunContext): Promise<void> {
+  const waitMs = Math.max(rejoining.minMs, rejoining.elections * (plan.electionMs ?? 0));
+  observer.restFor(waitMs);
+  await clock.sleep(waitMs);
 }
 
 /** A system with a fixed primary, or a shard without replicas, cannot serve without every node. */
