@@ -70,7 +70,7 @@ button[hidden], [hidden] { display: none; }
 .exercised { display: grid; grid-template-columns: max-content minmax(0, 1fr); gap: 0.2rem 1rem; margin: 0.9rem 0; }
 .exercised dt { color: var(--faint); }
 .exercised dd { margin: 0; max-width: 90ch; overflow-wrap: anywhere; }
-.tiles { display: grid; grid-template-columns: repeat(auto-fit, minmax(8.5rem, 1fr)); gap: 0.75rem; margin: 1.25rem 0 0; padding: 0; }
+.tiles { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(10.5rem, 45%), 1fr)); gap: 0.75rem; margin: 1.25rem 0 0; padding: 0; }
 .tiles div { background: var(--raised); border: 1px solid var(--line); border-radius: 10px; padding: 0.65rem 0.9rem; }
 .tiles dt { color: var(--faint); font-size: 0.8rem; }
 .tiles dd { margin: 0; font-size: 1.25rem; font-weight: 600; font-variant-numeric: tabular-nums; overflow-wrap: anywhere; }

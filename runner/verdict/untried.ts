@@ -35,11 +35,11 @@ export function listUntried(facts: UntriedFacts): string[] {
   ];
 }
 
-/** Counts the serial faults whose turn never came, because the earlier ones took too long. */
+/** Counts the faults that never began, if the turn of a serial one never came. */
 function describeMissedRounds({ plan, windows }: UntriedFacts): string[] {
   const begunIds = new Set(windows.map(({ faultId }) => faultId));
-  const missed = plan.faults.filter(({ isSerial }, id) => isSerial === true && !begunIds.has(id));
-  if (missed.length === 0) return [];
+  const missed = plan.faults.filter((_, id) => !begunIds.has(id));
+  if (!missed.some(({ isSerial }) => isSerial === true)) return [];
   return [`${missed.length} of ${plan.faults.length} planned faults (they never began)`];
 }
 
