@@ -7,7 +7,11 @@ import { chooseFault } from './fault-choice.ts';
 const fault = { kind: 'crash', variant: 'one', targets: ['n1'], summary: '', data: {} };
 const nemesis = { name: 'crash', choose: () => fault } as unknown as Nemesis;
 const planned = { kind: 'crash', variant: 'one', atMs: 0, durationMs: 1, draw: 1 };
-const cluster = { world: 'local', nodes: [{ id: 'n1' }, { id: 'n2' }] } as unknown as Cluster;
+const cluster = {
+  world: 'local',
+  network: {},
+  nodes: [{ id: 'n1' }, { id: 'n2' }],
+} as unknown as Cluster;
 
 it.each([
   { fullRestart: false, isReady: false, expected: 'must wait' },

@@ -3,11 +3,12 @@ import type { SystemDefinition } from '../definition.ts';
 
 /** Why a system cannot be simulated, as a clause; null if it can. */
 export function whyNotSimulated(definition: SystemDefinition<unknown>): string | null {
-  const { command, roles = {} } = definition;
+  const { command, go, roles = {} } = definition;
   const parts = Object.values(roles);
   if (
-    command === undefined &&
-    (parts.length === 0 || parts.some((role) => (role.command ?? role.database) === undefined))
+    (command ?? go) === undefined &&
+    (parts.length === 0 ||
+      parts.some((role) => (role.command ?? role.go ?? role.database) === undefined))
   )
     return 'its definition has no `command`, and the simulator does not run images; add one, or use --world docker';
   const obstacle = findObstacle(definition);
