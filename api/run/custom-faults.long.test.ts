@@ -66,11 +66,12 @@ describe.concurrent('a custom fault', () => {
           throw new Error('no such volume');
         },
       }),
-      'n1',
+      // Every write needs n1, whose restart may take the whole run.
+      'n2',
     );
     expect([valid, reason]).toEqual([
       'unknown',
-      'the fault "clumsy" at 0 s was not injected: `clumsy.inject` failed: no such volume (actions so far: kill n1)',
+      'the fault "clumsy" at 0 s was not injected: `clumsy.inject` failed: no such volume (actions so far: kill n2)',
     ]);
     expect(verdict.parts).toContainEqual(
       expect.objectContaining({ checker: 'recovery', valid: 'valid' }),
