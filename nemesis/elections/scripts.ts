@@ -79,7 +79,7 @@ export async function runScript(
   };
 
   const rng = rngOf(Number(fault.data.seed ?? 0));
-  // Idle virtual time costs as much as another attempt, so the simulator repeats the script.
+  // The simulator repeats the script until the fault ends, instead of simulating an idle cluster.
   do {
     const standings = new Standings(run, clock);
     const poll = (): Promise<unknown> =>

@@ -14,7 +14,7 @@ export interface KeyReadOptions {
   readonly retry: boolean;
   /** Records the reads. Default: the run's recorder. */
   readonly into?: Recorder;
-  /** A node that is down. The others then share the keys, since each of them was read in full before. */
+  /** A node that is down. The others are then asked again only for keys that have no result. */
   readonly without?: NodeId;
 }
 
@@ -60,14 +60,13 @@ export async function readKeysOnEveryNode(
   const turns = Math.ceil(workers.nodes.length / plan.concurrency);
 
   const running = workers.nodes.filter((node) => node !== options.without);
-  const sharesKeys = options.without !== undefined && options.retry;
-  let thorough = new Set(sharesKeys ? [] : running.slice(0, Math.max(maxNodes, plan.concurrency)));
+  let thorough = new Set(running.slice(0, Math.max(maxNodes, plan.concurrency)));
   for (let round = 1; ; round++) {
     const wantsAllKeys = (node: NodeId): boolean => thorough.has(node) && !isLate();
     const { progressNs } = reading;
     for (let turn = 0; turn < turns; turn++) {
       if (turn > 0) await workers.rotate();
-      const source = reading.createSource(wantsAllKeys, isOver, sharesKeys && round === 1);
+      const source = reading.createSource(wantsAllKeys, isOver);
       await workers.work(source, options.into ?? recorder, options.stage);
       // A node that hangs must not use up the time in which the others could be asked again.
       if (options.retry && (round === 1 || reading.progressNs > progressNs))
@@ -118,11 +117,7 @@ class Reading {
   }
 
   /** Creates a source that tries each pending read once on the workers' current nodes. */
-  createSource(
-    wantsAllKeys: (node: NodeId) => boolean,
-    isOver: () => boolean,
-    sharesKeys: boolean,
-  ): WorkSource {
+  createSource(wantsAllKeys: (node: NodeId) => boolean, isOver: () => boolean): WorkSource {
     const { workers, test } = this.#context;
     const { concurrency } = test.plan;
     const inFlight = new Map<number, KeyRead>();
@@ -136,8 +131,7 @@ class Reading {
       for (let left = untried.get(node) ?? queue.length; left > 0; left--) {
         untried.set(node, left - 1);
         const read = queue.pop() as KeyRead;
-        const isTaken = sharesKeys && [...inFlight.values()].includes(read);
-        if (wantsAllKeys(node) || !(this.#answered.has(read) || isTaken)) return read;
+        if (wantsAllKeys(node) || !this.#answered.has(read)) return read;
         queue.unshift(read);
       }
       return undefined;
