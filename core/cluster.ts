@@ -4,6 +4,7 @@ import type { NodeStart } from './node-start.ts';
 import type { Administration } from './protocol.ts';
 import type { StatementProxies } from './statement.ts';
 import type { VirtualNetwork } from './virtual-network.ts';
+import type { ThreadStack } from './stacks.ts';
 
 /** The environment in which nodes run. `there` is an existing cluster that dtest did not start. */
 export type WorldName = 'docker' | 'kubernetes' | 'local' | 'sim' | 'there';
@@ -87,7 +88,7 @@ export interface Node {
    */
   refusesConnections?(): Promise<boolean>;
   /** @internal Returns the stacks of all threads, and writes them to the log. The process keeps running. */
-  dumpStacks?(): Promise<string>;
+  dumpStacks?(): Promise<readonly ThreadStack[]>;
   /** Returns the last 1 MiB of the node's output, across restarts. */
   logs(): Promise<string>;
 }

@@ -1,4 +1,4 @@
-import { Args } from '@oclif/core';
+import { Args, Flags } from '@oclif/core';
 import { validateOptions } from '../../api/options/accept.ts';
 import { replayOptions } from '../../api/replay/options.ts';
 import { BaseCommand } from '../shared/base-command.ts';
@@ -22,6 +22,7 @@ export default class Replay extends BaseCommand {
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %> latest --times 5',
     '<%= config.bin %> <%= command.id %> failed-run --set reads=index --times 5 --junit junit.xml',
+    '<%= config.bin %> <%= command.id %> latest --debug n2@12.35s',
     '<%= config.bin %> <%= command.id %> explore-shop',
     '<%= config.bin %> <%= command.id %> history.edn --system etcd',
     '<%= config.bin %> <%= command.id %> history.edn --system etcd --nemesis-file faults.json',
@@ -39,6 +40,12 @@ export default class Replay extends BaseCommand {
 
   static override readonly flags = {
     ...flagsFor(replayOptions),
+    debug: Flags.string({
+      helpValue: 'NODE@TIME',
+      description:
+        'Stop a simulated program at a time of its run, such as n2@12.35s, and attach Delve or GDB. Nothing is checked or saved.',
+      exclusive: ['times', 'junit', 'markdown', 'json'],
+    }),
     junit: junitFlag,
     markdown: markdownFlag,
     quiet: quietFlag,
@@ -50,6 +57,7 @@ export default class Replay extends BaseCommand {
     world: 'World to replay in.',
     system: 'System to replay on.',
     set: 'Change a setting of the system.',
+    debug: 'Attach a debugger to a simulated node at a time.',
     junit: 'Write a JUnit XML report for CI.',
     store: 'Results directory.',
     json: 'Print the result as JSON.',
@@ -57,10 +65,15 @@ export default class Replay extends BaseCommand {
 
   async run(): Promise<unknown> {
     const { args, flags } = await this.parse(Replay);
-    const { quiet, verbose, junit, markdown, json: _, ...options } = flags;
+    const { quiet, verbose, junit, markdown, debug, json: _, ...options } = flags;
     await validateOutputPaths({ junit, markdown });
     const { findResult, isForeignHistory } = await import('../../results/kinds.ts');
     const validated = validateOptions(replayOptions, options);
+    if (debug !== undefined) {
+      const { debugRun } = await import('../../api/replay/debug.ts');
+      await debugRun(args.run, debug, validated, (line) => this.logToStderr(line));
+      return undefined;
+    }
     const { kind, path } = isForeignHistory(validated.store, args.run)
       ? { kind: 'history', path: args.run }
       : await findResult(validated.store, args.run, ['run', 'exploration']);

@@ -1,47 +1,60 @@
-// Reads the stack traces of Go, in which each call is followed by an indented line with its location.
+import {
+  type ThreadStack,
+  groupStacks,
+  listProgramFrames,
+  parseGoStacks,
+} from '../../core/stacks.ts';
 
-/** A goroutine, by its innermost call that does not belong to the runtime. */
-interface Goroutine {
-  readonly id: string;
-  /** Such as `running`, `select` or `sync.Mutex.Lock`. */
-  readonly state: string;
-  readonly name: string;
-  /** The file and the line. */
-  readonly location: string;
-}
+const ofRuntime = /^(?:runtime[./]|sync\.|internal\/|log\.|panic$)/;
 
-const header = /^goroutine (\d+) [^[]*\[([^\],]+)/;
-const ofRuntime = /^(?:runtime[./]|sync\.|internal\/|log\.|panic\()/;
-
-function parseGoroutines(lines: readonly string[]): Goroutine[] {
-  return lines.flatMap((line, start) => {
-    const [, id, state] = header.exec(line) ?? [];
-    if (id === undefined || state === undefined) return [];
-    let at = start + 1;
-    while (ofRuntime.test(lines[at] ?? '')) at += 2;
-    const [, location] = /^\s+(.+?:\d+)(?: |$)/.exec(lines[at + 1] ?? '') ?? [];
-    const name = (lines[at] ?? '').replace(/\([^()]*\)$/, '').replace(/^.*\//, '');
-    return location === undefined ? [] : { id, state, name, location };
-  });
-}
-
-/** Names the function in which a program panicked, if the report of its crash shows that. */
+/** Names the function in which a Go program panicked, if the report of its crash shows that. */
 export function findThrowingFunction(report: readonly string[]): string | undefined {
-  return parseGoroutines(report)[0]?.name;
+  return parseGoStacks(report, (name) => (ofRuntime.test(name) ? 'runtime' : 'own'))
+    .flatMap(({ frames }) => frames)
+    .find(({ origin }) => origin === 'own')?.name;
 }
 
 /**
- * Describes the places at which the same goroutines wait for a lock in two dumps of a process. The
+ * Describes the places at which the same threads wait for a lock in two dumps of a process. The
  * place with the fewest comes first, because the others usually queue behind it.
  */
-export function listLockWaits(earlier: string, later: string): string[] {
-  const identify = ({ id, location }: Goroutine): string => `${id} ${location}`;
-  const listWaiting = (dump: string): Goroutine[] =>
-    parseGoroutines(dump.split('\n')).filter(({ state }) => state.includes('Mutex.'));
-  const before = new Set(listWaiting(earlier).map(identify));
-  const stuck = listWaiting(later).filter((each) => before.has(identify(each)));
-  const places = Map.groupBy(stuck, ({ name, location }) => `${name} at ${location}`);
-  return [...places]
+export function listLockWaits(
+  earlier: readonly ThreadStack[],
+  later: readonly ThreadStack[],
+): string[] {
+  const identify = (stack: ThreadStack): string => `${stack.id} ${stack.state} ${locate(stack)}`;
+  const before = new Set(earlier.map(identify));
+  const stuck = later.filter((each) => each.waitsForLock && before.has(identify(each)));
+  return [...Map.groupBy(stuck, locate)]
     .sort(([, one], [, other]) => one.length - other.length)
     .map(([place]) => place);
+}
+
+function locate(stack: ThreadStack): string {
+  const [frame] = listProgramFrames(stack);
+  return frame === undefined ? 'an unknown place' : `${frame.name} at ${frame.location}`;
+}
+
+const maxGroups = 10;
+
+/**
+ * Says where the nodes are blocked, with a line for each stack. Healthy nodes idle at the same places,
+ * so the nodes that wait for locks come first, and then the stacks that few nodes have.
+ */
+export function summarizeStacks(dumps: ReadonlyMap<string, readonly ThreadStack[]>): string[] {
+  const all = [...dumps].flatMap(([node, stacks]) => {
+    const isStuck = stacks.some(({ waitsForLock }) => waitsForLock);
+    return groupStacks(stacks)
+      .filter(({ stack }) => stack.frames.some(({ origin }) => origin !== 'runtime'))
+      .map((group) => ({ ...group, node, isStuck }));
+  });
+  const rank = (same: typeof all): number =>
+    same.length + (same.some(({ isStuck }) => isStuck) ? 0 : dumps.size);
+  return [...Map.groupBy(all, ({ description }) => description)]
+    .sort(([, one], [, other]) => rank(one) - rank(other))
+    .slice(0, maxGroups)
+    .map(([description, same]) => {
+      const nodes = same.map(({ node, count }) => (count > 1 ? `${node} ×${count}` : node));
+      return `${nodes.join(', ')}: ${description}`;
+    });
 }

@@ -4,7 +4,7 @@ import type { WorldOptions } from '../../core/world.ts';
 import { buildForSimulator } from './go/build.ts';
 import type { CoverageCollector } from './go/coverage.ts';
 import { createGoGuest } from './go/guest.ts';
-import { chooseLockSites } from './go/lock-sites.ts';
+import { type LockSites, chooseLockSites } from './go/lock-sites.ts';
 import type { Guest, Guests } from './linux/guest.ts';
 import { createNativeGuest } from './native/guest.ts';
 import { ProgramFiles } from './native/program-files.ts';
@@ -26,6 +26,7 @@ export function createGuests(
       ? createGoGuest(built.path)
       : createNativeGuest({ executable: built?.path, programFiles });
   };
+  let lockSites: LockSites | undefined;
   return {
     facts: go === undefined ? {} : { go: buildForSimulator(go).version },
     collectFacts: () => programFiles.toFacts(),
@@ -33,10 +34,12 @@ export function createGuests(
     getGuest(id) {
       const source = traits?.roles === undefined ? go : goByNode?.get(id);
       const built = source && buildForSimulator(source);
-      if (built?.hasOverlay !== true)
+      if (source === undefined || built?.hasOverlay !== true)
         return createNativeGuest({ executable: built?.path, programFiles, stalls });
+      lockSites ??= chooseLockSites(conditions?.goroutines, built.root, rngOf(seed, 'locks'));
       return createGoGuest(built.path, {
-        lockSites: chooseLockSites(conditions?.goroutines, built.root, rngOf(seed, 'locks')),
+        sources: { source, root: built.root },
+        lockSites,
         onLockOrder: (places) => coverage.lockOrders.add(places),
         onCoverage: coverage.watch(built.sha256),
       });

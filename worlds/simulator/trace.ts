@@ -1,3 +1,6 @@
+import type { Link } from '../../core/cluster.ts';
+import type { MachineEventKind } from '../../core/timeline.ts';
+
 /**
  * Observes everything that happens in a simulation, in order. Two runs of one seed must produce the
  * same trace.
@@ -15,6 +18,49 @@ export interface Trace {
    */
   carries?(from: string, to: string, message: unknown): () => void;
   readonly insight?: MachineObserver;
+  readonly programs?: ProgramObserver;
+  /** Called when the machine of a program is created. */
+  onMachine?(machine: DebuggedMachine): void;
+}
+
+/** Observes the machines of simulated programs. It must not retain the bytes of an event or a message. */
+export interface ProgramObserver {
+  record(node: string, ...event: Parameters<RecordEvent>): void;
+  /** Called when a node sends data to another. `channel` names the connection. */
+  send(link: Link, channel: string, bytes: Uint8Array): MessageWatch;
+  /** Called after a kill or a power loss, with a function that copies what the next start will find. */
+  stopped(node: string, copyFiles: () => readonly FileCopy[]): void;
+}
+
+export type RecordEvent = (
+  kind: MachineEventKind,
+  text: string,
+  content?: string | Uint8Array,
+) => void;
+
+/** Learns what becomes of a message. It is lost unless it is `delivered` to an open socket. */
+export type MessageWatch = (step: 'resent' | 'arrived' | 'delivered' | 'discarded') => void;
+
+export interface FileCopy {
+  readonly path: string;
+  readonly size: number;
+  /** By offset. The rest of the file is zeros. */
+  readonly pages: ReadonlyMap<number, Uint8Array>;
+}
+
+export interface DebuggedMachine {
+  readonly id: string;
+  /** Returns undefined while no process runs. It must be called between two events. */
+  prepareDebugger(): Debugger | undefined;
+}
+
+/** How to attach a debugger to a process. */
+export interface Debugger {
+  /** The real ID of the process. */
+  readonly pid: number;
+  readonly command: readonly [program: string, ...args: string[]];
+  /** The command that installs the debugger. */
+  readonly installation: string;
 }
 
 /** Observes the internals of machines. It may read a state, but must not retain or modify it. */

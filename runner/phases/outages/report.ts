@@ -3,12 +3,13 @@ import { getNodeTraits } from '../../../core/world-traits.ts';
 import { type JudgedVerdict, summarizeFindings } from '../../findings/findings.ts';
 import { judge } from '../../findings/judge.ts';
 import type { Outage } from '../../findings/observation.ts';
-import { listLockWaits } from '../../logs/stacks.ts';
+import { listLockWaits, summarizeStacks } from '../../logs/stacks.ts';
 import { findExits } from '../../monitor.ts';
 import { type RunContext, getCircumstances } from '../../run-context.ts';
 import { sampleWithoutStandbys } from '../../standbys.ts';
 import { isViolation } from '../../verdict/crashes.ts';
 import { mayLoseNodes } from '../readiness.ts';
+import type { ThreadStack } from '../../../core/stacks.ts';
 
 /** How a healed cluster failed to serve. */
 export interface OutageReport extends Pick<Outage, 'scope'> {
@@ -47,12 +48,15 @@ async function createFinding(
   { scope, summary, cause = causes[scope] }: OutageReport,
   isLasting: boolean,
 ): Promise<RunFinding> {
-  const deadlock = isLasting ? await findDeadlock(context) : undefined;
+  const dumps = await dumpStacks(context);
+  const log = summarizeStacks(dumps);
+  const deadlock = isLasting ? await findDeadlock(context, dumps) : undefined;
   const seen = { kind: 'outage', scope, isLasting, isDeadlock: deadlock !== undefined } as const;
   return {
     kind: 'outage',
     cause: deadlock === undefined ? cause : 'a node hangs at a lock that is never released',
     summary: deadlock === undefined ? summary : `${deadlock}; ${summary}`,
+    ...(log.length > 0 && { log }),
     ...judge(seen, getCircumstances(context)),
   };
 }
@@ -81,17 +85,22 @@ async function isDownAfterCrash(context: RunContext): Promise<boolean> {
 const dumpIntervalMs = 60_000;
 const maxPlaces = 3;
 
-/** Writes the stacks of every node to its log, and describes the first node that hangs at a lock. */
-async function findDeadlock({ test, cluster, observer }: RunContext): Promise<string | undefined> {
-  const dumpAll = (): Promise<string[]> =>
-    Promise.all(cluster.nodes.map(async (node) => (await node.dumpStacks?.()) ?? ''));
-  const earlier = await dumpAll();
-  if (earlier.every((dump) => listLockWaits(dump, dump).length === 0)) return undefined;
-  observer.restFor(dumpIntervalMs);
-  await test.clock.sleep(dumpIntervalMs);
-  const later = await dumpAll();
-  for (const [at, { id }] of cluster.nodes.entries()) {
-    const places = listLockWaits(earlier[at] ?? '', later[at] ?? '');
+type Dumps = ReadonlyMap<string, readonly ThreadStack[]>;
+
+async function dumpStacks({ cluster }: RunContext): Promise<Dumps> {
+  const dumps = cluster.nodes.map(
+    async (node) => [node.id, (await node.dumpStacks?.()) ?? []] as const,
+  );
+  return new Map(await Promise.all(dumps));
+}
+
+/** Describes the first node that hangs at a lock. */
+async function findDeadlock(context: RunContext, earlier: Dumps): Promise<string | undefined> {
+  if (![...earlier.values()].flat().some(({ waitsForLock }) => waitsForLock)) return undefined;
+  context.observer.restFor(dumpIntervalMs);
+  await context.test.clock.sleep(dumpIntervalMs);
+  for (const [id, later] of await dumpStacks(context)) {
+    const places = listLockWaits(earlier.get(id) ?? [], later);
     if (places.length > 0)
       return `${id} hangs at a lock in ${places.slice(0, maxPlaces).join(', and in ')}`;
   }

@@ -1,12 +1,18 @@
 // Go as a guest of the simulated Linux.
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseGoStacks } from '../../../core/stacks.ts';
 import { UnsupportedUse } from '../../../core/unsupported-use.ts';
 import { installFiles, virtualPaths } from '../linux/files/initial-files.ts';
 import type { Guest } from '../linux/guest.ts';
 import { GuestProcess, type Runtime } from '../linux/process.ts';
 import type { CoverageDump } from './coverage.ts';
 import type { LockSites } from './lock-sites.ts';
+import { type GoSources, prepareDelve } from './delve.ts';
 
 export interface GoGuestOptions {
+  /** Absent unless the program is a node. */
+  readonly sources?: GoSources;
   /** Absent if no goroutine ever stalls. */
   readonly lockSites?: LockSites | undefined;
   /** Gets the places of two calls that take the same locks in opposite orders. */
@@ -44,7 +50,7 @@ export function createGoGuest(executable: string, options: GoGuestOptions = {}):
   };
 }
 
-function createRuntime({ lockSites, onLockOrder, onCoverage }: GoGuestOptions): Runtime {
+function createRuntime({ sources, lockSites, onLockOrder, onCoverage }: GoGuestOptions): Runtime {
   const places = new Map<number, string>();
   return {
     answer({ args: [kind, ...args], data }) {
@@ -56,7 +62,7 @@ function createRuntime({ lockSites, onLockOrder, onCoverage }: GoGuestOptions): 
       const [fileLength, lineInFunction, line, address] = args;
       const file = data.toString('utf8', 0, fileLength);
       places.set(address, `${file}:${line}`);
-      return lockSites?.(file, `${data.toString('utf8', fileLength)}+${lineInFunction}`) ?? -1;
+      return lockSites?.(file, data.toString('utf8', fileLength), lineInFunction) ?? -1;
     },
     collect(requests) {
       const metadata: Buffer[] = [];
@@ -64,6 +70,17 @@ function createRuntime({ lockSites, onLockOrder, onCoverage }: GoGuestOptions): 
       for (const { args, data } of requests)
         (ownRequests[args[0]] === 'coverMetadata' ? metadata : counters).push(Buffer.from(data));
       onCoverage?.({ metadata: Buffer.concat(metadata), counters: Buffer.concat(counters) });
+    },
+    parseStacks: (output) =>
+      parseGoStacks(output.split('\n'), (name, location) => {
+        if (name.startsWith('main.')) return 'own';
+        if (sources !== undefined && isInStandardLibrary(sources.root, location)) return 'runtime';
+        // With `-trimpath`, only the files of dependencies have a version in their path.
+        return location.includes('@') ? 'library' : 'own';
+      }),
+    prepareDebugger(pid, directory) {
+      if (sources === undefined) throw new Error('expected the program of a node');
+      return prepareDelve(sources, pid, directory);
     },
     locateRefusal(output) {
       // The first stack that the runtime prints is the culprit's.
@@ -74,4 +91,10 @@ function createRuntime({ lockSites, onLockOrder, onCoverage }: GoGuestOptions): 
         .map(([, name, place]) => `${String(name)} (${String(place)})`);
     },
   };
+}
+
+/** The overlay adds files and one package, so this looks only at the top directory. */
+function isInStandardLibrary(root: string, location: string): boolean {
+  const [top = ''] = location.split('/');
+  return top !== '.' && existsSync(join(root, 'src', top));
 }

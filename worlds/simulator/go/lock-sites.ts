@@ -5,10 +5,9 @@ import type { Rng } from '../../../core/rng.ts';
 
 /**
  * Returns the longest time in microseconds for which a goroutine stalls before a call of `Lock`. It
- * is 0 if the goroutine only yields there, and -1 if it never does. `place` is the call's function and its
- * line in that, so that an edit elsewhere leaves a seed's run alone.
+ * is 0 if the goroutine only yields there, and -1 if it never does.
  */
-export type LockSites = (file: string, place: string) => number;
+export type LockSites = (file: string, caller: string, line: number) => number;
 
 /**
  * Chooses the calls at which goroutines stall, alike for all nodes. A yield is not enough, because
@@ -20,9 +19,15 @@ export function chooseLockSites(
   rng: Rng,
 ): LockSites {
   const { stallingLocks = 0, maxStallMs = 0 } = conditions ?? {};
-  return (file, place) => {
+  const linesByCaller = new Map<string, readonly number[]>();
+  return (file, caller, line) => {
     // Most locks are taken in the standard library, which is not under test.
     if (existsSync(join(goRoot, 'src', file))) return -1;
-    return rng.split(place).float() < stallingLocks ? Math.ceil(1000 * maxStallMs) : 0;
+    // A function's calls are numbered as they are first reached, so a new line leaves a seed's run alone.
+    const lines = [...new Set(linesByCaller.get(caller)).add(line)];
+    linesByCaller.set(caller, lines);
+    return rng.split(`${caller} ${lines.indexOf(line)}`).float() < stallingLocks
+      ? Math.ceil(1000 * maxStallMs)
+      : 0;
   };
 }

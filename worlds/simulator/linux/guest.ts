@@ -7,6 +7,8 @@ import type { Descriptor } from './descriptor.ts';
 import type { FileSystem } from './files/file-system.ts';
 import type { Installation } from './files/initial-files.ts';
 import type { Launcher } from './launcher.ts';
+import type { ThreadStack } from '../../../core/stacks.ts';
+import type { Debugger } from '../trace.ts';
 
 /** A way to run programs on one machine, so that they speak `protocol.ts`. */
 export interface Guest {
@@ -45,7 +47,9 @@ export interface Program {
   /** Answers no more requests, so that the program can be killed in the middle of its turn. */
   halt(): void;
   /** Returns the stacks of all threads, without running any of them. */
-  dumpStacks?(): string;
+  dumpStacks?(): readonly ThreadStack[];
+  /** Lets a debugger attach between two turns. It stops the cluster whenever it stops the program. */
+  prepareDebugger?(): Debugger;
   kill(): void;
   /** Brings the next turn forward if necessary. It must be called when the machine's clock changes. */
   schedule(): void;

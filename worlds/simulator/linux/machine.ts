@@ -33,6 +33,10 @@ import { type NodeEvent, describeEvent } from './node-event.ts';
 import { createStalls } from './stalls.ts';
 import { SlowParts } from './slow-parts.ts';
 import { flipBit, wipeFiles } from './disk/damage.ts';
+import { type ThreadStack, groupStacks } from '../../../core/stacks.ts';
+import type { MachineEventKind } from '../../../core/timeline.ts';
+import type { Debugger, RecordEvent } from '../trace.ts';
+import { copyFiles, recordDamage } from './files/snapshot.ts';
 
 export interface LinuxMachineOptions extends Pick<Node, 'id' | 'addresses'> {
   readonly time: Simulation;
@@ -104,6 +108,8 @@ export class LinuxMachine
   readonly #options: LinuxMachineOptions;
   readonly #clock: LocalClock;
   readonly #log: NodeLog;
+  /** Absent unless the run is recorded. */
+  readonly #record: RecordEvent | undefined;
   readonly #lives: Life[] = [];
   #process: Program | undefined;
   #suspended: Program | undefined;
@@ -122,7 +128,9 @@ export class LinuxMachine
     this.slowParts = new SlowParts(time, rng.split('slow parts'));
     this.#damageRng = rng.split('damage');
     this.#log = new NodeLog(time);
-    this.#logCopies = new LogCopies(options.logFiles);
+    const observer = time.trace?.programs;
+    this.#record = observer && ((...event) => observer.record(id, ...event));
+    this.#logCopies = new LogCopies(options.logFiles, this.#record);
     this.#files = new FileSystem({
       store,
       disk: new Disk(time, options.fileSystem),
@@ -130,6 +138,8 @@ export class LinuxMachine
       onChange: (name) => this.observe({ kind: 'file', name }),
     });
     guest.install(this.#files, { ...installation, hostname: id });
+    this.#files.disk.record = this.#record;
+    time.trace?.onMachine?.(this);
   }
 
   start(): Promise<void> {
@@ -146,7 +156,7 @@ export class LinuxMachine
     const start = new NodeStart(this.#lives.length === 0 ? 'first' : 'restart', () =>
       this.#nowMs(),
     );
-    this.note('started');
+    this.note('started', 'start');
     this.#lives.push({
       start,
       startedMs: this.#nowMs(),
@@ -169,8 +179,9 @@ export class LinuxMachine
       onOutput: (bytes) => {
         onOutput(bytes);
         this.#log.write(bytes);
+        this.#record?.('log', '', bytes);
       },
-      onExit: (code) => this.#recordEnd(`exited with code ${code}`, code),
+      onExit: (code) => this.#recordEnd(`exited with code ${code}`, 'exit', code),
     });
     this.observe({ kind: 'start', name: '' });
   }
@@ -221,12 +232,12 @@ export class LinuxMachine
   flipBit(): Promise<boolean> {
     const isData = (path: string): boolean => this.#options.includesData([path]);
     const place = flipBit(this.#files, isData, this.#damageRng);
-    if (place !== undefined) this.note(`flipped a bit of ${place}`);
+    if (place !== undefined) this.note(`flipped a bit of ${place}`, 'damage');
     return Promise.resolve(place !== undefined);
   }
 
   wipeDisk(): Promise<void> {
-    this.note('its data was wiped');
+    this.note('its data was wiped', 'damage');
     wipeFiles(this.#files);
     return Promise.resolve();
   }
@@ -323,14 +334,20 @@ export class LinuxMachine
     );
   }
 
-  note(message: string): void {
+  note(message: string, kind: MachineEventKind = 'machine'): void {
     this.#log.note(message);
+    this.#record?.(kind, message);
   }
 
-  dumpStacks(): Promise<string> {
-    const stacks = this.#process?.dumpStacks?.() ?? '';
-    if (stacks !== '') this.note(`the stacks of the running process:${stacks}`);
+  dumpStacks(): Promise<readonly ThreadStack[]> {
+    const stacks = this.#process?.dumpStacks?.() ?? [];
+    for (const { count, description } of groupStacks(stacks))
+      this.note(`${count} × ${description}`, 'stack');
     return Promise.resolve(stacks);
+  }
+
+  prepareDebugger(): Debugger | undefined {
+    return this.#process?.prepareDebugger?.();
   }
 
   logs(): Promise<string> {
@@ -367,6 +384,8 @@ export class LinuxMachine
   #emit(event: NodeEvent): void {
     const { rng, onEvent } = this.#options;
     if (this.#process === undefined) return;
+    if (event.kind === 'syncing' || event.kind === 'synced')
+      this.#record?.('sync', describeEvent(event, '').trimStart());
     onEvent(this, event);
     if (this.#failing === undefined) return;
     const { moment, share } = this.#failing;
@@ -405,16 +424,20 @@ export class LinuxMachine
   #losePower(how: string): void {
     const { host, rng } = this.#options;
     host.hasPower = false;
-    this.#kill(how);
+    if (this.#process === undefined) this.#record?.('power', how);
+    this.#kill(how, 'power');
+    const before = this.#record ? copyFiles(this.#files) : [];
     for (const path of this.#listWritten('other')) this.sparedFiles.add(path);
     const damages = this.#files.disk.losePower(rng.split(`power ${this.#lives.length}`));
     for (const { description, isPossibleOnExt4 } of damages) {
-      this.note(
+      this.#log.note(
         `the power loss ${description}${isPossibleOnExt4 ? '' : ', as POSIX allows but ext4 does not'}`,
       );
       if (!isPossibleOnExt4)
         this.damageBeyondExt4.push(`a power loss of ${this.id} ${description}`);
     }
+    if (this.#record) recordDamage(before, copyFiles(this.#files), this.#record);
+    this.#offerFiles();
   }
 
   #change(description: string, act: () => void): Promise<void> {
@@ -424,13 +447,18 @@ export class LinuxMachine
     return Promise.resolve();
   }
 
-  #kill(description: string): void {
+  #kill(description: string, kind: 'kill' | 'power' = 'kill'): void {
     if (this.#process === undefined) return;
     this.#process.kill();
-    this.#recordEnd(description);
+    this.#recordEnd(description, kind);
+    if (kind === 'kill') this.#offerFiles();
   }
 
-  #recordEnd(description: string, code?: number): void {
+  #offerFiles(): void {
+    this.#options.time.trace?.programs?.stopped(this.id, () => copyFiles(this.#files));
+  }
+
+  #recordEnd(description: string, kind: MachineEventKind, code?: number): void {
     const life = this.#lives.at(-1) as Life;
     this.#process = undefined;
     life.endedMs = this.#nowMs();
@@ -441,7 +469,7 @@ export class LinuxMachine
         log: this.#log.getTail(life.logPosition),
         failedCall: life.start.failedCall,
       };
-    this.note(description);
+    this.note(description, kind === 'exit' && life.isStopping ? 'kill' : kind);
     this.#options.time.markPromisesPending();
     life.ended.abort();
   }

@@ -20,6 +20,9 @@ import {
   stallPointCall,
   stallPoints,
 } from './protocol.ts';
+import type { ThreadStack } from '../../../core/stacks.ts';
+import type { Debugger } from '../trace.ts';
+import { allowDebugger } from './debugging.ts';
 
 /** What depends on the language of a program whose own runtime speaks `protocol.ts`. */
 export interface Runtime {
@@ -29,6 +32,10 @@ export interface Runtime {
   collect(requests: Iterable<Request>): void;
   /** Returns the stack of a refused call, from what the program has printed since. */
   locateRefusal(output: string): string[];
+  /** Reads what the program prints at `dumpSignal`. */
+  parseStacks(output: string): ThreadStack[];
+  /** `directory` is for temporary files. */
+  prepareDebugger(pid: number, directory: string): Debugger;
 }
 
 export interface ProcessOptions extends ProgramOptions {
@@ -105,15 +112,20 @@ export class GuestProcess implements Program {
     this.#isHalted = true;
   }
 
-  dumpStacks(): string {
-    const { channel } = this.#options;
-    if (this.#state !== 'waiting' || this.#signals[0] === 0) return '';
+  dumpStacks(): ThreadStack[] {
+    const { channel, runtime } = this.#options;
+    if (this.#state !== 'waiting' || this.#signals[0] === 0) return [];
     this.#message.add('raise', dumpSignal);
     this.#finish(0);
     let text = '';
     for (let request = channel.read(); request?.op === 'printed'; request = channel.read())
       text += request.data.toString();
-    return text;
+    return runtime.parseStacks(text);
+  }
+
+  prepareDebugger(): Debugger {
+    const { runtime, launcher } = this.#options;
+    return runtime.prepareDebugger(allowDebugger(this.#context.memory), launcher.directory);
   }
 
   kill(): void {

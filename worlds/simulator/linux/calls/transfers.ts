@@ -30,7 +30,7 @@ function read(
   if (length === 0 && !(target instanceof OpenFile)) return 0;
   const bytes =
     offset !== undefined && target instanceof OpenFile
-      ? target.getFile().content.read(offset, length)
+      ? context.files.disk.read(target.getFile(), offset, length)
       : target.read(length);
   return typeof bytes === 'number'
     ? waitIfBlocking(description, bytes)

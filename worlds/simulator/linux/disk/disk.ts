@@ -6,6 +6,7 @@ import { fromName } from '../abi.ts';
 import { type Inode, RegularFile } from '../files/inodes.ts';
 import { Journal, type JournalEntry, type Slot } from './journal.ts';
 import { UnsyncedContent } from './unsynced-content.ts';
+import type { RecordEvent } from '../../trace.ts';
 
 /** A sync in progress. It covers the changes that were made before it began. */
 export interface Sync {
@@ -41,6 +42,8 @@ export class Disk {
   fault: DiskFault = healthyDisk;
   /** Default: every file is data. */
   classify: ((path: string) => PathKind) | undefined;
+  /** Absent unless the run is recorded. */
+  record: RecordEvent | undefined;
   readonly #time: Simulation;
   readonly #isExt4: boolean;
   readonly #journal: Journal;
@@ -70,13 +73,24 @@ export class Disk {
   }
 
   write(file: RegularFile, offset: number, bytes: Uint8Array): void {
+    if (this.record && this.holds(file))
+      this.record('write', describeRange(file, offset, bytes.length), bytes);
     file.protectPages?.();
     if (this.holds(file)) this.#prepare(file).write(++this.#sequence, offset, bytes);
     else file.content.write(offset, bytes);
   }
 
+  /** Only the range is recorded, because a file that the program did not write may hold secrets. */
+  read(file: RegularFile, offset: number, maxBytes: number): Uint8Array {
+    const bytes = file.content.read(offset, maxBytes);
+    if (this.record && bytes.length > 0 && file.modified !== undefined && this.holds(file))
+      this.record('read', describeRange(file, offset, bytes.length));
+    return bytes;
+  }
+
   /** Must be called before a program stores to a mapped range. */
   prepareStore(file: RegularFile, offset: number, length: number): void {
+    this.record?.('write', `${describeRange(file, offset, length)}, through a mapping`);
     // The write also takes the real memory, for lack of which the store would get SIGBUS.
     this.#prepare(file).write(++this.#sequence, offset, file.content.read(offset, length));
   }
@@ -84,15 +98,19 @@ export class Disk {
   resize(file: RegularFile, size: number): void {
     if (!this.holds(file)) file.content.resize(size);
     if (size === file.content.size) return;
+    this.record?.(
+      'file',
+      `resized ${fromName(file.getPath())} from ${file.content.size} to ${size} bytes`,
+    );
     this.#prepare(file).resize(++this.#sequence, size);
-    this.#record({ slots: [], file, isResize: true });
+    this.#addEntry({ slots: [], file, isResize: true });
   }
 
   /** If a rename replaces a file, ext4 writes the new one first. */
   changeNames(path: string, slots: readonly [Slot, ...Slot[]]): void {
     const [{ before, after }] = slots;
     this.#sequence++;
-    this.#record({
+    this.#addEntry({
       path,
       slots,
       file: before !== undefined && after instanceof RegularFile ? after : undefined,
@@ -103,7 +121,7 @@ export class Disk {
   startWriteback(file: RegularFile): void {
     if (!this.#contents.has(file)) return;
     this.#sequence++;
-    this.#record({ slots: [], file });
+    this.#addEntry({ slots: [], file });
   }
 
   beginSync(scope: Sync['scope'], range?: Sync['range']): Sync {
@@ -170,7 +188,7 @@ export class Disk {
     return unsynced;
   }
 
-  #record(entry: Omit<JournalEntry, 'sequence' | 'atMs'>): void {
+  #addEntry(entry: Omit<JournalEntry, 'sequence' | 'atMs'>): void {
     if (this.#journal.entries.length >= maxEntries) this.#journal.commit(this.#sequence - 1, 'all');
     entry.file?.protectPages?.();
     this.#journal.add({ ...entry, sequence: this.#sequence, atMs: this.#nowMs() });
@@ -203,4 +221,8 @@ export class Disk {
   #nowMs(): number {
     return this.#time.nowNs() / 1e6;
   }
+}
+
+function describeRange(file: RegularFile, offset: number, length: number): string {
+  return `${fromName(file.getPath())}, ${length} bytes at ${offset}`;
 }

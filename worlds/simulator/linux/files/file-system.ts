@@ -167,8 +167,10 @@ export class FileSystem {
       for (const { before } of slots) before?.release();
       return;
     }
-    const [{ directory, name }] = slots;
-    const path = fromName(`${directory === this.root ? '' : directory.getPath()}/${name}`);
+    const locate = ({ directory, name }: Slot): string =>
+      fromName(`${directory === this.root ? '' : directory.getPath()}/${name}`);
+    const path = locate(slots[0]);
+    this.disk.record?.('file', `${verb} ${slots.map(locate).reverse().join(' to ')}`);
     this.disk.changeNames(path, slots);
     this.#options.onChange(`${verb} ${path}`);
   }

@@ -3,6 +3,7 @@ import type { LogChunk } from '../../../../core/incarnation.ts';
 import { fromName } from '../abi.ts';
 import { virtualPaths } from './initial-files.ts';
 import type { Directory, RegularFile } from './inodes.ts';
+import type { RecordEvent } from '../../trace.ts';
 
 const maxBytes = 64 << 20;
 
@@ -19,9 +20,11 @@ export class LogCopies {
   readonly #patterns: readonly string[];
   readonly #copies = new Map<RegularFile, Copy>();
   readonly #matches = new Map<string, readonly string[]>();
+  readonly #record: RecordEvent | undefined;
   #bytes = 0;
 
-  constructor(patterns: readonly string[]) {
+  constructor(patterns: readonly string[], record?: RecordEvent) {
+    this.#record = record;
     this.#patterns = patterns;
   }
 
@@ -40,6 +43,7 @@ export class LogCopies {
   record(file: RegularFile, bytes: Uint8Array): void {
     const copy = this.#copies.get(file);
     if (copy === undefined) return;
+    this.#record?.('log', fromName(file.getPath()), bytes);
     this.#bytes += bytes.length;
     if (this.#bytes <= maxBytes) copy.parts.push(bytes);
   }

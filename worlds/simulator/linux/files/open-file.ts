@@ -32,7 +32,7 @@ export class OpenFile implements Descriptor {
   }
 
   read(maxBytes: number): Uint8Array {
-    const bytes = this.peek(maxBytes);
+    const bytes = this.#disk.read(this.getFile(), this.position, maxBytes);
     this.position += bytes.length;
     return bytes;
   }

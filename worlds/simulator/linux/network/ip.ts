@@ -14,6 +14,7 @@ import {
   loopback,
   wildcard,
 } from './socket-address.ts';
+import type { MessageWatch } from '../../trace.ts';
 
 export interface IpNetwork {
   readonly time: Simulation;
@@ -193,6 +194,18 @@ export abstract class IpSocket extends Socket {
   #covers(bound: string, ip: string): boolean {
     if (bound !== wildcard) return bound === ip;
     return ip === ipv6Loopback ? this.isIpv6 : this.options.ipv6Only === 0;
+  }
+
+  /** Reports data for another node, if the run is recorded. */
+  protected watchMessage(
+    target: IpHost,
+    port: number | undefined,
+    bytes: Uint8Array,
+  ): MessageWatch | undefined {
+    const observer = this.host.network.time.trace?.programs;
+    if (observer === undefined || !this.host.hasLinkTo(target)) return undefined;
+    const link = { from: this.host.node as NodeId, to: target.node as NodeId };
+    return observer.send(link, `${this.protocol} ${this.local.port}>${String(port)}`, bytes);
   }
 
   /** Chooses the ends of a packet, and binds the socket if necessary. */

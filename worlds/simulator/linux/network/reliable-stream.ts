@@ -1,8 +1,10 @@
 import type { Flow, IpHost } from './ip.ts';
+import type { MessageWatch } from '../../trace.ts';
 
 interface Segment {
   readonly sentNs: number;
   readonly deliver: () => void;
+  readonly watch: MessageWatch | undefined;
   hasArrived: boolean;
 }
 
@@ -27,8 +29,8 @@ export class ReliableStream implements Flow {
     this.to = to;
   }
 
-  send(deliver: () => void): void {
-    const segment = { sentNs: this.from.network.time.nowNs(), deliver, hasArrived: false };
+  send(deliver: () => void, watch?: MessageWatch): void {
+    const segment = { sentNs: this.from.network.time.nowNs(), deliver, watch, hasArrived: false };
     this.#outbox.push(segment);
     this.#transmit([segment]);
     if (!this.#hasTimer && this.from.hasLinkTo(this.to)) this.#retransmitAfter(minRetransmitNs);
@@ -48,8 +50,11 @@ export class ReliableStream implements Flow {
     this.from.send(this.to, () => {
       if (!this.to.hasPower && this.from.hasLinkTo(this.to)) return;
       for (const segment of segments) segment.hasArrived = true;
-      while (outbox[0]?.hasArrived === true)
-        this.from.network.backlog.receive(this, (outbox.shift() as Segment).deliver);
+      while (outbox[0]?.hasArrived === true) {
+        const { deliver, watch } = outbox.shift() as Segment;
+        this.from.network.backlog.receive(this, deliver);
+        watch?.('arrived');
+      }
     });
   }
 
@@ -65,6 +70,7 @@ export class ReliableStream implements Flow {
         this.#retransmitAfter(minRetransmitNs - waitedNs);
         return;
       }
+      oldest.watch?.('resent');
       // As in Linux, small segments are merged when they are sent again.
       this.#transmit([...this.#outbox]);
       this.#retransmitAfter(Math.min(maxRetransmitNs, waitedNs));

@@ -7,6 +7,7 @@ import type { NodeId } from '../../../../core/node-id.ts';
 import { KeepAlive } from './keep-alive.ts';
 import { ReliableStream } from './reliable-stream.ts';
 import { type Directions, type Received, type SocketOptions, socketTypes } from './socket.ts';
+import type { MessageWatch } from '../../trace.ts';
 
 /** The bytes that a sender may be ahead of the reader: the buffers of both ends together. */
 const windowBytes = 1 << 20;
@@ -247,17 +248,20 @@ export class TcpSocket extends IpSocket {
     listener.onChange?.();
   }
 
-  #send(deliver: (peer: TcpSocket) => void): void {
+  #send(deliver: (peer: TcpSocket) => void, watch?: MessageWatch): void {
     const peer = this.#peer;
     const stream = this.#stream;
     if (peer === undefined || stream === undefined) return;
     const { hold } = this.host.network;
-    const arrive = (): void => deliver(peer);
+    const arrive = (): void => {
+      watch?.(peer.#state === 'open' ? 'delivered' : 'discarded');
+      deliver(peer);
+    };
     const reset = (): void => {
       this.#fail(errors.ECONNRESET);
       peer.#fail(errors.ECONNRESET);
     };
-    stream.send(hold === undefined ? arrive : () => hold.receive(stream, arrive, reset));
+    stream.send(hold === undefined ? arrive : () => hold.receive(stream, arrive, reset), watch);
   }
 
   #flush(): void {
@@ -265,6 +269,7 @@ export class TcpSocket extends IpSocket {
     const { host } = this;
     const bytes = this.#output.take(Infinity);
     const { to } = this.#stream;
+    const watch = this.watchMessage(to, this.remote?.port, bytes);
     const ending = host.hasLinkTo(to)
       ? host.network.drawEnding?.(host.node as NodeId, to.node as NodeId)
       : undefined;
@@ -274,8 +279,8 @@ export class TcpSocket extends IpSocket {
     host.network.announce(host, to, bytes);
     const isSplit = bytes.length > 1 && host.hasLinkTo(to) && host.rng.float() < splitProbability;
     const at = isSplit ? host.rng.int(1, bytes.length - 1) : 0;
-    for (const part of isSplit ? [bytes.subarray(0, at), bytes.subarray(at)] : [bytes])
-      this.#send((peer) => peer.#receive(part, host));
+    if (isSplit) this.#send((peer) => peer.#receive(bytes.subarray(0, at), host));
+    this.#send((peer) => peer.#receive(isSplit ? bytes.subarray(at) : bytes, host), watch);
     if (ending === 'idleCloses') this.#cut();
   }
 

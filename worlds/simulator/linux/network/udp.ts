@@ -52,18 +52,23 @@ export class UdpSocket extends IpSocket {
     if (target === undefined) return errors.ENETUNREACH;
     const { network } = this.host;
     const flow = { from: this.host, to: target };
+    const watch = this.watchMessage(target, to.port, bytes);
     const deliver = (): void => {
       network.onArrival(flow, bytes);
       const receiver = target.find('udp', to, this.host);
-      if (receiver instanceof UdpSocket && receiver.#listensTo(from))
-        receiver.#deliver({ from, bytes });
+      const isWanted = receiver instanceof UdpSocket && receiver.#listensTo(from);
+      watch?.(isWanted ? 'delivered' : 'discarded');
+      if (isWanted) receiver.#deliver({ from, bytes });
       else if (this.remote !== undefined && this.#listensTo(to))
         target.send(this.host, () => this.#refuse());
     };
     network.announce(this.host, target, bytes);
     const { hold } = network;
     const arrive = hold === undefined ? deliver : () => hold.receive(flow, deliver);
-    this.host.send(target, () => network.backlog.receive(flow, arrive));
+    this.host.send(target, () => {
+      network.backlog.receive(flow, arrive);
+      watch?.('arrived');
+    });
     return bytes.length;
   }
 

@@ -1,0 +1,41 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { runGo } from '../../../core/go-build.ts';
+import type { GoPackage } from '../../../core/system.ts';
+import type { Debugger } from '../trace.ts';
+
+/** Where the source of a program is. */
+export interface GoSources {
+  readonly source: GoPackage;
+  readonly root: string;
+}
+
+/** Prints the name that `-trimpath` gives each module's directory, and that directory. */
+const moduleFormat = '{{with .Module}}{{.Path}}{{with .Version}}@{{.}}{{end}}\t{{.Dir}}{{end}}';
+
+/** Writes the commands that show Delve the source into a directory, and returns its command line. */
+export function prepareDelve(
+  { source, root }: GoSources,
+  pid: number,
+  directory: string,
+): Debugger {
+  const modules = new Set(
+    runGo('list', source, { flags: ['-deps', '-f', moduleFormat] }).split('\n'),
+  );
+  // The first rule that matches counts, so a nested module must precede its parent.
+  const rules = [...modules]
+    .filter(Boolean)
+    .sort()
+    .reverse()
+    .map((line) => line.split('\t'));
+  const commands = [...rules, ['', join(root, 'src')]].map(
+    (rule) => `config substitute-path ${rule.map((path) => JSON.stringify(path)).join(' ')}\n`,
+  );
+  const script = join(directory, 'delve-commands');
+  writeFileSync(script, commands.join(''));
+  return {
+    pid,
+    command: ['dlv', 'attach', String(pid), `--init=${script}`, '--allow-non-terminal-interactive'],
+    installation: 'go install github.com/go-delve/delve/cmd/dlv@latest',
+  };
+}
