@@ -5,6 +5,7 @@ import { defineConfig } from 'oxlint';
 const outside = [
   'core/node-start.ts',
   'core/go-build.ts',
+  'core/go-command.ts',
   'core/open-file.ts',
   'core/platform.ts',
   'core/watchdog.ts',

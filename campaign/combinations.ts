@@ -11,7 +11,7 @@ import { parseArguments } from '../api/options/arguments.ts';
 import { runOptions } from '../api/plan/options.ts';
 import { isWorldName } from '../api/worlds/worlds.ts';
 import { type Parent, chooseAncestors } from './breeding.ts';
-import { announceBuild } from '../api/plan/program.ts';
+import { buildWithProgress } from '../api/plan/program.ts';
 import type { ProgressOptions } from '../api/progress-options.ts';
 import { type ProgramProfile, measureProgram } from '../api/plan/measure-program.ts';
 
@@ -140,7 +140,8 @@ async function createMeasuredPlanner(
   onNote: ProgressOptions['onNote'],
 ): Promise<Planner> {
   const parts = await loadCombination(combination);
-  announceBuild(parts.system, onNote);
+  const { world } = parseArguments(runOptions, combination.words);
+  await buildWithProgress(parts.system, isWorldName(world) ? world : 'sim', onNote);
   const draft = bindPlanner(combination, parts).planFor(0);
   const { electionMs, code } = await measureProgram(draft, parts, onNote);
   const date = draft.conditions?.clocks.date;

@@ -120,7 +120,7 @@ function sizeOf(line: ResultLine): number {
   return line.toViolation ?? countOperations(line);
 }
 
-function bySize(one: ResultLine | undefined, other: ResultLine | undefined): number {
+export function bySize(one: ResultLine | undefined, other: ResultLine | undefined): number {
   if (one === undefined || other === undefined) return 0;
   const size = sizeOf(one) - sizeOf(other);
   return size || one.combination - other.combination || one.seed - other.seed;

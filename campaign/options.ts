@@ -154,7 +154,8 @@ export const campaignOptions = {
     max: 100,
     default: 5,
     group: 'Output',
-    description: 'Number of runs to save in full for each kind of failure.',
+    description:
+      'Number of runs to save in full for each kind of failure. Unless it is 0, the smallest failure is saved too.',
   },
   resume: {
     kind: 'text',

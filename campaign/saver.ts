@@ -2,10 +2,11 @@ import { join } from 'node:path';
 import type { Plan } from '../core/run.ts';
 import { openJournal } from '../results/journal.ts';
 import { type SavedLine, savedFile } from './campaign-directory.ts';
-import type { FailureGroups } from './failure-groups.ts';
+import { type FailureGroups, bySize } from './failure-groups.ts';
 import type { ResultLine } from './result-line.ts';
 import type { RunPool } from './simulator-pool.ts';
 import type { SaveResult } from './thread.ts';
+import { pointLatestAt } from '../results/latest.ts';
 
 export interface SaverOptions {
   /** The campaign's directory. */
@@ -14,6 +15,8 @@ export interface SaverOptions {
   readonly store: string;
   /** Number of runs to save for each kind of failure. */
   readonly each: number;
+  /** Whether a run can still be saved when the campaign is over. */
+  readonly isSimulated: boolean;
   readonly groups: FailureGroups;
   readonly pool: Pick<RunPool, 'save'>;
 }
@@ -23,7 +26,7 @@ export interface FailureSaver extends AsyncDisposable {
   consider(line: ResultLine, plan: Plan): void;
   /** Returns the number of saves in progress. */
   pending(): number;
-  /** Resolves when all started saves have finished. */
+  /** Waits for all saves. Then it also saves the smallest failure, and makes that the latest run. */
   finished(): Promise<void>;
   /** Runs that could not be saved, or whose rerun had a different result. */
   readonly problems: readonly string[];
@@ -34,14 +37,17 @@ const maxSaved = 200;
 
 /** Starts saving the first failing runs of each kind while a campaign continues. */
 export async function openFailureSaver(options: SaverOptions): Promise<FailureSaver> {
-  const { path, store, each, groups, pool } = options;
+  const { path, store, each, isSimulated, groups, pool } = options;
   const journal = await openJournal<SavedLine>(join(path, savedFile), { append: true });
   const problems: string[] = [];
   const saving = new Set<Promise<void>>();
+  const paths = new Map<ResultLine, string | null>();
+  let smallest: { readonly line: ResultLine; readonly plan: Plan } | undefined;
   let begun = 0;
   const save = async (line: ResultLine, plan: Plan): Promise<void> => {
     const saved = await pool.save(plan, store, { campaign: path });
     problems.push(...listProblems(line, saved));
+    paths.set(line, saved.path);
     if (saved.path === null) return;
     const { combination, seed } = line;
     journal.append({ combination, seed, path: saved.path });
@@ -50,6 +56,8 @@ export async function openFailureSaver(options: SaverOptions): Promise<FailureSa
   return {
     problems,
     consider(line, plan) {
+      if (line.outcome === 'invalid' && bySize(line, smallest?.line) <= 0)
+        smallest = { line, plan };
       const hasFailed = line.outcome === 'invalid' || line.outcome === 'crashed';
       const isWanted =
         (hasFailed && groups.sizeOf(line) <= each) ||
@@ -68,6 +76,10 @@ export async function openFailureSaver(options: SaverOptions): Promise<FailureSa
     pending: () => saving.size,
     async finished() {
       await Promise.all(saving);
+      if (smallest === undefined || each === 0) return;
+      if (isSimulated && !paths.has(smallest.line)) await save(smallest.line, smallest.plan);
+      const latest = paths.get(smallest.line);
+      if (latest != null) await pointLatestAt(store, latest).catch(() => undefined);
     },
     [Symbol.asyncDispose]: () => journal[Symbol.asyncDispose](),
   };

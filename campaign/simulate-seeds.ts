@@ -62,6 +62,7 @@ export async function simulateSeeds(
     path,
     store,
     each: limits.save,
+    isSimulated,
     groups,
     pool: archive,
   });

@@ -1,8 +1,6 @@
-// Builds a system's Go package with the user's own `go` and environment. Plans and virtual time
-// cannot wait for a promise, so it blocks.
+// Builds a system's Go package, and keeps the programs in dtest's cache.
 import { hash } from 'node:crypto';
 import {
-  existsSync,
   linkSync,
   mkdirSync,
   mkdtempSync,
@@ -13,11 +11,11 @@ import {
   statSync,
   utimesSync,
 } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
-import { execaSync } from 'execa';
+import { dirname, join } from 'node:path';
 import { UsageError } from './failure.ts';
 import { getCacheDirectory } from './platform.ts';
 import type { GoPackage } from './system.ts';
+import { type Build, type GoOptions, buildBlocking, runGo } from './go-command.ts';
 
 export interface GoToolchain {
   /** Such as `go1.26.3`. */
@@ -32,48 +30,6 @@ export interface BuiltProgram {
   /** The file is never changed, so a later build does not affect a run. */
   readonly path: string;
   readonly sha256: string;
-}
-
-export interface GoOptions {
-  /** Default: `go` on the PATH. */
-  readonly go?: string;
-  readonly flags?: readonly string[];
-  readonly env?: Readonly<Record<string, string>>;
-}
-
-const maxErrorLines = 30;
-
-/** Runs a command of `go` on a package, in its own module. Throws with its errors. */
-export function runGo(
-  command: string,
-  source: GoPackage,
-  { go = 'go', flags = [], env }: GoOptions,
-): string {
-  const { cwd, target } = locatePackage(source);
-  const args = [command, ...flags, ...(command === 'env' ? [] : [target])];
-  const { exitCode, code, signal, stdout, stderr } = execaSync(go, args, {
-    cwd,
-    env: { PWD: cwd, ...env },
-    reject: false,
-  });
-  if (exitCode === 0) return stdout;
-  if (signal !== undefined) throw new Error(`"go ${command}" was ended by ${signal}`);
-  if (exitCode === undefined)
-    throw new UsageError(
-      `expected \`go\` on the PATH, but it did not start (${String(code)}); install Go`,
-    );
-  const lines = stderr.trim().split('\n').slice(-maxErrorLines);
-  // A `UsageError` would be printed on one line.
-  throw new Error(
-    `expected "go ${command}" to succeed for ${source.path}, but:\n${lines.join('\n')}`,
-  );
-}
-
-function locatePackage({ path, directory }: GoPackage): Record<'cwd' | 'target', string> {
-  const absolute = resolve(directory, path);
-  if (!existsSync(absolute)) return { cwd: directory, target: path };
-  if (statSync(absolute).isDirectory()) return { cwd: absolute, target: '.' };
-  return { cwd: dirname(absolute), target: basename(absolute) };
 }
 
 /** Returns the toolchain that builds a package, which its go.mod may choose. */
@@ -110,7 +66,7 @@ function pruneCache(inUse: string): void {
   }
 }
 
-export function buildGoProgram(source: GoPackage, options: GoOptions = {}): BuiltProgram {
+export function* buildGoProgram(source: GoPackage, options: GoOptions = {}): Build<BuiltProgram> {
   const cache = getGoCache(source, options);
   const builds = readdirSync(cache)
     .map((name) => ({
@@ -124,7 +80,7 @@ export function buildGoProgram(source: GoPackage, options: GoOptions = {}): Buil
     // Go does not link again if the output is up to date, and otherwise replaces it.
     const latest = builds.find(({ name }) => !name.startsWith('.'));
     if (latest !== undefined) linkSync(join(cache, latest.name), output);
-    runGo('build', source, { ...options, flags: [...(options.flags ?? []), '-o', output] });
+    yield [source, { ...options, flags: [...(options.flags ?? []), '-o', output] }];
     const content = readFileSync(output);
     if (content.toString('latin1', 0, 7) === '!<arch>')
       throw new UsageError(
@@ -145,7 +101,11 @@ const ordinaryBuilds = new WeakMap<GoPackage, BuiltProgram>();
 
 /** Builds a program for the real worlds, once for each time that its system is loaded. */
 export function buildOrdinaryProgram(source: GoPackage): BuiltProgram {
-  const program = ordinaryBuilds.get(source) ?? buildGoProgram(source);
+  return buildBlocking(createOrdinaryBuild(source));
+}
+
+export function* createOrdinaryBuild(source: GoPackage): Build<BuiltProgram> {
+  const program = ordinaryBuilds.get(source) ?? (yield* buildGoProgram(source));
   ordinaryBuilds.set(source, program);
   return program;
 }

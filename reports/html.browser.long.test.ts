@@ -8,6 +8,8 @@ import { renderHtml } from './testing/render-html.ts';
 import { sampleRun } from './testing/sample-run.ts';
 import { lacksBrowser, overflow, shareBrowser } from './testing/shared-browser.ts';
 import { tracedRun } from './testing/traced-run.ts';
+import type { TimelineEvent } from '../core/timeline.ts';
+import { findFocus } from './messages/focus.ts';
 
 describe.skipIf(lacksBrowser)('report.html in a browser (skipped without Chromium)', () => {
   const { open } = shareBrowser();
@@ -28,7 +30,7 @@ describe.skipIf(lacksBrowser)('report.html in a browser (skipped without Chromiu
   it('renders everything without errors or network requests', async () => {
     const { page, complaints, requests } = await open(medium);
     expect(await page.evaluate('Object.keys(Chart.instances).length')).toBe(4);
-    for (const name of ['operations', 'messages-0']) {
+    for (const name of ['operations', 'messages']) {
       const stage = page.locator(`[data-stage="${name}"]`);
       await expect.poll(() => stage.locator('.note').textContent()).toMatch(/^[\d,]+ (?:op|mess)/u);
     }
@@ -180,23 +182,77 @@ describe.skipIf(lacksBrowser)('report.html in a browser (skipped without Chromiu
       .toMatch(/^7\.\d+ s to 22\.\d+ s$/u);
   });
 
-  it('describes messages, lost messages and node log entries', async () => {
+  it('shows the saved messages of a run without a timeline', async () => {
     const { page } = await open(medium);
-    const stage = page.locator('[data-stage="messages-0"]');
-    await stage.getByRole('button', { name: 'Show everything' }).click();
+    const stage = page.locator('[data-stage="messages"]');
+    const listed = () => stage.locator('.events').textContent();
+    await expect.poll(listed).toMatch(/n\d send +m\d+ to n\d \| append(?:-reply)? term 4/u);
+    await stage.getByLabel('Text', { exact: true }).fill('lost -violation');
+    await expect.poll(listed).toMatch(/^(?:.* lost .*\n?)+$/u);
     await stage.locator('.scene').focus();
-    const descriptions = new Set<string>();
-    const upToNodes = ['ArrowRight', 'ArrowUp', 'ArrowUp', 'ArrowUp', 'ArrowUp', 'ArrowUp'];
-    for (const key of [...upToNodes, ...Array<string>(40).fill('ArrowRight')]) {
-      await page.keyboard.press(key);
-      descriptions.add((await stage.locator('.details').textContent())!);
-    }
-    const text = [...descriptions].join('\n');
-    expect(text).toMatch(/append(?:-reply)? from n\d to n\d\nterm 4/u);
-    expect(text).toContain('it never arrived');
-    const before = await stage.locator('.note').textContent();
-    await stage.getByRole('combobox', { name: 'Messages' }).selectOption('all');
-    await expect.poll(() => stage.locator('.note').textContent()).not.toBe(before);
+    await page.keyboard.press('ArrowRight');
+    expect(await stage.locator('.details').textContent()).toMatch(/lost +m\d+ to n\d/u);
+  });
+
+  it('opens a million events at the violation, filters them and follows a value', async () => {
+    const run = invalidRun();
+    const { atNs } = findFocus(run);
+    const markup = '</script><img src=x onerror=stolen=1>';
+    const recorded: TimelineEvent[] = [
+      {
+        timeNs: atNs - 5e3,
+        node: 'n1',
+        kind: 'invoke',
+        id: 'p900',
+        text: '',
+        output: 'write key=pear value=7771',
+      },
+      {
+        timeNs: atNs - 4e3,
+        node: 'n1',
+        kind: 'send',
+        id: 'm1',
+        text: 'to n2',
+        output: String.raw`pear\x047771`,
+      },
+      {
+        timeNs: atNs - 3e3,
+        node: 'n2',
+        kind: 'receive',
+        id: 'm1',
+        text: 'from n1',
+        output: String.raw`pear\x047771`,
+      },
+      { timeNs: atNs - 2e3, node: 'n2', kind: 'write', text: '/data/log', output: 'pear 77712' },
+      { timeNs: atNs - 1e3, node: 'n3', kind: 'log', text: '', output: markup },
+      { timeNs: atNs, node: 'n1', kind: 'violation', text: 'stale read' },
+    ];
+    const noise = Array.from({ length: 1e6 }, (_, at): TimelineEvent => ({
+      timeNs: atNs - 1e3 * (1e6 + 9 - at),
+      node: 'n1',
+      kind: 'sync',
+      text: 'synced',
+    }));
+    const traced = { ...run, timeline: noise.concat(recorded) };
+    const html = await renderHtml(traced);
+    expect(html.length).toBeLessThan(2e6);
+    const { page, complaints } = await open(html);
+    const stage = page.locator('[data-stage="messages"]');
+    const listed = () => stage.locator('.events').textContent();
+    const kinds = async () =>
+      (await listed())!.split('\n').map((line) => line.trim().split(/ +/)[2]);
+    await expect.poll(listed).toContain('violation - stale read');
+    expect(await listed()).toContain(markup);
+    expect(await stage.locator('.note').textContent()).toContain('timeline.log has 980,006 more');
+    await stage.getByRole('button', { name: 'Show everything' }).click();
+    await expect.poll(() => stage.locator('.note').textContent()).toContain('One in 7 is drawn');
+    await stage.getByLabel('Key', { exact: true }).fill('pear');
+    await expect.poll(kinds).toEqual(['invoke', 'send', 'receive', 'write', 'violation']);
+    await stage.getByLabel('Follow the value').fill('7771');
+    await expect.poll(kinds).toEqual(['invoke', 'send', 'receive', 'violation']);
+    await stage.getByRole('combobox', { name: 'Node' }).selectOption('n2');
+    await expect.poll(kinds).toEqual(['send', 'receive']);
+    expect(complaints).toEqual([]);
   });
 
   it('draws a transaction cycle', async () => {

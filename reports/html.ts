@@ -3,7 +3,7 @@ import type { Run } from '../core/run.ts';
 import { buildRunCharts } from './charts/all.ts';
 import { renderExplanationSection } from './explanation/section.ts';
 import { shorten } from './markup/visible.ts';
-import { messageBlocks } from './messages/block.ts';
+import { buildMessageBlock } from './messages/block.ts';
 import { operationBlock } from './operations/block.ts';
 import { listDetails } from './overview.ts';
 import { chartSection } from './page/chart-section.ts';
@@ -19,6 +19,7 @@ import {
 } from './page/sections.ts';
 import { messageSection, operationSection } from './page/stage-sections.ts';
 import { formatShrinkCommand } from './caveats.ts';
+import { formatDebugCommand } from './debug-command.ts';
 
 /** Renders `report.html`: a self-contained page with evidence and interactive charts. */
 export const html: Reporter = {
@@ -30,17 +31,17 @@ export const html: Reporter = {
   },
 };
 
-function reportPage(run: Run): Promise<string> {
+async function reportPage(run: Run): Promise<string> {
   const operations = operationBlock(run);
-  const messages = messageBlocks(run);
+  const messages = await buildMessageBlock(run);
   const sections: PageSection[] = [
     ['verdict', 'Verdict', verdictSection(run)],
     ['explanation', 'What happened', renderExplanationSection(run, formatShrinkCommand(run))],
-    ['messages', 'Messages', messageSection(messages)],
+    ['messages', 'Timeline', messages && messageSection(messages, formatDebugCommand(run))],
     ['thresholds', 'Thresholds', thresholdSection(run)],
     ['charts-section', 'Charts', chartSection(run)],
     ['faults', 'Faults', faultSection(run)],
-    ['timeline', 'Timeline', operationSection(operations)],
+    ['timeline', 'Operations', operationSection(operations)],
     ['figures', 'Metrics', metricsSection(run, listDetails(run))],
     ['checkers', 'Checkers', checkerSection(run)],
     ['plan', 'Plan', planSection(run)],

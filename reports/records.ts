@@ -2,6 +2,7 @@ import type { StatusSample } from '../core/nemesis.ts';
 import type { History } from '../core/history.ts';
 import type { Plan, Results, Run } from '../core/run.ts';
 import type { MessageRecord } from './messages/message-record.ts';
+import type { TimelineEvent } from '../core/timeline.ts';
 
 /** The input of charts and timelines: a run, or an externally recorded history. */
 export interface ReportInput {
@@ -28,4 +29,13 @@ export interface WithMessages {
 
 export function hasMessages(run: Run): run is Run & WithMessages {
   return 'messages' in run;
+}
+
+/** A failed run with the events of its `timeline.log`. */
+export interface WithTimeline {
+  readonly timeline: readonly TimelineEvent[];
+}
+
+export function hasTimeline(run: Run): run is Run & WithTimeline {
+  return 'timeline' in run;
 }

@@ -18,6 +18,8 @@ import { formatTextTable } from './table.ts';
 import { formatVerdictWord, paint } from './verdict-marks.ts';
 import { listWarnings } from './warnings.ts';
 import { formatRow, labelWidth, lineWidth, wrapIndented } from './wrap.ts';
+import { formatDebugCommand } from './debug-command.ts';
+import { needsTimeline } from './messages/focus.ts';
 
 export interface SummaryOptions {
   /** Whether to use terminal colors. Default: false. */
@@ -46,6 +48,7 @@ export function formatSummary(
   const { results } = run;
   const isInvalid = results.valid === 'invalid';
   const showsOverview = !brief || !isInvalid;
+  const debug = formatDebugCommand(run);
   const shrink = formatShrinkCommand(run);
   return [
     ...(omitsVerdict ? [] : [formatVerdictLine(run, color)]),
@@ -67,7 +70,9 @@ export function formatSummary(
     '',
     ...(showsOverview ? [] : [formatRow(['tested', describeTest(run)])]),
     `report     ${oneLine(run.path, 500)}/report.html`,
+    ...(needsTimeline(results) ? [`timeline   ${oneLine(run.path, 500)}/timeline.log`] : []),
     ...formatNodeData(run),
+    ...(debug === null ? [] : [`debug      ${oneLine(debug, 600)}`]),
     ...(shrink === null ? [] : [`shrink     ${oneLine(shrink, 600)}`]),
     `reproduce  ${oneLine(run.command, 2000)}`,
   ]

@@ -21,6 +21,7 @@ export const operationsFile = 'operations.jsonl';
 export const resultsFile = 'results.json';
 export const statusSamplesFile = 'sightings.jsonl';
 export const messagesFile = 'messages.json';
+export const timelineFile = 'timeline.log';
 export const explanationFile = 'explanation.json';
 
 /** Creates a unique run directory, and points `<store>/latest` at it. */

@@ -2,7 +2,7 @@ import type { HistoryEvent } from '../../core/event.ts';
 import type { Trace } from '../../worlds/simulator/trace.ts';
 
 /** Follows the time of a simulation, which starts before the run. The first event of the history relates the two. */
-export class RunClock implements Pick<Trace, 'event' | 'note'> {
+export class RunClock implements Trace {
   /** On the simulation's clock. */
   simulationNs = 0;
   /** When the run's clock read 0. Undefined before that is known. */
@@ -15,6 +15,10 @@ export class RunClock implements Pick<Trace, 'event' | 'note'> {
 
   event(_number: number, timeNs: number): void {
     this.simulationNs = timeNs;
+  }
+
+  draw(): void {
+    // Random numbers say nothing about the time.
   }
 
   note(_who: string, what: string, content: string | Uint8Array): void {

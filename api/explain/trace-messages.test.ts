@@ -5,7 +5,9 @@ import { historyOf } from '../../core/history.ts';
 import type { Run } from '../../core/run.ts';
 import { type PlanChoices, planBundled } from '../testing/plans.ts';
 import { simulate } from '../plan/simulate.ts';
-import { traceViolationMessages } from './trace-messages.ts';
+import { recordProtocol } from './trace-messages.ts';
+
+const traceViolationMessages = async (run: Run) => (await recordProtocol(run))?.messages ?? null;
 
 async function simulated(choices: PlanChoices): Promise<Run> {
   const plan = planBundled({ time: '2s', rate: 200, nemesis: 'none', seed: 7, ...choices });

@@ -85,10 +85,6 @@ class DebugSession extends RunClock implements Trace {
     this.#onNote = onNote;
   }
 
-  draw(): void {
-    // Random numbers do not matter here.
-  }
-
   onMachine(machine: DebuggedMachine): void {
     if (machine.id === this.#moment.node) this.#machine = machine;
   }

@@ -19,6 +19,7 @@ import {
 } from '../../results/run-directory.ts';
 import { createRunId } from './run-id.ts';
 import { type TestRequest, createTest } from '../plan/create-test.ts';
+import { shiftLabels } from '../../worlds/simulator/linux/node-log.ts';
 
 /** Executes a test and writes its events to the run's directory as they happen. */
 export async function executeIntoDirectory(
@@ -94,17 +95,28 @@ async function executeInVirtualTime(
   if (time === undefined) throw new Error('expected a world with virtual time');
   const logs = new Map<NodeId, string>();
   const events: HistoryEvent[] = [];
-  const memory = { ...noSink, append: (event: HistoryEvent) => void events.push(event) };
+  /** When the run's clock read 0. Only the logs of programs need it. */
+  let originNs: number | undefined;
+  const append = (event: HistoryEvent): void => {
+    if (test.plan.hasOpaqueNodes) originNs ??= time.clock.nowNs() - event.timeNs;
+    events.push(event);
+  };
   const keepLog = (node: NodeId, log: string): Promise<void> => {
     logs.set(node, log);
     return Promise.resolve();
   };
   try {
-    return await time.run(() => executeTest(test, memory, { ...listener, onLog: keepLog }));
+    const execution = await time.run(() =>
+      executeTest(test, { ...noSink, append }, { ...listener, onLog: keepLog }),
+    );
+    return originNs === undefined
+      ? execution
+      : { ...execution, facts: { ...execution.facts, originNs } };
   } finally {
     for (const event of events) journal.append(event);
     await journal.flush();
-    for (const [node, log] of logs) await listener.onLog?.(node, log);
+    for (const [node, log] of logs)
+      await listener.onLog?.(node, originNs === undefined ? log : shiftLabels(log, originNs));
   }
 }
 

@@ -3,7 +3,7 @@
  * directory, which users upload and share.
  */
 import { mkdir, readdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Cluster } from '../../core/cluster.ts';
 import { canExportData } from '../../core/real-node.ts';
 import type { Run } from '../../core/run.ts';
@@ -11,6 +11,8 @@ import type { World } from '../../core/world.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { defaultStateDir, ensureStateDirectory } from '../../worlds/local/state-directory.ts';
 import { messageOf } from '../../core/failure.ts';
+import type { FileCopy } from '../../worlds/simulator/trace.ts';
+import { openFile } from '../../core/open-file.ts';
 
 const maxKeptRuns = 3;
 const maxBytesPerNode = 500e6;
@@ -59,6 +61,25 @@ export function retainNodeData(world: World, cleanup: AsyncDisposableStack): Dat
       return directory;
     },
   };
+}
+
+/** Saves the files of simulated nodes, and resolves with their directory. */
+export async function saveFileCopies(
+  run: Run,
+  byNode: ReadonlyMap<string, readonly FileCopy[]>,
+): Promise<string> {
+  const directory = await createDirectory(run);
+  for (const [node, files] of byNode) {
+    await mkdir(join(directory, node), { recursive: true });
+    for (const { path, size, pages } of files) {
+      const target = join(directory, node, path);
+      await mkdir(dirname(target), { recursive: true });
+      await using file = await openFile(target, 'w');
+      await file.truncate(size);
+      for (const [offset, bytes] of pages) await file.write(bytes, 0, bytes.length, offset);
+    }
+  }
+  return directory;
 }
 
 /** Creates a directory for a run, and removes those of the oldest runs. */

@@ -4,16 +4,22 @@ import type { Run } from '../../core/run.ts';
 import {
   type RunDirectory,
   explanationFile,
+  historyFile,
   messagesFile,
   readJson,
   tryWriteArtifacts,
 } from '../../results/run-directory.ts';
 import { type ExplainOptions, explainRun } from '../explain/explain-run.ts';
-import { traceViolationMessages } from '../explain/trace-messages.ts';
+import { type ProtocolRecording, recordProtocol } from '../explain/trace-messages.ts';
+import type { TimelineEvent } from '../../core/timeline.ts';
+import { readNodeLogs } from '../../histories/check/run-logs.ts';
+import { needsTimeline } from '../../reports/messages/focus.ts';
+import { buildTimeline, listSavedEvents } from '../../reports/messages/timeline.ts';
+import { readTimeline, writeTimeline } from './timeline-file.ts';
 
 /**
- * Returns an invalid run extended with the network messages around its violations and the
- * explanation of its counterexample. Computing them may repeat the simulation, so both are cached
+ * Returns an invalid run extended with its timeline, the messages around its violations and the
+ * explanation of its counterexample. Computing them may repeat the simulation, so they are cached
  * in the run's directory.
  */
 export async function withRecords(
@@ -21,18 +27,40 @@ export async function withRecords(
   directory: RunDirectory,
   { canSimulate = true }: ExplainOptions = {},
 ): Promise<Run> {
-  const messages = await loadOrCreate(directory, { file: messagesFile, lists: ['windows'] }, () =>
-    canSimulate ? traceViolationMessages(run) : Promise.resolve(null),
+  const savedTimeline = readTimeline(run);
+  let recording: Promise<ProtocolRecording | null> | undefined;
+  const record = async (): Promise<ProtocolRecording | null> =>
+    canSimulate ? (recording ??= recordProtocol(run).catch(() => null)) : null;
+  const messages = await loadOrCreate(
+    directory,
+    { file: messagesFile, lists: ['windows'] },
+    async () => (await record())?.messages ?? null,
   );
+  const withMessages = { ...run, ...(messages && { messages }) };
+  const timeline =
+    savedTimeline ?? (await createTimeline(withMessages, await record()).catch(() => undefined));
+  const recorded = { ...withMessages, ...(timeline && { timeline }) };
   const lists = ['story', 'settings', 'steps', 'nodes'];
   // Earlier versions saved no headline, and steps of another form.
   const isOutdated = (saved: Saved): boolean => saved.headline === undefined;
   const explanation = await loadOrCreate(
     directory,
     { file: explanationFile, lists, isOutdated, isProvisional: !canSimulate },
-    () => explainRun(run, { canSimulate }),
+    () => explainRun(recorded, { canSimulate }),
   );
-  return { ...run, ...(messages && { messages }), ...(explanation && { explanation }) };
+  return { ...recorded, ...(explanation && { explanation }) };
+}
+
+async function createTimeline(
+  run: Run,
+  recording: ProtocolRecording | null,
+): Promise<readonly TimelineEvent[] | undefined> {
+  if (!needsTimeline(run.results)) return undefined;
+  const ofNodes =
+    recording?.events ?? listSavedEvents(run, [...readNodeLogs(join(run.path, historyFile))]);
+  const timeline = buildTimeline(run, ofNodes);
+  await writeTimeline(run, timeline);
+  return timeline;
 }
 
 type Saved = Readonly<Record<string, unknown>>;

@@ -18,7 +18,7 @@ export interface RunResult extends Results {
   readonly plan: Plan;
   /** Versions, machine, fault mechanisms and other metadata. */
   readonly facts: Readonly<Record<string, Json>>;
-  /** The directory with the nodes' data. Present after an invalid run in `local` or `docker`. */
+  /** The directory with the nodes' data. Present after an invalid run in `local` or `docker`, and if a simulated program crashed after a restart. */
   readonly dataPath?: string;
   /** The run with its history, as reporters take it. */
   readonly run: Run;

@@ -23,7 +23,7 @@ import { type RunResult, cleanAndRun } from './run-result.ts';
 import { type RunFlags, runOptions } from '../plan/options.ts';
 import { createPlan } from '../plan/plan.ts';
 import type { RunRequest } from './saved-run.ts';
-import { announceBuild } from '../plan/program.ts';
+import { buildWithProgress } from '../plan/program.ts';
 import { measureProgram } from '../plan/measure-program.ts';
 
 /** The options of `run`: the flags of `dtest run` in camel case, and progress callbacks. */
@@ -78,7 +78,7 @@ export async function createRunRequest(
   // A requested world is contacted only after the options have been found valid.
   const choose = (): Promise<ChosenWorld> => chooser(options.world, parts.system, options);
   const automatic = isWorldName(options.world) ? undefined : await choose();
-  announceBuild(parts.system, onNote);
+  await buildWithProgress(parts.system, automatic?.world.name ?? expected, onNote);
   const draft = createPlan(parts, automatic?.world.name ?? expected, options);
   const { electionMs } = await measureProgram(draft, parts, onNote);
   const plan =

@@ -32,7 +32,7 @@ import { createChecker } from '../plan/checker-options.ts';
 import { describeMachine } from '../machine-facts.ts';
 import { type Parts, getNemeses, loadParts } from '../registry/parts.ts';
 import { findCounterexample } from '../../reports/evidence/witness.ts';
-import type { WithStatusSamples } from '../../reports/records.ts';
+import type { WithStatusSamples, WithTimeline } from '../../reports/records.ts';
 import { renderReports } from './render-reports.ts';
 import { withRecords } from './run-records.ts';
 import { type PortablePlan, makePortable } from '../saved-data/saved-paths.ts';
@@ -40,7 +40,7 @@ import type { TestRequest } from '../plan/create-test.ts';
 import { listUnsupported } from '../plan/unsupported.ts';
 import { assertUnmasked, maskPlan } from '../plan/masked-settings.ts';
 import { readNodeLogs } from '../../histories/check/run-logs.ts';
-import { assertRepeatable } from './verify.ts';
+import { recordSecondRun } from './second-run.ts';
 import { planProgram } from '../plan/program.ts';
 
 export interface RunRequest extends TestRequest {
@@ -118,8 +118,10 @@ export async function executeRun(request: RunRequest, listener: RunListener): Pr
 export async function addReports(saved: ExecutedRun): Promise<ExecutedRun> {
   const { run, directory, problems } = saved;
   const explained = await withRecords(run, directory);
+  // The caller may keep many runs, and a timeline is large.
+  const { timeline: _, ...kept }: Run & Partial<WithTimeline> = explained;
   return {
-    run: explained,
+    run: kept,
     directory,
     problems: [...problems, ...(await renderReports(explained, directory))],
   };
@@ -192,17 +194,7 @@ export async function recordRun(
       executeIntoDirectory(directory, request, { ...listener, onRecorded }).catch(abort),
     evaluate,
   );
-  if (checked.valid === 'invalid' && listener.signal?.aborted !== true)
-    await assertRepeatable(plan, parts, execution).catch(abort);
   const saved = describeTest();
-  const unwritten = await tryWriteArtifacts(directory, [
-    jsonArtifact(resultsFile, { schema: 1, ...checked }),
-  ]);
-  problems.push(...unwritten);
-  const results =
-    unwritten.length === 0
-      ? checked
-      : { ...checked, exitCode: exitCodeAfterFailedWrite(checked.exitCode) };
   const run: Run & WithStatusSamples = {
     name,
     path: directory.path,
@@ -211,10 +203,33 @@ export async function recordRun(
     plan: maskPlan(plan, parts.system),
     facts: collectFacts(execution),
     history: execution.history,
-    results: maskData(results),
+    results: maskData(checked),
     statusSamples: maskData(execution.statusSamples),
   };
-  return { run, directory, problems };
+  const dataPath =
+    listener.signal?.aborted === true
+      ? undefined
+      : await recordSecondRun(run, { plan, parts }, problems).catch(abort);
+  const results = await saveResults(directory, checked, problems);
+  return {
+    run: { ...run, results, ...(dataPath !== undefined && { dataPath }) },
+    directory,
+    problems,
+  };
+}
+
+/** Resolves with the masked results. Their exit code tells if they could not be written. */
+async function saveResults(
+  directory: RunDirectory,
+  results: Results,
+  problems: string[],
+): Promise<Results> {
+  const unwritten = await tryWriteArtifacts(directory, [
+    jsonArtifact(resultsFile, { schema: 1, ...results }),
+  ]);
+  problems.push(...unwritten);
+  if (unwritten.length === 0) return maskData(results);
+  return maskData({ ...results, exitCode: exitCodeAfterFailedWrite(results.exitCode) });
 }
 
 /**

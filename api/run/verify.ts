@@ -10,8 +10,6 @@ import { UsageError, messageOf } from '../../core/failure.ts';
 import { worldTraits } from '../../core/world-traits.ts';
 import { simulate } from '../plan/simulate.ts';
 import { isWorldName } from '../worlds/worlds.ts';
-import type { Execution } from '../../runner/execution.ts';
-import type { Parts } from '../registry/parts.ts';
 
 /**
  * Checks determinism: simulates a plan twice and compares every step. A run that aborts must do so
@@ -25,20 +23,6 @@ export function verifyPlan(plan: Plan): Promise<DeterminismResult> {
       trace.note('the run', 'aborts', messageOf(error));
     }
   });
-}
-
-/** Rejects unless a simulated program sends and prints the same bytes at the same times again. */
-export async function assertRepeatable(
-  plan: Plan,
-  parts: Parts,
-  { facts }: Execution,
-): Promise<void> {
-  if (facts.checksum === undefined) return;
-  const { execution } = await simulate(plan, { parts });
-  if (execution.facts.checksum === facts.checksum) return;
-  throw new Error(
-    `seed ${plan.seed} failed, but a second run of it differed, so the failure does not count; the program or a function of its system file depends on something outside the simulator, such as Math.random() or Date.now(). Remove that, or use --world local`,
-  );
 }
 
 /** Throws `UsageError` unless the world is the simulator, which `--verify` requires. */

@@ -64,6 +64,20 @@ export function maskExternalText(text: string): string {
   );
 }
 
+/** Masks bytes of an unknown format, in which a secret may have any neighbors and no name. */
+export function maskRawData(text: string): string {
+  let masked = text;
+  for (const secret of [...secrets].sort((one, other) => other.length - one.length)) {
+    const pattern = escapeRegExp(secret);
+    const isShort = secret.length < minDistinctLength;
+    masked = masked.replace(
+      new RegExp(isShort ? String.raw`(?<!\w)${pattern}(?!\w)` : pattern, 'g'),
+      mask,
+    );
+  }
+  return maskExternalText(masked);
+}
+
 /**
  * Masks the strings in plain data. Field names, numbers, and the keys and values of operations stay
  * as they are, so that the data has the same verdict.

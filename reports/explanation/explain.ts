@@ -19,6 +19,7 @@ import { listAftermathSteps, listStallSteps, listOperationSteps } from './operat
 import { findRolesAt, listLeaders } from './roles.ts';
 import { type Records, createScene, isLocated } from './scene.ts';
 import { findLastStates, listTraceSteps } from './trace-steps.ts';
+import { listMachineSteps, listStackSteps } from './machine-steps.ts';
 
 /** Returns the explanation that a run carries, or else builds one from its records. */
 export function getExplanation(
@@ -41,8 +42,10 @@ export function explain(records: Records): Explanation | null {
     listFaultSteps,
     hasLeaders ? listLeaderSteps : listWriterSteps,
     listTraceSteps,
+    listMachineSteps,
     listAftermathSteps,
     listStallSteps,
+    listStackSteps,
   ];
   const candidates = [
     ...operations,

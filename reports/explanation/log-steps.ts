@@ -3,6 +3,7 @@ import { filterItems, isString, listOf, objectOf } from '../evidence/json.ts';
 import { shorten } from '../markup/visible.ts';
 import { type Candidate, decay, weights } from './explanation.ts';
 import type { Scene } from './scene.ts';
+import { dropLabel, readLogTime } from './log-times.ts';
 
 const maxStackLines = 12;
 /** It tells nothing, and an async node gets it for every timer, connection and file. */
@@ -66,17 +67,18 @@ interface Line {
 /** The few lines of each node's log that are unusual for this run. */
 export function listLogSteps(scene: Scene): Candidate[] {
   const { logs = [], facts } = scene;
-  const originMs = typeof facts?.originAt === 'string' ? Date.parse(facts.originAt) : NaN;
   const shown = new Set(listCrashes(scene).flatMap(({ log }) => log.map(toKind)));
   const all = logs.map(({ node, lines }) => ({
     node,
     lines: [...lines]
-      .filter((text) => /^\S.*\p{L}{3}/u.test(text) && !shown.has(toKind(text)))
       .map((text): Line => ({
         text,
-        kind: toKind(text),
-        timeNs: parseTime(text, originMs, scene.toNs),
-      })),
+        kind: toKind(dropLabel(text)),
+        timeNs: readLogTime(text, facts, scene.toNs),
+      }))
+      .filter(
+        ({ text, kind }) => /^(?!\[dtest\])\S.*\p{L}{3}/u.test(dropLabel(text)) && !shown.has(kind),
+      ),
   }));
   const steps = all.flatMap(({ node, lines }): Candidate[] => {
     const isDated = lines.filter(({ timeNs }) => timeNs !== null).length > lines.length / 2;
@@ -143,24 +145,4 @@ function toKind(line: string): string {
     .trim()
     .slice(0, 300)
     .replaceAll(/\w*\d[\w.]*/gu, '#');
-}
-
-/** All time zones differ by a multiple of this. */
-const zoneStepMs = 15 * 60_000;
-
-/**
- * Reads a time of day or a Unix time from a line. The date and the time zone are ignored, so of the
- * possible times, the result is the one that is nearest to the violation.
- */
-function parseTime(line: string, originMs: number, nearNs: number): number | null {
-  const [, minutes, seconds = '', unix = ''] =
-    /\d\d:(\d\d):(\d\d(?:[.,]\d+)?)|\b(1\d{9}(?:\d{3}|\.\d+))\b/u.exec(line) ?? [];
-  if (Number.isNaN(originMs) || seconds + unix === '') return null;
-  const wallMs =
-    minutes === undefined
-      ? Number(unix) * (unix.includes('.') ? 1000 : 1)
-      : 1000 * (60 * Number(minutes) + Number(seconds.replace(',', '.')));
-  const nearMs = Number.isFinite(nearNs) ? nearNs / 1e6 : 0;
-  const steps = Math.round((wallMs - originMs - nearMs) / zoneStepMs);
-  return Math.round(1e6 * (wallMs - originMs - steps * zoneStepMs));
 }

@@ -9,17 +9,20 @@ import { parseName } from '../evidence/json.ts';
 import { type Counterexample, findCounterexample } from '../evidence/witness.ts';
 import { type RoleChange, listRoleChanges } from './roles.ts';
 import type { Focus, RunTrace } from './trace.ts';
+import type { TimelineEvent } from '../../core/timeline.ts';
 
 /** Everything that is known about a failed run. Only the history and the verdict are required. */
 export interface Records {
   readonly history: History;
-  readonly results: Pick<Results, 'verdict'> & Partial<Pick<Results, 'reason' | 'stats'>>;
+  readonly results: Pick<Results, 'verdict'> &
+    Partial<Pick<Results, 'reason' | 'stats' | 'findings'>>;
   readonly plan?: Pick<Plan, 'timeoutMs' | 'conditions' | 'roles' | 'faults'> | undefined;
   /** `originAt` is the wall-clock time at which the run's clock read 0. */
   readonly facts?: Readonly<Record<string, Json>>;
   readonly statusSamples?: readonly StatusSample[];
   readonly logs?: readonly { readonly node: string; readonly lines: Iterable<string> }[];
   readonly trace?: RunTrace;
+  readonly timeline?: readonly TimelineEvent[];
   /** The statement of the invariant that was violated. */
   readonly rule?: string;
   /** The settings that differ from their defaults, as `name=value`. */

@@ -1,152 +1,109 @@
-import { labelInvariant } from '../../core/display-labels.ts';
 import type { Run } from '../../core/run.ts';
-import type { FaultBand } from '../charts/fault-bands.ts';
+import type { TimelineEvent } from '../../core/timeline.ts';
+import { base64 } from '../base64.ts';
 import { getChartData } from '../charts/chart-data.ts';
-import { count, plural } from '../format.ts';
+import type { FaultBand } from '../charts/fault-bands.ts';
+import { getExplanation } from '../explanation/explain.ts';
+import { count } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
-import {
-  type RegionOperation,
-  type EvidenceRegion,
-  findSavedRegion,
-  findEvidenceRegions,
-} from '../operations/evidence-regions.ts';
-import { hasMessages } from '../records.ts';
-import type { MessageWindow, NodeNote } from './message-record.ts';
+import { findEvidenceRegions } from '../operations/evidence-regions.ts';
+import { hasMessages, hasTimeline } from '../records.ts';
+import { findFocus } from './focus.ts';
+import { Nearest } from './nearest.ts';
+import { createValuePattern, formatTimelineEvent } from './timeline-log.ts';
+import { buildTimeline, listSavedEvents } from './timeline.ts';
+import { findCounterexample } from '../evidence/witness.ts';
+import { maxSteps } from '../explanation/explanation.ts';
 
-/**
- * The messages around one violation, as embedded in the page. Lanes are indexes and times are
- * seconds.
- */
+/** The timeline of a failed run, as embedded in the page. */
 export interface MessageBlock {
-  readonly name: string;
-  readonly fromS: number;
-  readonly toS: number;
-  /** Nodes first, then the clients of the operations. */
-  readonly lanes: readonly string[];
-  readonly kinds: readonly string[];
-  readonly messages: readonly MessageItem[];
-  readonly notes: readonly { readonly lane: number; readonly atS: number; readonly text: string }[];
-  readonly operations: readonly OperationItem[];
+  /** Lines of `timeline.log`, in gzip and base64. */
+  readonly lines: string;
+  /** The moments to go to. The page opens at the first. */
+  readonly places: readonly { readonly name: string; readonly atS: number }[];
+  /** The written values that the violation is about. */
+  readonly values: readonly string[];
+  /** The operations of the witness, by their client's ID and their invocation. */
+  readonly witness: readonly {
+    readonly id: string;
+    readonly callNs: number;
+    readonly isCulprit: boolean;
+  }[];
   readonly faults: readonly FaultBand[];
-  /** The time range to show first. */
-  readonly focusS: readonly [fromS: number, toS: number];
+  /** Says what is omitted, if anything is. */
   readonly shown: string;
 }
 
-export interface MessageItem {
-  readonly from: number;
-  readonly to: number;
-  readonly sentS: number;
-  readonly arrivedS: number | null;
-  readonly kind: number;
-  readonly text: string;
-}
+const maxEvents = 20_000;
+/** Further away, only rare kinds of events and those with a followed value are kept. */
+const maxDistantEvents = 2000;
+const rareKinds = new Set<TimelineEvent['kind']>([
+  'violation',
+  'omitted',
+  'fault',
+  'start',
+  'exit',
+  'kill',
+  'power',
+  'damage',
+  'stack',
+]);
 
-export interface OperationItem {
-  readonly lane: number;
-  readonly callS: number;
-  readonly endS: number | null;
-  readonly look: 'ok' | 'info' | 'fail' | 'bad';
-  readonly text: string;
-  readonly describe: string;
-}
-
-const maxClients = 24;
-
-/** Builds the report's message diagram data for each violation whose messages were recorded. */
-export function messageBlocks(run: Run): MessageBlock[] {
-  if (!hasMessages(run)) return [];
-  const { bands } = getChartData(run);
-  const regions = findEvidenceRegions(run);
-  return run.messages.windows.flatMap((window) => {
-    const region = findSavedRegion(regions, window.name);
-    return region === undefined ? [] : [buildBlock(window, region, bands)];
-  });
-}
-
-function buildBlock(
-  window: MessageWindow,
-  region: EvidenceRegion,
-  bands: readonly FaultBand[],
-): MessageBlock {
-  const { fromNs, toNs, nodes, messages, notes, omitted } = window;
-  const clients = [...new Set(region.operations.map(({ process }) => process))]
-    .sort((a, b) => a - b)
-    .slice(0, maxClients);
-  const laneOfNode = new Map(nodes.map((node, lane) => [node, lane]));
-  const laneOfClient = new Map(clients.map((process, at) => [process, nodes.length + at]));
-  const kinds = [...new Set(messages.map(({ kind }) => kind))].sort();
-  const kindOf = new Map(kinds.map((kind, at) => [kind, at]));
-  const laneOf = (node: string): number => laneOfNode.get(node) ?? 0;
+/** Returns null if the run has no timeline. */
+export async function buildMessageBlock(run: Run): Promise<MessageBlock | null> {
+  if (!hasTimeline(run) && !hasMessages(run)) return null;
+  const all = hasTimeline(run) ? run.timeline : buildTimeline(run, listSavedEvents(run, []));
+  const { atNs, values } = findFocus(run);
+  const events = chooseEvents(all, atNs, values.map(createValuePattern));
+  const omitted = all.length - events.length;
   return {
-    name: shorten(region.name, 80),
-    fromS: fromNs / 1e9,
-    toS: toNs / 1e9,
-    lanes: [
-      ...nodes.map((node) => shorten(node, 16)),
-      ...clients.map((process) => clientName(process, region)),
-    ],
-    kinds: kinds.map((kind) => shorten(kind, 24)),
-    messages: messages.map((each) => ({
-      from: laneOf(each.from),
-      to: laneOf(each.to),
-      sentS: round(each.sentNs),
-      arrivedS: each.arrivedNs === null ? null : round(each.arrivedNs),
-      kind: kindOf.get(each.kind) ?? 0,
-      text: shorten(each.text, 160),
-    })),
-    notes: [...notes, ...invariantNotes(region)].map(({ node, timeNs, text }) => ({
-      lane: laneOf(node),
-      atS: round(timeNs),
-      text: shorten(text, 160),
-    })),
-    operations: region.operations.flatMap((operation) => {
-      const lane = laneOfClient.get(operation.process);
-      return lane === undefined ? [] : [operationItem(operation, lane, region)];
-    }),
-    faults: bands.filter(({ beginS, endS }) => beginS * 1e9 <= toNs && endS * 1e9 >= fromNs),
-    focusS: [region.focusFromNs / 1e9, region.focusToNs / 1e9],
-    shown: `${plural(messages.length, 'message')} between nodes${omitted > 0 ? `; ${count(omitted)} more of this window, further from the violation, are omitted` : ''}.`,
+    lines: await compress(events.map(formatTimelineEvent).join('\n')),
+    places: [{ name: 'the failure', atS: atNs / 1e9 }, ...listPlaces(run)],
+    values: values.map((value) => shorten(value, 200)),
+    witness: (findCounterexample(run)?.witness.operations ?? [])
+      .slice(-maxSteps)
+      .map(({ process, callNs, isCulprit = false }) => ({ id: `p${process}`, callNs, isCulprit })),
+    faults: getChartData(run).bands,
+    shown:
+      omitted === 0
+        ? ''
+        : `timeline.log has ${count(omitted)} more, which are further from the failure or have no time.`,
   };
 }
 
-/** Marks the time at which a node violated an invariant. */
-function invariantNotes({ brokenInvariant }: EvidenceRegion): readonly NodeNote[] {
-  if (brokenInvariant?.node === undefined) return [];
-  const { node, timeNs, invariant, summary } = brokenInvariant;
-  return [{ node, timeNs, text: `✗ ${labelInvariant(invariant)} does not hold: ${summary}` }];
+function chooseEvents(
+  all: readonly TimelineEvent[],
+  atNs: number,
+  followed: readonly RegExp[],
+): TimelineEvent[] {
+  const near = new Nearest<TimelineEvent>(maxEvents);
+  const rare = new Nearest<TimelineEvent>(maxDistantEvents);
+  const ofValues = new Nearest<TimelineEvent>(maxDistantEvents);
+  for (const event of all) {
+    const { timeNs, kind, output = '' } = event;
+    if (timeNs === null) continue;
+    near.add(timeNs > atNs, () => event);
+    if (rareKinds.has(kind)) rare.add(timeNs > atNs, () => event);
+    if (followed.some((pattern) => pattern.test(output))) ofValues.add(timeNs > atNs, () => event);
+  }
+  const chosen = new Set([near, rare, ofValues].flatMap((each) => each.list()));
+  return all.filter((event) => chosen.has(event));
 }
 
-function clientName(process: number, { operations }: EvidenceRegion): string {
-  const node = operations.find((each) => each.process === process)?.node;
-  return `process ${String(process)}${typeof node === 'string' ? `, ${shorten(node, 8)}` : ''}`;
+function listPlaces(run: Run): MessageBlock['places'] {
+  const steps = (getExplanation(run)?.steps ?? []).flatMap(({ when, label, timeNs }, at) =>
+    when === '' ? [] : { name: shorten(`step ${at + 1}: ${label}`, 60), atS: timeNs / 1e9 },
+  );
+  const others = findEvidenceRegions(run)
+    .slice(1)
+    .map(({ name, focusToNs }) => ({
+      name: shorten(`violation ${name}`, 60),
+      atS: focusToNs / 1e9,
+    }));
+  return [...steps, ...others];
 }
 
-function operationItem(
-  operation: RegionOperation,
-  lane: number,
-  { blamed }: EvidenceRegion,
-): OperationItem {
-  const { process, node, phase, callNs, returnNs, label } = operation;
-  const isBlamed = blamed.some((each) => each.process === process && each.callNs === callNs);
-  const lasted =
-    returnNs === null ? 'never returned' : `lasted ${((returnNs - callNs) / 1e6).toFixed(3)} ms`;
-  return {
-    lane,
-    callS: round(callNs),
-    endS: returnNs === null ? null : round(returnNs),
-    look: isBlamed ? 'bad' : phase,
-    text: shorten(label, 40),
-    describe: [
-      shorten(label, 200),
-      `process ${String(process)}${node === null ? '' : ` on ${shorten(node, 16)}`}`,
-      `called at ${(callNs / 1e9).toFixed(6)} s, ${lasted}`,
-      ...(isBlamed ? ['✗ shows the violation'] : []),
-    ].join('\n'),
-  };
-}
-
-/** Converts to seconds, rounded to 0.1 µs. */
-function round(timeNs: number): number {
-  return Math.round(timeNs / 100) / 1e7;
+async function compress(text: string): Promise<string> {
+  const stream = new Blob([text]).stream().pipeThrough(new CompressionStream('gzip'));
+  return base64(new Uint8Array(await new Response(stream).arrayBuffer()));
 }

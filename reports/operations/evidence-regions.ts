@@ -103,22 +103,6 @@ function cycleRegion({ anomaly, transactions }: TransactionCycle): EvidenceRegio
 
 const unnamedFailure = 'not linearizable';
 
-/**
- * Finds the violation time range that a saved set of messages belongs to, by its name. It also
- * matches the different names and numbering that earlier versions used.
- */
-export function findSavedRegion(
-  all: readonly EvidenceRegion[],
-  savedName: string,
-): EvidenceRegion | undefined {
-  const wanted = savedName.replace('what cannot be placed', unnamedFailure);
-  const dropNumber = (name: string): string => name.replace(/^\d+: /u, '');
-  return (
-    all.find(({ name }) => name === wanted) ??
-    all.find(({ name }) => dropNumber(name) === dropNumber(wanted))
-  );
-}
-
 function invariantRegion(brokenInvariant: InvariantViolation): EvidenceRegion {
   const { invariant, node, timeNs } = brokenInvariant;
   const label = labelInvariant(invariant);

@@ -12,7 +12,7 @@ import type { PageData } from './scripts/page-data.ts';
 /** Renders a page with the script for its charts and timelines. */
 export function renderPage(
   page: Page,
-  { charts = [], operations = null, messages = [] }: Partial<PageData> = {},
+  { charts = [], operations = null, messages = null }: Partial<PageData> = {},
 ): Promise<string> {
   const themes = { light: pageTheme(lightTheme), dark: pageTheme(darkTheme) };
   const data = inlineJson({ charts, operations, messages, ...themes });

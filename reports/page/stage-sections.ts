@@ -1,6 +1,7 @@
 import type { MessageBlock } from '../messages/block.ts';
 import type { OperationBlock } from '../operations/block.ts';
 import { type Markup, markup } from '../markup/markup.ts';
+import { renderCommand } from './elements.ts';
 
 const needsScript = markup`<p class="faint unscripted">This view needs JavaScript, which is disabled for this page.</p>`;
 
@@ -69,22 +70,19 @@ ${scene('Timeline of operations.')}
 </div></section>`;
 }
 
-/**
- * Renders space-time diagrams of the messages around each violation. Returns `null` if none were
- * recorded.
- */
-export function messageSection(blocks: readonly MessageBlock[]): Markup | null {
-  if (blocks.length === 0) return null;
-  return markup`<section id="messages"><h2>Messages around the violation</h2>
-<p class="faint">The seed was run once more with all messages recorded.
-Time runs from left to right; an arrow leads from where a message was sent to where it arrived, and is dashed for a reply.
-A lost message ends in ✗. ◆ is a log entry of a node.
-Below the nodes are the clients with their operations; those that show the violation are hatched.</p>
-${needsScript}${blocks.map(
-    (block, at) => markup`<article class="failure-messages stage-view" data-stage="messages-${at}">
-<h3 class="value">${block.name}</h3>
-<div class="controls small">${moveButtons()}
-<label>Messages <select data-field="messages"><option value="eventful">without heartbeats</option><option value="all">all</option></select></label></div>
-${scene('Messages between nodes.')}</article>`,
-  )}</section>`;
+/** Renders the timeline of a failed run as a space-time diagram and as text. */
+export function messageSection({ values }: MessageBlock, debug: string | null): Markup {
+  return markup`<section id="messages"><h2>Timeline of the failure</h2>
+<p class="faint">These are the events of <a href="timeline.log">timeline.log</a>, from left to right.
+An arrow is a message, which is dashed if it was held, and ends in ✗ if it was lost. ▮ is a file call, and ◆ a log line or another event. The bars are the operations that show the violation.
+Only the simulator sees messages and file calls.</p>
+${needsScript}<div class="stage-view" data-stage="messages">
+<div class="controls small">${moveButtons()}${renderSelect('place', 'Go to', [])}${renderSelect('node', 'Node', [['', 'all']])}
+<label>Key <input data-field="key" type="search" size="6"></label>
+<label>Follow the value <input data-field="value" type="search" size="8" list="followed-values"></label>
+<datalist id="followed-values">${values.map((value) => markup`<option value="${value}"></option>`)}</datalist>
+<label>Text <input data-field="text" type="search" size="16" placeholder="vote -heartbeat"></label></div>
+${scene('Events of the nodes.')}
+<pre class="events small" tabindex="0" aria-label="Visible events as text"></pre></div>
+${debug !== null && markup`<p>To stop before the failure in a debugger:</p>${renderCommand(debug, 'debug')}`}</section>`;
 }

@@ -176,6 +176,7 @@ html:not(.scripted) .stage-view { display: none; } .scripted .unscripted { displ
 .swatch.fail { border-color: var(--unsure); background: repeating-linear-gradient(135deg, transparent 0 4px, var(--unsure) 4px 5px); }
 .swatch.info { border: 1.5px dashed var(--loose); background: var(--loose-wash); }
 .swatch.bad { border: 2.5px solid var(--bad); background: var(--bad-wash); }
+.stage-view .events { height: 22rem; overflow: auto; white-space: pre; }
 .listing ol { max-height: 24rem; overflow: auto; margin: 0.5rem 0; overflow-wrap: anywhere; unicode-bidi: isolate; }
 .timeline .current .bar { stroke-width: 3; }
 footer { border-top: 1px solid var(--line); margin: 3rem 0 2rem; padding-top: 1rem; color: var(--faint); font-size: 0.875rem; }

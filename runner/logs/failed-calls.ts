@@ -2,7 +2,7 @@
 // tell which process printed a line, and whether a fault had made one of its calls fail by then.
 
 const timeLabel = /^\d+\.\d{6} \| /;
-const note = /^[\d.]+ \| \[dtest\] (?:started|injected error: (.+))$/;
+const note = /^-?[\d.]+ \| \[dtest\] (?:started|injected error: (.+))$/;
 
 export function isProcessNote(line: string): boolean {
   return note.test(line);

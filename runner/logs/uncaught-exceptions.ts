@@ -40,7 +40,7 @@ export const detectException: Detector = (lines, at) => {
 
 const colorCode = /\u001b\[[\d;]*m/g;
 /** Process managers label each line: `app_1  | ` (foreman, pm2), `[0] ` (concurrently). */
-const processLabel = /^(?:\w[\w .:|-]{0,38} \|(?: |$)|\[[\w.:-]{1,30}\](?: |$))/;
+const processLabel = /^(?:-?\w[\w .:|-]{0,38} \|(?: |$)|\[[\w.:-]{1,30}\](?: |$))/;
 
 /** Splits a log into lines without colors and without the labels of process managers. */
 export function splitLog(log: string): string[] {

@@ -180,7 +180,10 @@ export function isViolation({ judgment }: JudgedCrash): boolean {
 }
 
 /** Returns the verdict on the crashes of a run, or null if it had none. */
-export function checkCrashes(all: readonly JudgedCrash[]): JudgedVerdict | null {
+export function checkCrashes(crashes: readonly JudgedCrash[]): JudgedVerdict | null {
+  // A later crash may be a consequence of the first.
+  const getTime = ({ atNs }: Crash): number => atNs ?? Number.MAX_SAFE_INTEGER;
+  const all = crashes.toSorted((one, other) => getTime(one) - getTime(other));
   const findings = all.map(toFinding);
   const violations = all.filter(isViolation);
   const [first] = violations;

@@ -28,15 +28,11 @@ export interface ProgramObserver {
   record(node: string, ...event: Parameters<RecordEvent>): void;
   /** Called when a node sends data to another. `channel` names the connection. */
   send(link: Link, channel: string, bytes: Uint8Array): MessageWatch;
-  /** Called after a kill or a power loss, with a function that copies what the next start will find. */
-  stopped(node: string, copyFiles: () => readonly FileCopy[]): void;
+  /** Called after a kill or a power loss, with what the next start will find. */
+  stopped(node: string, files: readonly FileCopy[]): void;
 }
 
-export type RecordEvent = (
-  kind: MachineEventKind,
-  text: string,
-  content?: string | Uint8Array,
-) => void;
+export type RecordEvent = (kind: MachineEventKind, text: string, content?: Uint8Array) => void;
 
 /** Learns what becomes of a message. It is lost unless it is `delivered` to an open socket. */
 export type MessageWatch = (step: 'resent' | 'arrived' | 'delivered' | 'discarded') => void;

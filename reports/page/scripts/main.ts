@@ -12,7 +12,7 @@ enableCopying();
 for (const failure of document.querySelectorAll('.failure')) startCounterexample(failure);
 const charts = startCharts(data);
 if (data.operations !== null) startOperations(data.operations, charts);
-data.messages.forEach(startMessages);
+if (data.messages !== null) void startMessages(data.messages);
 
 /** Shows the copy buttons if the browser allows clipboard access. */
 function enableCopying(): void {

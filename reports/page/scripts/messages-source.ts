@@ -1,116 +1,215 @@
-import type { MessageBlock, MessageItem } from '../../messages/block.ts';
-import type { Item, SceneSource } from './scene.ts';
+import type { TimelineEvent } from '../../../core/timeline.ts';
+import type { MessageBlock } from '../../messages/block.ts';
+import { createValuePattern, formatTimelineEvent } from '../../messages/timeline-log.ts';
+import type { Item, Scene, SceneSource } from './scene.ts';
 
-/** Number of messages to show initially if there are no operations to set the range. */
-const maxInitialMessages = 40;
+/** An empty field matches every event. */
+export type EventFilter = Readonly<Record<'node' | 'key' | 'value' | 'text', string>>;
 
-/** Which messages to show: all, all but heartbeats, or one kind (by index). */
-export type MessageFilter = 'all' | 'eventful' | number;
+/** A message, an operation, or a single event. */
+interface Entry {
+  readonly events: TimelineEvent[];
+  readonly item: Item;
+  /** Its lines, in lower case. */
+  readonly text: string;
+}
 
-/**
- * Creates the data provider for a space-time diagram (Lamport 1978), which returns the lines (one
- * per node and client) and message arrows to draw for a time range.
- */
+export interface MessagesSource extends SceneSource {
+  readonly nodes: readonly string[];
+  setFilter(filter: EventFilter): void;
+  /** Returns the range of the matching entries around a moment. */
+  findRange(atS: number): readonly [fromS: number, toS: number];
+  /** Lists the matching events of a range, in order. */
+  listEvents(fromS: number, toS: number): TimelineEvent[];
+}
+
+const maxDrawn = 3000;
+const entriesBefore = 30;
+const entriesAfter = 6;
+
+/** Supplies a space-time diagram (Lamport 1978): a lane for each node, and for each client of the witness. */
 export function createMessagesSource(
   block: MessageBlock,
-  getFilter: () => MessageFilter,
-): SceneSource {
-  const lanes = block.lanes.map((label) => ({ label }));
-  const { messages, notes, operations } = block;
-  const [focusFromS, focusToS] = block.focusS;
-  // Also show the two preceding operations and their messages.
-  const calls = operations.filter(({ look }) => look !== 'bad').map(({ callS }) => callS);
-  const leadS =
-    operations.length === 0
-      ? (messages.at(-maxInitialMessages)?.sentS ?? block.fromS)
-      : (calls.sort((a, b) => b - a)[1] ?? calls[0] ?? focusFromS);
-  const marginS = Math.max(0.002, (focusToS - leadS) * 0.08);
-  const all: Item[] = [
-    ...messages.map((message, at) => arrowOf(block, message, at)),
-    ...notes.map(({ lane, atS, text }, at): Item => ({
-      id: messages.length + at,
-      kind: 'note',
-      lane,
-      toLane: lane,
-      fromS: atS,
-      toS: atS,
-      look: 'note',
-      text,
-    })),
-    ...operations.map(({ lane, callS, endS, look, text }, at): Item => ({
-      id: messages.length + notes.length + at,
+  events: readonly TimelineEvent[],
+): MessagesSource {
+  const nodes = [...new Set(events.flatMap(listNodes))]
+    .filter((node) => node !== '-')
+    .sort((one, other) => one.localeCompare(other, 'en', { numeric: true }));
+  const labels = [...nodes, ...new Set(block.witness.map(({ id }) => `client ${id}`)), 'others'];
+  const lanes = new Map(labels.map((label, lane) => [label, lane]));
+  const getLane = (label = ''): number => lanes.get(label) ?? labels.length - 1;
+  const entries = groupEvents(events).map((own, id): Entry => ({
+    events: own,
+    item: { id, ...createItem(own, block, getLane) },
+    text: own.map(formatTimelineEvent).join('\n').toLowerCase(),
+  }));
+  let matching = entries;
+  const listVisible = (fromS: number, toS: number): Entry[] =>
+    matching.filter(
+      ({ item }) => item.fromS <= toS && (item.toS === Infinity ? item.fromS : item.toS) >= fromS,
+    );
+  const findRange = (atS: number): readonly [number, number] => {
+    const at = matching.findLastIndex(({ item }) => item.fromS <= atS);
+    const around = matching.slice(Math.max(0, at - entriesBefore), at + 1 + entriesAfter);
+    const fromS = Math.min(atS, around[0]?.item.fromS ?? atS);
+    const toS = Math.max(atS, around.at(-1)?.item.fromS ?? atS);
+    const marginS = Math.max(0.001, (toS - fromS) / 20);
+    return [fromS - marginS, toS + marginS];
+  };
+  return {
+    nodes,
+    startS: toSeconds(events[0]) - 0.1,
+    endS: toSeconds(events.at(-1)) + 0.1,
+    faults: block.faults,
+    laneScale: 2,
+    first: findRange(block.places[0]?.atS ?? 0),
+    findRange,
+    setFilter: (filter) =>
+      void (matching = dropBeforeWrite(entries, filter).filter(createMatcher(filter))),
+    listEvents(fromS, toS) {
+      const visible = new Set(listVisible(fromS, toS).flatMap((entry) => entry.events));
+      return events.filter(
+        (event) => visible.has(event) && toSeconds(event) >= fromS && toSeconds(event) <= toS,
+      );
+    },
+    scene(fromS, toS) {
+      const visible = listVisible(fromS, toS);
+      const step = Math.ceil(visible.length / maxDrawn);
+      const items = visible
+        .map(({ item }) => item)
+        .filter(({ look }, at) => look === 'bad' || at % step === 0);
+      const sampled = step > 1 ? ` One in ${String(step)} is drawn; zoom in for all.` : '';
+      return {
+        ...dropIdleLanes(labels, items),
+        note: `${visible.length.toLocaleString('en-US')} of ${matching.length.toLocaleString('en-US')} matching items are in this range.${sampled} ${block.shown}`,
+      };
+    },
+    describe: (id) =>
+      (entries[id]?.events ?? []).map((event) => formatTimelineEvent(event).trim()).join('\n'),
+  };
+}
+
+const maxLanes = 40;
+
+/** A canvas has no room for all lanes of a large cluster. */
+function dropIdleLanes(
+  labels: readonly string[],
+  items: readonly Item[],
+): Pick<Scene, 'lanes' | 'items'> {
+  const used = new Set(labels.length <= maxLanes ? labels.keys() : []);
+  for (const { lane, toLane } of items) if (used.size < maxLanes) used.add(lane).add(toLane);
+  const kept = [...used].sort((one, other) => one - other);
+  return {
+    lanes: kept.map((lane) => ({ label: labels[lane] ?? '' })),
+    items: items
+      .filter(({ lane, toLane }) => used.has(lane) && used.has(toLane))
+      .map((item) => ({
+        ...item,
+        lane: kept.indexOf(item.lane),
+        toLane: kept.indexOf(item.toLane),
+      })),
+  };
+}
+
+/** Before a client has sent a value, equal text is something else. */
+function dropBeforeWrite(entries: readonly Entry[], { value }: EventFilter): readonly Entry[] {
+  if (value === '') return entries;
+  const pattern = createValuePattern(value);
+  const at = entries.findIndex(
+    ({ events: [first] }) =>
+      first?.kind === 'invoke' && pattern.test(first.output?.split(' value=')[1] ?? ''),
+  );
+  return entries.slice(Math.max(0, at));
+}
+
+function toSeconds(event: TimelineEvent | undefined): number {
+  return (event?.timeNs ?? 0) / 1e9;
+}
+
+/** Returns an event's node, and the other one of a message. */
+function listNodes({ node, id, text }: TimelineEvent): string[] {
+  return id?.startsWith('m') === true ? [node, text.split(/[ ,]/u)[1] ?? '-'] : [node];
+}
+
+/** Joins the events of each message and of each operation. */
+function groupEvents(events: readonly TimelineEvent[]): TimelineEvent[][] {
+  const groups: TimelineEvent[][] = [];
+  const open = new Map<string | undefined, TimelineEvent[]>();
+  for (const event of events) {
+    const { id, kind } = event;
+    const group = (kind === 'invoke' ? undefined : open.get(id)) ?? [];
+    if (group.push(event) === 1) groups.push(group);
+    if (kind === 'invoke' || kind === 'send' || kind === 'lost') open.set(id, group);
+    if (kind === 'ok' || kind === 'fail' || kind === 'info') open.delete(id);
+  }
+  return groups;
+}
+
+const harmfulKinds = new Set<TimelineEvent['kind']>([
+  'violation',
+  'exit',
+  'kill',
+  'power',
+  'damage',
+]);
+const fileKinds = new Set<TimelineEvent['kind']>(['file', 'write', 'read', 'sync']);
+const maxLabelLength = 18;
+
+function createItem(
+  events: readonly TimelineEvent[],
+  { witness }: MessageBlock,
+  getLane: (label?: string) => number,
+): Omit<Item, 'id'> {
+  const [first, second] = events as [TimelineEvent, TimelineEvent?];
+  const { node, kind, output = '' } = first;
+  const fromS = toSeconds(first);
+  // The lines have times in whole microseconds.
+  const witnessed = witness.find(
+    ({ id, callNs }) => id === first.id && Math.abs(callNs / 1e9 - fromS) < 1e-6,
+  );
+  if (kind === 'invoke' && witnessed !== undefined) {
+    const lane = getLane(`client ${witnessed.id}`);
+    const look = second?.kind === 'ok' || second?.kind === 'fail' ? second.kind : 'info';
+    return {
       kind: 'bar',
       lane,
       toLane: lane,
-      look,
-      text,
-      fromS: callS,
-      toS: endS ?? Infinity,
-    })),
-  ].sort((a, b) => a.fromS - b.fromS);
-  return {
-    startS: block.fromS,
-    endS: block.toS,
-    faults: block.faults,
-    laneScale: 2,
-    first: [Math.max(block.fromS, Math.min(leadS, focusFromS) - marginS), focusToS + marginS],
-    scene(fromS, toS) {
-      const filter = getFilter();
-      const items = all.filter((item) => {
-        if (item.fromS > toS || (item.toS === Infinity ? item.fromS + 1 : item.toS) < fromS)
-          return false;
-        const message = messages[item.id];
-        return item.kind !== 'arrow' || message === undefined || passes(block, message, filter);
-      });
-      const arrows = items.filter(({ kind }) => kind === 'arrow').length;
-      return {
-        lanes,
-        items,
-        note: `${arrows.toLocaleString('en-US')} messages shown. ${block.shown}`,
-      };
-    },
-    describe: (id) => describeMessage(block, id),
-  };
-}
-
-function isRoutine(kind: string): boolean {
-  return /heartbeat|alive|ping/i.test(kind);
-}
-
-function passes(block: MessageBlock, message: MessageItem, filter: MessageFilter): boolean {
-  if (filter === 'all') return true;
-  if (filter === 'eventful') return !isRoutine(block.kinds[message.kind] ?? '');
-  return message.kind === filter;
-}
-
-function arrowOf(block: MessageBlock, message: MessageItem, id: number): Item {
-  const { from, to, sentS, arrivedS, kind } = message;
-  const isReply = /reply|refusal|answer|ack|promise|accepted/i.test(block.kinds[kind] ?? '');
-  return {
-    id,
-    kind: 'arrow',
-    lane: from,
-    toLane: to,
-    fromS: sentS,
-    toS: arrivedS ?? Infinity,
-    look: arrivedS === null ? 'lost' : isReply ? 'answer' : 'ok',
-    text: block.kinds[kind] ?? '',
-  };
-}
-
-function describeMessage(block: MessageBlock, id: number): string {
-  const { messages, notes, operations, lanes, kinds } = block;
-  const message = messages[id];
-  if (message !== undefined) {
-    const { from, to, sentS, arrivedS, kind, text } = message;
-    const delivery =
-      arrivedS === null
-        ? 'it never arrived'
-        : `it arrived ${((arrivedS - sentS) * 1e3).toFixed(3)} ms later`;
-    return `${kinds[kind] ?? ''} from ${lanes[from] ?? ''} to ${lanes[to] ?? ''}\n${text}\nsent at ${sentS.toFixed(6)} s, ${delivery}`;
+      fromS,
+      toS: second ? toSeconds(second) : Infinity,
+      look: witnessed.isCulprit ? 'bad' : look,
+      text: second?.output ?? output,
+    };
   }
-  const note = notes[id - messages.length];
-  if (note !== undefined)
-    return `${lanes[note.lane] ?? ''} logged at ${note.atS.toFixed(6)} s:\n${note.text}`;
-  return operations[id - messages.length - notes.length]?.describe ?? '';
+  const lane = getLane(first.id?.startsWith('p') === true ? undefined : node);
+  const received = events.find((event) => event.kind === 'receive');
+  if (kind === 'lost' || (kind === 'send' && received !== undefined)) {
+    return {
+      kind: 'arrow',
+      lane,
+      toLane: getLane(listNodes(first)[1]),
+      fromS,
+      toS: received ? toSeconds(received) : Infinity,
+      look: received ? (second?.kind === 'held' ? 'held' : 'ok') : 'lost',
+      text: output.slice(0, maxLabelLength),
+    };
+  }
+  const look = harmfulKinds.has(kind) ? 'bad' : fileKinds.has(kind) ? 'ok' : 'note';
+  return { kind: 'note', lane, toLane: lane, fromS, toS: fromS, look, text: kind };
+}
+
+function createMatcher({ node, key, value, text }: EventFilter): (entry: Entry) => boolean {
+  const words = text.toLowerCase().split(/\s+/u).filter(Boolean);
+  const createPatterns = (keyPrefix: string): RegExp[] =>
+    [key === '' ? '' : keyPrefix + key, value].filter(Boolean).map(createValuePattern);
+  // Only an operation says which part of it is the key.
+  const ofOperations = createPatterns('key=');
+  const ofData = createPatterns('');
+  const hasData = ({ id, output = '' }: TimelineEvent): boolean =>
+    (id?.startsWith('p') === true ? ofOperations : ofData).every((pattern) => pattern.test(output));
+  return (entry) =>
+    (node === '' || entry.events.some((event) => listNodes(event).includes(node))) &&
+    (entry.item.look === 'bad' || entry.events.some(hasData)) &&
+    words.every((word) =>
+      /^-./u.test(word) ? !entry.text.includes(word.slice(1)) : entry.text.includes(word),
+    );
 }

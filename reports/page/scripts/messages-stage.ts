@@ -1,18 +1,61 @@
+import type { TimelineEvent } from '../../../core/timeline.ts';
 import type { MessageBlock } from '../../messages/block.ts';
+import { formatTimelineEvent, parseTimelineEvent } from '../../messages/timeline-log.ts';
 import { addOptions } from './choices.ts';
-import { type MessageFilter, createMessagesSource } from './messages-source.ts';
+import { createMessagesSource } from './messages-source.ts';
 import { startStage } from './stage.ts';
 
-/** Starts the page's message diagram with index `at`. */
-export function startMessages(block: MessageBlock, at: number): void {
-  const root = document.querySelector(`[data-stage="messages-${String(at)}"]`);
-  if (root === null) return;
-  const select = root.querySelector<HTMLSelectElement>('[data-field="messages"]');
-  addOptions(select, block.kinds);
-  const getFilter = (): MessageFilter => {
-    const value = select?.value ?? 'eventful';
-    return value === 'all' || value === 'eventful' ? value : Number(value);
-  };
-  const stage = startStage(root, createMessagesSource(block, getFilter));
-  select?.addEventListener('input', () => stage?.refresh());
+const maxListed = 300;
+
+/** Starts the diagram of a run's timeline, and the list of its visible events. */
+export async function startMessages(block: MessageBlock): Promise<void> {
+  const root = document.querySelector('[data-stage="messages"]');
+  const list = root?.querySelector('.events');
+  if (root === null || list == null) return;
+  const source = createMessagesSource(block, await unpack(block.lines));
+  const stage = startStage(root, {
+    ...source,
+    scene(fromS, toS) {
+      showEvents(list, source.listEvents(fromS, toS));
+      return source.scene(fromS, toS);
+    },
+  });
+  const getField = (name: string): HTMLSelectElement | null =>
+    root.querySelector(`[data-field="${name}"]`);
+  const read = (name: string): string => getField(name)?.value.trim() ?? '';
+  addOptions(
+    getField('place'),
+    block.places.map(({ name }) => name),
+  );
+  getField('node')?.append(...source.nodes.map((node) => new Option(node)));
+  root.addEventListener('input', () => {
+    source.setFilter({
+      node: read('node'),
+      key: read('key'),
+      value: read('value'),
+      text: read('text'),
+    });
+    stage?.show(...source.findRange(block.places[Number(read('place'))]?.atS ?? 0));
+  });
+}
+
+async function unpack(lines: string): Promise<TimelineEvent[]> {
+  const bytes = Uint8Array.from(atob(lines), (character) => character.charCodeAt(0));
+  const text = await new Response(
+    new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip')),
+  ).text();
+  return text.split('\n').flatMap((line) => parseTimelineEvent(line) ?? []);
+}
+
+function showEvents(list: Element, events: readonly TimelineEvent[]): void {
+  const listed = events.slice(0, maxListed);
+  const more =
+    events.length > maxListed
+      ? [`… and ${String(events.length - maxListed)} more; zoom in or filter`]
+      : [];
+  const text = [...listed.map(formatTimelineEvent), ...more].join('\n');
+  if (list.textContent === text) return;
+  list.textContent = text;
+  const share = listed.findIndex(({ kind }) => kind === 'violation') / listed.length;
+  list.scrollTop = share * list.scrollHeight - 0.8 * list.clientHeight;
 }

@@ -5,5 +5,5 @@ import type { ChartSet } from './charts.ts';
 /** The input of the page's script, embedded as JSON. */
 export interface PageData extends ChartSet {
   readonly operations: OperationBlock | null;
-  readonly messages: readonly MessageBlock[];
+  readonly messages: MessageBlock | null;
 }

@@ -30,10 +30,10 @@ export interface Item {
 }
 
 /**
- * `bad` marks an operation that exposed a violation, `lost` an undelivered message and `answer` a
- * reply.
+ * `bad` marks an operation that exposed a violation, `lost` an undelivered message and `held` a
+ * delayed one.
  */
-export type ItemStyle = 'ok' | 'mismatch' | 'fail' | 'info' | 'bad' | 'lost' | 'answer' | 'note';
+export type ItemStyle = 'ok' | 'mismatch' | 'fail' | 'info' | 'bad' | 'lost' | 'held' | 'note';
 
 /** The data behind a stage. It produces a scene for any time range. */
 export interface SceneSource {

@@ -5,7 +5,7 @@ import { type Box, getBarBox, getArrowEnds, fitText, placeArrowLabels } from './
 function tintsOf(look: ItemStyle): { readonly line: string; readonly wash: string } {
   if (look === 'bad' || look === 'lost') return { line: '--bad', wash: '--bad-wash' };
   if (look === 'fail') return { line: '--unsure', wash: '--paper' };
-  if (look === 'info' || look === 'answer') return { line: '--loose', wash: '--loose-wash' };
+  if (look === 'info' || look === 'held') return { line: '--loose', wash: '--loose-wash' };
   return { line: '--placed', wash: '--placed-wash' };
 }
 
@@ -70,7 +70,7 @@ export function drawArrow({ ctx, view, palette }: DrawingContext, item: Item): v
   ctx.strokeStyle = color;
   ctx.fillStyle = color;
   ctx.lineWidth = 1.3;
-  if (item.look === 'answer') ctx.setLineDash([5, 3]);
+  if (item.look === 'held') ctx.setLineDash([5, 3]);
   ctx.beginPath();
   ctx.moveTo(from.x, from.y);
   ctx.lineTo(to.x, to.y);
@@ -114,10 +114,17 @@ export function labelArrows({ ctx, view, palette }: DrawingContext, items: reado
   }
 }
 
-/** Draws a node's log entry as a diamond on its line. */
+/** Draws an event of a node as a diamond on its line, or a file call as a bar below it. */
 export function drawNote({ ctx, view, palette }: DrawingContext, item: Item): void {
   const { x, y } = getArrowEnds(item, view).from;
-  ctx.fillStyle = palette.color('--unsure');
+  ctx.fillStyle = palette.color(item.look === 'note' ? '--unsure' : tintsOf(item.look).line);
+  if (item.look === 'ok') {
+    ctx.fillRect(x - 2, y + 3, 4, 7);
+    return;
+  }
+  ctx.textAlign = 'center';
+  if (item.look === 'bad')
+    ctx.fillText(`✗ ${item.text}`, x, y + (item.text === 'damage' ? 14 : -14));
   ctx.strokeStyle = palette.color('--paper');
   ctx.lineWidth = 1.5;
   ctx.beginPath();

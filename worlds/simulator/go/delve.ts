@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runGo } from '../../../core/go-build.ts';
+import { runGo } from '../../../core/go-command.ts';
 import type { GoPackage } from '../../../core/system.ts';
 import type { Debugger } from '../trace.ts';
 

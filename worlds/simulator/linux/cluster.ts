@@ -79,8 +79,9 @@ export async function startLinuxCluster(
     },
     calm: () => network.calm(),
     atRest: () => undefined,
-    async [Symbol.asyncDispose]() {
-      for (const machine of machines) await machine.kill();
+    [Symbol.asyncDispose]() {
+      for (const machine of machines) machine.shutDown();
+      return Promise.resolve();
     },
   };
 }

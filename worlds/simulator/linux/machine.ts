@@ -191,6 +191,11 @@ export class LinuxMachine
     return Promise.resolve();
   }
 
+  /** Ends the process of a run that is over, which is no fault. */
+  shutDown(): void {
+    this.#kill('ended with the run', 'machine');
+  }
+
   /** Ends a running process where it is now, and starts another. */
   crash({ why, losesPower, staysDown = false }: CrashOptions): void {
     const process = this.#process;
@@ -447,7 +452,7 @@ export class LinuxMachine
     return Promise.resolve();
   }
 
-  #kill(description: string, kind: 'kill' | 'power' = 'kill'): void {
+  #kill(description: string, kind: MachineEventKind = 'kill'): void {
     if (this.#process === undefined) return;
     this.#process.kill();
     this.#recordEnd(description, kind);
@@ -455,7 +460,7 @@ export class LinuxMachine
   }
 
   #offerFiles(): void {
-    this.#options.time.trace?.programs?.stopped(this.id, () => copyFiles(this.#files));
+    this.#options.time.trace?.programs?.stopped(this.id, copyFiles(this.#files));
   }
 
   #recordEnd(description: string, kind: MachineEventKind, code?: number): void {

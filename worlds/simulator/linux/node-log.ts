@@ -48,3 +48,10 @@ export class NodeLog {
       throw new Error(`it has more than ${maxLength >> 20} MB; make the program log less`);
   }
 }
+
+/** Puts the labels of a log on the clock of the run, which starts later than that of the simulation. */
+export function shiftLabels(log: string, originNs: number): string {
+  return log.replaceAll(/^\d+\.\d{6}(?= \| )/gm, (seconds) =>
+    (Number(seconds) - originNs / 1e9).toFixed(6),
+  );
+}

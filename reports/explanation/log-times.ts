@@ -1,0 +1,38 @@
+import type { Records } from './scene.ts';
+
+/** The virtual time with which dtest labels each line of a simulated program. */
+const label = /^(-?\d+\.\d+) \| /u;
+
+export function dropLabel(line: string): string {
+  return line.replace(label, '');
+}
+
+/** Returns the time of a log line on the run's clock, or null if it has none. */
+export function readLogTime(line: string, facts: Records['facts'], nearNs: number): number | null {
+  if (typeof facts?.originAt === 'string')
+    return parseTime(line, Date.parse(facts.originAt), nearNs);
+  const [, seconds] = label.exec(line) ?? [];
+  return facts?.originNs === undefined || seconds === undefined
+    ? null
+    : Math.round(1e9 * Number(seconds));
+}
+
+/** All time zones differ by a multiple of this. */
+const zoneStepMs = 15 * 60_000;
+
+/**
+ * Reads a time of day or a Unix time from a line. The date and the time zone are ignored, so of the
+ * possible times, the result is the one that is nearest to the violation.
+ */
+function parseTime(line: string, originMs: number, nearNs: number): number | null {
+  const [, minutes, seconds = '', unix = ''] =
+    /\d\d:(\d\d):(\d\d(?:[.,]\d+)?)|\b(1\d{9}(?:\d{3}|\.\d+))\b/u.exec(line) ?? [];
+  if (Number.isNaN(originMs) || seconds + unix === '') return null;
+  const wallMs =
+    minutes === undefined
+      ? Number(unix) * (unix.includes('.') ? 1000 : 1)
+      : 1000 * (60 * Number(minutes) + Number(seconds.replace(',', '.')));
+  const nearMs = Number.isFinite(nearNs) ? nearNs / 1e6 : 0;
+  const steps = Math.round((wallMs - originMs - nearMs) / zoneStepMs);
+  return Math.round(1e6 * (wallMs - originMs - steps * zoneStepMs));
+}

@@ -1,0 +1,36 @@
+import type { Results } from '../../core/run.ts';
+import { findCounterexample, visitOperations } from '../evidence/witness.ts';
+import type { ReportInput } from '../records.ts';
+
+/** Whether a run has a timeline: it failed, or something in it looked wrong without an excuse. */
+export function needsTimeline({ valid, findings = [] }: Results): boolean {
+  return (
+    valid === 'invalid' ||
+    findings.some(({ status, kind }) => status === 'doubt' && kind !== 'incomplete-check')
+  );
+}
+
+/** What the timeline of a failed run is about. */
+export interface TimelineFocus {
+  /** The time of the violation. If it has none, the time at which the first node served for the last time. */
+  readonly atNs: number;
+  readonly node: string | undefined;
+  /** The written values that the violation is about, as text. */
+  readonly values: readonly string[];
+}
+
+export function findFocus(run: Pick<ReportInput, 'history' | 'results'>): TimelineFocus {
+  const { witness, followed = [] } = findCounterexample(run) ?? {};
+  const values = followed.map(({ value }) =>
+    typeof value === 'string' ? value : JSON.stringify(value),
+  );
+  const culprit = witness?.operations.findLast(({ isCulprit }) => isCulprit === true);
+  if (witness?.atNs != null)
+    return { atNs: witness.atNs, node: witness.node ?? culprit?.node ?? undefined, values };
+  const servedNs = new Map<string | undefined, number>();
+  visitOperations(run.history, ({ complete }) => {
+    if (complete?.phase === 'ok') servedNs.set(complete.node, complete.timeNs);
+  });
+  const [[node, atNs] = [undefined, 0]] = [...servedNs].sort(([, one], [, other]) => one - other);
+  return { atNs, node: witness?.node ?? node, values };
+}
