@@ -70,8 +70,8 @@ export function isInteger(value: unknown): value is ExactNumber {
 
 /** Like `parseExactJson`, but returns undefined if the text is not JSON. */
 export function tryParseExactJson(text: string, onLargeInteger?: () => void): Json | undefined {
-  // Many responses are empty, and an exception is costly.
-  if (text === '') return undefined;
+  // Many responses are empty or plain text, and an exception is costly.
+  if (!/^\s*(?:[-\d[{"]|true|false|null)/.test(text)) return undefined;
   try {
     return parseExactJson(text, onLargeInteger);
   } catch {

@@ -1,9 +1,8 @@
-import type { Agent } from 'node:http';
 import type { Node } from '../../core/cluster.ts';
 import type { Json } from '../../core/json.ts';
 import { discoverInHeaders, discoverSecrets } from '../../core/secrets/discover.ts';
 import type { Directory } from './directory.ts';
-import { createAgent } from './clients/http-exchange.ts';
+import { type Exchange, createAgent } from './clients/http-exchange.ts';
 import { type HttpHeaders, resolveHeaders } from './clients/http-headers.ts';
 import { followRedirects } from './clients/http-redirects.ts';
 import { type ParsedRequest, extractValues, parseRequest } from './clients/http-requests.ts';
@@ -18,6 +17,7 @@ import { explainConnectionError } from './tls.ts';
 import type { Transport } from './transport.ts';
 import { trackRequest } from './simulated/hooks.ts';
 
+type Agent = Exchange['agent'];
 type Headers = Readonly<Record<string, string>>;
 type OtherClient = GrpcClient | TextClient;
 

@@ -8,7 +8,7 @@ import type { ClientOptions } from './client-options.ts';
 import { createOperationDeadline } from '../deadline.ts';
 import { isRouterPage } from './failure-signals.ts';
 import { grpcStatusNames, interpretGrpcStatus } from './grpc-status.ts';
-import { type Exchange, type HttpResponse, createAgent } from './http-exchange.ts';
+import { type Exchange, createAgent } from './http-exchange.ts';
 import { resolveHeaders } from './http-headers.ts';
 import { type FollowedExchange, followRedirects } from './http-redirects.ts';
 import {
@@ -23,6 +23,7 @@ import { attachExchange, excerpt } from '../raw-exchange.ts';
 import { classifyRedirect, doubtFailure, isFinalResponse } from './redirect-outcomes.ts';
 import { explainConnectionError } from '../tls.ts';
 import { toClientCall } from './client-call.ts';
+import type { HttpResponse } from './http-reply.ts';
 
 /**
  * Creates an HTTP client of one node. Its connection stays open as long as every response arrives

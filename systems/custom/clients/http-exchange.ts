@@ -1,9 +1,10 @@
-import { Agent, type IncomingHttpHeaders, request } from 'node:http';
+import { Agent, request } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
 import type { Address } from '../../../core/cluster.ts';
 import type { Transport } from '../transport.ts';
-import { connectVirtually } from '../simulated/socket.ts';
+import { VirtualAgent } from '../simulated/http1.ts';
+import type { Reply } from './http-reply.ts';
 
 export interface Exchange {
   readonly method: string;
@@ -12,66 +13,48 @@ export interface Exchange {
   readonly headers: Readonly<Record<string, string>>;
   /** The default for the type of a body, or null for none. Default: JSON. */
   readonly contentType?: string | null;
-  readonly agent: Agent;
+  readonly agent: Agent | VirtualAgent;
   /** Aborts at the deadline. */
   readonly signal: AbortSignal;
 }
 
-/** After `unsent`, the request cannot have reached the server. After `late` and `lost`, it may have. */
-export type Reply =
-  | HttpResponse
-  | { readonly kind: 'unsent' | 'late' | 'lost'; readonly error: unknown };
-
-export interface HttpResponse {
-  readonly kind: 'answer';
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
-  readonly text: string;
-  /** Whether only the end of the connection marks the end of the body (RFC 9112, 6.3). */
-  readonly isCloseDelimited: boolean;
-}
-
 /** Creates a pool of persistent connections. */
-export function createAgent({ tls, virtualNetwork }: Transport, maxSockets = Infinity): Agent {
+export function createAgent(
+  { tls, virtualNetwork }: Transport,
+  maxSockets = Infinity,
+): Exchange['agent'] {
+  if (virtualNetwork !== undefined) return new VirtualAgent(virtualNetwork);
   const options = { keepAlive: true, maxSockets };
-  const agent = tls === undefined ? new Agent(options) : new HttpsAgent(options);
-  if (virtualNetwork !== undefined)
-    agent.createConnection = (to) => connectVirtually(virtualNetwork, to as Address);
-  return agent;
+  return tls === undefined ? new Agent(options) : new HttpsAgent(options);
 }
 
 /** Sends one request, without retries. Network errors are returned, not thrown. */
 export function sendRequest(
   to: Address,
-  { path, body, headers, contentType = 'application/json', ...rest }: Exchange,
+  { path, body, headers, contentType = 'application/json', method, agent, signal }: Exchange,
   tls: ConnectionOptions | undefined,
 ): Promise<Reply> {
+  const content = body === undefined || contentType === null ? {} : { 'content-type': contentType };
+  const isChunked = Object.keys(headers).some((name) => /^transfer-encoding$/i.test(name));
+  const length =
+    body === undefined || isChunked ? {} : { 'content-length': String(Buffer.byteLength(body)) };
+  const outgoing = {
+    method,
+    // Escapes that the path already has stay as they are.
+    path: path.toWellFormed().replaceAll(/[^!-~]+/g, encodeURI),
+    headers: { ...content, ...length, ...headers },
+    body,
+    signal,
+  };
+  if (agent instanceof VirtualAgent) return agent.send(to, outgoing);
   return new Promise((resolve) => {
     let isSent = false;
     const fail = (error: unknown): void => {
-      const { signal } = rest;
       const lost = signal.aborted ? 'late' : 'lost';
       resolve({ kind: isSent ? lost : 'unsent', error: signal.aborted ? signal.reason : error });
     };
-    const content =
-      body === undefined || contentType === null ? {} : { 'content-type': contentType };
-    const isChunked = Object.keys(headers).some((name) => /^transfer-encoding$/i.test(name));
     const send = tls === undefined ? request : httpsRequest;
-    const sent = send({
-      ...rest,
-      ...tls,
-      host: to.host,
-      port: to.port,
-      // Escapes that the path already has stay as they are.
-      path: path.toWellFormed().replaceAll(/[^!-~]+/g, encodeURI),
-      headers: {
-        ...content,
-        ...(body === undefined || isChunked
-          ? {}
-          : { 'content-length': String(Buffer.byteLength(body)) }),
-        ...headers,
-      },
-    });
+    const sent = send({ ...outgoing, ...tls, agent, host: to.host, port: to.port });
     sent.on('socket', (socket) => {
       if (!socket.connecting) isSent = true;
       // With TLS, no part of the request leaves before the handshake is complete.

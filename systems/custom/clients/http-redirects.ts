@@ -1,9 +1,10 @@
 import { type Address, formatAddress } from '../../../core/cluster.ts';
 import { maskExternalText } from '../../../core/secrets/mask.ts';
-import { type Exchange, type HttpResponse, type Reply, sendRequest } from './http-exchange.ts';
+import { type Exchange, sendRequest } from './http-exchange.ts';
 import { toAddress } from '../nodes.ts';
 import type { Peer } from '../peer.ts';
 import type { Transport } from '../transport.ts';
+import type { HttpResponse, Reply } from './http-reply.ts';
 
 const maxRedirects = 5;
 const repeatingStatuses = [307, 308];

@@ -4,7 +4,7 @@ import { type Socket, connect } from 'node:net';
 import type { Clock } from '../../../core/clock.ts';
 import type { Address } from '../../../core/cluster.ts';
 import { type RespReply, createReplyParser } from '../../../core/wire/resp-reply.ts';
-import type { Reply } from './http-exchange.ts';
+import type { Reply } from './http-reply.ts';
 import { runShellCommand } from '../shell-command.ts';
 import { connectVirtually } from '../simulated/socket.ts';
 import { getClock } from '../system-clock.ts';

@@ -8,6 +8,16 @@ export function connectVirtually(network: VirtualNetwork, to: Address): Socket {
   return new VirtualSocket(network, to) as Duplex as Socket;
 }
 
+export function resolveHost({ host }: Address): string {
+  return host === 'localhost' ? '127.0.0.1' : host;
+}
+
+/** Creates the error of a real socket that was connecting to an address, or else reading. */
+export function createSocketError(code: string, connectingTo: Address | undefined): Error {
+  const message = connectingTo ? `connect ${code} ${formatAddress(connectingTo)}` : `read ${code}`;
+  return Object.assign(new Error(message), { code });
+}
+
 /** Streams defer work only with `process.nextTick`, which runs before virtual time advances. */
 class VirtualSocket extends Duplex {
   connecting = true;
@@ -15,7 +25,7 @@ class VirtualSocket extends Duplex {
 
   constructor(network: VirtualNetwork, to: Address) {
     super({ allowHalfOpen: false });
-    this.#connection = network.connect(to.host === 'localhost' ? '127.0.0.1' : to.host, to.port, {
+    this.#connection = network.connect(resolveHost(to), to.port, {
       open: () => {
         this.connecting = false;
         this.emit('connect');
@@ -25,10 +35,7 @@ class VirtualSocket extends Duplex {
         this.push(null);
         this.read(0);
       },
-      error: (code) => {
-        const message = this.connecting ? `connect ${code} ${formatAddress(to)}` : `read ${code}`;
-        this.destroy(Object.assign(new Error(message), { code }));
-      },
+      error: (code) => void this.destroy(createSocketError(code, this.connecting ? to : undefined)),
     });
   }
 
