@@ -1,3 +1,4 @@
+import { getSimulatorLimits } from '../core/simulator-limits.ts';
 import { waitForReplicas } from './phases/replica-catch-up.ts';
 import { checkStart } from './phases/start-check.ts';
 import type { EventSink, RunListener, Test } from './test.ts';
@@ -9,7 +10,7 @@ import {
 } from './execution.ts';
 import { runFinalChecks } from './phases/final-checks/final-checks.ts';
 import { runMainPhase } from './phases/main-phase.ts';
-import { startCluster } from './phases/start-cluster.ts';
+import { type StartedCluster, startCluster } from './phases/start-cluster.ts';
 import { connectClients } from './phases/connect-clients.ts';
 import { finishRecording, startRecording } from './phases/recording.ts';
 import { recoverFromFaults } from './phases/after-faults.ts';
@@ -31,6 +32,26 @@ export async function executeTest(
 ): Promise<Execution> {
   await using cleanup = new AsyncDisposableStack();
   const started = await startCluster(test, listener, cleanup);
+  let recorded: Execution | undefined;
+  try {
+    return await runPhases(started, sink, cleanup, (execution) => {
+      recorded = execution;
+      listener.onRecorded?.(execution);
+    });
+  } catch (error) {
+    // A refusal ends all nodes, which makes any phase fail. The verdict names it.
+    const { simulatorRefusal: notReady } = getSimulatorLimits(started.cluster.collectFacts?.());
+    if (notReady === undefined) throw error;
+    return recorded ?? collectFailedStart(started, { notReady, baseline: undefined, crashes: [] });
+  }
+}
+
+async function runPhases(
+  started: StartedCluster,
+  sink: EventSink,
+  cleanup: AsyncDisposableStack,
+  onRecorded: (execution: Execution) => void,
+): Promise<Execution> {
   const start = await checkStart(started);
   if ('notReady' in start) return collectFailedStart(started, start);
   const clients = await connectClients(started, cleanup);
@@ -47,11 +68,11 @@ export async function executeTest(
     run.meter.enter('stopping');
     const results = { main, aftermath, catchUp, measurements, finalChecks };
     const execution = collectExecution(run, results);
-    listener.onRecorded?.(execution);
+    onRecorded(execution);
     return execution;
   } catch (error) {
     // If this fails too, the first error is the one to report.
-    await collectAfterError(run).then(listener.onRecorded, () => undefined);
+    await collectAfterError(run).then(onRecorded, () => undefined);
     throw error;
   }
 }

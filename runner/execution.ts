@@ -141,7 +141,7 @@ export async function collectAfterError(run: Recording): Promise<Execution> {
 }
 
 function createEmptyExecution(
-  { facts, thrown }: Cluster,
+  cluster: Cluster,
   { invariantViolations }: StopConditions,
   why: string,
 ): Execution {
@@ -151,11 +151,11 @@ function createEmptyExecution(
     mainEndNs: 0,
     unissued: 0,
     outside: [],
-    facts,
+    facts: { ...cluster.facts, ...cluster.collectFacts?.() },
     phases: { ...noPhaseFinished, healing: finishPhase(why) },
     cutShort: 'ended before clients began',
     invariantViolations,
-    thrown,
+    thrown: cluster.thrown,
   };
 }
 

@@ -50,6 +50,8 @@ export async function measureProgram(
         linkFaults: true,
         workDir: '',
         keep: false,
+        // What the simulator refuses a native program recurs in the run, whose verdict names it.
+        onControlLost: () => undefined,
       });
       await waitUntilReady({ ...parts, clock }, cluster, {});
       if (system.driver.reportsLeader !== true || plan.nodes < 2) return;

@@ -1,3 +1,4 @@
+// cspell:words ipcmk msgget
 import { once } from 'node:events';
 import { existsSync, readdirSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,20 +13,26 @@ import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts'
 const simulator = join(import.meta.dirname, '../../worlds/simulator');
 const store = createSuiteDirectory();
 const python = '/usr/bin/python3';
+const missingFile = procPath('modules');
 
-function runStore(path: string, mode: 'sync' | 'no-sync') {
+function runStore(
+  path: string,
+  mode: 'sync' | 'no-sync',
+  script = 'exec "$@"',
+  nemesis = 'power:all',
+) {
   const system = defineSystem({
     name: 'mapped',
     cwd: join(simulator, 'native/testing'),
     nodePorts: [7000],
-    commands: [`${python} -S store.py 7000 ${path} ${mode}`],
+    commands: [`sh -c '${script}' sh ${python} -S store.py 7000 ${path} ${mode}`],
     client: program([python, '-S', 'store.py'], ['read', 'write']),
   });
   return run({
     system,
     store,
     world: 'sim',
-    nemesis: 'power:all',
+    nemesis,
     nemesisInterval: '1s',
     time: '2s',
     keys: 20,
@@ -49,21 +56,42 @@ function listProcessesIn(directory: string): string[] {
 describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc') || !existsSync(python))(
   'a program with child processes in the simulator',
   () => {
-    it('keeps its synced data in a power loss', async () => {
-      const result = await runStore('{dataDir}/registers', 'sync');
+    it('keeps its synced data in a power loss, and is told of files that it has only written', async () => {
+      const script = 'echo >> /tmp/log; echo > /tmp/settings; cat /tmp/settings; exec "$@"';
+      const result = await runStore('{dataDir}/registers', 'sync', script);
       expect(result.run.results.valid).toBe('valid');
+      expect(result.exercised?.notTried.join()).toContain('power loss in /tmp/log');
       expect(result.run.facts.programFiles).toHaveProperty(['store.py']);
     });
 
-    it('loses its unsynced data', async () => {
-      const { results } = (await runStore('{dataDir}/registers', 'no-sync')).run;
+    it.each([
+      ['{dataDir}', 'no-sync'],
+      ['/dev/shm', 'sync'],
+    ] as const)('loses its data in %s with %s', async (directory, mode) => {
+      const { results } = (await runStore(`${directory}/registers`, mode)).run;
       expect(results.valid).toBe('invalid');
       expect(results.reason).toContain('not linearizable');
     });
 
-    it('is told which of its files no power loss has reached', async () => {
-      const { exercised } = await runStore('/tmp/registers', 'no-sync');
-      expect(exercised?.notTried.join()).toContain('power loss in /tmp/registers');
+    it('is unknown if it relies on a file that no power loss reaches', async () => {
+      const { results } = (await runStore('/tmp/registers', 'no-sync')).run;
+      expect(results).toMatchObject({ valid: 'unknown', findings: [{ status: 'doubt' }] });
+      expect(results.reason).toContain('read /tmp/registers after a power loss');
+    });
+
+    it.each([
+      ['a refused call at its start', 'ipcmk -Q', 'the system call msgget'],
+      ['a later refused call', '"$@" & sleep 1.5; ipcmk -Q', 'the system call msgget'],
+      ['an exit at a gap', `cat ${missingFile}`, `lacks the file ${missingFile}`],
+      [
+        'an exit long after a gap',
+        `cat ${missingFile}; "$@" & sleep 1.5; exit 3`,
+        `lacks the file ${missingFile}`,
+      ],
+    ])('is unknown after %s', async (_, script, cause) => {
+      const { results } = (await runStore('{dataDir}/registers', 'sync', script, 'none')).run;
+      expect(results).toMatchObject({ valid: 'unknown', exitCode: 2 });
+      expect(results.reason).toContain(cause);
     });
 
     it('leaves no process and no file after SIGKILL, even if a child spins', async () => {

@@ -2,6 +2,8 @@ import type { Cluster } from '../../core/cluster.ts';
 import type { OpEvent } from '../../core/event.ts';
 import type { Verdict } from '../../core/verdict.ts';
 import { worldTraits } from '../../core/world-traits.ts';
+import { findExitAtStart } from '../../core/incarnation.ts';
+import { getSimulatorLimits } from '../../core/simulator-limits.ts';
 import { hasStorage } from '../../core/real-node.ts';
 import type { ClusterContext, StartFindings } from '../run-context.ts';
 import { createNotReadyVerdict, runBaseline } from './baseline.ts';
@@ -61,8 +63,8 @@ interface Readiness {
 }
 
 /**
- * Sets the cluster up, waits until it is ready, then runs the baseline. Two failures to become ready are verdicts
- * and not errors: a simulated cluster that violates an invariant, throws or keeps several leaders, and a
+ * Sets the cluster up, waits until it is ready, then runs the baseline. Some failures to become ready are verdicts
+ * and not errors: a simulated cluster that violates an invariant, throws, keeps several leaders or exits after a gap in the simulator, and a
  * user-defined cluster that runs but never forms.
  */
 async function checkReadiness(context: ClusterContext): Promise<Readiness> {
@@ -95,6 +97,11 @@ async function checkReadiness(context: ClusterContext): Promise<Readiness> {
   } catch (error) {
     if (isSimulated && error instanceof SeveralLeaders) return { notReady: error.message };
     if (hasViolation()) return { notReady: 'the cluster never became ready' };
+    const { simulatorGaps } = getSimulatorLimits(cluster.collectFacts?.());
+    if (simulatorGaps !== undefined && findExitAtStart(error) !== undefined) {
+      const notReady = 'a node exited';
+      return { notReady, baseline: createNotReadyVerdict(notReady, test) };
+    }
     if (error instanceof NotReady && system.traits?.needsBaseline === true) {
       return { notReady: error.message, baseline: createNotReadyVerdict(error.message, test) };
     }

@@ -129,6 +129,7 @@ const cases: Readonly<Record<string, readonly [Validity, Change]>> = {
     'unknown',
     { faults: [{ fault: 'kill', injected: 1, bit: 0, failed: 0, effects: {} }] },
   ],
+  'power-loss-reached-data': ['unknown', { facts: { sparedFilesInUse: ['/tmp/db'] } }],
   'written-keys-were-read': ['unknown', { phases: { ...everyPhasePassed, finalReads: failed } }],
   'logs-were-read': ['unknown', { logs: { gaps: ['it was deleted'], warnings: [] } }],
 };
@@ -141,6 +142,20 @@ it.each([calmPlan, simulated])('a run with all its evidence is valid in $world',
 it.each(ids)('a run is not valid without the evidence for %s', (id) => {
   const [valid, change = {}] = cases[id] ?? [];
   expect(decideAfter(change)).toMatchObject({ verdict: { valid }, decidedBy: id });
+});
+
+it.each([
+  ['a crash', 'unknown', 'n1', ['no-node-crashed']],
+  ['an anomaly after a crash', 'unknown', 'n1', ['no-node-crashed', 'invariants-hold']],
+  ['an anomaly', 'invalid', 'n1', ['invariants-hold']],
+  ['a crash of another node', 'invalid', 'n2', ['no-node-crashed']],
+  ['a run without findings', 'valid', 'n1', []],
+])('after a gap in the simulator, %s is %s', (_, valid, node, failed) => {
+  const changes = failed.flatMap((id) => Object.entries(cases[id]?.[1] ?? {}));
+  const facts = { simulatorGaps: { [node]: ['SIGIO'] } };
+  const { verdict } = decideAfter({ ...Object.fromEntries(changes), facts });
+  expect(verdict.valid).toBe(valid);
+  expect(verdict.summary.includes('lacks SIGIO')).toBe(valid === 'unknown');
 });
 
 it('the manual lists the conditions of VALID that the code checks, in the same order', () => {

@@ -21,6 +21,7 @@ import { checkDataLoss } from './data-loss.ts';
 import { checkExceptions } from './exceptions.ts';
 import { explainIneffectiveFaults, summarizeEffectiveFaults } from './ineffective-faults.ts';
 import { checkLiveness } from './liveness.ts';
+import { blameSimulator, findSparedData } from './simulator-limits.ts';
 import {
   type CheckAssessment,
   defineCheck,
@@ -132,6 +133,7 @@ export const runConditions: readonly RunCondition[] = [
       explainIneffectiveFaults(plan, faults, execution, nemeses),
     ),
   ),
+  requireEvidence('power-loss-reached-data', ({ execution }) => findSparedData(execution)),
   requireEvidence('written-keys-were-read', ({ plan, execution }) =>
     unlessViolation(plan, execution.phases.finalReads),
   ),
@@ -143,12 +145,26 @@ function countsExceptionsAsCrashes(plan: Plan): boolean {
   return getNodeTraits(plan).hasVisibleState && plan.systemFile !== undefined;
 }
 
-/** Returns the run's verdict, and the ID of the condition that provides its summary unless it is valid. */
-export function decideRun(facts: RunFacts): {
+interface RunDecision {
   readonly verdict: Verdict;
   readonly findings: readonly RunFinding[];
+  /** The ID of the condition that provides the summary, unless the run is valid. */
   readonly decidedBy: string | undefined;
-} {
+}
+
+export function decideRun(facts: RunFacts): RunDecision {
+  const decision = applyConditions(facts);
+  const blame = blameSimulator(facts.execution, decision.findings);
+  if (blame === null) return decision;
+  const { findings = [], ...part } = blame;
+  return {
+    verdict: { checker: 'run', valid: part.valid, summary: part.summary, parts: [part] },
+    findings,
+    decidedBy: part.checker,
+  };
+}
+
+function applyConditions(facts: RunFacts): RunDecision {
   // After a failed baseline the workload never starts, and only a crash can make the run invalid.
   const hasStarted = facts.execution.baseline?.valid !== 'unknown';
   const conditions = hasStarted ? runConditions : [noNodeOfRunCrashed, baselinePassed];

@@ -6,16 +6,18 @@ import type { CoverageCollector } from './go/coverage.ts';
 import { createGoGuest } from './go/guest.ts';
 import { type LockSites, chooseLockSites } from './go/lock-sites.ts';
 import type { Guest, Guests } from './linux/guest.ts';
+import { Limits } from './native/gaps.ts';
 import { createNativeGuest } from './native/guest.ts';
 import { ProgramFiles } from './native/program-files.ts';
 
 /** Only the nodes stall, and count for the coverage. */
 export function createGuests(
-  { system: { launch, traits }, seed = 0, conditions }: WorldOptions,
+  { system: { launch, traits }, seed = 0, conditions, onControlLost }: WorldOptions,
   coverage: CoverageCollector,
 ): Guests {
   const { go, goByNode, goClient } = launch;
   const programFiles = new ProgramFiles(launch.cwd);
+  const limits = new Limits(onControlLost);
   const stalls = conditions?.goroutines && {
     ...conditions.goroutines,
     sites: rngOf(seed, 'locks'),
@@ -24,18 +26,18 @@ export function createGuests(
     const built = goClient && buildForSimulator(goClient);
     return built?.hasOverlay === true
       ? createGoGuest(built.path)
-      : createNativeGuest({ executable: built?.path, programFiles });
+      : createNativeGuest({ executable: built?.path, programFiles, limits });
   };
   let lockSites: LockSites | undefined;
   return {
     facts: go === undefined ? {} : { go: buildForSimulator(go).version },
-    collectFacts: () => programFiles.toFacts(),
+    collectFacts: () => ({ ...programFiles.toFacts(), ...limits.toFacts() }),
     client: traits?.hasClientProcesses === true ? createClient() : undefined,
     getGuest(id) {
       const source = traits?.roles === undefined ? go : goByNode?.get(id);
       const built = source && buildForSimulator(source);
       if (source === undefined || built?.hasOverlay !== true)
-        return createNativeGuest({ executable: built?.path, programFiles, stalls });
+        return createNativeGuest({ executable: built?.path, programFiles, limits, stalls });
       lockSites ??= chooseLockSites(conditions?.goroutines, built.root, rngOf(seed, 'locks'));
       return createGoGuest(built.path, {
         sources: { source, root: built.root },

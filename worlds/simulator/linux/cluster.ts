@@ -67,12 +67,14 @@ export async function startLinuxCluster(
     facts: { ...describeConditions(conditions), ...guests.facts },
     collectFacts() {
       const [beyondExt4] = machines.flatMap(({ damageBeyondExt4 }) => damageBeyondExt4);
-      const sparedFiles = [
-        ...new Set(machines.flatMap((machine) => [...machine.sparedFiles])),
-      ].slice(0, maxSparedFiles);
+      const listFiles = (kind: 'sparedFiles' | 'sparedFilesInUse'): string[] =>
+        [...new Set(machines.flatMap((machine) => [...machine[kind]]))].slice(0, maxSparedFiles);
+      const sparedFiles = listFiles('sparedFiles');
+      const sparedFilesInUse = listFiles('sparedFilesInUse');
       return {
         ...guests.collectFacts?.(),
         ...(sparedFiles.length > 0 && { sparedFiles }),
+        ...(sparedFilesInUse.length > 0 && { sparedFilesInUse }),
         checksum: created.getChecksum(),
         ...(beyondExt4 !== undefined && { beyondExt4 }),
       };

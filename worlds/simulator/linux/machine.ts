@@ -32,7 +32,8 @@ import { NodeLog } from './node-log.ts';
 import { type NodeEvent, describeEvent } from './node-event.ts';
 import { createStalls } from './stalls.ts';
 import { SlowParts } from './slow-parts.ts';
-import { flipBit, wipeFiles } from './disk/damage.ts';
+import type { RegularFile } from './files/inodes.ts';
+import { clearMemoryFiles, flipBit, wipeFiles } from './disk/damage.ts';
 import { type ThreadStack, groupStacks } from '../../../core/stacks.ts';
 import type { MachineEventKind } from '../../../core/timeline.ts';
 import type { Debugger, RecordEvent } from '../trace.ts';
@@ -101,6 +102,8 @@ export class LinuxMachine
   readonly damageBeyondExt4: string[] = [];
   /** The files that may hold data, but that its power losses have not reached. */
   readonly sparedFiles = new Set<string>();
+  /** Those that the program has read afterwards. */
+  readonly sparedFilesInUse = new Set<string>();
   readonly slowParts: SlowParts;
   readonly #damageRng: Rng;
   readonly #files: FileSystem;
@@ -366,15 +369,14 @@ export class LinuxMachine
   }
 
   /** Lists the files that the program has written, without its logs and PID files. */
-  #listWritten(kind: PathKind): string[] {
+  #listWritten(kind: PathKind): RegularFile[] {
     const { root, disk } = this.#files;
     return [...root.walk()]
       .filter(
         (file) =>
           file.modified !== undefined && (disk.classify?.(file.getPath()) ?? 'data') === kind,
       )
-      .map((file) => fromName(file.getPath()))
-      .filter((path) => this.#options.includesData([path]));
+      .filter((file) => this.#options.includesData([fromName(file.getPath())]));
   }
 
   #setSuspended(isSuspended: boolean): void {
@@ -432,7 +434,12 @@ export class LinuxMachine
     if (this.#process === undefined) this.#record?.('power', how);
     this.#kill(how, 'power');
     const before = this.#record ? copyFiles(this.#files) : [];
-    for (const path of this.#listWritten('other')) this.sparedFiles.add(path);
+    clearMemoryFiles(this.#files);
+    for (const file of this.#listWritten('other')) {
+      const path = fromName(file.getPath());
+      this.sparedFiles.add(path);
+      file.content.onRead = () => void this.sparedFilesInUse.add(path);
+    }
     const damages = this.#files.disk.losePower(rng.split(`power ${this.#lives.length}`));
     for (const { description, isPossibleOnExt4 } of damages) {
       this.#log.note(

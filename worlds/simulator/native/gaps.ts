@@ -1,85 +1,98 @@
+import type { SimulatorLimits } from '../../../core/simulator-limits.ts';
 import { UnsupportedUse } from '../../../core/unsupported-use.ts';
-import type { Simulation } from '../virtual-time.ts';
 
-/** A program that runs for this long after a gap can do without it. */
-const survivalNs = 1e9;
 const maxOutputLength = 2000;
-const shownLines = 8;
+const examinedLines = 8;
 
 /** Many real machines and containers lack these too, so their absence is not the simulator's fault. */
 const commonGaps =
   /io_uring|cgroup|hugepage|coredump_filter|selinux|fips_enabled|if_inet6|ipv6_route|version_signature|system\/(?:node|cpu\/cpu\d+\/(?:cpufreq|cache|microcode|tsc))|proc\/\d+(?:\/(?:stat|cmdline))?$|option 56 of level 1$/;
 
-interface Gap {
-  readonly what: string;
-  /** What an error message about it would contain. */
-  readonly symptom: string;
-  readonly atNs: number;
+/** Collects what the programs of one cluster have asked for in vain. The run's verdict decides what that means. */
+export class Limits {
+  readonly #endRun: ((reason: string) => void) | undefined;
+  readonly #gaps = new Map<string, Set<string>>();
+  #refusal: string | undefined;
+
+  /** Without `endRun`, there is no verdict to give, and a refusal is an error. */
+  constructor(endRun?: (reason: string) => void) {
+    this.#endRun = endRun;
+  }
+
+  getGaps(hostname: string): Set<string> {
+    const gaps = this.#gaps.get(hostname) ?? new Set();
+    this.#gaps.set(hostname, gaps);
+    return gaps;
+  }
+
+  refuse(reason: string): void {
+    if (this.#endRun === undefined) throw new UnsupportedUse(reason);
+    this.#refusal ??= reason;
+    this.#endRun(reason);
+  }
+
+  hasRefused(): boolean {
+    return this.#refusal !== undefined;
+  }
+
+  toFacts(): SimulatorLimits {
+    const gaps = [...this.#gaps]
+      .filter(([, { size }]) => size > 0)
+      .map(([hostname, names]) => [hostname, [...names]] as const);
+    return {
+      ...(this.#refusal !== undefined && { simulatorRefusal: this.#refusal }),
+      ...(gaps.length > 0 && { simulatorGaps: Object.fromEntries(gaps) }),
+    };
+  }
 }
 
 /**
- * The calls and kernel files that a program has asked for in vain. Most programs fall back to something
- * else. If one fails instead, the simulator may be to blame, and the run must not get a verdict.
+ * Finds the calls and kernel files that one program asks for in vain. Most programs fall back to something
+ * else, but no length of time proves that, so a gap counts for the rest of the run.
  */
 export class Gaps {
-  readonly #time: Simulation;
-  readonly #harmless: Set<string>;
+  readonly #counted: Set<string>;
   readonly #note: (message: string) => void;
-  readonly #recent = new Map<string, Gap>();
-  #suspected: Gap | undefined;
+  /** For each common gap, what an error message about it would contain. */
+  readonly #symptoms = new Map<string, string>();
+  #suspected: Readonly<Record<'what' | 'symptom', string>> | undefined;
   #output = '';
 
-  constructor(time: Simulation, harmless: Set<string>, note: (message: string) => void) {
-    this.#time = time;
-    this.#harmless = harmless;
+  constructor(counted: Set<string>, note: (message: string) => void) {
+    this.#counted = counted;
     this.#note = note;
   }
 
   /** Names a gap that the current call has met. A file is one only if the call cannot find or open it. */
   suspect(what: string, symptom: string): void {
-    // IDs differ between the starts of a program.
-    this.#suspected = {
-      what: what.replaceAll(/\/\d+\/(?!stat$|cmdline$)/g, '/PID/'),
-      symptom,
-      atNs: this.#time.nowNs(),
-    };
+    this.#suspected = { what, symptom };
   }
 
   finishCall(lacksFile: boolean): void {
     const gap = this.#suspected;
     this.#suspected = undefined;
-    if (gap === undefined || this.#recent.has(gap.what)) return;
-    if (!lacksFile && gap.symptom.startsWith('/')) return;
-    if (commonGaps.test(gap.what)) this.#harmless.add(gap.what);
-    if (!this.#harmless.has(gap.what)) this.#note(`the simulator lacks ${gap.what}`);
-    if (this.#recent.size === 0) this.#output = '';
-    this.#recent.set(gap.what, gap);
-  }
-
-  finishTurn(): void {
-    if (this.#recent.size === 0) return;
-    for (const { what, atNs } of this.#recent.values()) {
-      if (this.#time.nowNs() - atNs < survivalNs) return;
-      this.#harmless.add(what);
-      this.#recent.delete(what);
-    }
+    if (gap === undefined || (!lacksFile && gap.symptom.startsWith('/'))) return;
+    // IDs differ between the starts of a program.
+    const what = gap.what.replaceAll(/\/\d+\/(?!stat$|cmdline$)/g, '/PID/');
+    if (commonGaps.test(what)) this.#symptoms.set(what, gap.symptom);
+    else this.#count(what);
   }
 
   recordOutput(bytes: Uint8Array): void {
-    if (this.#recent.size > 0)
+    if (this.#symptoms.size > 0)
       this.#output = (this.#output + Buffer.from(bytes).toString()).slice(-maxOutputLength);
   }
 
-  /** Must be called when a process has failed. Even a harmless gap counts if the last lines mention it. */
-  refuseIfToBlame(process: string): void {
-    const lines = this.#output.split('\n').filter(Boolean).slice(-shownLines);
-    const causes = [...this.#recent.values()].filter(
-      ({ what, symptom }) =>
-        !this.#harmless.has(what) || lines.some((line) => line.includes(symptom)),
-    );
-    if (causes.length === 0) return;
-    throw new UnsupportedUse(
-      `the simulator does not support ${causes.map(({ what }) => what).join(', ')}, which ${process} asked for before it failed; use --world local${lines.map((line) => `\n    ${line}`).join('')}`,
-    );
+  /** Must be called when a process has failed, and returns the gaps so far. A common one counts if the last lines mention it. */
+  noteFailure(): string[] {
+    const lines = this.#output.split('\n').filter(Boolean).slice(-examinedLines);
+    for (const [what, symptom] of this.#symptoms)
+      if (lines.some((line) => line.includes(symptom))) this.#count(what);
+    return [...this.#counted];
+  }
+
+  #count(what: string): void {
+    if (!this.#counted.has(what)) this.#note(`the simulator lacks ${what}`);
+    this.#counted.add(what);
   }
 }

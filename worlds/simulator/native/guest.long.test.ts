@@ -2,7 +2,6 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { procPath } from '../../../core/platform.ts';
 import { rngOf } from '../../../core/rng.ts';
 import { isInstalled } from '../../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
@@ -123,20 +122,18 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
 
   it.each([
     [['./unusual', 'queue'], /the system call msgget, which .*unusual on n1 needs/],
-    [['./unusual', 'watch'], /the system call inotify_init, which .* asked for before it failed/],
-    [['cat', procPath('modules')], /the file .proc.modules, which .* asked for before it failed/],
+    [
+      ['sh', '-c', './unusual watch; true'],
+      /unusual on n1 crashed, .* the system call inotify_init/,
+    ],
     [['./unusual', 'spin'], /a thread that spins .*spin_forever at .*unusual\+0x/],
     [['./missing'], /to name an executable file, got ".\/missing"/],
   ])('refuses %s by name', (command, message) => {
     expect(() => simulate(command)).toThrow(message);
   });
 
-  it('blames the program for a crash long after a gap', () => {
-    const { code, log } = simulate([
-      'sh',
-      '-c',
-      `cat ${procPath('modules')}; sleep 5; exec ./unusual crash`,
-    ]);
+  it('says where a program has crashed', () => {
+    const { code, log } = simulate(['./unusual', 'crash']);
     expect(code).toBe(128 + 4);
     expect(log).toContain('signal 4 in main');
   });

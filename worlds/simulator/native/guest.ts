@@ -16,6 +16,7 @@ import { buildGuest } from './build.ts';
 import { classifyPath } from './files/data-paths.ts';
 import { installKernelFiles } from './files/kernel-files.ts';
 import { showRealFiles } from './files/real-files.ts';
+import { Limits } from './gaps.ts';
 import type { Kernel } from './kernel/state.ts';
 import { type Executable, findExecutable } from './loader/executable.ts';
 import { ProgramFiles } from './program-files.ts';
@@ -25,6 +26,7 @@ import { type StallOptions, createThreadStalls } from './stalls.ts';
 export interface NativeGuestOptions extends Partial<Pick<Kernel, 'programFiles'>> {
   /** A program that dtest has built, which the command calls `program`. */
   readonly executable?: string | undefined;
+  readonly limits?: Limits;
   /** Default: threads never stall. */
   readonly stalls?: StallOptions | undefined;
 }
@@ -50,10 +52,10 @@ export function createNativeGuest({
   executable,
   stalls,
   programFiles = new ProgramFiles(),
+  limits = new Limits(),
 }: NativeGuestOptions = {}): Guest {
   const guestPath = buildGuest();
   const inherited = inheritEnvironment();
-  const harmlessGaps = new Set<string>();
   let cwdPath: string = virtualPaths.home;
   let running: Kernel | undefined;
   return {
@@ -75,7 +77,7 @@ export function createNativeGuest({
         guestPath,
         programFiles,
         cwd,
-        harmlessGaps,
+        limits,
         stalls: createThreadStalls(time, machine.rng.split('threads'), stalls),
         findExecutable: () => searchPath(options, cwd),
         onTurn: (kernel) => void (running = kernel),

@@ -37,6 +37,12 @@ export function wipeFiles(files: FileSystem): void {
   for (const name of directory.list().keys()) directory.set(name, undefined);
 }
 
+/** Empties the file system in memory, as a reboot does. */
+export function clearMemoryFiles(files: FileSystem): void {
+  for (const file of files.root.walk())
+    if (files.disk.classify?.(file.getPath()) === 'memory') file.parent?.set(file.name, undefined);
+}
+
 /** Otherwise a later power loss would undo changes on top of the damage. */
 function syncAll({ disk }: FileSystem): void {
   disk.endSync(disk.beginSync('all'));

@@ -16,8 +16,8 @@ export interface Sync {
   readonly range?: readonly [from: number, to: number] | undefined;
 }
 
-/** Only data is on the disk. All other files are durable at once, and have no faults. */
-export type PathKind = 'data' | 'cache' | 'other';
+/** Only data is on the disk. A power loss removes the files in memory. All others are durable at once, and have no faults. */
+export type PathKind = 'data' | 'memory' | 'cache' | 'other';
 
 /** Something that a power loss has done. */
 export interface Damage {

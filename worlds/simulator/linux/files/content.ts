@@ -56,6 +56,8 @@ export type InitialContent = Uint8Array | { readonly path: string; readonly leng
 /** A file as the page cache has it. Its real file is created on first use. */
 export class Content {
   size: number;
+  /** Called when it is read or mapped, until it is emptied. */
+  onRead: (() => void) | undefined;
   readonly #store: ContentStore;
   readonly #initial: InitialContent | undefined;
   /** The offsets of the pages that are not holes. */
@@ -99,6 +101,7 @@ export class Content {
       return Buffer.from(this.#initial.subarray(offset, offset + maxBytes));
     const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(maxBytes, this.size - offset)));
     if (bytes.length === 0) return bytes;
+    this.onRead?.();
     const original = this.getOriginalPath();
     const fd =
       original === undefined ? this.#open() : this.#store.open(original, constants.O_RDONLY);
@@ -115,6 +118,7 @@ export class Content {
   }
 
   resize(size: number): void {
+    if (size === 0) this.onRead = undefined;
     if (size === this.size) return;
     ftruncateSync(this.#open(), size);
     if (size < this.size) {

@@ -53,6 +53,7 @@ function map(process: Process, args: Arguments): Outcome {
           false,
         );
   }
+  if (inode instanceof RegularFile) inode.content.onRead?.();
   if (isShared || !(inode instanceof RegularFile)) return makeCall(process, 'mmap', args);
   if (!isReadable(getOpen(process, fd).flags)) fail('EACCES');
   if (hasFlag(flags, mapFlags.fixed) && addressSpace.list([address, length]).length > 0)

@@ -3,15 +3,21 @@
 import type { PathKind } from '../../linux/disk/disk.ts';
 import { virtualPaths } from '../../linux/files/initial-files.ts';
 
+/** Only tools write to these. */
 const caches =
-  /\/(?:__pycache__|node_modules|target|\.cache|\.npm|\.cargo|\.gradle|\.m2|hsperfdata_user|node-compile-cache)\/|\.(?:class|so)\/$|^\/(?:dev|proc)\//;
+  /\/(?:__pycache__|node_modules|\.npm|\.cargo|\.gradle|\.m2|hsperfdata_user|node-compile-cache)\/|\.(?:class|so)\/$|^\/proc\//;
+/** Tools write to these, but a program may keep its data there too. */
+const buildDirectories = /\/(?:target|\.cache)\//;
 
 /** `cwd` is the working directory of the system. */
 export function classifyPath(path: string, cwd: string): PathKind {
-  const project = `${cwd}/`;
   const terminated = `${path}/`;
-  if (terminated.startsWith(project))
-    return caches.test(terminated.slice(project.length - 1)) ? 'cache' : 'data';
+  if (terminated.startsWith(`${cwd}/`)) {
+    const inProject = terminated.slice(cwd.length);
+    if (caches.test(inProject)) return 'cache';
+    return buildDirectories.test(inProject) ? 'other' : 'data';
+  }
   if (terminated.startsWith(`${virtualPaths.data}/`)) return 'data';
+  if (terminated.startsWith('/dev/')) return 'memory';
   return caches.test(terminated) ? 'cache' : 'other';
 }
