@@ -1,11 +1,14 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { execa } from 'execa';
+import { execa, execaSync } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { procPath } from '../../../core/platform.ts';
 import { rngOf } from '../../../core/rng.ts';
+import { groupStacks } from '../../../core/stacks.ts';
 import { isInstalled } from '../../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
 import { defaultConditions } from '../conditions.ts';
+import type { Guest, Program } from '../linux/guest.ts';
 import { runAlone } from '../linux/run-alone.ts';
 import { sequences } from '../linux/testing/call-scripts.ts';
 import { compareWithLinux } from '../linux/testing/compare-with-linux.ts';
@@ -41,9 +44,21 @@ function expectRepeatable(...command: readonly string[]): string {
   return first.output;
 }
 
+/** Acts on a program after a second, while one thread sleeps with a lock and another waits for it. Returns its log. */
+function interruptWait(act: (program: Program) => void): string {
+  const guest = createNativeGuest();
+  const start: Guest['start'] = (options) => {
+    const program = guest.start(options);
+    options.time.after(1e9, () => act(program));
+    return program;
+  };
+  const command = (): string[] => ['stdbuf', '-oL', join(cwd, 'unusual'), 'wait'];
+  return runAlone({ ...guest, start }, 1, { cwd: import.meta.dirname, command }).log;
+}
+
 describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the native guest', () => {
   beforeAll(async () => {
-    const flags = ['-std=gnu2x', '-D_GNU_SOURCE', '-pthread', '-Wall', '-Wextra', '-Werror'];
+    const flags = ['-std=gnu2x', '-D_GNU_SOURCE', '-g', '-pthread', '-Wall', '-Wextra', '-Werror'];
     for (const name of programs)
       await execa('cc', [...flags, getSource(name), '-o', name], { cwd });
     await execa('cc', [...flags, '-static', '-s', getSource('unusual'), '-o', 'static'], { cwd });
@@ -136,6 +151,56 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
     const { code, log } = simulate(['./unusual', 'crash']);
     expect(code).toBe(128 + 4);
     expect(log).toContain('signal 4 in main');
+  });
+
+  describe.skipIf(!isInstalled('gdb'))('with GDB', () => {
+    it('says where each thread waits, without changing the run', () => {
+      let descriptions: string[] = [];
+      const log = interruptWait((program) => {
+        descriptions = groupStacks(program.dumpStacks?.() ?? []).map((each) => each.description);
+      });
+      expect(descriptions).toEqual([
+        expect.stringMatching(
+          /^testing.unusual.c:\d+ \(wait_with_lock\) waits in clock_nanosleep, called from .*main/,
+        ),
+        expect.stringMatching(/^testing.unusual.c:\d+ \(increment_in_two_steps\) waits in a lock$/),
+      ]);
+      expect(log).toBe(interruptWait(() => undefined));
+    });
+
+    it('lists threads, breaks, steps and stops at a crash, without changing the run', async () => {
+      const commands = [
+        'threads',
+        'break print_cycles',
+        'continue',
+        'next',
+        'print length',
+        'next',
+        'continue',
+      ];
+      let session: Promise<unknown> | undefined;
+      const log = interruptWait((program) => {
+        const { pid, command = [] } = program.prepareDebugger?.() ?? {};
+        // Nothing reads a pipe while the simulation waits for GDB.
+        session = execa({ cwd })('sh', [
+          '-c',
+          'gdb "$@" > gdb.log 2>&1',
+          'sh',
+          ...command.slice(1),
+          '--nx',
+          '--batch',
+          ...commands.flatMap((each) => ['-ex', each]),
+        ]);
+        // The simulation must not continue before GDB has attached.
+        const wait = `while grep -q 'TracerPid:.0' ${procPath(`${pid}/status`)}; do sleep 0.05; done`;
+        execaSync('sh', ['-c', wait], { timeout: 60_000 });
+      });
+      await session;
+      expect(readFileSync(join(cwd, 'gdb.log'), 'utf8')).toMatch(
+        /Thread \d+:.*increment_in_two_steps.*Breakpoint 2, .*const int length.*\$1 = 8.*ended by a signal.*wait_with_lock/s,
+      );
+      expect(log).toBe(interruptWait(() => undefined));
+    });
   });
 
   it('compiles without warnings', () => {

@@ -13,6 +13,13 @@ export const symbolNames = [
   'lockHooks',
   'lockFunctions',
   'slowPoint',
+  'threads',
+  'threadsEnd',
+  // A size.
+  'threadBytes',
+  'shownThread',
+  'waitPoint',
+  'crashPoint',
 ] as const;
 
 export type Symbols = Readonly<Record<(typeof symbolNames)[number], number>>;

@@ -50,6 +50,7 @@ export class Turns {
     kernel.current = process;
     this.#advanceCalls(process);
     if (this.isHalted || (!hasNews(process) && process.wakeNs > kernel.nowNs)) return;
+    process.turnCount++;
     image.message.add('setClock', kernel.nowNs, Math.round(kernel.getWallOffsetMs() * 1e3));
     this.#reply(process, 0);
     this.#serve(process);

@@ -61,16 +61,19 @@ static inline long max(long one, long other) {
 // Calls that the guest itself makes from the program's stack, in order to enter a trap.
 enum { CALL_PREEMPT = MAX_CALLS, CALL_STALL, CALL_HOLD };
 
+// Debuggers read the first four fields: see ../debugging/gdb.ts and x86-64/entry.S.
 typedef struct {
   // The threads of a parent are frozen while its child of vfork uses the memory.
   enum { THREAD_FREE, THREAD_LIVE, THREAD_FROZEN } state;
   int id;
+  // The program's registers.
+  Frame *frame;
+  long latest_call;
   // It can run from this time on.
   long wake_ns;
   // How often it has yielded since it last blocked.
   int yields;
-  // The program's registers, and the guest's while another thread runs.
-  Frame *frame;
+  // The guest's registers while another thread runs.
   Coroutine coroutine;
 
   // BLOCKED until the host has completed its call.
@@ -122,6 +125,7 @@ long transfer(const Call *call);
 extern Thread threads[];
 extern Thread *threads_end;
 extern Thread *current;
+extern Thread *shown_thread;
 extern long steps;
 #define FOR_EACH_THREAD(thread)                                                                    \
   for (Thread *thread = find_live_thread(threads); (thread) != NULL;                               \

@@ -5,6 +5,7 @@
 #include "guest.h"
 
 #include <sched.h>
+#include <sys/wait.h>
 
 // The parent's ID while a child of vfork runs.
 static long lender_pid;
@@ -122,6 +123,8 @@ void exit_thread(int status) {
 }
 
 void exit_process(int status) {
+  shown_thread = current;
+  if (WIFSIGNALED(status)) pass_crash_point();
   FOR_EACH_THREAD (thread) {
     release_futexes(thread);
   }

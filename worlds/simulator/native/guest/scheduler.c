@@ -18,6 +18,8 @@ enum {
 Thread threads[MAX_THREADS];
 Thread *threads_end = threads;
 Thread *current;
+// The thread whose stack a debugger shows while the guest waits.
+Thread *shown_thread = threads;
 long steps;
 
 static long slice_end_step;

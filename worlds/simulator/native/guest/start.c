@@ -21,8 +21,10 @@ _Noreturn void start(const long *initial_stack) {
 
   // The order is that of `symbolNames` in ../protocol.ts.
   const void *symbols[] = {
-      scratch,   &setup,     &now_ns,        vdso_clock_gettime, vdso_gettimeofday,
-      vdso_time, lock_hooks, lock_functions, &slow_point,
+      scratch,           &setup,     &now_ns,      vdso_clock_gettime,
+      vdso_gettimeofday, vdso_time,  lock_hooks,   lock_functions,
+      &slow_point,       threads,    &threads_end, (void *)sizeof(Thread),
+      &shown_thread,     wait_point, crash_point,
   };
   ask((Request){.op = OP_START, .length = sizeof symbols}, symbols);
   current->id = (int)setup.pid;

@@ -11,13 +11,11 @@
 
 enum { MAX_SPIN_SECONDS = 10 };
 
-static long latest_call;
-
 static void on_system_call(int, siginfo_t *info, Frame *frame) {
   if (info->si_arch != CALL_ARCHITECTURE) refuse("32-bit system calls");
   const Call call = get_call(frame);
   current->frame = frame;
-  latest_call = call.number;
+  current->latest_call = call.number;
   long result = 0;
   if (call.number == SYS_rt_sigreturn) {
     return_from_handler();
@@ -33,7 +31,7 @@ static void on_system_call(int, siginfo_t *info, Frame *frame) {
 static void on_fault(int number, siginfo_t *info, Frame *frame) {
   const long stack_pointer = get_stack_pointer(frame);
   if (stack_pointer >= TRAP_STACKS_START && stack_pointer < TRAP_STACKS_END)
-    ask_own(OWN_BAD_POINTER, latest_call);
+    ask_own(OWN_BAD_POINTER, current->latest_call);
   current->frame = frame;
   if (emulate_instruction(number, frame)) {
     finish_step();

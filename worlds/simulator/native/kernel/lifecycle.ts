@@ -33,6 +33,7 @@ function createOwnState(): OwnState {
     childWaiters: [],
     timers: new Map(),
     wakeNs: 0,
+    turnCount: 0,
     emptyPolls: 0,
     parentDeathSignal: 0,
     borrower: undefined,

@@ -106,6 +106,7 @@ export interface OwnState {
   readonly timers: Map<number, Timer>;
   /** When one of its threads can run. */
   wakeNs: number;
+  turnCount: number;
   /** How many polls without a timeout have found nothing, in a row. */
   emptyPolls: number;
   /** The signal that it gets when its parent ends, or 0. */

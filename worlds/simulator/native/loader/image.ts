@@ -138,13 +138,21 @@ export class Image {
     return (isChanged ? memory.execute('mprotect', from, length, protection) : 0) || from;
   }
 
+  /** Finds the file whose code is at an address. `place` has its path and the offset. */
+  findCode(address: number): { file: RegularFile; offset: number; place: string } | undefined {
+    const region = this.regions.findLast(({ from, to }) => from <= address && address < to);
+    if (region?.file === undefined) return undefined;
+    const { file } = region;
+    const offset = address - region.from + region.offset;
+    return { file, offset, place: `${fromName(file.getPath())}+0x${offset.toString(16)}` };
+  }
+
   /** Names the function and the file that contain an address. */
   locate(address: number): string {
-    const region = this.regions.findLast(({ from, to }) => from <= address && address < to);
-    if (region?.file === undefined) return `generated code at 0x${address.toString(16)}`;
-    const offset = address - region.from + region.offset;
-    const place = `${fromName(region.file.getPath())}+0x${offset.toString(16)}`;
-    const name = region.file.isReleased() ? undefined : findFunctionName(region.file, offset);
+    const code = this.findCode(address);
+    if (code === undefined) return `generated code at 0x${address.toString(16)}`;
+    const { file, offset, place } = code;
+    const name = file.isReleased() ? undefined : findFunctionName(file, offset);
     return name === undefined ? place : `${name} at ${place}`;
   }
 

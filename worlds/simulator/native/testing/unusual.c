@@ -47,6 +47,20 @@ static void race(void) {
   printf("%d\n", counter);
 }
 
+static void print_cycles(void) {
+  const int length = printf("cycles:\n");
+  printf("%llu\n", __rdtsc() + length);
+}
+
+static void wait_with_lock(void) {
+  pthread_t thread;
+  pthread_mutex_lock(&mutex);
+  pthread_create(&thread, NULL, increment_in_two_steps, NULL);
+  sleep(2);
+  print_cycles();
+  abort();
+}
+
 static void spin_forever(void) {
   for (;;) counter++;
 }
@@ -54,6 +68,7 @@ static void spin_forever(void) {
 int main(int, char **words) {
   if (strcmp(words[1], "entropy") == 0) print_entropy();
   if (strcmp(words[1], "race") == 0) race();
+  if (strcmp(words[1], "wait") == 0) wait_with_lock();
   if (strcmp(words[1], "spin") == 0) spin_forever();
   if (strcmp(words[1], "queue") == 0) msgget(IPC_PRIVATE, 0);
   if (strcmp(words[1], "watch") == 0 && inotify_init() < 0) abort();

@@ -7,6 +7,36 @@
 \name:
 .endm
 
+// Emits a DWARF expression of 9 bytes for the address of `(*rbx)->frame->registers[index]`.
+.macro saved_register index
+  .set .L_offset, 40 + 8 * \index
+  // breg3 0, deref, plus_uconst 8, deref, and plus_uconst with the offset in two bytes.
+  .cfi_escape 0x73, 0, 0x06, 0x23, 8, 0x06, 0x23, 0x80 | (.L_offset & 0x7f), .L_offset >> 7
+.endm
+
+// Runs an instruction, after which a debugger takes `shown_thread` for the caller.
+.macro showing_thread instruction, label
+  push %rbx
+  lea shown_thread(%rip), %rbx
+  .cfi_startproc simple
+  .cfi_signal_frame
+  // def_cfa_expression: the saved stack pointer.
+  .cfi_escape 0x0f, 10
+  saved_register 15
+  .cfi_escape 0x06
+  // The DWARF numbers of a frame's registers.
+  .set .L_index, 0
+  .irp number, 8, 9, 10, 11, 12, 13, 14, 15, 5, 4, 6, 3, 1, 0, 2, 7, 16
+  .cfi_escape 0x10, \number, 9
+  saved_register .L_index
+  .set .L_index, .L_index + 1
+  .endr
+  \instruction
+function \label
+  pop %rbx
+  .cfi_endproc
+.endm
+
 // The seccomp filter allows only the system calls in this section.
   .section .gate, "ax"
 
@@ -18,7 +48,7 @@ function call_kernel
   mov 40(%rdi), %r8
   mov 48(%rdi), %r9
   mov 8(%rdi), %rdi
-  syscall
+  showing_thread syscall, wait_point
   ret
 
 function return_from_trap
@@ -31,11 +61,17 @@ function _start
   mov %rsp, %rdi
   call start
 
+function pass_crash_point
+  showing_thread nop, crash_point
+  ret
+
 function enter_trap
+  .cfi_startproc
   mov %rdi, %rax
   mov %rsi, %rdi
   syscall
   ret
+  .cfi_endproc
 
 function switch_coroutine
   .irp register, rbx, rbp, r12, r13, r14, r15

@@ -1,4 +1,5 @@
 /* Puts the guest at GUEST_START, with the system calls of entry.S alone in its first page. */
+/* It keeps unwind information for debuggers, but no symbols, which would hide the program's. */
 ENTRY(_start)
 SECTIONS {
   . = 0x400000000000;
@@ -8,6 +9,7 @@ SECTIONS {
     *(.text*)
     *(.rodata*)
   }
+  .eh_frame : { *(.eh_frame) }
   . = ALIGN(4096);
   .data : { *(.data*) *(.got*) }
   .bss : { *(.bss*) }

@@ -22,6 +22,13 @@ typedef struct {
   unsigned edx;
 } Identification;
 
+// While it steps, a debugger puts a breakpoint on the first byte of an instruction that faults.
+enum { BREAKPOINT = 0xcc };
+
+static bool is_escape(uint8_t first_byte) {
+  return first_byte == ESCAPE || first_byte == BREAKPOINT;
+}
+
 void check_processor(const long *initial_stack) {
   // The auxiliary vector follows the arguments and the environment.
   const long *entry = initial_stack + initial_stack[0] + 2;
@@ -84,9 +91,10 @@ static bool emulate_random(long *registers, const uint8_t *code) {
   static const uint8_t by_encoding[] = {REG_RAX, REG_RCX, REG_RDX, REG_RBX, REG_RSP, REG_RBP,
                                         REG_RSI, REG_RDI, REG_R8,  REG_R9,  REG_R10, REG_R11,
                                         REG_R12, REG_R13, REG_R14, REG_R15};
+  if (code[0] == BREAKPOINT && code[1] == ESCAPE) refuse("a debugger's step over rdrand");
   const int prefix = *code == SHORT_PREFIX || *code == RDPID_PREFIX ? *code++ : 0;
   const int rex = (*code & 0xf0) == REX ? *code++ : 0;
-  if (code[0] != ESCAPE || code[1] != PATCHED_RANDOM) return false;
+  if (!is_escape(code[0]) || code[1] != PATCHED_RANDOM) return false;
   long *target = &registers[by_encoding[(rex & REX_HIGH ? 8 : 0) + (code[2] & 7)]];
   registers[REG_RIP] = (long)code + 3;
   if (prefix == RDPID_PREFIX) {
@@ -106,8 +114,8 @@ static bool emulate_random(long *registers, const uint8_t *code) {
 
 // The counter runs at 1 GHz.
 static bool emulate_cycle_counter(long *registers, const uint8_t *code) {
-  const bool is_rdtsc = code[0] == ESCAPE && code[1] == 0x31;
-  const bool is_rdtscp = code[0] == ESCAPE && code[1] == 0x01 && code[2] == 0xf9;
+  const bool is_rdtsc = is_escape(code[0]) && code[1] == 0x31;
+  const bool is_rdtscp = is_escape(code[0]) && code[1] == 0x01 && code[2] == 0xf9;
   if (!is_rdtsc && !is_rdtscp) return false;
   const long cycles = read_clock(CLOCK_MONOTONIC);
   registers[REG_RAX] = (uint32_t)cycles;
@@ -125,9 +133,9 @@ bool emulate_instruction(int signal_number, Frame *frame) {
   if (signal_number == SIGSEGV)
     return registers[REG_TRAPNO] == PROTECTION_FAULT && emulate_cycle_counter(registers, code);
   if (signal_number != SIGILL) return false;
-  if (code[0] == ESCAPE && code[1] == PATCHED_CPUID) {
+  if (is_escape(code[0]) && code[1] == PATCHED_CPUID) {
     emulate_cpuid(registers);
-  } else if (code[0] == ESCAPE && code[1] == PATCHED_PAUSE) {
+  } else if (is_escape(code[0]) && code[1] == PATCHED_PAUSE) {
     yield();
   } else {
     return emulate_random(registers, code);

@@ -53,6 +53,9 @@ typedef struct {
 
 // entry.S
 long call_kernel(const Call *call);
+void pass_crash_point(void);
+extern const char wait_point[];
+extern const char crash_point[];
 void return_from_trap(void);
 void enter_trap(long number, long argument);
 void switch_coroutine(Coroutine *from, const Coroutine *to);
