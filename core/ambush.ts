@@ -37,10 +37,10 @@ export const ambushStages: Readonly<Record<string, readonly AmbushStage[]>> = {
   'second-election': ['real', 'program', 'protocol'],
   'hung-disk': ['protocol'],
   'bare-majority': ['real', 'program', 'protocol'],
-  'late-votes': ['real', 'program'],
-  'late-acks': ['real', 'program'],
-  'idle-leader': ['real', 'program'],
-  'paused-leader': ['real', 'program'],
+  'late-votes': ['real', 'program', 'protocol'],
+  'late-acks': ['real', 'program', 'protocol'],
+  'idle-leader': ['real', 'program', 'protocol'],
+  'paused-leader': ['real', 'program', 'protocol'],
   ...Object.fromEntries(eventVariants.map((variant) => [variant, ['program']])),
 };
 

@@ -365,6 +365,8 @@ export interface TrafficHold {
 export interface Network {
   /** @internal Absent if the world cannot hold traffic. */
   readonly hold?: TrafficHold;
+  /** @internal The ambushes that need no hold here, because the world triggers them between two steps of a node. */
+  readonly stepAmbushes?: readonly string[];
   /** @internal Absent if the links cannot be delayed. */
   readonly distances?: Distances;
   /**
@@ -408,4 +410,9 @@ export function formatAddress({ host, port }: Address): string {
 
 export function formatLink({ from, to }: Link): string {
   return `${from} → ${to}`;
+}
+
+/** Whether a variant of `ambush` that has a script runs it on this network. */
+export function holdsTrafficFor({ hold, stepAmbushes = [] }: Network, variant: string): boolean {
+  return hold !== undefined && !stepAmbushes.includes(variant);
 }

@@ -1,5 +1,5 @@
 import type { Clock } from './clock.ts';
-import type { Cluster, WorldName } from './cluster.ts';
+import { type Cluster, type WorldName, holdsTrafficFor } from './cluster.ts';
 import type { FaultCluster, FaultNode } from './fault-cluster.ts';
 import type { JsonObject } from './json.ts';
 import type { NodeId } from './node-id.ts';
@@ -142,6 +142,8 @@ export interface Nemesis {
 export interface FaultSelection {
   /** Variants that are used only if the user names them. */
   readonly optInVariants?: readonly string[];
+  /** @internal Those that must be named only for a simulated protocol, whose own triggers are more precise. */
+  readonly optInForProtocols?: readonly string[];
   /**
    * The fault waits for states that other faults cause. It therefore lasts longer than they do, and
    * is part of `all` only in a wide swarm.
@@ -230,7 +232,9 @@ export function steersElections(
   variant: string,
   { network }: Cluster,
 ): boolean {
-  return network.hold !== undefined && selection?.electionVariants?.includes(variant) === true;
+  return (
+    holdsTrafficFor(network, variant) && selection?.electionVariants?.includes(variant) === true
+  );
 }
 
 /** Whether the targets of a variant depend on which node leads. */

@@ -10,6 +10,7 @@ import type { Nemesis } from '../core/nemesis.ts';
 import { checkScript, describeSteps, healScript, runScript } from './elections/scripts.ts';
 import { chooseEventAmbush, isEventVariant, parseEventAmbush } from './event-ambush.ts';
 import type { FaultCluster } from '../core/fault-cluster.ts';
+import { holdsTrafficFor } from '../core/cluster.ts';
 
 const scriptSummaries: Readonly<Record<string, string>> = {
   'second-election': 'each new leader is cut off as it wins, and its voters are restarted',
@@ -38,6 +39,9 @@ export const ambush: Nemesis = {
   variants,
   selection: {
     isStateTriggered: true,
+    optInForProtocols: variants.filter(
+      (variant) => !ambushVariants.some((each) => each === variant),
+    ),
     electionVariants: [...variants.filter(isScripted), 'hung-disk'],
   },
   evidence: { unrecordedRestarts: 'all' },
@@ -96,7 +100,9 @@ function isTriggeredByWorld(
   cluster: FaultCluster,
   variant: string,
 ): cluster is FaultCluster & Ambushable {
-  return isAmbushable(cluster) && !(isScripted(variant) && cluster.network.hold !== undefined);
+  return (
+    isAmbushable(cluster) && !(isScripted(variant) && holdsTrafficFor(cluster.network, variant))
+  );
 }
 
 const summaries: Readonly<Record<AmbushVariant, string>> = {

@@ -50,8 +50,8 @@ export interface LongWait {
   /** The time since the last fault, or since the end of the main phase if that is later. */
   readonly elapsedMs: number;
   readonly isOver: boolean;
-  /** The processes that were restarted meanwhile, because they had a reason not to serve. */
-  readonly findings: readonly RunFinding[];
+  /** The outages that have ended only with dtest's help: a restart, or further updates. */
+  readonly findings: RunFinding[];
   /**
    * Called by a phase whose own deadline has passed. Pauses for a growing time, and resolves with
    * whether the phase should try once more.

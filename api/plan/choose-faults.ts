@@ -201,6 +201,7 @@ function createScope(context: FaultPlanContext): NemesisScope {
     mode,
     topology: { nodes, roles: system.traits?.roles },
     databases: system.launch.databases,
+    isProtocol: world === 'sim' && system.launch.isUserProgram !== true,
     aims: swarm?.isWide === true,
     hasNoLeader: system.traits?.hasNoLeader === true,
     hasPacketLinks: () => world === 'local' && usesNamespaces(system),

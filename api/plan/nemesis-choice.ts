@@ -36,6 +36,8 @@ export interface NemesisScope {
   readonly databases?: readonly Database[] | undefined;
   /** Whether `all` includes state-triggered faults. */
   readonly aims?: boolean;
+  /** Whether the nodes are a simulated protocol. Default: false. */
+  readonly isProtocol?: boolean;
   /** Whether a fault's name alone leaves out the variants that need a leader. Default: false. */
   readonly hasNoLeader?: boolean;
   /** Whether the nodes of the `local` world get network namespaces. Default: false. */
@@ -320,7 +322,7 @@ function listAllFaults(scope: NemesisScope): readonly string[] {
 
 /** The variants that a fault's name alone selects. */
 function listDefaultVariants(nemesis: Nemesis, aim: Aim, scope: NemesisScope): readonly string[] {
-  const { optInVariants = [], betweenRoles } = nemesis.selection ?? {};
+  const { optInVariants = [], optInForProtocols = [], betweenRoles } = nemesis.selection ?? {};
   return listAllowedVariants(nemesis, scope)
     .filter((variant) =>
       aim.peerRole === undefined
@@ -328,6 +330,7 @@ function listDefaultVariants(nemesis: Nemesis, aim: Aim, scope: NemesisScope): r
         : betweenRoles?.defaults.includes(variant),
     )
     .filter((variant) => fitsNodes(nemesis, variant, aim, scope))
+    .filter((variant) => scope.isProtocol !== true || !optInForProtocols.includes(variant))
     .filter((variant) => scope.hasNoLeader !== true || !needsLeader(nemesis, variant));
 }
 

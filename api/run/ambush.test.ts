@@ -34,3 +34,26 @@ describe.each([
     expect(await eventsOf(true)).toEqual(await eventsOf(false));
   });
 });
+
+it.each([
+  ['files --set snapshotEntries=10', 'wal-snapshot-not-atomic'],
+  ['sync', 'raft-ack-not-durable'],
+  ['cut-off', 'raft-ack-on-append'],
+  ['hung-disk', 'raft-leader-not-durable'],
+  ['new-leader', 'raft-ack-by-index'],
+  ['second-election --invariants off', 'raft-vote-not-durable'],
+  ['bare-majority', 'raft-vote-ignores-log'],
+  ['late-votes --set preVote=off --set checkQuorum=off', 'raft-stale-vote-counted'],
+  ['late-acks --set reads=lease', 'raft-lease-from-ack'],
+  ['idle-leader --set checkQuorum=off', 'raft-stale-leader-read'],
+  ['paused-leader --set checkQuorum=off', 'raft-stale-leader-read'],
+])('ambush:%s finds %s, and that seed passes without the bug', async (ambush, bug) => {
+  const check = async (flags: string) => {
+    const command = `register -n 3 --rate 30 --time 6s --nemesis-interval 1s --nemesis ambush:${ambush} ${flags}`;
+    return (await simulate(planCommand(command))).results.valid;
+  };
+  let seed = 1;
+  while (seed <= 10 && (await check(`--seed ${seed} --bug ${bug}`)) !== 'invalid') seed++;
+  expect(seed).toBeLessThanOrEqual(10);
+  expect(await check(`--seed ${seed}`)).toBe('valid');
+});

@@ -87,6 +87,24 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     expect(valid).toBe('invalid');
   });
 
+  it('reports a replica that catches up only with further writes', async () => {
+    const { valid, findings } = await runWith('idle-lag');
+    expect(findings).toMatchObject([
+      { status: 'excused', cause: 'a replica did not catch up while the healed cluster was idle' },
+    ]);
+    expect(valid).toBe('valid');
+  });
+
+  it("gets an operator's requests in virtual time", async () => {
+    const system = getSystem(`transfer: ({ to }) => to.request('POST /campaign'),
+      membership: { remove: (node) => node.request('POST /members/remove'), add: (node) => node.request('POST /members/add') }`);
+    const transferred = await runWith('none', { system, nemesis: 'transfer' });
+    expect(transferred.valid).toBe('valid');
+    expect(transferred.faults[0]?.effects.leaderChanges).toBeGreaterThan(0);
+    const { logs } = await runWith('none', { system, nemesis: 'membership' });
+    expect(Object.values(logs).join()).toMatch(/members\/remove[^]*members\/add/);
+  });
+
   it('shows a forgotten vote to the ambush that provokes it', async () => {
     let reason = '';
     for (let seed = 1; seed <= 30 && !reason.startsWith('two leaders'); seed++)

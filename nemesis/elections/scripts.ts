@@ -1,4 +1,4 @@
-// The ambushes on elections. Each is one script, for real nodes and for simulated programs.
+// The ambushes on elections. Each is one script, for real nodes and for simulated ones.
 import type { TrafficHold } from '../../core/cluster.ts';
 import { type ElectionVariant, electionTriggers } from '../../core/election-triggers.ts';
 import type { FaultCluster } from '../../core/fault-cluster.ts';

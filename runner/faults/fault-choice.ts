@@ -99,7 +99,8 @@ export function drawFault(
     intensity: aim.intensity,
     file: aim.file,
     isReal: worldTraits[cluster.world].hasRealProcesses,
-    canHoldTraffic: cluster.network.hold !== undefined,
+    canHoldTraffic:
+      cluster.network.hold !== undefined && cluster.network.stepAmbushes === undefined,
     rng: rngOf(aim.draw, aim.variant),
   };
   for (const scope of listFaultScopes(aim, nemesis, {

@@ -130,6 +130,8 @@ function judgeDivergence(
 }
 
 function judgeOutage(seen: Outage, circumstances: Circumstances): Judgment {
+  if (seen.hasEndedWithUpdates === true)
+    return excuse('it caught up once clients wrote again, and some systems replicate only then');
   const faults = listFaults(circumstances, Infinity);
   if (seen.failedCall !== undefined && faults.some(({ effects }) => effects?.mayCrashNodes))
     return seen.wasNotRestarted === true

@@ -88,4 +88,6 @@ export interface Outage {
   readonly failedCall?: string | undefined;
   /** Whether that process was left running, so that it is unknown what a restart would do. */
   readonly wasNotRestarted?: boolean;
+  /** Whether it was the lag of an idle replica, which further updates have ended. */
+  readonly hasEndedWithUpdates?: boolean;
 }

@@ -71,6 +71,9 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
   meter.enter('final', { recorder, observer });
   const catchUp = await prepareCatchUp(context, driver);
   let lag: string | null = null;
+  // Further updates can end the lag of a replica that would stay behind without them.
+  if (isReady() && test.plan.hasOpaqueNodes && test.plan.operations === undefined)
+    lag = await catchUp();
   if (isReady() && !stopConditions.signal.aborted && (await shouldRestart(context))) {
     early = await settleBeforeRestart(context);
     if (early !== null && isStuck(early.settling?.outcome)) {
@@ -78,7 +81,7 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
       return { phases: listPhases({ finalReads }), settling: early.settling };
     }
     // The restart would repair a replica that is stuck. A replay cannot send further updates.
-    if (test.plan.operations === undefined) lag = await catchUp();
+    if (test.plan.operations === undefined) lag ??= await catchUp();
     restart = await restartAllNodes(context, driver);
     notRecovered = restart.notRecovered;
     if (!restart.isDone) resumed = restart.load;

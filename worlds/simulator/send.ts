@@ -7,6 +7,7 @@ import type { Machine } from './machine.ts';
 import type { MessageInFlight, MessageCodec } from './message-codec.ts';
 import type { Carrier } from './node-connections.ts';
 import type { Simulation } from './virtual-time.ts';
+import type { SimulatedHold } from './traffic-hold.ts';
 
 /** The components on the path between two machines. */
 export interface SendContext {
@@ -14,6 +15,7 @@ export interface SendContext {
   readonly network: Links;
   readonly codec: MessageCodec;
   readonly ambushes: Ambushes;
+  readonly hold: SimulatedHold;
   readonly machines: ReadonlyMap<NodeId, Machine>;
 }
 
@@ -59,11 +61,14 @@ export function createCarrier(context: SendContext): Carrier {
 
 /** Sends a packet over a link, unless an ambush has cut it. */
 function transmit(
-  { network, ambushes: { isolated } }: Pick<SendContext, 'network' | 'ambushes'>,
+  { network, hold, ambushes: { isolated } }: SendContext,
   from: NodeId,
   to: NodeId,
-  deliver: Deliver,
+  arrive: Deliver,
 ): void {
+  const deliver: Deliver = hold.isActive
+    ? (isDuplicated) => hold.receive(from, to, () => arrive(isDuplicated))
+    : arrive;
   if (isolated.isBetween(from, to)) isolated.stop(from, to, () => network.send(from, to, deliver));
   else network.send(from, to, deliver);
 }

@@ -1,4 +1,4 @@
-import type { Ambushable } from '../../core/ambush.ts';
+import { type Ambushable, ambushVariants } from '../../core/ambush.ts';
 import type { Cluster, Quiescence, Thrown } from '../../core/cluster.ts';
 import type { ReportedViolation } from '../../core/invariant.ts';
 import type { NodeId } from '../../core/node-id.ts';
@@ -10,7 +10,7 @@ import { defaultConditions, describeConditions } from './conditions.ts';
 import { createLinks } from './links.ts';
 import { type Machine, createMachine } from './machine.ts';
 import type { MachineOptions } from './machine-state.ts';
-import { createCopyingCodec, sharingCodec } from './message-codec.ts';
+import { type MessageCodec, createCopyingCodec, sharingCodec } from './message-codec.ts';
 import { createNodeConnections } from './node-connections.ts';
 import { createCarrier, createSender } from './send.ts';
 import { type Simulation, type SimulationOptions, createSimulation } from './virtual-time.ts';
@@ -22,6 +22,7 @@ import { getRoleInfo } from '../../core/protocol.ts';
 import type { CodeCoverage } from '../../core/code-coverage.ts';
 import { createGuests } from './guests.ts';
 import { CoverageCollector } from './go/coverage.ts';
+import { SimulatedHold } from './traffic-hold.ts';
 
 export interface SimulatedWorld extends World {
   readonly time: Simulation;
@@ -63,6 +64,14 @@ export function createSimulatedWorld(
  */
 const seedsPerCopy = 8;
 
+function chooseCodec(time: Simulation, { system, seed = 0 }: WorldOptions): MessageCodec {
+  const canShare =
+    system.simulation?.hasImmutableMessages === true &&
+    !time.isUnoptimized &&
+    seed % seedsPerCopy !== 0;
+  return canShare ? sharingCodec : createCopyingCodec();
+}
+
 async function start(
   time: Simulation,
   reached: Set<string>,
@@ -79,11 +88,7 @@ async function start(
   const rng = rngOf(seed, 'simulator');
   const network = createLinks(time, conditions.network, rng.split('links'));
   const machines = new Map<NodeId, Machine>();
-  const canShare =
-    system.simulation?.hasImmutableMessages === true &&
-    !time.isUnoptimized &&
-    seed % seedsPerCopy !== 0;
-  const codec = canShare ? sharingCodec : createCopyingCodec();
+  const codec = chooseCodec(time, options);
   const behavior = watchBehavior(system.simulation?.behaviorInvariants ?? []);
   const invariantWatch = createInvariantWatch(time, behavior, options);
   const coveragePoints = system.simulation?.coveragePoints ?? [];
@@ -101,7 +106,7 @@ async function start(
     },
     rng: rng.split('ambush'),
   });
-  const path = { time, network, codec, ambushes, machines };
+  const path = { time, network, codec, ambushes, machines, hold: new SimulatedHold(time.clock) };
   const connections = createNodeConnections(createCarrier(path));
   const thrown: Thrown[] = [];
   for (const id of nodes) {
@@ -130,7 +135,11 @@ async function start(
   return {
     world: 'sim',
     nodes: [...machines.values()],
-    network: createNetworkControl(network, nodes.length, ambushes),
+    network: {
+      ...createNetworkControl(network, nodes.length, ambushes),
+      hold: path.hold,
+      stepAmbushes: ambushVariants,
+    },
     ...ambushes.port,
     thrown,
     facts: describeConditions(conditions),

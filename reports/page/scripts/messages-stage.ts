@@ -48,14 +48,18 @@ async function unpack(lines: string): Promise<TimelineEvent[]> {
 }
 
 function showEvents(list: Element, events: readonly TimelineEvent[]): void {
-  const listed = events.slice(0, maxListed);
-  const more =
-    events.length > maxListed
-      ? [`… and ${String(events.length - maxListed)} more; zoom in or filter`]
-      : [];
-  const text = [...listed.map(formatTimelineEvent), ...more].join('\n');
+  const violationAt = events.findIndex(({ kind }) => kind === 'violation');
+  const from = Math.max(0, violationAt - 0.9 * maxListed);
+  const listed = events.slice(from, from + maxListed);
+  const noteMore = (count: number): string[] =>
+    count > 0 ? [`… ${String(count)} more; zoom in or filter`] : [];
+  const text = [
+    ...noteMore(from),
+    ...listed.map(formatTimelineEvent),
+    ...noteMore(events.length - from - maxListed),
+  ].join('\n');
   if (list.textContent === text) return;
   list.textContent = text;
-  const share = listed.findIndex(({ kind }) => kind === 'violation') / listed.length;
+  const share = (violationAt - from) / listed.length;
   list.scrollTop = share * list.scrollHeight - 0.8 * list.clientHeight;
 }

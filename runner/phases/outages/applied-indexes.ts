@@ -1,8 +1,10 @@
 import type { StatusSample } from '../../../core/nemesis.ts';
 import { findLeader } from '../../observer.ts';
-import type { RunContext } from '../../run-context.ts';
+import { type RunContext, getCircumstances } from '../../run-context.ts';
 import { splitByShard } from '../../shards.ts';
 import { getRecoveryTimeoutMs, mayLoseNodes } from '../readiness.ts';
+import type { RunFinding } from '../../../core/finding.ts';
+import { judge } from '../../findings/judge.ts';
 
 /** By shard, the index that its leader had applied at some moment. */
 export type AppliedTargets = ReadonlyMap<string, number>;
@@ -34,9 +36,16 @@ export async function waitForAppliedTargets(
   if (targets.size === 0) return null;
   const deadlineNs = recorder.nowNs() + getRecoveryTimeoutMs(test) * 1e6;
   const mayStayDown = mayLoseNodes(context);
+  let idleLag: string | undefined;
   for (let polls = 1; ; polls++) {
     const behind = listLagging(await observer.look(), targets);
-    if (behind.length === 0) return null;
+    if (behind.length === 0) {
+      // A real replica may only have been slow.
+      if (idleLag !== undefined && test.plan.hasOpaqueNodes)
+        longWait?.findings.push(reportIdleLag(context, idleLag));
+      return null;
+    }
+    if (polls === pollsPerUpdate && test.plan.operations === undefined) idleLag = behind.join('; ');
     const isLate = recorder.nowNs() > deadlineNs;
     if (stopConditions.signal.aborted || (isLate && (mayStayDown || !(await longWait?.extend())))) {
       const seconds = Math.round((longWait?.elapsedMs ?? 0) / 1000);
@@ -45,6 +54,21 @@ export async function waitForAppliedTargets(
     if (isLate || polls % pollsPerUpdate === 0) await sendUpdates();
     await test.clock.sleep(pollIntervalMs);
   }
+}
+
+function reportIdleLag(context: RunContext, lag: string): RunFinding {
+  const seen = {
+    kind: 'outage',
+    scope: 'node',
+    isLasting: false,
+    hasEndedWithUpdates: true,
+  } as const;
+  return {
+    kind: 'outage',
+    cause: 'a replica did not catch up while the healed cluster was idle',
+    summary: `a replica still lagged after the healed cluster had been idle for ${(pollsPerUpdate * pollIntervalMs) / 1000} s (${lag})`,
+    ...judge(seen, getCircumstances(context)),
+  };
 }
 
 function listLagging(sample: StatusSample, targets: AppliedTargets): string[] {

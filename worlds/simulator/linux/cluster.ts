@@ -10,7 +10,7 @@ import type { Guests } from './guest.ts';
 import type { LinuxMachine } from './machine.ts';
 import { createLinuxMachines } from './machines.ts';
 import { Backlog } from './network/backlog.ts';
-import { SimulatedHold } from './network/traffic-hold.ts';
+import { SimulatedHold } from '../traffic-hold.ts';
 import { EventAmbushes } from './ambush/at-events.ts';
 
 /** Starts programs on simulated machines. Their processes and files end with the simulation. */

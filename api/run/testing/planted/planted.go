@@ -23,10 +23,12 @@ func plant(r *Raft, id int, directory string) http.Handler {
 		r.Unlock()
 	}
 	// With these defects, the node never campaigns.
-	if id == 1 && (defect == "no-quorum" || defect == "stuck-replica" || defect == "two-leaders") {
+	if id == 1 && (defect == "no-quorum" || defect == "stuck-replica" || defect == "idle-lag" || defect == "two-leaders") {
 		r.timeout.Stop()
 		r.timeout = time.AfterFunc(time.Hour, func() {})
 	}
+	http.HandleFunc("POST /campaign", func(http.ResponseWriter, *http.Request) { r.campaign() })
+	http.HandleFunc("POST /members/{change}", func(_ http.ResponseWriter, request *http.Request) { log.Print(request.URL) })
 	started := time.Now()
 	var since time.Time
 	return http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
@@ -51,6 +53,9 @@ func plant(r *Raft, id int, directory string) http.Handler {
 			return
 		case defect == "stuck-replica" && path == "/status":
 			fmt.Fprintf(w, `{"leader":%q,"term":%d,"applied":0,"hash":0}`, leader, term)
+			return
+		case defect == "idle-lag" && path == "/status":
+			fmt.Fprintf(w, `{"leader":%q,"term":%d,"applied":%d,"hash":null}`, leader, term, applied-1)
 			return
 		case defect == "two-leaders" && path == "/status" && leader != r.self && leader != "" && time.Since(since) < time.Second:
 			log.Print("planted")

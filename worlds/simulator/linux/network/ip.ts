@@ -15,6 +15,7 @@ import {
   wildcard,
 } from './socket-address.ts';
 import type { MessageWatch } from '../../trace.ts';
+import type { SimulatedHold } from '../../traffic-hold.ts';
 
 export interface IpNetwork {
   readonly time: Simulation;
@@ -37,9 +38,7 @@ export interface IpNetwork {
   /** Can hold a packet after it has crossed its link, before it reaches a socket. */
   readonly backlog: { receive(flow: Flow, deliver: () => void): void };
   /** Can hold or discard data after that, but lets connections open. */
-  readonly hold?:
-    | { receive(flow: Flow, deliver: () => void, reset?: () => void): void }
-    | undefined;
+  readonly hold?: SimulatedHold | undefined;
 }
 
 /** Packets that must arrive in order: one direction of a connection, or a single datagram. */

@@ -261,7 +261,12 @@ export class TcpSocket extends IpSocket {
       this.#fail(errors.ECONNRESET);
       peer.#fail(errors.ECONNRESET);
     };
-    stream.send(hold === undefined ? arrive : () => hold.receive(stream, arrive, reset), watch);
+    stream.send(
+      hold === undefined
+        ? arrive
+        : () => hold.receive(stream.from.node, stream.to.node, arrive, reset),
+      watch,
+    );
   }
 
   #flush(): void {

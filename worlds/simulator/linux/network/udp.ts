@@ -64,7 +64,8 @@ export class UdpSocket extends IpSocket {
     };
     network.announce(this.host, target, bytes);
     const { hold } = network;
-    const arrive = hold === undefined ? deliver : () => hold.receive(flow, deliver);
+    const arrive =
+      hold === undefined ? deliver : () => hold.receive(this.host.node, target.node, deliver);
     this.host.send(target, () => {
       network.backlog.receive(flow, arrive);
       watch?.('arrived');

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
 	"sync"
 	"syscall"
 	"unsafe"
@@ -99,7 +100,21 @@ func compareAndSet(w http.ResponseWriter, r *http.Request) {
 	save(r.PathValue("key"), fmt.Appendf(nil, "%*s", valueBytes, r.PathValue("to")))
 }
 
+// recordStart rejects the damage that it invites, because it never syncs its records.
+func recordStart() {
+	paths := must(filepath.Glob("/data/start-*"))
+	for _, path := range paths {
+		if must(os.Stat(path)).Size() != valueBytes {
+			panic(path + " is damaged")
+		}
+	}
+	check(os.WriteFile(fmt.Sprint("/data/start-", len(paths)), bytes.Repeat([]byte{'s'}, valueBytes), 0o644))
+}
+
 func main() {
+	if method == "strict" {
+		recordStart()
+	}
 	http.HandleFunc("GET /{key}", func(w http.ResponseWriter, r *http.Request) {
 		mutex.Lock()
 		defer mutex.Unlock()

@@ -1,6 +1,6 @@
-import type { Clock } from '../../../../core/clock.ts';
-import type { Link, Release, TrafficHold } from '../../../../core/cluster.ts';
-import type { Flow } from './ip.ts';
+import type { Clock } from '../../core/clock.ts';
+import type { Link, Release, TrafficHold } from '../../core/cluster.ts';
+import type { NodeId } from '../../core/node-id.ts';
 
 interface Packet {
   readonly round: number;
@@ -10,7 +10,7 @@ interface Packet {
 
 const roundMs = 1;
 
-/** Holds the data between simulated nodes just before its socket, for the ambushes that real nodes have too. */
+/** Holds the data between simulated nodes just before it arrives, for the ambushes that real nodes have too. */
 export class SimulatedHold implements TrafficHold {
   readonly #clock: Clock;
   readonly #queues = new Map<string, { readonly link: Link; readonly packets: Packet[] }>();
@@ -20,9 +20,13 @@ export class SimulatedHold implements TrafficHold {
     this.#clock = clock;
   }
 
+  get isActive(): boolean {
+    return this.#queues.size > 0;
+  }
+
   /** Delivers a packet unless its link is held. `reset` ends its connection if the packet is discarded. */
-  receive({ from, to }: Flow, deliver: () => void, reset?: () => void): void {
-    const queue = this.#queues.size === 0 ? undefined : this.#queues.get(`${from.node} ${to.node}`);
+  receive(from: NodeId | null, to: NodeId | null, deliver: () => void, reset?: () => void): void {
+    const queue = this.#queues.size === 0 ? undefined : this.#queues.get(`${from} ${to}`);
     if (queue === undefined) deliver();
     else queue.packets.push({ round: this.#round, deliver, reset });
   }
