@@ -71,7 +71,7 @@ export function isInteger(value: unknown): value is ExactNumber {
 /** Like `parseExactJson`, but returns undefined if the text is not JSON. */
 export function tryParseExactJson(text: string, onLargeInteger?: () => void): Json | undefined {
   // Many responses are empty or plain text, and an exception is costly.
-  if (!/^\s*(?:[-\d[{"]|true|false|null)/.test(text)) return undefined;
+  if (!/^\s*(?:-?\d|[[{"]|true|false|null)/.test(text)) return undefined;
   try {
     return parseExactJson(text, onLargeInteger);
   } catch {

@@ -70,20 +70,36 @@ export function readLong(bytes: Buffer, at: number): number {
 
 export function encodeLongs(...values: readonly number[]): Buffer {
   const bytes = Buffer.allocUnsafe(8 * values.length);
-  for (const [index, value] of values.entries())
-    bytes.writeBigInt64LE(BigInt.asIntN(64, BigInt(value)), 8 * index);
+  for (let index = 0; index < values.length; index++) {
+    const value = values[index] as number;
+    writeInteger(bytes, 8 * index, value);
+    writeInteger(bytes, 8 * index + 4, Math.floor(value / 2 ** 32));
+  }
   return bytes;
 }
 
 export function encodeIntegers(...values: readonly number[]): Buffer {
-  return Buffer.from(Int32Array.from(values).buffer);
+  const bytes = Buffer.allocUnsafe(4 * values.length);
+  for (let index = 0; index < values.length; index++)
+    writeInteger(bytes, 4 * index, values[index] as number);
+  return bytes;
 }
+
+/** Writes the low 32 bits of a number. */
+function writeInteger(bytes: Buffer, at: number, value: number): void {
+  bytes[at] = value;
+  bytes[at + 1] = value >> 8;
+  bytes[at + 2] = value >> 16;
+  bytes[at + 3] = value >> 24;
+}
+
+const nonAscii = /[\u0080-\uFFFF]/;
 
 /** Names of files are bytes, which the machine keeps as strings with one character for each. */
 export function toName(text: string): string {
-  return Buffer.from(text).toString('latin1');
+  return nonAscii.test(text) ? Buffer.from(text).toString('latin1') : text;
 }
 
 export function fromName(name: string): string {
-  return Buffer.from(name, 'latin1').toString();
+  return nonAscii.test(name) ? Buffer.from(name, 'latin1').toString() : name;
 }

@@ -173,6 +173,7 @@ export class AddressSpace {
   }
 
   #makeDirty(span: Span): boolean {
+    if (this.#mappings.length === 0) return false;
     const parts = this.list(span).filter((mapping) => restrict(mapping) !== mapping.protection);
     for (const { from, to, base, opened, protection } of parts) {
       const file = opened.getFile();

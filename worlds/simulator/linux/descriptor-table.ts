@@ -158,7 +158,7 @@ export class DescriptorTable {
     if (description === undefined) return 0;
     const { target, flags, holders } = description;
     const { drained, pollable, blocking, writableByte } = descriptorStates;
-    if (target.poll === undefined) return 0;
+    if (target.poll === undefined) return descriptorStates.file;
     const kind = pollable + (hasFlag(flags, openFlags.nonBlocking) ? 0 : blocking);
     // The caches of duplicates would contradict each other.
     if (holders.size > 1) return kind;

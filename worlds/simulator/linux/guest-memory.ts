@@ -1,4 +1,4 @@
-import { alignUp, encodeLongs, pageBytes, readLong } from './abi.ts';
+import { alignUp, encodeLongs, noData, pageBytes, readLong } from './abi.ts';
 import { getCallNumber } from './calls/numbers.ts';
 import { fail, refuse } from './errors.ts';
 import type { Channel } from './launcher.ts';
@@ -41,6 +41,9 @@ export class GuestMemory {
   }
 
   loadPath(address: number): string {
+    const attached = this.call?.address === address ? this.call.data : noData;
+    const length = attached.indexOf(0);
+    if (length >= 0 && length < maxPathBytes) return attached.toString('latin1', 0, length);
     for (let path = ''; path.length < maxPathBytes;) {
       const at = address + path.length;
       // The next page may not be mapped.
@@ -81,7 +84,8 @@ export class GuestMemory {
     this.beforeStore?.([address, bytes.length]);
     for (let at = 0; at < bytes.length; at += maxDataBytes) {
       if (this.#message.length > 8 * maxDataBytes) this.flush();
-      this.#message.add('store', address + at, 0, bytes.subarray(at, at + maxDataBytes));
+      const part = bytes.length > maxDataBytes ? bytes.subarray(at, at + maxDataBytes) : bytes;
+      this.#message.add('store', address + at, 0, part);
     }
     return 0;
   }

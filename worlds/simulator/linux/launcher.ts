@@ -181,11 +181,12 @@ const bufferBytes = 1 << 18;
 
 function createRequestReader(fd: number): Channel['read'] {
   const buffer = Buffer.allocUnsafe(bufferBytes);
+  const view = new DataView(buffer.buffer, buffer.byteOffset);
   let from = 0;
   let to = 0;
   return () => {
     for (;;) {
-      const request = decodeRequest(buffer, from, to);
+      const request = decodeRequest(buffer, view, from, to);
       if (request !== null) {
         from += requestHeaderBytes + request.data.length;
         return request;

@@ -1,7 +1,7 @@
 // The messages between a guest and the machine. A guest reports each system call with its raw
 // arguments, and the machine alone decides what it means. The reply is a list of commands, with which
 // the machine reads and writes the guest's memory. go/guest/host/ and native/guest/ implement the other end.
-import { noData, readLong } from './abi.ts';
+import { noData } from './abi.ts';
 
 /** The kinds of requests, in the order of their numbers. The comments name their arguments. */
 const ops = [
@@ -78,6 +78,8 @@ export const descriptorStates = {
   pollable: 2,
   changed: 4,
   blocking: 8,
+  /** It is open, and no call on it blocks. */
+  file: 16,
   writableByte: 256,
 } as const;
 
@@ -99,15 +101,21 @@ export const maxDataBytes = 1 << 16;
 export const maxEvents = 48;
 export const maxEventBytes = 16_384;
 
-/** Returns the request in this range, or null if it is incomplete. */
-export function decodeRequest(bytes: Buffer, from: number, to: number): Request | null {
+/** Returns the request in this range, or null if it is incomplete. `view` shows the same bytes. */
+export function decodeRequest(
+  bytes: Buffer,
+  view: DataView,
+  from: number,
+  to: number,
+): Request | null {
   const dataAt = from + requestHeaderBytes;
   if (dataAt > to) return null;
-  const end = dataAt + bytes.readInt32LE(from + 4);
+  const end = dataAt + view.getInt32(from + 4, true);
   if (end > to) return null;
-  const op = ops[bytes.readInt32LE(from)];
+  const op = ops[view.getInt32(from, true)];
   if (op === undefined) throw new Error('expected a request from the program, got other data');
-  const read = (index: number): number => readLong(bytes, from + 8 * index);
+  const read = (index: number): number =>
+    view.getInt32(from + 8 * index + 4, true) * 2 ** 32 + view.getUint32(from + 8 * index, true);
   const isCall = op === 'call' || op === 'deferredCall';
   return {
     op,

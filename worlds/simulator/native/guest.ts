@@ -44,6 +44,8 @@ function inheritEnvironment(): Record<string, string> {
     HOME: virtualPaths.home,
     USER: 'user',
     LANG: 'C.UTF-8',
+    // Otherwise glibc looks for /etc/localtime whenever it formats a time.
+    TZ: 'UTC',
     ...Object.fromEntries(names.map((name) => [name, process.env[name] ?? ''])),
   };
 }

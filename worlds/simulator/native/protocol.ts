@@ -51,6 +51,8 @@ export const ownRequests = [
   'crash',
   // The number of the system call.
   'badPointer',
+  // No reply. A descriptor whose state is `file`.
+  'close',
 ] as const;
 
 /** The result of an interrupted call that `SA_RESTART` repeats. */

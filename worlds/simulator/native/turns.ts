@@ -144,6 +144,9 @@ export class Turns {
       case 'heldSignals':
         setHeldSignals(process, data.readBigUInt64LE());
         break;
+      case 'close':
+        process.descriptors.close(first);
+        break;
       case 'threadExit':
         process.threads.delete(first);
         break;
@@ -195,5 +198,8 @@ export class Turns {
 
 /** The channel reuses the memory of a request's data. */
 function keep(request: Request): Request {
-  return request.data.length === 0 ? request : { ...request, data: Buffer.from(request.data) };
+  const { op, number, thread, address, args, data } = request;
+  return data.length === 0
+    ? request
+    : { op, number, thread, address, args, data: Buffer.from(data) };
 }

@@ -41,9 +41,8 @@ function storeStat(context: CallContext, inode: Inode, address: number): number 
   const mode = inode.type | inode.mode;
   const links = countLinks(inode);
   const size = getSize(inode);
-  const times = [inode.accessed, inode.modified, inode.changed].flatMap(
-    (time) => time ?? inode.installed ?? files.installed,
-  );
+  const installed = inode.installed ?? files.installed;
+  const { accessed = installed, modified = installed, changed = installed } = inode;
   return memory.store(
     address,
     Buffer.concat([
@@ -51,7 +50,7 @@ function storeStat(context: CallContext, inode: Inode, address: number): number 
       isArm64
         ? encodeIntegers(mode, links, userId, userId, 0, 0)
         : encodeIntegers(links, 0, mode, userId, userId, 0),
-      encodeLongs(0, size, pageBytes, alignUp(size) / 512, ...times),
+      encodeLongs(0, size, pageBytes, alignUp(size) / 512, ...accessed, ...modified, ...changed),
     ]),
   );
 }

@@ -1,4 +1,4 @@
-// The bytes of regular files. They are kept in real files on a tmpfs, so that a program can map them.
+// The bytes of regular files. Those that are large or that a program maps are kept in real files on a tmpfs.
 import {
   chmodSync,
   closeSync,
@@ -10,11 +10,12 @@ import {
   unlinkSync,
   writeSync,
 } from 'node:fs';
-import { alignDown, alignUp, pageBytes } from '../abi.ts';
+import { alignDown, alignUp, noData, pageBytes } from '../abi.ts';
 import { refuse } from '../errors.ts';
 
 export const outOfSpace = 'more memory or space in /dev/shm than this machine has';
 const maxOpenFiles = 128;
+const maxBufferedBytes = 1 << 18;
 
 /** Names the real files of a cluster, and keeps a few of them open. */
 export class ContentStore implements Disposable {
@@ -53,36 +54,44 @@ export class ContentStore implements Disposable {
 /** What a file holds at first: these bytes, or those of a real file, which is never changed. */
 export type InitialContent = Uint8Array | { readonly path: string; readonly length: number };
 
-/** A file as the page cache has it. Its real file is created on first use. */
+/** A file as the page cache has it. It is a buffer or an original until it needs a real file of its own. */
 export class Content {
   size: number;
   /** Called when it is read or mapped, until it is emptied. */
   onRead: (() => void) | undefined;
   readonly #store: ContentStore;
-  readonly #initial: InitialContent | undefined;
+  readonly #originalPath: string | undefined;
+  /** The start of the content, which zeros follow. Undefined if the content is in a real file. */
+  #buffer: Buffer | undefined;
   /** The offsets of the pages that are not holes. */
   readonly #pages = new Set<number>();
   /** The ranges of `fallocate`. They stay holes, since preallocated logs would fill the memory. */
   #reserved: (readonly [from: number, to: number])[] = [];
   #path: string | undefined;
 
-  constructor(store: ContentStore, initial?: InitialContent) {
+  constructor(store: ContentStore, initial: InitialContent = noData) {
     this.#store = store;
-    this.#initial = initial;
-    this.size = initial?.length ?? 0;
+    this.size = initial.length;
+    if (initial instanceof Uint8Array) {
+      this.#buffer = Buffer.from(initial);
+      this.#addPages(0, this.size);
+    } else {
+      this.#originalPath = initial.path;
+    }
   }
 
   getPath(): string {
     if (this.#path !== undefined) return this.#path;
     const path = this.#store.createPath();
-    const initial = this.#initial;
+    const original = this.#originalPath;
+    const buffer = this.#buffer ?? noData;
     this.#path = path;
-    if (initial === undefined) {
-      this.#store.open(path);
-    } else if (initial instanceof Uint8Array) {
-      this.write(0, initial);
+    this.#buffer = undefined;
+    if (original === undefined) {
+      ftruncateSync(this.#open(), this.size);
+      this.#writeFile(0, buffer.subarray(0, this.size));
     } else {
-      useSpace(() => copyFileSync(initial.path, path));
+      useSpace(() => copyFileSync(original, path));
       chmodSync(path, 0o600);
       this.#addPages(0, this.size);
     }
@@ -91,17 +100,17 @@ export class Content {
 
   /** Returns the real file that it shows, unless it has become a copy. */
   getOriginalPath(): string | undefined {
-    return this.#path !== undefined || this.#initial instanceof Uint8Array
-      ? undefined
-      : this.#initial?.path;
+    return this.#path === undefined ? this.#originalPath : undefined;
   }
 
   read(offset: number, maxBytes: number): Buffer {
-    if (this.#path === undefined && this.#initial instanceof Uint8Array)
-      return Buffer.from(this.#initial.subarray(offset, offset + maxBytes));
     const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(maxBytes, this.size - offset)));
     if (bytes.length === 0) return bytes;
     this.onRead?.();
+    if (this.#buffer !== undefined) {
+      const copied = offset < this.#buffer.length ? this.#buffer.copy(bytes, 0, offset) : 0;
+      return copied < bytes.length ? bytes.fill(0, copied) : bytes;
+    }
     const original = this.getOriginalPath();
     const fd =
       original === undefined ? this.#open() : this.#store.open(original, constants.O_RDONLY);
@@ -109,18 +118,24 @@ export class Content {
   }
 
   write(offset: number, bytes: Uint8Array): void {
-    const fd = this.#open();
     if (bytes.length === 0) return;
-    if (useSpace(() => writeSync(fd, bytes, 0, bytes.length, offset)) < bytes.length)
-      refuse(outOfSpace);
-    this.#addPages(offset, offset + bytes.length);
-    this.size = Math.max(this.size, offset + bytes.length);
+    const end = offset + bytes.length;
+    if (this.#buffer === undefined || end > maxBufferedBytes) {
+      this.#writeFile(offset, bytes);
+    } else {
+      if (end > this.#buffer.length)
+        this.#buffer = Buffer.concat([this.#buffer], Math.max(end, 2 * this.#buffer.length));
+      this.#buffer.set(bytes, offset);
+    }
+    this.#addPages(offset, end);
+    this.size = Math.max(this.size, end);
   }
 
   resize(size: number): void {
     if (size === 0) this.onRead = undefined;
     if (size === this.size) return;
-    ftruncateSync(this.#open(), size);
+    if (this.#buffer === undefined) ftruncateSync(this.#open(), size);
+    else this.#buffer = this.#buffer.subarray(0, size);
     if (size < this.size) {
       for (const page of this.listPages(alignUp(size), this.size)) this.#pages.delete(page);
       this.#reserved = this.#reserved
@@ -135,7 +150,7 @@ export class Content {
   }
 
   hasData(offset: number): boolean {
-    this.getPath();
+    if (this.#buffer === undefined) this.getPath();
     return this.#pages.has(alignDown(offset));
   }
 
@@ -150,7 +165,7 @@ export class Content {
 
   /** Lists the pages with data that overlap a range, in order. */
   listPages(from: number, to: number): number[] {
-    this.getPath();
+    if (this.#buffer === undefined) this.getPath();
     const first = alignDown(from);
     const length = from < to ? Math.ceil((to - first) / pageBytes) : 0;
     return length < this.#pages.size
@@ -171,6 +186,12 @@ export class Content {
 
   #open(): number {
     return this.#store.open(this.getPath());
+  }
+
+  #writeFile(offset: number, bytes: Uint8Array): void {
+    const fd = this.#open();
+    if (useSpace(() => writeSync(fd, bytes, 0, bytes.length, offset)) < bytes.length)
+      refuse(outOfSpace);
   }
 
   #addPages(from: number, to: number): void {

@@ -12,6 +12,7 @@ import type { Region } from '../loader/image.ts';
 import { readProcessorFeatures } from '../support.ts';
 import { addresses } from '../x86-64/layout.ts';
 
+const statFields = Array.from({ length: 52 }, (_, index) => index + 1);
 const residentPages = 16_384;
 const mounts = '/dev/root / ext4 rw,relatime 0 0';
 
@@ -23,6 +24,8 @@ const machineFiles = {
   [procPath('stat')]: 'cpu  1 0 1 1 0 0 0 0 0 0\ncpu0 1 0 1 1 0 0 0 0 0 0\nctxt 1\nbtime 1',
   [procPath('version')]: 'Linux version 6.1.0',
   [procPath('sys/fs/file-max')]: '1048576',
+  [procPath('sys/fs/pipe-max-size')]: '1048576',
+  [procPath('sys/kernel/cap_last_cap')]: '40',
   [procPath('sys/kernel/ngroups_max')]: '65536',
   [procPath('sys/kernel/osrelease')]: '6.1.0',
   [procPath('sys/kernel/pid_max')]: '4194304',
@@ -40,29 +43,30 @@ type Entries = Readonly<Record<string, () => Inode | string>>;
 
 export function installKernelFiles(files: FileSystem, getCaller: () => Process | undefined): void {
   makeDirectories(files, sysPath('block'));
-  makeDirectories(files, procPath()).source = createSource(files, () => {
-    const caller = getCaller();
-    if (caller === undefined) return {};
-    const { processes, nowNs } = caller.kernel;
-    return {
-      self: () => new Symlink(String(caller.pid)),
-      uptime: () => `${(nowNs / 1e9).toFixed(2)} 0.00\n`,
-      cpuinfo: describeProcessor,
-      ...listNumbered(processes.keys(), (pid) =>
-        createProcessDirectory(processes.get(pid) as Process, pid),
-      ),
-    };
+  const listProcesses = (): Map<number, Process> | undefined => getCaller()?.kernel.processes;
+  const named = createSource(files, {
+    self: () => new Symlink(String(getCaller()?.pid)),
+    uptime: () => `${((getCaller()?.kernel.nowNs ?? 0) / 1e9).toFixed(2)} 0.00\n`,
+    cpuinfo: describeProcessor,
   });
+  const numbered = createNumberedSource(
+    () => listProcesses()?.keys() ?? [],
+    (pid) => createProcessDirectory(listProcesses()?.get(pid) as Process, pid),
+  );
+  makeDirectories(files, procPath()).source = {
+    isVolatile: true,
+    listNames: () => [...numbered.listNames(), ...named.listNames()],
+    create: (name) => named.create(name) ?? numbered.create(name),
+  };
   for (const [path, text] of Object.entries(machineFiles)) installText(files, path, `${text}\n`);
   install(files, '/dev/fd', new Symlink(procPath('self/fd')));
 }
 
-function createSource(files: FileSystem, list: () => Entries): DirectorySource {
+function createSource(files: FileSystem, entries: Entries): DirectorySource {
   return {
     isVolatile: true,
-    listNames: () => Object.keys(list()),
+    listNames: () => Object.keys(entries),
     create(name) {
-      const entries = list();
       const entry = Object.hasOwn(entries, name) ? entries[name]?.() : undefined;
       return typeof entry === 'string'
         ? files.createFile(name === 'comm' ? 0o644 : 0o444, Buffer.from(entry, 'latin1'))
@@ -71,42 +75,57 @@ function createSource(files: FileSystem, list: () => Entries): DirectorySource {
   };
 }
 
-function listNumbered(numbers: Iterable<number>, create: (number: number) => Inode): Entries {
-  return Object.fromEntries(Array.from(numbers, (number) => [number, () => create(number)]));
+function createNumberedSource(
+  list: () => Iterable<number>,
+  create: (number: number) => Inode,
+): DirectorySource {
+  const listNames = (): string[] => [...list()].map(String);
+  return {
+    isVolatile: true,
+    listNames,
+    create: (name) => (listNames().includes(name) ? create(Number(name)) : undefined),
+  };
 }
 
 function createProcessDirectory(process: Process, thread: number): Directory {
   const { files, descriptors, threads, executable, image } = process;
-  const createDirectory = (list: () => Entries): Directory =>
-    new Directory(0o555, createSource(files, list));
+  const createDirectory = (source: DirectorySource): Directory => new Directory(0o555, source);
   const listMappings = (): string =>
     image.regions
       .toSorted((one, other) => one.from - other.from)
       .map(formatRegion)
       .join('');
-  return createDirectory(() => ({
-    cmdline: () => `${executable.args.join('\0')}\0`,
-    comm: () => `${threads.get(thread) ?? ''}\n`,
-    cwd: () => new Symlink(process.cwd.getPath()),
-    exe: () => new Symlink(executable.program.file.getPath()),
-    fd: () =>
-      createDirectory(() =>
-        listNumbered(descriptors.list(), (fd) => linkToDescriptor(process, fd)),
-      ),
-    limits: () =>
-      `Limit  Soft Limit  Hard Limit  Units\nMax open files  ${maxFds}  ${maxFds}  files\n`,
-    maps: listMappings,
-    smaps: listMappings,
-    mountinfo: () => '1 1 0:1 / / rw,relatime - ext4 /dev/root rw\n',
-    mounts: () => `${mounts}\n`,
-    stat: () => formatStat(process, thread),
-    statm: () => `${residentPages} ${residentPages} 0 0 0 0 0\n`,
-    status: () => formatStatus(process, thread),
-    task: () =>
-      createDirectory(() =>
-        listNumbered(threads.keys(), (id) => createProcessDirectory(process, id)),
-      ),
-  }));
+  return createDirectory(
+    createSource(files, {
+      cmdline: () => `${executable.args.join('\0')}\0`,
+      comm: () => `${threads.get(thread) ?? ''}\n`,
+      cwd: () => new Symlink(process.cwd.getPath()),
+      exe: () => new Symlink(executable.program.file.getPath()),
+      fd: () =>
+        createDirectory(
+          createNumberedSource(
+            () => descriptors.list(),
+            (fd) => linkToDescriptor(process, fd),
+          ),
+        ),
+      limits: () =>
+        `Limit  Soft Limit  Hard Limit  Units\nMax open files  ${maxFds}  ${maxFds}  files\n`,
+      maps: listMappings,
+      smaps: listMappings,
+      mountinfo: () => '1 1 0:1 / / rw,relatime - ext4 /dev/root rw\n',
+      mounts: () => `${mounts}\n`,
+      stat: () => formatStat(process, thread),
+      statm: () => `${residentPages} ${residentPages} 0 0 0 0 0\n`,
+      status: () => formatStatus(process, thread),
+      task: () =>
+        createDirectory(
+          createNumberedSource(
+            () => threads.keys(),
+            (id) => createProcessDirectory(process, id),
+          ),
+        ),
+    }),
+  );
 }
 
 /** Opening a device that is named after a descriptor duplicates that. */
@@ -160,7 +179,7 @@ function formatStat({ threads, status, parent, group, session }: Process, thread
     24: residentPages,
     28: addresses.stackEnd - pageBytes,
   };
-  return `${Array.from({ length: 52 }, (_, index) => fields[index + 1] ?? 0).join(' ')}\n`;
+  return `${statFields.map((number) => fields[number] ?? 0).join(' ')}\n`;
 }
 
 function formatStatus({ threads, status, pid, parent }: Process, thread: number): string {

@@ -75,6 +75,8 @@ static long answer_in_process(const Call *call) {
   case SYS_sendto:
   case SYS_sendmsg:
     return transfer(call);
+  case SYS_close:
+    return close_descriptor(call);
   case SYS_futex:
     return call_futex(call);
   case SYS_brk:

@@ -107,6 +107,7 @@ long make_call(const Call *call);
 long forward_call(const Call *call);
 
 // host.c
+extern bool has_deferred_call;
 void post(Request request, const void *data);
 long ask(Request request, const void *data);
 long ask_own(OwnRequest kind, long argument);
@@ -120,6 +121,7 @@ void expire_stream_input(void);
 void forget_streams(void);
 bool is_blocking_stream(int fd);
 long transfer(const Call *call);
+long close_descriptor(const Call *call);
 
 // scheduler.c
 extern Thread threads[];

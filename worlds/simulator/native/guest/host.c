@@ -10,6 +10,10 @@
 static char outbox[4 * MAX_DATA_BYTES];
 static long outbox_length;
 
+// The host attempts a deferred call only at the next call that needs a reply, or when the turn
+// ends.
+bool has_deferred_call;
+
 static struct {
   // Includes this field.
   int length;
@@ -48,6 +52,8 @@ void post(Request request, const void *data) {
   memcpy(outbox + outbox_length, &request, sizeof request);
   if (data != NULL) memcpy(outbox + outbox_length + sizeof request, data, request.length);
   outbox_length += length;
+  if (request.op == OP_DEFERRED_CALL) has_deferred_call = true;
+  if (request.op == OP_CALL || request.op == OP_WAIT) has_deferred_call = false;
 }
 
 static void execute(const Command *command) {

@@ -33,6 +33,7 @@ typedef enum {
   OWN_SPIN,
   OWN_CRASH,
   OWN_BAD_POINTER,
+  OWN_CLOSE,
 } OwnRequest;
 
 typedef struct {
@@ -63,7 +64,7 @@ typedef struct __attribute__((packed)) {
   char data[];
 } Command;
 
-enum { STREAM_DRAINED = 1, STREAM_BLOCKING = 8, STREAM_WRITABLE_BYTE = 256 };
+enum { STREAM_DRAINED = 1, STREAM_BLOCKING = 8, STREAM_FILE = 16, STREAM_WRITABLE_BYTE = 256 };
 
 enum {
   ROUTE_IN_PROCESS = 1,

@@ -1,4 +1,4 @@
-// Reads and writes of sockets without a round trip.
+// Reads and writes of sockets, and the closing of files, without a round trip.
 //
 // The host describes each descriptor that has changed: its new input, whether that is all, and how
 // many bytes it is certain to accept. A call whose result follows from that is only reported.
@@ -16,6 +16,7 @@ typedef struct {
   // Whether a read after the input gives EAGAIN.
   bool is_drained;
   bool is_blocking;
+  bool is_file;
 } Stream;
 
 static Stream streams[MAX_FDS];
@@ -28,7 +29,8 @@ void describe_stream(long fd, long state, const char *input, long length) {
   Stream *stream = &streams[fd];
   stream_count = max(stream_count, fd + 1);
   *stream = (Stream){.writable_bytes = state / STREAM_WRITABLE_BYTE,
-                     .is_blocking = state & STREAM_BLOCKING};
+                     .is_blocking = state & STREAM_BLOCKING,
+                     .is_file = state & STREAM_FILE};
   if (inputs_length + length > (long)sizeof inputs) return;
   stream->input = memcpy(inputs + inputs_length, input, length);
   stream->input_length = length;
@@ -49,6 +51,16 @@ void forget_streams(void) {
 
 bool is_blocking_stream(int fd) {
   return fd >= 0 && fd < stream_count && streams[fd].is_blocking;
+}
+
+long close_descriptor(const Call *call) {
+  const int fd = call->args[0].integer;
+  if (fd < 0 || fd >= stream_count || !streams[fd].is_file) return forward_call(call);
+  // The earlier call may use this descriptor.
+  if (has_deferred_call) return forward_call(call);
+  streams[fd].is_file = false;
+  post((Request){.op = OP_OWN, .args = {OWN_CLOSE, fd}}, NULL);
+  return 0;
 }
 
 // Returns the total length of some buffers, or 0 if the host must handle them.
