@@ -28,6 +28,7 @@ export const timelineKinds = [
   'send',
   'lost',
   'held',
+  'part',
   'receive',
   ...machineEventKinds,
 ] as const;

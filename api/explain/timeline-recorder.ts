@@ -47,10 +47,10 @@ export class TimelineRecorder extends RunClock implements Trace, ProgramObserver
   #messages = 0;
 
   /** `collector` also gets the messages and the log of a simulated protocol. */
-  constructor({ atNs, values }: TimelineFocus, collector?: MessageCollector) {
+  constructor({ atNs, key, values }: TimelineFocus, collector?: MessageCollector) {
     super();
     this.#focusNs = atNs;
-    this.#followed = values.map(createValuePattern);
+    this.#followed = [...values, key ?? ''].filter(Boolean).map(createValuePattern);
     this.#collector = collector;
   }
 
@@ -153,6 +153,11 @@ export class TimelineRecorder extends RunClock implements Trace, ProgramObserver
     let isExplained = false;
     return (step) => {
       if (sent === undefined) return;
+      if (typeof step === 'object') {
+        const text = `from ${from}, only its first ${step.firstBytes} bytes so far`;
+        this.#add(source, () => ({ node: to, kind: 'part', id, text }));
+        return;
+      }
       if (step === 'delivered') {
         sent.kind = 'send';
         const text = `from ${from} after ${((this.simulationNs - sent.timeNs) / 1e6).toFixed(1)} ms`;

@@ -53,7 +53,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('the run of a simulated progra
     expect((await simulate(stalling, { parts, trace })).execution.facts).toEqual(execution.facts);
 
     const messages = Map.groupBy(
-      trace.finish().filter(({ id }) => id !== undefined),
+      trace.finish().filter(({ id, kind }) => id !== undefined && kind !== 'part'),
       ({ id }) => id,
     );
     const fates = new Set(

@@ -13,6 +13,8 @@ const root = join(import.meta.dirname, '../..');
 interface Expected {
   readonly exitCode: number;
   readonly output: RegExp;
+  /** Puts values from the earlier output into the command, where the page tells the reader to. */
+  readonly adapt?: (command: string, earlierOutput: string) => string;
 }
 
 /** With `example`, the project starts as a copy of that directory of examples/, with dtest installed. */
@@ -25,8 +27,14 @@ export async function followTutorial(
   const cwd = mkdtempSync(join(tmpdir(), 'dtest-tutorial-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   copyInstallation(cwd);
-  const env = { NO_COLOR: '1', npm_config_audit: 'false', npm_config_prefer_offline: 'true' };
+  const env = {
+    NO_COLOR: '1',
+    TERM: 'dumb',
+    npm_config_audit: 'false',
+    npm_config_prefer_offline: 'true',
+  };
   if (example !== undefined) cpSync(join(root, 'examples', example), cwd, { recursive: true });
+  let earlierOutput = '';
   const remaining = [...expectedResults];
 
   for (const [, language, block = ''] of page.matchAll(/^```(\w+)\n([^]*?)^```/gm)) {
@@ -35,11 +43,19 @@ export async function followTutorial(
     if (language === 'diff') applyDiff(cwd, block);
     if (language !== 'console') continue;
 
-    const [, command = '', shownOutput] = /^\$ (.*)\n([^]*)/.exec(block) ?? [];
+    const [, command = '', shownOutput = ''] = /^\$ (.*)\n([^]*)/.exec(block) ?? [];
     const expected = remaining.shift();
     if (expected === undefined) throw new Error(`add a result for \`${command}\``);
-    const [program = '', ...args] = command.split(' ');
-    const { exitCode, stdout, stderr } = await execa(program, args, { cwd, env, reject: false });
+    const input = (shownOutput.match(/(?<=^\(dlv\) ).*\n/gm) ?? []).join('');
+    const adapted = expected.adapt?.(command, earlierOutput) ?? command;
+    const { exitCode, stdout, stderr } = await execa(adapted, {
+      cwd,
+      env,
+      input,
+      shell: true,
+      reject: false,
+    });
+    earlierOutput += stdout;
     expect(exitCode, `${command}\n${stdout}\n${stderr}`).toBe(expected.exitCode);
     expect(stdout).toMatch(expected.output);
     expect(shownOutput).toMatch(expected.output);

@@ -116,7 +116,7 @@ describe('an explanation on real processes', () => {
     ];
     const facts = { originAt: '2030-01-01T12:00:00.000Z' };
     const text = explainLoss(restart, { logs: [{ node: 'n1', lines }], facts });
-    expect(text).toMatch(/3\.2000 s n1 logs unusual lines.*discarded a torn record/u);
+    expect(text).toMatch(/3\.2000 s n1 logs from here on.*discarded a torn record/u);
     expect(text).not.toMatch(/loaded|shutting/u);
   });
 

@@ -30,6 +30,8 @@ export function listMachineSteps(scene: Scene): Candidate[] {
     );
     const isInvolved = nodes.has(node) && (timeNs >= fromNs || latest.includes(stop));
     const ownWeight = damage.length > 0 ? weights.cause : weights.suspect;
+    // Damage from an earlier stop of the node can stay hidden for long.
+    const distance = nodes.has(node) ? 10 : 40;
     return {
       kind: 'fault',
       timeNs,
@@ -39,7 +41,7 @@ export function listMachineSteps(scene: Scene): Candidate[] {
       details: damage
         .slice(0, maxDetails)
         .map((each) => shorten([each.text, each.output].filter(Boolean).join(': '), 300)),
-      weight: stop === beforeCrash ? weights.named : isInvolved ? ownWeight : ownWeight - 40,
+      weight: stop === beforeCrash ? weights.named : isInvolved ? ownWeight : ownWeight - distance,
     };
   };
   const steps = decay(stops.map(describe), 12);

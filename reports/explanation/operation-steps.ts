@@ -212,7 +212,7 @@ export function listStallSteps(scene: Scene): Candidate[] {
     const own = kinds.get(operation.invoke.op) ?? { total: 0, ok: 0, last: operation };
     kinds.set(operation.invoke.op, own);
     own.total++;
-    own.last = operation;
+    if (operation.invoke.index > own.last.invoke.index) own.last = operation;
     if (operation.complete?.phase !== 'ok' && operation.complete?.reason !== 'mismatch') return;
     own.ok++;
     own.okNs = getEndNs(operation);

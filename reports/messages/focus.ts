@@ -15,6 +15,7 @@ export interface TimelineFocus {
   /** The time of the violation. If it has none, the time at which the first node served for the last time. */
   readonly atNs: number;
   readonly node: string | undefined;
+  readonly key?: string | null;
   /** The written values that the violation is about, as text. */
   readonly values: readonly string[];
 }
@@ -26,7 +27,12 @@ export function findFocus(run: Pick<ReportInput, 'history' | 'results'>): Timeli
   );
   const culprit = witness?.operations.findLast(({ isCulprit }) => isCulprit === true);
   if (witness?.atNs != null)
-    return { atNs: witness.atNs, node: witness.node ?? culprit?.node ?? undefined, values };
+    return {
+      atNs: witness.atNs,
+      node: witness.node ?? culprit?.node ?? undefined,
+      key: witness.key,
+      values,
+    };
   const servedNs = new Map<string | undefined, number>();
   visitOperations(run.history, ({ complete }) => {
     if (complete?.phase === 'ok') servedNs.set(complete.node, complete.timeNs);

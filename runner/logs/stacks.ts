@@ -39,7 +39,8 @@ const maxGroups = 10;
 
 /**
  * Says where the nodes are blocked, with a line for each stack. Healthy nodes idle at the same places,
- * so the nodes that wait for locks come first, and then the stacks that few nodes have.
+ * so the nodes that wait for locks are preferred, and then the stacks that few nodes have. A thread
+ * that waits for something else may hold the lock, and precedes those that queue behind it.
  */
 export function summarizeStacks(dumps: ReadonlyMap<string, readonly ThreadStack[]>): string[] {
   const all = [...dumps].flatMap(([node, stacks]) => {
@@ -50,11 +51,17 @@ export function summarizeStacks(dumps: ReadonlyMap<string, readonly ThreadStack[
   });
   const rank = (same: typeof all): number =>
     same.length + (same.some(({ isStuck }) => isStuck) ? 0 : dumps.size);
-  return [...Map.groupBy(all, ({ description }) => description)]
-    .sort(([, one], [, other]) => rank(one) - rank(other))
-    .slice(0, maxGroups)
-    .map(([description, same]) => {
-      const nodes = same.map(({ node, count }) => (count > 1 ? `${node} ×${count}` : node));
-      return `${nodes.join(', ')}: ${description}`;
-    });
+  const groups = [...Map.groupBy(all, ({ description }) => description)].sort(
+    ([, one], [, other]) => rank(one) - rank(other),
+  );
+  const { atLocks = [], others = [] } = Object.groupBy(groups, ([, [first]]) =>
+    first?.stack.waitsForLock === true ? 'atLocks' : 'others',
+  );
+  const queued = atLocks
+    .sort(([, [one]], [, [other]]) => (one?.count ?? 0) - (other?.count ?? 0))
+    .slice(0, maxGroups / 2);
+  return [...others.slice(0, maxGroups - queued.length), ...queued].map(([description, same]) => {
+    const nodes = same.map(({ node, count }) => (count > 1 ? `${node} ×${count}` : node));
+    return `${nodes.join(', ')}: ${description}`;
+  });
 }

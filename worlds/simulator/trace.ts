@@ -35,7 +35,9 @@ export interface ProgramObserver {
 export type RecordEvent = (kind: MachineEventKind, text: string, content?: Uint8Array) => void;
 
 /** Learns what becomes of a message. It is lost unless it is `delivered` to an open socket. */
-export type MessageWatch = (step: 'resent' | 'arrived' | 'delivered' | 'discarded') => void;
+export type MessageWatch = (
+  step: 'resent' | 'arrived' | 'delivered' | 'discarded' | { readonly firstBytes: number },
+) => void;
 
 export interface FileCopy {
   readonly path: string;

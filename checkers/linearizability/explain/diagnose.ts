@@ -206,7 +206,7 @@ function findLostWrite(miss: MissCase): Diagnosis | null {
   if (lastMiss !== undefined) {
     return {
       anomaly: 'lost write',
-      proof: `the write was still missing ${end(lastMiss)}, in the last read on every node that served one`,
+      proof: `the write was still missing ${end(lastMiss)}, in the last read through every node that served one`,
       related: [...acknowledged, { operation: lastMiss, note: 'also misses the write' }],
     };
   }

@@ -189,7 +189,7 @@ function createItem(
       toLane: getLane(listNodes(first)[1]),
       fromS,
       toS: received ? toSeconds(received) : Infinity,
-      look: received ? (second?.kind === 'held' ? 'held' : 'ok') : 'lost',
+      look: received ? (events.some((event) => event.kind === 'held') ? 'held' : 'ok') : 'lost',
       text: output.slice(0, maxLabelLength),
     };
   }

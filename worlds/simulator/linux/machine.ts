@@ -209,7 +209,7 @@ export class LinuxMachine
       if (losesPower) this.#losePower(`lost power (${why})`);
       else this.#kill(`killed (${why})`);
       this.boot();
-      if (staysDown) this.#setSuspended(true);
+      if (staysDown) this.suspend('it stays down for a while');
     });
   }
 

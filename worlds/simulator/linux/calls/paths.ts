@@ -1,6 +1,6 @@
 // The calls that open, create, rename and remove files.
 import { procPath, sysPath } from '../../../../core/platform.ts';
-import { alignUp, encodeLongs, fileTypes, hasFlag, openFlags } from '../abi.ts';
+import { alignUp, encodeLongs, fileTypes, fromName, hasFlag, openFlags } from '../abi.ts';
 import { fail, refuse } from '../errors.ts';
 import { openDevice } from '../files/devices.ts';
 import { type Entry, isSpecial } from '../files/file-system.ts';
@@ -50,6 +50,13 @@ const creationFlags =
   openFlags.create | openFlags.exclusive | openFlags.noTerminal | openFlags.truncate;
 const pathFlags = openFlags.path | openFlags.directory | openFlags.noFollow | openFlags.closeOnExec;
 
+/** `O_SYNC` includes `O_DSYNC`. */
+const recordedFlags = [
+  ['append', 'O_APPEND'],
+  ['truncate', 'O_TRUNC'],
+  ['dataSync', 'O_DSYNC'],
+] as const;
+
 function openAt(context: CallContext, [at, path, given, mode]: Arguments): CallResult {
   const { files, descriptors, logs } = context;
   const flags = hasFlag(given, openFlags.path) ? given & pathFlags : given | openFlags.largeFile;
@@ -69,6 +76,13 @@ function openAt(context: CallContext, [at, path, given, mode]: Arguments): CallR
   const fd = descriptors.add(file, flags & ~creationFlags);
   if (!(inode instanceof RegularFile)) return fd;
   if (isWritable(flags)) logs.watch(inode);
+  if (files.disk.record && isWritable(flags) && files.disk.holds(inode)) {
+    const names = recordedFlags.flatMap(([flag, name]) => (has(flag) ? name : []));
+    files.disk.record(
+      'file',
+      [`opened ${fromName(inode.getPath())} for writing`, ...names].join(', '),
+    );
+  }
   if (!has('truncate') || created !== undefined) return fd;
   file.hasEmptied = true;
   return resizeFile(context, inode, 0, fd);

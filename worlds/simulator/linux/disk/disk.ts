@@ -83,7 +83,7 @@ export class Disk {
   /** Only the range is recorded, because a file that the program did not write may hold secrets. */
   read(file: RegularFile, offset: number, maxBytes: number): Uint8Array {
     const bytes = file.content.read(offset, maxBytes);
-    if (this.record && bytes.length > 0 && file.modified !== undefined && this.holds(file))
+    if (this.record && file.modified !== undefined && this.holds(file))
       this.record('read', describeRange(file, offset, bytes.length));
     return bytes;
   }

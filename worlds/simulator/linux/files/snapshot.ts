@@ -34,7 +34,7 @@ export function recordDamage(
     }
     const lost = listLostParts(old, now);
     const [first] = lost;
-    const size = `${old.path} has ${now.size} bytes${now.size === old.size ? '' : ` instead of ${old.size}`}`;
+    const size = `${old.path} has ${now.size} bytes${now.size === old.size ? '' : ` instead of ${old.size}`}${now.size > old.size ? ' (an unsynced truncation or rename was undone)' : ''}`;
     if (first !== undefined)
       record(
         'damage',

@@ -284,7 +284,12 @@ export class TcpSocket extends IpSocket {
     host.network.announce(host, to, bytes);
     const isSplit = bytes.length > 1 && host.hasLinkTo(to) && host.rng.float() < splitProbability;
     const at = isSplit ? host.rng.int(1, bytes.length - 1) : 0;
-    if (isSplit) this.#send((peer) => peer.#receive(bytes.subarray(0, at), host));
+    if (isSplit) {
+      this.#send((peer) => {
+        if (peer.#state === 'open') watch?.({ firstBytes: at });
+        peer.#receive(bytes.subarray(0, at), host);
+      });
+    }
     this.#send((peer) => peer.#receive(isSplit ? bytes.subarray(at) : bytes, host), watch);
     if (ending === 'idleCloses') this.#cut();
   }
