@@ -41,6 +41,7 @@ export default class Replay extends BaseCommand {
   static override readonly flags = {
     ...flagsFor(replayOptions),
     debug: Flags.string({
+      helpGroup: 'Execution',
       helpValue: 'NODE@TIME',
       description:
         'Stop a simulated program at a time of its run, such as n2@12.35s, and attach Delve or GDB. Nothing is checked or saved.',

@@ -14,6 +14,7 @@ import {
 import { type RunEvents, listConflicts } from './conflicts.ts';
 import { type Poll, ReportLog } from './report-log.ts';
 import { kill } from '../../nemesis/kill.ts';
+import { listChangingShards } from './check.ts';
 
 /**
  * Each round polls n1, n2 and n3. `L4` leads term 4, `C4` knows no leader in it, `o4` only says that
@@ -297,4 +298,18 @@ describe('a run', () => {
 
 it('does not excuse two leaders because another was elected again between two reports', () => {
   expect(judgePolls(parsePolls('L4 L4 o4, L4 L4 o4, o5 o5 L5, o7 o7 L7'), {})).toBe('doubt');
+});
+
+it('an index in the place of the shard is a doubt, but a move to another shard is not', () => {
+  const check = (getShard: (round: number) => number) =>
+    listChangingShards(
+      Array.from({ length: 20 }, (_, timeNs) => ({
+        timeNs,
+        statuses: {
+          n1: parseLeadership('n1', { leader: true, term: 1, shard: getShard(timeNs) }, String),
+        },
+      })),
+    );
+  expect(check((round) => round)).toMatchObject([{ status: 'doubt' }]);
+  expect(check((round) => Math.floor(round / 10))).toEqual([]);
 });

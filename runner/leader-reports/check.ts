@@ -17,6 +17,7 @@ import { type RunContext, getCircumstances } from '../run-context.ts';
 import type { Test } from '../test.ts';
 import { type Conflict, type Update, listConflicts, mayHaveConflicts } from './conflicts.ts';
 import { ReportLog } from './report-log.ts';
+import type { StatusSample } from '../../core/nemesis.ts';
 
 const checker = 'leader-reports';
 
@@ -48,6 +49,7 @@ export async function checkLeaderReports(
   const findings = [
     ...judged.map(({ conflict: _, ...finding }) => finding),
     ...(isHealthy && !isInHistory ? listMissingComparisons(reports) : []),
+    ...listChangingShards(context.observer.statusSamples),
   ];
   const [worst] = judged;
   const details = worst?.status === 'violation' ? describeViolation(worst.conflict) : {};
@@ -127,6 +129,27 @@ function listMissingComparisons({ shards }: ReportLog): RunFinding[] {
   return [
     reportGap(
       'the state hashes were not compared, because no two nodes reported the same applied index; report the index in the replicated log, or no hash',
+    ),
+  ];
+}
+
+/** A node may be moved to another shard, but not this often. */
+const maxOwnShards = 8;
+
+/** If a counter is taken for the name of a shard, no two leaders are ever in the same one. */
+export function listChangingShards(samples: readonly StatusSample[]): RunFinding[] {
+  const byNode = Map.groupBy(
+    samples.flatMap(({ statuses }) => Object.entries(statuses)),
+    ([node]) => node,
+  );
+  const isChanging = [...byNode.values()].some((own) => {
+    const names = own.map(([, status]) => Object.keys(status?.shards ?? {}));
+    return names.every(({ length }) => length <= 1) && new Set(names.flat()).size > maxOwnShards;
+  });
+  if (!isChanging) return [];
+  return [
+    reportGap(
+      'the leaders were not compared, because the shard of a node kept changing; the last of three fields in `leader` is the shard, so follow an applied index with a hash, or use a function',
     ),
   ];
 }
