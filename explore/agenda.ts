@@ -13,7 +13,8 @@ import { type Answer, Footprints, listAnswers, wasOvertaken } from './conflicts.
 import { type FaultKind, getFaultGroup } from './faults.ts';
 import { type Interleaving, Interleavings, listFaultCases } from './queues.ts';
 import type { CaseRun } from './run-case.ts';
-import { type Alternative, isOwnRequest } from './scheduler.ts';
+import type { Alternative } from './interleaving.ts';
+import { isOwnRequest } from './scheduled-request.ts';
 import type { Site } from './trace.ts';
 
 export interface AgendaOptions {

@@ -1,7 +1,7 @@
 import { type OpaqueConnections, clientCaller } from '../core/statement.ts';
 import { listWrites } from './login-page.ts';
 import type { CaseRun } from './run-case.ts';
-import { isOwnRequest } from './scheduler.ts';
+import { isOwnRequest } from './scheduled-request.ts';
 import type { Testbed } from './testbed.ts';
 import type { Site } from './trace.ts';
 

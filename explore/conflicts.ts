@@ -9,7 +9,8 @@ import { removeIdentifiers } from '../worlds/statements/text.ts';
 import { replaceGenerated } from './placeholders.ts';
 import { formatPosition } from './positions.ts';
 import type { CaseRun } from './run-case.ts';
-import { type Alternative, type Reply, isOwnRequest } from './scheduler.ts';
+import type { Alternative } from './interleaving.ts';
+import { type Reply, isOwnRequest } from './scheduled-request.ts';
 import type { Site } from './trace.ts';
 
 /** Among more requests, those that differ only in values count as alike, or the pairs would be too many. */

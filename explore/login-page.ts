@@ -10,7 +10,7 @@ import { replaceGenerated } from './placeholders.ts';
 import { mentionsId } from './positions.ts';
 import type { CaseRun } from './run-case.ts';
 import type { Scenario, ScenarioResponse } from './scenario.ts';
-import { isOwnRequest } from './scheduler.ts';
+import { isOwnRequest } from './scheduled-request.ts';
 import type { Site } from './trace.ts';
 
 /** A response that a visitor who is not logged in may also get. */

@@ -1,7 +1,7 @@
 // The cases that remain to be tried, each kind in its order. Every run may reveal further ones.
 import type { Case, PlacedFault } from './cases.ts';
 import { type FaultKind, faultKinds } from './faults.ts';
-import type { Alternative } from './scheduler.ts';
+import type { Alternative } from './interleaving.ts';
 import type { Site } from './trace.ts';
 
 /** `site` and `kind` are those of its last fault. */

@@ -19,7 +19,8 @@ import {
 } from './context.ts';
 import { type ClaimTest, type Position, Positions } from './positions.ts';
 import type { Scenario } from './scenario.ts';
-import { type Alternative, Scheduler, type SchedulerOptions } from './scheduler.ts';
+import type { Alternative } from './interleaving.ts';
+import { Scheduler, type SchedulerOptions } from './scheduler.ts';
 import { type Site, Trace } from './trace.ts';
 
 export interface CaseOptions
@@ -147,17 +148,17 @@ class Execution implements Disposable {
       id: this.#options.id,
       problem,
       passesNow: () => this.#repeatCheck(),
-      isReached: this.#trace.hasInjectedAll && this.#scheduler.hasMadeAllSwitches,
+      isReached: this.#trace.hasInjectedAll && this.#scheduler.interleaving.hasMadeAllSwitches,
       concurrency: this.#scheduler.concurrency,
       outcomes: this.#outcomes,
       sentRequests: this.#sentRequests,
       steps,
       sites: this.#trace.sites,
       isTruncated: this.#trace.isTruncated,
-      switches: this.#scheduler.madeSwitches,
+      switches: this.#scheduler.interleaving.madeSwitches,
       hasOverlap: this.#scheduler.hasOverlap,
       isBlocked: this.#scheduler.isBlocked,
-      alternatives: this.#scheduler.alternatives,
+      alternatives: this.#scheduler.interleaving.alternatives,
       durationMs: this.#durationMs,
       longestSilenceMs: this.#trace.longestSilenceMs,
     };

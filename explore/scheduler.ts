@@ -8,73 +8,32 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { UsageError } from '../core/failure.ts';
-import { type Statement, clientCaller } from '../core/statement.ts';
+import type { Statement } from '../core/statement.ts';
 import type { Phase } from '../reports/exploration/exploration.ts';
-import type { Case, Switch } from './cases.ts';
 import { isConditionalAutocommit } from './commit-gate.ts';
+import { Interleaving, type InterleavingOptions } from './interleaving.ts';
 import { type Position, formatPosition } from './positions.ts';
+import {
+  type Gate,
+  type Reply,
+  type Request,
+  type RequestIdentity,
+  createRequest,
+  isOwnRequest,
+} from './scheduled-request.ts';
+import { StatementOwners } from './statement-owners.ts';
 
-/** A point at which another request could have run. */
-export interface Alternative extends Switch {
-  /** Whether it interrupts a request that could continue. */
-  readonly isPreemption: boolean;
-  /** The request that has to wait, its next step, and the statement of that step. */
-  readonly from: RequestIdentity;
-  readonly position: string;
-  readonly statement: Statement | undefined;
-  /** Whether the step is the commit that ends the statement. */
-  readonly isCommit: boolean;
-  /** The last reply that the request had received when it sent the statement. */
-  readonly cause?: Reply | undefined;
-}
-
-/** The reply to a statement. Its delivery is a step only if a switch names its position. */
-export interface Reply extends Pick<Alternative, 'position' | 'cause'> {
-  readonly statement: Statement;
-}
-
-export interface SchedulerOptions extends Pick<Case, 'switches' | 'observed' | 'defersJobs'> {
+export interface SchedulerOptions extends InterleavingOptions {
   /** After this long without a statement, a request is assumed to wait for another. */
   readonly stallMs: number;
   /** Replaces `stallMs` the first time, so that a request that is merely slow is not overtaken. */
   readonly firstStallMs: number;
-  /** How often the run without faults sent each label. */
-  readonly usualCounts: ReadonlyMap<string, number>;
   /** Queries whether a statement waits for a lock, and records it in the trace. */
   readonly checkLockWait: (statement: Statement, note?: string) => Promise<boolean>;
   /** Keeps a statement from committing until disposal. Absent if that is impossible. */
   readonly closeCommitGate?: (statement: Statement) => Promise<AsyncDisposable>;
   /** Called with the time that the case must not be blamed for. */
   readonly onStall: (lostMs: number) => void;
-}
-
-export interface RequestIdentity {
-  readonly number: number;
-  /** The number of the first of the requests that are in progress together. */
-  readonly group: number;
-  isConcurrent: boolean;
-}
-
-interface Request extends RequestIdentity {
-  readonly gates: Gate[];
-  /** Its statements that a database is executing. */
-  readonly sent: Set<Statement>;
-  readonly counts: Map<string, number>;
-  /** The nodes that it has called. A statement of any other node belongs to a job. */
-  readonly handlers: Set<string>;
-  lastReply?: Reply;
-  hasBegunJob: boolean;
-  waitsForLock: boolean;
-  hasStalled: boolean;
-  awaitsJobs: boolean;
-  isDetached: boolean;
-  isDone: boolean;
-}
-
-/** Something that a request will do when it is next released. */
-interface Gate extends Pick<Alternative, 'position' | 'statement' | 'isCommit' | 'cause'> {
-  readonly label: string;
-  readonly open: () => void;
 }
 
 /** The work that a request causes after its response. */
@@ -86,22 +45,13 @@ export interface Jobs {
 }
 
 const lockPollMs = 5;
-/** A request that repeats a statement this much more often than usual polls for what another one holds. */
-const maxExtraRepeats = 4;
 /** Requests that a client starts together reach the proxy within this time. */
 const arrivalMs = 20;
-
-/** Whether a statement is an HTTP request of the scenario itself. */
-export function isOwnRequest({ protocol, caller }: Statement): boolean {
-  return protocol === 'http' && caller === clientCaller;
-}
 
 const enclosingRequest = new AsyncLocalStorage<Request>();
 
 export class Scheduler {
-  /** The alternatives after the last switch, in order. */
-  readonly alternatives: Alternative[] = [];
-  readonly madeSwitches: Alternative[] = [];
+  readonly interleaving: Interleaving;
   /** Whether a request has sent a statement while one of another request was held. */
   hasOverlap = false;
   /** Whether a switch has held up both requests, because they share a connection to Redis. */
@@ -109,35 +59,22 @@ export class Scheduler {
   /** The most requests that were in progress at the same time. */
   concurrency = 0;
   readonly #options: SchedulerOptions;
-  readonly #switches: Switch[];
-  readonly #observed: string[];
   readonly #phases: Phase[] = [];
   /** The requests of the scenario's own client, which are known only from the proxy. */
   readonly #adopted = new Map<Statement, Request>();
   readonly #requests: Request[] = [];
-  readonly #ownersByConnection = new Map<number, Request | undefined>();
+  readonly #owners = new StatementOwners(this.#requests);
   /** The statements whose commit is held back. */
   readonly #heldCommits = new Map<Statement, Promise<void>>();
-  /** By Redis connection, the request that got a reply in this turn of the event loop. */
-  readonly #justAnswered = new Map<number, Request>();
   readonly #dueReplies = new Map<Statement, Reply & { readonly owner: Request }>();
-  /** For each statement that a switch has held, the request that ran instead. */
-  readonly #overtakers = new Map<Statement | undefined, Request>();
-  #current: Request | undefined;
-  #labelsInTurn: string[] = [];
   #change = Promise.withResolvers<true>();
   #isControlling: boolean;
   #arrivals: Promise<void> | undefined;
 
   constructor(options: SchedulerOptions) {
     this.#options = options;
-    this.#switches = [...(options.switches ?? [])];
-    this.#observed = [...(options.observed ?? [])];
+    this.interleaving = new Interleaving(options);
     this.#isControlling = options.switches !== undefined;
-  }
-
-  get hasMadeAllSwitches(): boolean {
-    return this.#switches.length === 0;
   }
 
   /** Undefined in the part of the scenario that is explored. */
@@ -199,11 +136,10 @@ export class Scheduler {
       return this.#adopt(statement);
     }
     if (!this.#isControlling) return undefined;
-    const ahead = this.#justAnswered.get(statement.connection)?.lastReply;
-    const overtaker = ahead && this.#overtakers.get(ahead.statement);
+    const ahead = this.#owners.getReplyAhead(statement);
+    const overtaker = ahead && this.interleaving.getOvertaker(ahead.statement);
     if (overtaker !== undefined) this.isBlocked ||= overtaker.hasStalled || overtaker.awaitsJobs;
-    const owner = this.#findOwner(statement);
-    this.#ownersByConnection.set(statement.connection, owner);
+    const owner = this.#owners.assign(statement, this.interleaving.current);
     if (owner === undefined || owner.isDone || owner.isDetached || isBackground) return undefined;
     if (statement.protocol === 'http') owner.handlers.add(statement.callee);
     // Holding a request's start has the same effect.
@@ -239,10 +175,7 @@ export class Scheduler {
       if (!owner.isDone) await this.#hold(owner, 'resumes');
     }
     await this.#scheduleReply(statement);
-    if (owner !== undefined && statement.protocol === 'redis') {
-      this.#justAnswered.set(statement.connection, owner);
-      setImmediate(() => this.#justAnswered.delete(statement.connection));
-    }
+    if (owner !== undefined) this.#owners.noteReply(statement, owner);
   }
 
   /** Takes steps until `release` is called. */
@@ -256,18 +189,11 @@ export class Scheduler {
       // The last step may have released a lock.
       for (const request of this.#requests)
         if (request.waitsForLock) await this.#awaitStep(request);
-      const next = this.#choose();
+      const next = this.interleaving.takeStep(this.#requests);
       if (next === undefined) {
         await Promise.race([this.#change.promise, sleep(10 * lockPollMs)]);
         continue;
       }
-      if (next !== this.#current) this.#labelsInTurn = [];
-      this.#current = next;
-      const gate = next.gates.shift();
-      this.#labelsInTurn.push(gate?.label ?? '');
-      const observedAt = this.#observed.indexOf(gate?.label ?? '');
-      if (observedAt >= 0) this.#observed.splice(observedAt, 1);
-      gate?.open();
       await this.#awaitStep(next);
     }
   }
@@ -285,22 +211,7 @@ export class Scheduler {
 
   #begin(): Request {
     const others = this.#listUnfinished();
-    const number = this.#requests.length + 1;
-    const request: Request = {
-      number,
-      group: others[0]?.group ?? number,
-      isConcurrent: others.length > 0,
-      gates: [],
-      sent: new Set(),
-      counts: new Map(),
-      handlers: new Set(),
-      hasBegunJob: false,
-      waitsForLock: false,
-      hasStalled: false,
-      awaitsJobs: false,
-      isDetached: false,
-      isDone: false,
-    };
+    const request = createRequest(this.#requests.length + 1, others);
     for (const other of others) other.isConcurrent = true;
     this.#requests.push(request);
     this.concurrency = Math.max(this.concurrency, others.length + 1);
@@ -322,32 +233,13 @@ export class Scheduler {
     return request;
   }
 
-  #findOwner({ transaction, connection }: Statement): Request | undefined {
-    if (transaction !== 'idle') return this.#ownersByConnection.get(connection);
-    const isRunning = ({ isDone, gates, sent }: Request): boolean =>
-      !isDone && gates.length === 0 && sent.size === 0;
-    // Requests share a connection to Redis. A command that was queued behind a held one is why the other has stalled.
-    const answered = this.#justAnswered.get(connection);
-    const queued = this.#requests.find(
-      (each) => each !== answered && each.hasStalled && isRunning(each),
-    );
-    if (answered !== undefined && queued !== undefined) {
-      answered.hasStalled = true;
-      return queued;
-    }
-    const current = this.#current;
-    if (current !== undefined && isRunning(current)) return current;
-    return this.#requests.find(isRunning) ?? current;
-  }
-
   /** Makes the commit a step of its own. Unless a switch is due there, it is taken before the statement is sent. */
   async #scheduleCommit(request: Request, label: string, statement: Statement): Promise<void> {
     const { closeCommitGate, checkLockWait } = this.#options;
     if (closeCommitGate === undefined || !this.#isControlling || request.isDone) return;
     const position = formatPosition(`commits ${label}`, request.counts.get(label) ?? 1);
     const step = { label: position, position, statement, isCommit: true };
-    if (this.#switches[0]?.before !== `${request.number} ${position}`)
-      return this.#enqueue(request, step);
+    if (!this.interleaving.isSwitchDue(request, position)) return this.#enqueue(request, step);
     const closed = await closeCommitGate(statement);
     const holdCommit = async (): Promise<void> => {
       // A statement that writes no row never comes to the gate.
@@ -369,7 +261,7 @@ export class Scheduler {
     if (reply === undefined) return;
     this.#dueReplies.delete(statement);
     const { owner, position } = reply;
-    if (!owner.isDone && this.#switches[0]?.before === `${owner.number} ${position}`)
+    if (!owner.isDone && this.interleaving.isSwitchDue(owner, position))
       await this.#enqueue(owner, { label: position, position, statement, isCommit: false });
     owner.lastReply = reply;
   }
@@ -387,48 +279,6 @@ export class Scheduler {
       request.gates.push({ ...step, open });
       this.#notify();
     });
-  }
-
-  /** By default the current request continues, and otherwise the next one that can. */
-  #choose(): Request | undefined {
-    const current = this.#current;
-    const label = current?.gates[0]?.label ?? '';
-    const repeats = this.#labelsInTurn.filter((each) => each === label).length;
-    const isPolling = repeats >= (this.#options.usualCounts.get(label) ?? 0) + maxExtraRepeats;
-    const defersJob =
-      this.#options.defersJobs === true && current?.awaitsJobs === true && !current.hasBegunJob;
-    const first = (current?.number ?? 1) - (isPolling || defersJob ? 0 : 1);
-    const rotated = [...this.#requests.slice(first), ...this.#requests.slice(0, first)];
-    const [usual, ...others] = rotated.filter(({ gates }) => gates.length > 0);
-    if (usual?.gates[0] === undefined) return undefined;
-    if (defersJob && usual !== current) this.#overtakers.set(current.gates[0]?.statement, usual);
-    const { position, statement, isCommit, cause } = usual.gates[0];
-    const before = `${usual.number} ${position}`;
-    const choice = {
-      before,
-      position,
-      statement,
-      isCommit,
-      cause,
-      from: usual,
-      isPreemption: usual === current,
-    };
-    const [due] = this.#switches;
-    // A step that is not in the observed order may be taken at any time.
-    const getTurn = ({ gates }: Request): number =>
-      Math.max(0, this.#observed.indexOf(gates[0]?.label ?? ''));
-    const wanted =
-      due === undefined
-        ? [usual, ...others].sort((one, other) => getTurn(one) - getTurn(other))[0]
-        : others.find(({ number }) => due.before === before && due.request === number);
-    if (wanted === usual) {
-      for (const { number } of others) this.alternatives.push({ ...choice, request: number });
-    } else if (wanted !== undefined) {
-      this.#switches.shift();
-      for (const gate of usual.gates) this.#overtakers.set(gate.statement, wanted);
-      this.madeSwitches.push({ ...choice, request: wanted.number });
-    }
-    return wanted ?? usual;
   }
 
   async #awaitStep(request: Request): Promise<void> {

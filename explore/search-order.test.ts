@@ -71,13 +71,13 @@ async function interleave(
   await Promise.all(requests);
   scheduler.release();
   await driven;
-  expect(scheduler.hasMadeAllSwitches).toBe(true);
+  expect(scheduler.interleaving.hasMadeAllSwitches).toBe(true);
   return {
     order,
     data: JSON.stringify(data),
     sites,
-    switches: scheduler.madeSwitches,
-    alternatives: scheduler.alternatives,
+    switches: scheduler.interleaving.madeSwitches,
+    alternatives: scheduler.interleaving.alternatives,
   };
 }
 

@@ -12,7 +12,8 @@ import type { Step } from '../reports/exploration/exploration.ts';
 import type { PlacedFault } from './cases.ts';
 import { type FaultKind, faultKinds } from './faults.ts';
 import type { Position, Positions } from './positions.ts';
-import { type RequestIdentity, type Scheduler, isOwnRequest } from './scheduler.ts';
+import { type RequestIdentity, isOwnRequest } from './scheduled-request.ts';
+import type { Scheduler } from './scheduler.ts';
 import type { Testbed } from './testbed.ts';
 
 /** A position that a run has passed, and the faults that are possible there. */

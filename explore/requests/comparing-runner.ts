@@ -18,6 +18,7 @@ import {
   selectEntries,
 } from './accept.ts';
 import { type Application, SerialRunError } from './application.ts';
+import type { SerialBehavior } from './serial-behavior.ts';
 import type { Deviation, Disagreement, Outcome, Specification } from './specification.ts';
 
 interface Observation {
@@ -51,6 +52,7 @@ export class ComparingRunner extends Runner {
   /** The first order whose serial runs differ. It ends the search. */
   disagreement: Disagreement | undefined;
   readonly #application: Application;
+  readonly #behavior: SerialBehavior;
   readonly #list: RequestList;
   readonly #names: readonly string[];
   readonly #observations = new WeakMap<CaseRun['steps'], Observation>();
@@ -58,15 +60,17 @@ export class ComparingRunner extends Runner {
   #withDeferredJobs: Outcome[] | undefined;
 
   constructor(
-    application: Application,
+    behavior: SerialBehavior,
     list: RequestList,
     names: readonly string[],
     options: Omit<RunnerOptions, 'scenario'>,
   ) {
+    const { application } = behavior;
     const scenario = application.createScenario(application.assignNodes(names), names.length > 1);
     super({ ...options, scenario });
-    this.specification = application.specify(names);
+    this.specification = behavior.specify(names);
     this.#application = application;
+    this.#behavior = behavior;
     this.#list = list;
     this.#names = names;
     this.isWarm = names.length > 1;
@@ -77,10 +81,10 @@ export class ComparingRunner extends Runner {
   async runSerially(): Promise<void> {
     const targets = this.#application.assignNodes(this.#names);
     const order = targets.length > 1 ? targets : [...targets, ...targets];
-    await this.#application.runSerially(order);
+    await this.#behavior.runSerially(order);
     if (!isDeepStrictEqual(order[0], order[1]))
-      await this.#application.runSerially(order.toReversed());
-    this.specification = this.#application.specify(this.#names);
+      await this.#behavior.runSerially(order.toReversed());
+    this.specification = this.#behavior.specify(this.#names);
     this.disagreement ??= this.specification.findDisagreement();
     this.isBroken ||= this.disagreement !== undefined;
   }

@@ -5,10 +5,11 @@ import { type Case, formatPin, prefixRequests } from '../cases.ts';
 import { generalize } from '../conflicts.ts';
 import type { FaultKind } from '../faults.ts';
 import type { RequestList } from '../scenario.ts';
-import { isOwnRequest } from '../scheduler.ts';
+import { isOwnRequest } from '../scheduled-request.ts';
 import { Search, type SearchOptions, type SearchResult } from '../search.ts';
 import { getBareName } from '../snapshot/dialect.ts';
 import { Application, type ApplicationOptions, SerialRunError } from './application.ts';
+import { SerialBehavior } from './serial-behavior.ts';
 import { ComparingRunner } from './comparing-runner.ts';
 import { type Part, summarizeParts } from './summarize.ts';
 import { assertAmong } from './validate.ts';
@@ -30,13 +31,14 @@ export async function exploreList(
       ? [...new Set(pinned.flatMap(({ requests }) => requests))]
       : Object.keys(list.requests);
   const application = new Application(list, options);
+  const behavior = new SerialBehavior(application, list, options);
   let parts: readonly Part[] = [];
   let error: unknown;
   try {
-    await application.prepare(names);
+    await behavior.learn(names, await application.prepare());
     if (application.unrestored.size === 0)
-      parts = pins.length > 0 ? pinned : planParts(application, options);
-    await searchParts(parts, application, list, options);
+      parts = pins.length > 0 ? pinned : planParts(behavior, options);
+    await searchParts(parts, behavior, list, options);
     await application.verifyRestore();
   } catch (cause) {
     testbed.needsReset = true;
@@ -54,6 +56,7 @@ export async function exploreList(
     ...options,
     list,
     application,
+    behavior,
     failedRun,
     problems,
     harnessError,
@@ -64,7 +67,7 @@ export async function exploreList(
 
 async function searchParts(
   parts: readonly Part[],
-  application: Application,
+  behavior: SerialBehavior,
   list: RequestList,
   options: ListOptions,
 ): Promise<void> {
@@ -77,7 +80,7 @@ async function searchParts(
         `part ${at + 1} of ${parts.length} · ${prefixRequests(requests, message)}`,
       );
     onProgress('running serially');
-    const runner = new ComparingRunner(application, list, requests, { ...options, onProgress });
+    const runner = new ComparingRunner(behavior, list, requests, { ...options, onProgress });
     part.runner = runner;
     await runner.runSerially();
     if (requests.length > 1 && runner.specification.noise.hasConstants())
@@ -91,9 +94,9 @@ async function searchParts(
         ...options,
         endMs,
         share,
-        isIgnored: (statement) => application.isIgnored(statement),
+        isIgnored: (statement) => behavior.application.isIgnored(statement),
         ...(requests.length > 1
-          ? { faults: [], pair, reveal: revealAccess(application, requests) }
+          ? { faults: [], pair, reveal: revealAccess(behavior, requests) }
           : { faults }),
         pins,
         onProgress,
@@ -105,14 +108,14 @@ async function searchParts(
 }
 
 /** Two requests that write nothing alone cannot affect each other. */
-function planParts(application: Application, { faults }: ListOptions): readonly Part[] {
-  const requests = Array.from(application.runsAlone, ([name, run]) => {
+function planParts(behavior: SerialBehavior, { faults }: ListOptions): readonly Part[] {
+  const requests = Array.from(behavior.application.runsAlone, ([name, run]) => {
     const sent = run.sites.filter(
       ({ statement, moment }) => moment === 'before' && !isOwnRequest(statement),
     );
-    const reveal = revealAccess(application, [name]);
+    const reveal = revealAccess(behavior, [name]);
     const statements = sent.map(({ statement }) => generalize(reveal(statement)));
-    return { name, statements, writes: application.writers.has(name) };
+    return { name, statements, writes: behavior.writers.has(name) };
   });
   const writers = requests.filter(({ writes }) => writes).map(({ name }) => name);
   const pairs = requests.flatMap((one, at) =>
@@ -133,7 +136,7 @@ function planParts(application: Application, { faults }: ListOptions): readonly 
 
 /** SQL text shows neither what triggers and cascades write, nor what a view reads. */
 function revealAccess(
-  { tables, serialRuns, runsAlone }: Application,
+  { serialRuns, application: { tables, runsAlone } }: SerialBehavior,
   names: readonly string[],
 ): (statement: Statement) => Statement {
   const known = new Set(tables.map(({ name }) => getBareName(name)));

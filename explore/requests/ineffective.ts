@@ -6,17 +6,17 @@ import { describeBaseline } from '../baseline.ts';
 import { passesLogin } from '../login-page.ts';
 import type { RequestList } from '../scenario.ts';
 import type { Testbed } from '../testbed.ts';
-import type { Application } from './application.ts';
+import type { SerialBehavior } from './serial-behavior.ts';
 import { formatStatus } from './response.ts';
 import type { Outcome } from './specification.ts';
 
 /** Has a sentence for each. A request may need another to go first, as `cancel` needs `order`. */
 export function listIneffective(
-  application: Application,
+  { application, serialRuns, suspectedLogins }: SerialBehavior,
   { readOnly = [] }: RequestList,
   testbed: Testbed,
 ): readonly string[] {
-  const { serialRuns, runsAlone, comparedWrites, suspectedLogins } = application;
+  const { runsAlone, comparedWrites } = application;
   return [...runsAlone].flatMap(([name, run]) => {
     const { writeRequest, opaqueStores } = describeBaseline(run, testbed);
     const own = serialRuns.filter(({ responses }) => responses.at(-1)?.request === name);

@@ -1,5 +1,6 @@
 import type { Statement } from '../../core/statement.ts';
-import { type Jobs, isOwnRequest } from '../scheduler.ts';
+import { isOwnRequest } from '../scheduled-request.ts';
+import type { Jobs } from '../scheduler.ts';
 import type { Site } from '../trace.ts';
 
 /** How long rows may change after a response: by the same handler, by a queue, or by a worker that polls each second. */

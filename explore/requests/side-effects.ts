@@ -3,7 +3,7 @@ import type { Statement, StatementReply } from '../../core/statement.ts';
 import { generalizeKey } from '../conflicts.ts';
 import type { IdleBehavior } from '../idle-behavior.ts';
 import { Positions } from '../positions.ts';
-import { isOwnRequest } from '../scheduler.ts';
+import { isOwnRequest } from '../scheduled-request.ts';
 import type { RowChange } from '../snapshot/sql.ts';
 import type { Testbed } from '../testbed.ts';
 import type { Change } from './effects.ts';

@@ -18,6 +18,7 @@ import type { SearchOptions, SearchResult } from '../search.ts';
 import { getBareName } from '../snapshot/dialect.ts';
 import { selectEntries } from './accept.ts';
 import type { Application, SerialRunError } from './application.ts';
+import type { SerialBehavior } from './serial-behavior.ts';
 import type { ComparingRunner } from './comparing-runner.ts';
 import { listConditions } from './conditions.ts';
 import { listIneffective } from './ineffective.ts';
@@ -39,6 +40,7 @@ interface Circumstances extends Pick<
 > {
   readonly list: RequestList;
   readonly application: Application;
+  readonly behavior: SerialBehavior;
   readonly failedRun: SerialRunError | undefined;
   /** Crashes and logged violations outside any search. */
   readonly problems: readonly Problem[];
@@ -50,8 +52,8 @@ export function summarizeParts(
   parts: readonly Part[],
   circumstances: Circumstances,
 ): ScenarioResult {
-  const { name, application, signal, pins, failedRun, problems, harnessError, elapsedMs } =
-    circumstances;
+  const { application, behavior } = circumstances;
+  const { name, signal, pins, failedRun, problems, harnessError, elapsedMs } = circumstances;
   const results = parts.flatMap(({ search }) => search?.result ?? []);
   const cases = parts.flatMap((part) => addRequests(part, part.search?.result.cases));
   const disagreements = parts.flatMap(({ runner }) => runner?.disagreement ?? []);
@@ -66,8 +68,8 @@ export function summarizeParts(
     unrestored: [...application.unrestored],
     harnessError,
     isInterrupted: signal?.aborted === true,
-    ineffective: listIneffective(application, circumstances.list, circumstances.testbed),
-    hasComparedRows: application.serialRuns.some((run) => application.identify(run) !== ''),
+    ineffective: listIneffective(behavior, circumstances.list, circumstances.testbed),
+    hasComparedRows: behavior.serialRuns.some((run) => application.identify(run) !== ''),
     unmet: [
       ...problems.map(({ kind, message }) => ({
         id: kind,
@@ -109,7 +111,7 @@ export function summarizeParts(
       requests: [...application.runsAlone.keys()],
       parts: parts.map((part) => ({ requests: part.requests, result: rate(part, parts) })),
       responses: Object.fromEntries(
-        application.serialRuns
+        behavior.serialRuns
           .toReversed()
           .flatMap(({ responses }) => responses.slice(0, 1))
           .map((each) => [each.request, formatStatus(each)]),
@@ -122,12 +124,12 @@ export function summarizeParts(
 }
 
 function listWarnings(parts: readonly Part[], circumstances: Circumstances): readonly string[] {
-  const { application } = circumstances;
+  const { application, behavior } = circumstances;
   return [
     ...listObsolete(parts, circumstances).map(
       (entry) => `no finding matches '${entry}'; if it is fixed, remove it from \`accept\``,
     ),
-    ...application.warnings,
+    ...behavior.warnings,
     ...describeUnknownTables(application),
     ...circumstances.testbed.workers.map(
       (role) =>
