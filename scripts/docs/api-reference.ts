@@ -1,4 +1,5 @@
 // Generates docs/reference/api.md. `npm run docs` writes the page through api-reference.test.ts.
+import { isDeepStrictEqual } from 'node:util';
 import { checkerOptions } from '../../histories/check/checker-options.ts';
 import { checkOptions } from '../../api/check/options.ts';
 import type { Options } from '../../core/option.ts';
@@ -11,6 +12,7 @@ import { benchOptions } from '../../benchmark/run/options.ts';
 import { mergeOptions } from '../../campaign/merge/options.ts';
 import { campaignOptions } from '../../campaign/options.ts';
 import { workerOptions } from '../../campaign/queue/worker-options.ts';
+import { commands } from '../../cli/commands.ts';
 import { fence, formatHelp } from '../../cli/testing/reference.ts';
 import type { ApiItem, Field } from './public-api.ts';
 
@@ -21,6 +23,7 @@ const sections: readonly (readonly [title: string, paths: RegExp])[] = [
     /^(api\/(run|replay|shrink|try)\/|api\/plan\/(?!define-config)|api\/progress|runner\/|core\/run\.)/,
   ],
   ['Checking histories', /^(api\/(check\/|record)|histories\/|core\/verdict)/],
+  ['Exploring applications', /^(explore|reports\/exploration)\/|core\/.*statement/],
   ['Campaigns', /^(reports\/)?campaign\//],
   ['Benchmarks', /^(benchmark|reports\/comparison)\//],
   ['Defining faults', /nemesis|faults\/|cluster\.ts|real-node/],
@@ -76,7 +79,10 @@ export function formatApiReference(items: readonly ApiItem[]): string {
     groups
       .map(({ title, members }) => `- **${title}:** ${members.map(formatLink).join(', ')}`)
       .join('\n'),
-    ...groups.flatMap(({ title, members }) => [`## ${title}`, ...members.flatMap(formatItem)]),
+    ...groups.flatMap(({ title, members }) => [
+      `## ${title}`,
+      ...members.flatMap((item) => formatItem(item, items)),
+    ]),
   ].join('\n\n');
 }
 
@@ -89,17 +95,53 @@ function formatHeading({ kind, name }: ApiItem): string {
   return kind === 'type' ? `type ${name}` : name;
 }
 
-function formatItem(item: ApiItem): string[] {
+function formatItem(item: ApiItem, items: readonly ApiItem[]): string[] {
   const options = optionTables[item.name] ?? {};
-  const fields = item.fields
-    .filter(({ name }) => options[name]?.hidden !== true)
-    .map((field) => formatField(field, options));
+  const command = item.name.replace(/Options$/, '').toLowerCase();
+  const { flags = [], others = [] } = Object.groupBy(
+    item.fields.filter(({ name }) => options[name]?.hidden !== true),
+    ({ name, comment }) =>
+      comment === '' && name in options && hasFlag(command, name) ? 'flags' : 'others',
+  );
+  const fieldsByHome = Map.groupBy(others, (field) => findHome(field, items) ?? item);
   return [
     `### ${formatHeading(item)}`,
     item.declaration === '' ? '' : fence('ts', [item.declaration]),
     formatComment(item.comment),
-    fields.join('\n'),
+    (fieldsByHome.get(item) ?? []).map((field) => formatField(field, options)).join('\n'),
+    ...[...fieldsByHome]
+      .filter(([home]) => home !== item)
+      .map(([home, shared]) => `As in ${formatLink(home)}: ${formatNames(shared)}.`),
+    ...formatFlagOptions(command, flags),
   ];
+}
+
+function hasFlag(command: string, option: string): boolean {
+  const flag = option.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+  return Object.entries(commands).some(([id, { flags }]) => id === command && flag in flags);
+}
+
+/** Returns the type under which a field is described: the one that declares it, or else the first that inherits it. */
+function findHome(field: Field, items: readonly ApiItem[]): ApiItem | undefined {
+  if (field.declaredIn === undefined) return undefined;
+  const owners = items.filter(({ fields }) =>
+    fields.some((each) => each.name === field.name && isDeepStrictEqual(each, field)),
+  );
+  return owners.find(({ name }) => name === field.declaredIn) ?? owners[0];
+}
+
+/** Lists options by their type. The CLI reference has their descriptions. */
+function formatFlagOptions(command: string, fields: readonly Field[]): string[] {
+  if (fields.length === 0) return [];
+  const byType = Map.groupBy(fields, ({ type }) => removeFormerValues(type));
+  return [
+    `[\`dtest ${command}\`](cli.md#dtest-${command}) describes these options:`,
+    Array.from(byType, ([type, group]) => `- ${formatNames(group)} (\`${type}\`)`).join('\n'),
+  ];
+}
+
+function formatNames(fields: readonly Field[]): string {
+  return fields.map(({ name, isOptional }) => `**\`${name}${isOptional ? '?' : ''}\`**`).join(', ');
 }
 
 function formatField({ name, isOptional, type, comment }: Field, options: Options): string {

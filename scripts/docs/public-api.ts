@@ -8,6 +8,8 @@ export interface Field {
   readonly isOptional: boolean;
   readonly type: string;
   readonly comment: string;
+  /** The interface that declares it, which may be a base of the exported type. */
+  readonly declaredIn: string | undefined;
 }
 
 /** A documented export of the package. */
@@ -137,12 +139,14 @@ function printValue(checker: ts.TypeChecker, symbol: ts.Symbol): string {
 function readField(checker: ts.TypeChecker, property: ts.Symbol): Field {
   const isOptional = (property.flags & ts.SymbolFlags.Optional) !== 0;
   const type = printFieldType(checker, property).replaceAll(/\s+/g, ' ').replaceAll('; }', ' }');
+  const parent = property.declarations?.[0]?.parent;
   return {
     // The compiler's name for a property such as `[Symbol.asyncIterator]` contains an unstable id.
     name: property.name.replace(/^__@(\w+)@\d+$/, '[Symbol.$1]'),
     isOptional,
     type: isOptional ? type.replace(/ \| undefined$/, '').replace(/^\((\(.*)\)$/, '$1') : type,
     comment: readComment(checker, property),
+    declaredIn: parent && ts.isInterfaceDeclaration(parent) ? parent.name.text : undefined,
   };
 }
 
