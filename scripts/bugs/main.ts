@@ -17,7 +17,7 @@ import { openResultJournal } from '../perf/journal.ts';
 const usage = `Usage: npm run bugs -- [flags]
 
 Searches for every planted bug with its own arguments and with a default campaign, runs the arguments without the bug,
-and writes docs/appendix/bugs.md. Exits with code 1 if a bug's own arguments miss it, or if a correct system fails.
+and writes scripts/bugs/results.md. Exits with code 1 if a bug's own arguments miss it, or if a correct system fails.
   --only PATTERN    search only for matching bugs (raft, wal-) and write no page
   --seeds N         seeds for each bug; default 1000
   --seconds N       CPU-seconds for each bug; default 60
@@ -66,7 +66,7 @@ const correct: SearchLimits = { seeds: flags.correct, seconds: Infinity, sample:
 const controls = await runAll(listControlSearches(searches), correct);
 if (only === '') {
   const page = renderBugsPage({ targeted, byDefault, blackBox, controls }, limits, blackBoxLimits);
-  await writeFile('docs/appendix/bugs.md', page);
+  await writeFile('scripts/bugs/results.md', page);
 }
 const isRight = targeted.every(({ first }) => first !== null) && controls.every(isClean);
 process.exitCode = isRight ? 0 : 1;

@@ -2,13 +2,15 @@ import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { formatPage } from '../docs/format-page.ts';
+import { formatSupport, stages } from '../docs/fault-support.ts';
 import { checkers, pageOf } from '../../checkers/index.ts';
 import { models } from '../../checkers/models/index.ts';
 import { formatWorld } from '../../core/cluster.ts';
 import { type SettingSpec, formatDefault } from '../../core/settings.ts';
 import type { Dialect } from '../../core/workload.ts';
 import { defects, listEntries, matrix, shapes } from '../../examples/matrix/cells.ts';
-import { faultsInAll } from '../../nemesis/catalog.ts';
+import { faultAliases, faultGroups, faultsInAll } from '../../nemesis/catalog.ts';
+import { ambush } from '../../nemesis/ambush.ts';
 import { nemeses, groupMechanisms } from '../../nemesis/index.ts';
 import { systems } from '../../systems/index.ts';
 import { workloads } from '../../workloads/index.ts';
@@ -68,12 +70,37 @@ const tables: Readonly<Record<string, () => Table>> = {
       faults.map(code).join(', '),
     ]),
   }),
+  'fault-support': () => ({
+    columns: ['group', 'fault', ...stages.map(({ title }) => title)],
+    rows: Object.entries(faultGroups).flatMap(([group, names]) =>
+      names.map((name, at) => [
+        at === 0 ? group : '',
+        code(name),
+        ...formatSupport(nemeses[name]!),
+      ]),
+    ),
+  }),
+  'ambush-support': () => ({
+    columns: ['variant', ...stages.map(({ title }) => title)],
+    rows: ambush.variants.map((variant) => [code(variant), ...formatSupport(ambush, [variant])]),
+  }),
+  'fault-aliases': () => ({
+    columns: ['alias', 'faults'],
+    rows: Object.entries(faultAliases).map(([alias, faults]) => [
+      code(alias),
+      faults.map(code).join(', '),
+    ]),
+  }),
   faults: () => ({
     columns: ['fault', 'effect', 'variants', 'mechanism', 'prerequisites'],
     rows: Object.values(nemeses).map((nemesis) => [
       code(nemesis.name),
       nemesis.summary,
-      nemesis.variants.map(code).join(', '),
+      nemesis.variants
+        .map((variant) =>
+          nemesis.selection?.optInVariants?.includes(variant) ? `${code(variant)}†` : code(variant),
+        )
+        .join(', '),
       groupMechanisms(nemesis)
         .map(({ worlds, means }) => `${worlds.map(formatWorld).map(code).join(', ')}: ${means}`)
         .join('; '),
@@ -147,10 +174,11 @@ function markdown({ columns, rows }: Table): string {
   return [columns, columns.map(() => '---'), ...rows].map(line).join('\n');
 }
 
-const pages = ['docs/guides', 'docs/reference', 'docs/appendix'].flatMap((directory) =>
-  readdirSync(join(import.meta.dirname, '../..', directory))
-    .filter((name) => name.endsWith('.md'))
-    .map((name) => join(directory, name)),
+const pages = ['docs/guides', 'docs/reference', 'docs/appendix', 'examples/matrix'].flatMap(
+  (directory) =>
+    readdirSync(join(import.meta.dirname, '../..', directory))
+      .filter((name) => name.endsWith('.md'))
+      .map((name) => join(directory, name)),
 );
 const marked = /<!-- table of (?<name>[\w-]+) -->\n[^]*?<!-- end of table -->/g;
 const isAccepting = process.env.DTEST_UPDATE !== undefined;

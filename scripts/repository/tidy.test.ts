@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, readdirSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
@@ -156,31 +156,43 @@ describe('import cycles', () => {
   });
 });
 
-describe('the manual', () => {
-  const pages = [
-    '.',
-    'docs',
-    ...['tutorials', 'guides', 'reference', 'concepts', 'appendix'].map((name) => `docs/${name}`),
-    'examples/ci',
-  ].flatMap((directory) =>
-    readdirSync(join(root, directory))
-      .filter((name) => name.endsWith('.md'))
-      .map((name) => join(directory, name)),
+/** Reads a Markdown page without its code blocks. */
+function readProse(page: string): string {
+  return readFileSync(join(root, page), 'utf8').replaceAll(/```[^]*?```/g, '');
+}
+
+/** Lists the anchors that GitHub gives to the headings of a page. */
+function listAnchors(page: string): string[] {
+  const headings =
+    readProse(page)
+      .toLowerCase()
+      .match(/(?<=^#+ ).*/gm) ?? [];
+  return headings.map((heading) => heading.replaceAll(/[^\w -]/g, '').replaceAll(' ', '-'));
+}
+
+describe('the documentation', () => {
+  const pages = globSync(
+    ['*.md', 'docs/**/*.md', 'examples/*/README.md', `{${directories.join()}}/**/README.md`],
+    { cwd: root },
   );
 
   it.each(pages)('%s has no broken links', (page) => {
-    const text = readFileSync(join(root, page), 'utf8').replaceAll(/```[^]*?```/g, '');
-    const links = [...text.matchAll(/\]\((?!https?:)([^)#\s]+)/g)].map((match) => match[1] ?? '');
-    const missing = links.filter((link) => !existsSync(join(root, dirname(page), link)));
-    expect(missing).toEqual([]);
+    const links = readProse(page).match(/(?<=\]\()(?!https?:)[^)\s]+/g) ?? [];
+    const broken = [...new Set(links)].filter((link) => {
+      const [path = '', anchor] = link.split('#');
+      const target = path === '' ? page : join(dirname(page), path);
+      if (!existsSync(join(root, target))) return true;
+      return anchor !== undefined && !listAnchors(target).includes(anchor);
+    });
+    expect(broken).toEqual([]);
   });
 
   it.each(pages)('%s names files of the code that exist', (page) => {
-    const named = readFileSync(join(root, page), 'utf8').matchAll(/`([a-z]+\/[\w./-]+\.[jt]s)`/g);
-    const files = [...named]
-      .map((match) => match[1] ?? '')
-      .filter((file) => !file.includes('NAME'));
-    expect(files.filter((file) => !existsSync(join(root, file)))).toEqual([]);
+    const named = readProse(page).match(/(?<=`)[a-z]+\/[\w./-]+\.[jt]s(?=`)/g) ?? [];
+    const exists = (file: string): boolean =>
+      existsSync(join(root, file)) ||
+      globSync(join(dirname(page), '{.,*}', file), { cwd: root }).length > 0;
+    expect(named.filter((file) => !file.includes('NAME') && !exists(file))).toEqual([]);
   });
 });
 

@@ -2,17 +2,17 @@ import { chooseWorld } from '../../../api/worlds/worlds.ts';
 import { messageOf } from '../../../core/message-of.ts';
 import { readScriptFlags } from '../script-flags.ts';
 import { measuredFile, noRuns, readMeasured, addRun, writeMeasured } from './measured.ts';
-import { writePages } from './page.ts';
+import { writePage } from './page.ts';
 import { type Trial, trials } from './trials.ts';
 import { planTrial, runTrial } from './try.ts';
 
 const usage = `Usage: npm run findings -- [flags]
 
 Reproduces the database findings, their mitigations, and the runs that must be valid, until each command has been
-counted so often. Then it makes docs/appendix/findings.md and anomalies.md of the counts. It keeps the history of a
+counted so often. Then it makes docs/appendix/findings.md of the counts. It keeps the history of a
 run with an unexpected verdict, and exits with code 1 if a run that should be valid was invalid, or a finding never showed.
   --only PATTERN    repeat some: redis, ^flaw/, ^cure/, ^absent/, ^unshown/, ^soak/
-  --tries N         runs of each command, with those counted before; default 10, and 0 only makes the pages
+  --tries N         runs of each command, with those counted before; default 10, and 0 only makes the page
   --counts FILE     where the counts are kept; default scripts/perf/findings/measured.json. A new file repeats everything
   --lanes N         runs at the same time; default 1
   --minutes N       begin no run after so long; default 0, no limit
@@ -63,7 +63,7 @@ for (const { name, commandLine } of tries === 0 ? [] : wanted) {
 }
 await Promise.all(Array.from({ length: lanes }, runWorker));
 const measured = readMeasured(counts);
-await writePages(measured);
+await writePage(measured);
 const isWrong = ({ commandLine, expected, isOpen }: Trial): boolean => {
   if (isOpen === true) return false;
   const { runs, invalid } = measured[commandLine] ?? noRuns;

@@ -30,7 +30,7 @@ export const unshownFindings: readonly UnshownFinding[] = [
     name: 'etcd-read-index',
     product: 'etcd 3.4',
     summary: 'A linearizable read is stale after a pause of the leader.',
-    why: 'It needs a rare schedule.',
+    why: 'It needs a rare schedule, which [the simulator finds](go-findings.md).',
     run: 'register --system etcd --nodes 3 --rate 100 --nemesis pause:leader --nemesis-interval 2s --time 15s',
   },
   {
@@ -52,7 +52,7 @@ export const unshownFindings: readonly UnshownFinding[] = [
     name: 'zookeeper-others',
     product: 'ZooKeeper 3.8',
     summary: 'Commits are lost when a follower crashes while it catches up, or after a disk error.',
-    why: 'dtest cannot aim a fault at that moment. One of the runs in safe settings met it by chance.',
+    why: 'On real processes, dtest cannot aim a fault at that moment. One of the runs in safe settings met it by chance.',
   },
   {
     name: 'postgresql-others',
@@ -64,9 +64,9 @@ export const unshownFindings: readonly UnshownFinding[] = [
   {
     name: 'patroni-partition',
     product: 'Patroni 3.0',
-    summary: 'As it comes, what a primary commits while it is cut off is thrown away.',
+    summary: 'By default, the commits of an isolated primary are discarded.',
     source: 'https://access.crunchydata.com/documentation/patroni/latest/replication_modes',
-    why: 'It needs a partition, and so containers.',
+    why: 'It needs a partition, and has not been measured.',
     run: 'set --system patroni --world docker --rate 30 --read-ratio 0 --nemesis partition:isolate-leader --nemesis-interval 32s --time 41s --set synchronous_mode=off',
   },
   {
