@@ -29,7 +29,7 @@ export interface Plan {
   readonly world: WorldName;
   /** The simulator runs this system's nodes as whole programs, and cannot inspect them. */
   readonly hasOpaqueNodes?: true;
-  /** How long a simulated Go program took to replace a leader. Absent if it was not seen to. */
+  /** How long a simulated program took to replace a leader. Absent if it was not seen to. */
   readonly electionMs?: number;
   /** The hash of the program that dtest built from the system's `go`. */
   readonly programSha256?: string;

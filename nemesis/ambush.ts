@@ -47,11 +47,11 @@ export const ambush: Nemesis = {
   evidence: { unrecordedRestarts: 'all' },
   requires: {
     mechanisms: {
-      sim: 'a hook on every step of the nodes',
+      sim: 'hooks on the steps, system calls and traffic of the nodes',
       local: realMechanism,
       docker: realMechanism,
     },
-    prerequisites: 'on real nodes, a `leader` report',
+    prerequisites: 'for elections, a `leader` report',
     unavailableVariants: { local: onlySimulated, docker: onlySimulated },
     holdsTraffic: true,
   },

@@ -42,7 +42,7 @@ const maxBorrowedDegrees = 6;
  * With three paired rounds, a cell's own interval is so wide that it prevents about half of the
  * pooled test's false alarms. That test may therefore use this multiple of its level if all cells
  * change in the same direction, as four identical cells do in only one benchmark of eight. The
- * simulations of docs/concepts/validation.md verify it.
+ * simulations of benchmark/compare/README.md verify it.
  */
 const threeRoundAllowance = 2.5;
 

@@ -57,6 +57,9 @@ const optionTables: Readonly<Record<string, Options>> = {
   CompareOptions: compareOptions,
 };
 
+/** Fewer shared fields are quicker to read in place than behind a link. */
+const minLinkedFields = 3;
+
 /** Formats the API reference as Markdown. */
 export function formatApiReference(items: readonly ApiItem[]): string {
   const byTitle = Object.groupBy(
@@ -103,15 +106,16 @@ function formatItem(item: ApiItem, items: readonly ApiItem[]): string[] {
     ({ name, comment }) =>
       comment === '' && name in options && hasFlag(command, name) ? 'flags' : 'others',
   );
-  const fieldsByHome = Map.groupBy(others, (field) => findHome(field, items) ?? item);
+  const inherited = [...Map.groupBy(others, (field) => findHome(field, items) ?? item)].filter(
+    ([home, shared]) => home !== item && shared.length >= minLinkedFields,
+  );
+  const own = others.filter((field) => !inherited.some(([, shared]) => shared.includes(field)));
   return [
     `### ${formatHeading(item)}`,
     item.declaration === '' ? '' : fence('ts', [item.declaration]),
     formatComment(item.comment),
-    (fieldsByHome.get(item) ?? []).map((field) => formatField(field, options)).join('\n'),
-    ...[...fieldsByHome]
-      .filter(([home]) => home !== item)
-      .map(([home, shared]) => `As in ${formatLink(home)}: ${formatNames(shared)}.`),
+    own.map((field) => formatField(field, options)).join('\n'),
+    ...inherited.map(([home, shared]) => `As in ${formatLink(home)}: ${formatNames(shared)}.`),
     ...formatFlagOptions(command, flags),
   ];
 }

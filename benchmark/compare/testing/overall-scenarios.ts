@@ -20,7 +20,7 @@ export interface OverallScenario extends Pick<
 const five = { ratio: 1, rounds: 3, correlation: 0, noise: [0.1, 0.1, 0.1, 0.1, 0.1] };
 const two = { ...five, noise: [0.1, 0.1] };
 
-/** The scenarios of the second table of error rates in docs/concepts/validation.md. */
+/** The scenarios of the second table of error rates in benchmark/compare/README.md. */
 export const overallScenarios: readonly OverallScenario[] = [
   { ...two, name: 'two identical systems, correlated cells', correlation: 0.8 },
   { ...two, name: 'two identical systems, separate benchmarks', rounds: 5, isSeparate: true },

@@ -26,7 +26,7 @@ const fourCells = [0.2, 0.2, 0.2, 0.2];
 const threeCells = [0.05, 0.05, 0.05];
 const identical = { ratio: 1, target: { max: falseAlarmRate } };
 
-/** The scenarios of the table of error rates in docs/concepts/validation.md. */
+/** The scenarios of the table of error rates in benchmark/compare/README.md. */
 export const scenarios: readonly Scenario[] = [
   { name: 'identical, four cells, 20 % noise', ...identical, noise: fourCells, rounds: 3 },
   { name: 'identical, four cells, 20 % noise', ...identical, noise: fourCells, rounds: 10 },

@@ -1,12 +1,13 @@
 import { existsSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { readReadmeCommands } from '../../../cli/testing/printed-commands.ts';
 import { isInstalled } from '../../../core/testing/programs.ts';
 import { databaseFindings } from '../../../systems/databases/findings/index.ts';
 import { runTrial } from './try.ts';
 
 /** These findings must reproduce even on a busy machine. `npm run findings` runs all of them. */
 const some = [
-  { name: 'postgresql-cached-sequence', side: 'bug', isHere: existsSync('/usr/lib/postgresql') },
+  { name: 'postgresql-lost-updates', side: 'bug', isHere: existsSync('/usr/lib/postgresql') },
   { name: 'postgresql-write-skew', side: 'cure', isHere: existsSync('/usr/lib/postgresql') },
   { name: 'mariadb-lost-updates', side: 'bug', isHere: isInstalled('mariadbd') },
   { name: 'redis-forgets-on-restart', side: 'bug', isHere: isInstalled('redis-server') },
@@ -17,6 +18,11 @@ const some = [
     isHere: existsSync('/usr/share/java/zookeeper.jar'),
   },
 ] as const;
+
+it("the README's command is the first of these findings", () => {
+  const { run, trigger } = databaseFindings.find(({ name }) => name === some[0].name)!;
+  expect(readReadmeCommands().database).toBe(`dtest run ${run} ${trigger}`);
+});
 
 it.concurrent.for(some)('$name, with its $side', async ({ name, side, isHere }, { skip }) => {
   skip(!isHere);
