@@ -19,6 +19,9 @@ const outside = [
   'worlds/simulator/linux/',
   'worlds/simulator/native/',
   'reports/package-files.ts',
+  // They do no I/O, but need `Buffer` and zlib.
+  'reports/base64.ts',
+  'reports/charts/encode-png.ts',
   'bundled/server/',
   'bundled/async-node/',
   'worlds/kubernetes/',

@@ -1,8 +1,10 @@
+import type { Chart } from 'chart.js';
 import { ChartJSNodeCanvas } from 'chartjs-node-canvas';
 import { fontPath } from '../package-files.ts';
 import { wrapText } from '../wrap.ts';
 import { buildChartConfig } from './chart-kit.ts';
 import type { ChartDefinition } from './definition.ts';
+import { encodePng } from './encode-png.ts';
 import { lightTheme } from './theme.ts';
 
 export interface PictureSize {
@@ -23,8 +25,13 @@ const canvasModule = await import('canvas').catch(() => undefined);
 /** Whether this installation can render PNGs. Interactive charts do not need this. */
 export const canDraw = canvasModule !== undefined;
 
+/** A private method of `ChartJSNodeCanvas`. The public ones all use the canvas's slow encoder. */
+interface Renderer {
+  renderChart(config: ReturnType<typeof buildChartConfig>): Chart;
+}
+
 /** Creating a renderer loads chart.js again, which takes longer than drawing a chart. */
-const renderersBySize = new Map<PictureSize, ChartJSNodeCanvas>();
+const renderersBySize = new Map<PictureSize, Renderer>();
 
 /**
  * Renders a chart as a PNG without a browser. A chart without data is drawn empty. Throws if the
@@ -32,12 +39,15 @@ const renderersBySize = new Map<PictureSize, ChartJSNodeCanvas>();
  */
 export function renderPng(definition: ChartDefinition, size = pictureSize): Uint8Array {
   loadCanvas();
-  // The asynchronous variant uses a callback API that this canvas does not support.
-  return getRenderer(size).renderToBufferSync(buildPictureConfig(definition, size));
+  const chart = getRenderer(size).renderChart(buildPictureConfig(definition, size));
+  const bitmap = chart.ctx.getImageData(0, 0, chart.canvas.width, chart.canvas.height);
+  chart.destroy();
+  return encodePng(bitmap);
 }
 
-function getRenderer(size: PictureSize): ChartJSNodeCanvas {
-  const renderer = renderersBySize.get(size) ?? new ChartJSNodeCanvas(size);
+function getRenderer(size: PictureSize): Renderer {
+  const renderer =
+    renderersBySize.get(size) ?? (new ChartJSNodeCanvas(size) as unknown as Renderer);
   renderersBySize.set(size, renderer);
   return renderer;
 }
