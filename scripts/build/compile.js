@@ -14,7 +14,10 @@ export function compile(root, entryPoints) {
     undefined,
     join(root, 'tsconfig.build.json'),
   );
-  const program = typescript.createProgram(fileNames, options);
+  const host = typescript.createCompilerHost(options);
+  // As in `tsc`. Comments still reach the output.
+  host.jsDocParsingMode = typescript.JSDocParsingMode.ParseForTypeErrors;
+  const program = typescript.createProgram(fileNames, options, host);
   const diagnostics = [
     ...errors,
     ...program.getOptionsDiagnostics(),
@@ -23,7 +26,5 @@ export function compile(root, entryPoints) {
     ...program.emit().diagnostics,
   ];
   if (diagnostics.length === 0) return;
-  throw new Error(
-    typescript.formatDiagnostics(diagnostics, typescript.createCompilerHost(options)),
-  );
+  throw new Error(typescript.formatDiagnostics(diagnostics, host));
 }

@@ -3,7 +3,10 @@ import { dirname, resolve } from 'node:path';
 import typescript from 'typescript';
 
 export function parseModule(path, text = readFileSync(path, 'utf8')) {
-  return typescript.createSourceFile(path, text, typescript.ScriptTarget.Latest);
+  return typescript.createSourceFile(path, text, {
+    languageVersion: typescript.ScriptTarget.Latest,
+    jsDocParsingMode: typescript.JSDocParsingMode.ParseNone,
+  });
 }
 
 /** All nodes at or below `root` that satisfy `predicate`, in source order. */

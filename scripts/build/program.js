@@ -54,6 +54,7 @@ export async function bundleProgram(dist, entryPoints) {
 
 /** TypeScript leaves `.ts` in an `import(…)` that shares a block with a `using` declaration. */
 function rewriteMissedImports(code, path) {
+  if (!code.includes('import(')) return code;
   const module = parseModule(path, code);
   let { text } = module;
   for (const specifier of findDynamicSpecifiers(module)) {
