@@ -2,14 +2,14 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { it } from 'vitest';
 import {
   type StagingCluster,
   startStagingCluster,
 } from '../worlds/existing/testing/staging-cluster.ts';
+import { bin } from './testing/installation.ts';
 
-const dtest = resolve(import.meta.dirname, '../bin/dtest.js');
 const system = './staging.system.mts';
 const schedule = [{ fault: 'partition', nodes: ['n1'], at: '0s', for: '1s' }];
 const commands = {
@@ -55,7 +55,7 @@ async function runCommand(
   { staging, cwd }: { readonly staging: StagingCluster; readonly cwd: string },
 ): Promise<{ readonly didCut: boolean; readonly output: string }> {
   const env = { ...process.env, TMPDIR: cwd };
-  const child = spawn(process.execPath, [dtest, ...commands[command]], { cwd, env });
+  const child = spawn(process.execPath, [bin, ...commands[command]], { cwd, env });
   let output = '';
   let didCut = false;
   child.stdout.on('data', (chunk) => (output += String(chunk)));

@@ -135,7 +135,7 @@ export const model: ReturnType<typeof defineModel> | undefined = undefined;
     writeFileSync(join(directory, 'program.ts'), program);
     const flags = ['--noEmit', '--strict', '--module', 'nodenext', '--target', 'es2024'];
     const tsc = join(root, 'node_modules/typescript/bin/tsc');
-    const compile = [tsc, ...flags, 'program.ts'];
+    const compile = [tsc, ...flags, '--skipDefaultLibCheck', 'program.ts'];
     const { stdout } = await execa(process.execPath, compile, { cwd: directory, reject: false });
     expect(stdout).toBe('');
   });

@@ -24,6 +24,7 @@ import { sendRequest } from './serve/server/testing/send-request.ts';
 import { inProcess } from './testing/in-process.ts';
 import { createWorkspace } from './testing/workspace.ts';
 import { skipReports } from '../reports/testing/skip-reports.ts';
+import { bin } from './testing/installation.ts';
 
 const root = createWorkspace().directory;
 const project = join(root, 'project');
@@ -314,7 +315,6 @@ it('no command writes through a link that arrived with saved data', async () => 
 
 it('a worker runs no command from the queue', async () => {
   await using redis = await startTestRedis();
-  const bin = join(import.meta.dirname, '../bin/dtest.js');
   const worker = execa(process.execPath, [bin, 'worker', '--queue', redis.url, '--workers', '1'], {
     cwd: project,
     reject: false,

@@ -11,8 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, type TestContext } from 'vitest';
-
-const bin = join(import.meta.dirname, '../bin/dtest.js');
+import { bin } from './testing/installation.ts';
 
 /** Logs and echoes all that it is given. It needs the real settings, and returns stale reads on request. */
 const server = `

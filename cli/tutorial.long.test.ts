@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
 import { applyDiff, readSource } from './testing/apply-diff.ts';
+import { bin } from './testing/installation.ts';
 
 const root = join(import.meta.dirname, '..');
 const page = readFileSync(join(root, 'docs/tutorials/test-a-service.md'), 'utf8');
@@ -33,7 +34,7 @@ it('the tutorial finds, shrinks and fixes the race in examples/key-value', async
     const [, command = '', shownOutput] = /^\$ dtest (.*)\n([^]*)/.exec(block) ?? [];
     const expected = remaining.shift();
     if (expected === undefined) throw new Error(`add a result for \`dtest ${command}\``);
-    const args = [join(root, 'bin/dtest.js'), ...command.split(' ')];
+    const args = [bin, ...command.split(' ')];
     const { exitCode, stdout, stderr } = await execa(process.execPath, args, {
       cwd,
       reject: false,

@@ -12,6 +12,7 @@ import { checkFiles } from '../../cli/check/check-files.ts';
 import { exportHistory } from './export-history.ts';
 import { UsageError } from '../../core/failure.ts';
 import { checkFlagsFor, filesOf } from '../../cli/testing/check-flags-for.ts';
+import { bin } from '../../cli/testing/installation.ts';
 
 let directory = '';
 beforeAll(() => {
@@ -66,8 +67,6 @@ describe.each(['edn', 'jsonl'])('the output of --export %s', (form) => {
 });
 
 describe('dtest check --export', () => {
-  const bin = join(import.meta.dirname, '../../bin/dtest.js');
-
   it('writes only the history to standard output', async () => {
     const path = join(directory, 'one.jsonl');
     writeFileSync(

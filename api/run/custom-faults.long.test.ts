@@ -13,6 +13,9 @@ import {
 } from '../../index.ts';
 import { everyAction } from '../../systems/custom/testing/every-action.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
+import { skipReportsInFile } from '../../reports/testing/skip-reports.ts';
+
+skipReportsInFile();
 
 const store = createSuiteDirectory();
 

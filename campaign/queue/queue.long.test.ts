@@ -7,8 +7,8 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { campaign, check } from '../../index.ts';
 import { readResults, smallCampaign } from '../testing/small-campaign.ts';
 import { type TestRedis, startTestRedis } from './testing/redis.ts';
+import { bin } from '../../cli/testing/installation.ts';
 
-const bin = join(import.meta.dirname, '../../bin/dtest.js');
 const directory = mkdtempSync(join(tmpdir(), 'dtest-queue-'));
 afterAll(() => {
   rmSync(directory, { recursive: true });

@@ -5,11 +5,10 @@ import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, expect, it } from 'vitest';
 import type { Bench } from '../../core/bench.ts';
-import { packageRoot } from '../../api/package-root.ts';
 import { decodeLatencies } from '../../reports/benchmark/latencies.ts';
 import { inProcess } from '../testing/in-process.ts';
+import { bin } from '../testing/installation.ts';
 
-const bin = join(packageRoot, 'bin/dtest.js');
 const timeoutMs = 500_000;
 
 let directory = '';

@@ -9,8 +9,8 @@ import { execa } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
 import { isLinux } from '../../core/platform.ts';
 import { inProcess } from '../testing/in-process.ts';
+import { bin } from '../testing/installation.ts';
 
-const bin = join(import.meta.dirname, '../../bin/dtest.js');
 const cwd = mkdtempSync(join(tmpdir(), 'dtest-limits-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
 

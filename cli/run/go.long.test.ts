@@ -13,6 +13,7 @@ import { isLinux } from '../../core/platform.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import type { Results } from '../../core/run.ts';
+import { bin } from '../testing/installation.ts';
 
 const root = join(import.meta.dirname, '../..');
 const scratch = createSuiteDirectory();
@@ -23,9 +24,8 @@ function copyExample(name: string) {
   cpSync(join(root, 'examples/go-raft'), cwd, { recursive: true });
   const edit = (file: string, from: string, to: string): void =>
     writeFileSync(join(cwd, file), readFileSync(join(cwd, file), 'utf8').replace(from, to));
-  edit('kv.system.ts', "'dtest'", `'${root}/index.ts'`);
   const dtest = (line: string) =>
-    execa(process.execPath, [join(root, 'bin/dtest.js'), ...line.split(' ')], {
+    execa(process.execPath, [bin, ...line.split(' ')], {
       cwd,
       all: true,
       reject: false,

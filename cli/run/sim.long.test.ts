@@ -1,10 +1,9 @@
-import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import type { Results } from '../../core/run.ts';
 import { createWorkspace } from '../testing/workspace.ts';
+import { bin } from '../testing/installation.ts';
 
-const bin = join(import.meta.dirname, '../../bin/dtest.js');
 const { directory, dtest, json, read, write } = createWorkspace({ hasReports: false });
 
 type Run = Results & { readonly path: string };

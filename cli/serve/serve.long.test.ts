@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
+import { bin } from '../testing/installation.ts';
 
 const root = join(import.meta.dirname, '../..');
 const store = mkdtempSync(join(tmpdir(), 'dtest-serve-cli-'));
@@ -11,7 +12,7 @@ afterAll(() => {
 });
 
 function dtest(...args: readonly string[]) {
-  const command = [join(root, 'bin/dtest.js'), ...args];
+  const command = [bin, ...args];
   return execa(process.execPath, command, { reject: false, timeout: 500_000 });
 }
 
