@@ -5,7 +5,9 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 // The suites, by file name suffix. Other tests take about a second each and need only Node.js.
 const endings: Readonly<Record<string, string>> = {
-  // Real clusters, browsers, many processes, and seed searches.
+  // Seed searches and other long computations, which never depend on real time.
+  compute: '**/*.compute.test.ts',
+  // Real clusters, browsers and many processes.
   long: '**/*.long.test.ts',
   // The verdict matrix: a correct and a broken service for each workload and shape.
   matrix: '**/*.matrix.test.ts',
@@ -44,7 +46,8 @@ const cores = availableParallelism();
 const slowFiles = [
   'cli/journeys.*',
   '**/*.package.test.ts',
-  '**/{go,run,ambush,schedules,real-faults,thousand-nodes,mutation,maelstrom,html}.long.test.ts',
+  '**/{go,run,ambush,schedules,real-faults,maelstrom,corpus}.long.test.ts',
+  '**/{thousand-nodes,mutation,html}.compute.test.ts',
 ];
 
 class SlowFilesFirst extends BaseSequencer {

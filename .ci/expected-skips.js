@@ -24,12 +24,9 @@ const expectations = [
     reason: 'Only a thorough run has the slowest tests.',
     appliesTo: (step) => step === 'macos' || isQuick,
     tests: [
-      'api/shrink/search-plan.test.ts',
-      'benchmark/compare/error-rates.test.ts',
       'benchmark/run/staging.test.ts',
       'checkers/linearizability/stream/stream.test.ts',
       'checkers/work.test.ts',
-      'cli/installed.package.test.ts',
       'cli/serve/server/serve.test.ts',
       'histories/review/ambiguities.test.ts',
       'reports/charts/png.test.ts',

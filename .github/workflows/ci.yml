@@ -24,7 +24,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [lint, unit, long, matrix, databases, package, macos, ubuntu]
+        stage: [lint, unit, compute, long, matrix, databases, package, macos, ubuntu]
     steps:
       - uses: actions/checkout@v6
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

@@ -89,7 +89,7 @@ const recorded: Readonly<Record<string, string>> = {
 describe('seed 42', () => {
   it.each(Object.keys(recorded))('of %s has the recorded history', async (system) => {
     const found = await fingerprintOf(planFor(system, 42, recordedPlan));
-    const advice = `the history of seed 42 of ${system} is another one now. Was that meant? Then record ${found} in api/run/determinism.long.test.ts`;
+    const advice = `the history of seed 42 of ${system} is another one now. Was that meant? Then record ${found} in api/run/determinism.compute.test.ts`;
     expect(found, advice).toBe(recorded[system]);
   });
 

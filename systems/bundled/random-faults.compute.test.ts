@@ -248,7 +248,7 @@ describe.each(suites)('$system under random faults', ({ system, variants, minTot
   });
 });
 
-/** `scripts/bugs/search.long.test.ts` has the planted bugs. */
+/** `scripts/bugs/search.compute.test.ts` has the planted bugs. */
 describe('the same runs detect', () => {
   const cases: readonly (Simulation & { readonly title: string; readonly reason: RegExp })[] = [
     {
