@@ -143,9 +143,10 @@ function listHoldRules(node: NodeSockets, cluster: ClusterSockets): string[] {
     `${prefix} -p tcp -j DTEST-HOLD`,
     `${prefix} -p udp --dport 1:${firstEphemeralPort - 1} -j DTEST-HOLD`,
   ];
-  // The host's own addresses also lead to its servers, without a rule.
+  // The host's own addresses also lead to its servers, without a rule. Servers on loopback are left
+  // out: they include the nodes of other runs, whose every restart would rewrite these rules.
   const hostServers = removeDuplicates(
-    cluster.hostListeners.filter((each) => !isClientSocket(each)),
+    cluster.hostListeners.filter((each) => !isClientSocket(each) && !each.host.startsWith('127.')),
   );
   return [
     ...hostServers.map((port) => `-A DTEST-OUT ! -d ${usualLoopback} ${matchPort(port)} -j RETURN`),
