@@ -63,7 +63,9 @@ describe('dtest campaign', () => {
   });
 
   it('detects local reads with every seed, groups them, and saves the first runs', async () => {
-    const summary = await campaign(...small, '--reads', 'local', '--seeds', '1..4', '--save', '2');
+    // With more workers, the runs would end in any order.
+    const args = ['--reads', 'local', '--seeds', '1..4', '--save', '2', '--workers', '1'];
+    const summary = await campaign(...small, ...args);
     expect([summary.valid, summary.exitCode, summary.outcomes.invalid]).toEqual(['invalid', 1, 4]);
     expect(summary.problems).toEqual([]);
     const [group, ...others] = summary.failures;
@@ -71,7 +73,8 @@ describe('dtest campaign', () => {
     const sizes = group?.examples.map(({ operations }) => operations) ?? [];
     expect(sizes).toEqual(sizes.toSorted((first, second) => first - second));
     const saved = group?.examples.filter(({ path }) => path !== null) ?? [];
-    expect(saved).toHaveLength(2);
+    const smallestSeed = group?.examples[0]?.seed;
+    expect(new Set(saved.map(({ seed }) => seed))).toEqual(new Set([1, 2, smallestSeed]));
     for (const { path, reason } of saved) {
       expect(existsSync(join(directory, path ?? '', 'report.html'))).toBe(true);
       expect(textOf(path ?? '', 'results.json')).toContain(JSON.stringify(reason));
