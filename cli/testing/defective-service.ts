@@ -3,11 +3,9 @@
  * interrupted, it creates the file `waiting` in SHARED_DIR, and waits until that is removed.
  */
 import { appendFileSync, existsSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-
-// An import would also load the WebSocket client, which slows every start.
-const { createServer } = process.getBuiltinModule('node:http');
 
 const { PORT, DEFECT, AT_WRITE, AT_START, DATA_DIR = '', SHARED_DIR = '' } = process.env;
 

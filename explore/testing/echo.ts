@@ -2,10 +2,8 @@
 // enough lines to push it out of the log's tail. `/cookie` sets the body as a cookie, and
 // `/status` responds with the body as its status.
 import { writeSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
-
-// An import would also load the WebSocket client, which slows every start.
-const { createServer } = process.getBuiltinModule('node:http');
 
 createServer((request, response) => {
   if (request.url === '/exit') throw new Error('told to exit');

@@ -3,10 +3,8 @@
 
 import assert from 'node:assert';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
-
-// An import would also load the WebSocket client, which slows every start.
-const { createServer } = process.getBuiltinModule('node:http');
 
 const {
   ID: id = '',

@@ -2,10 +2,8 @@
 // BEHAVIOR selects what the nodes do besides; `Behavior` lists the choices.
 
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer, get } from 'node:http';
 import { join } from 'node:path';
-
-// An import would also load the WebSocket client, which slows every start.
-const { createServer, get } = process.getBuiltinModule('node:http');
 
 export type Behavior =
   /** The nodes never talk to each other. */

@@ -3,10 +3,8 @@
 // MISDIRECTS answers the reads of keys with a value as a router does a wrong path, and
 // STARTS_ONCE exits if it finds data of an earlier start.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
-
-// An import would also load the WebSocket client, which slows every start.
-const { createServer } = process.getBuiltinModule('node:http');
 
 const {
   PORT,

@@ -11,11 +11,8 @@
  * from their local copy, which is one second stale.
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
-import type { IncomingMessage } from 'node:http';
+import { type IncomingMessage, createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
-
-// An import would also load the WebSocket client, which slows every start.
-const { createServer } = process.getBuiltinModule('node:http');
 
 interface Answer {
   readonly status: number;
