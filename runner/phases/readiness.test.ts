@@ -48,7 +48,9 @@ it('nodes that never become ready are reported with the last error of the readin
 it('the error names the address if nothing listens on it', async () => {
   await using server = await oddServer();
   // The local end of a connection has a port on which no process can listen.
-  const socket = connect(server.node.addresses.port?.port ?? 0, '127.0.0.1');
+  // Unless it is bound, Linux may give a client the same port, and connect the client to itself.
+  const host = '127.0.0.1';
+  const socket = connect({ host, port: server.node.addresses.port?.port ?? 0, localAddress: host });
   await once(socket, 'connect');
   const { localPort = 0 } = socket;
   const error = await problem(nodeAt(localPort));
