@@ -33,6 +33,14 @@ export const timelineKinds = [
   ...machineEventKinds,
 ] as const;
 
+/** The calls of a program on its data files. */
+export const fileKinds: ReadonlySet<TimelineEvent['kind']> = new Set([
+  'file',
+  'write',
+  'read',
+  'sync',
+]);
+
 /** One line of `timeline.log`. Its texts are masked, and have no control characters. */
 export interface TimelineEvent {
   /** On the run's clock. Null for a log line without a time. */

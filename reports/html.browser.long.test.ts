@@ -30,9 +30,10 @@ describe.skipIf(lacksBrowser)('report.html in a browser (skipped without Chromiu
   it('renders everything without errors or network requests', async () => {
     const { page, complaints, requests } = await open(medium);
     expect(await page.evaluate('Object.keys(Chart.instances).length')).toBe(4);
-    for (const name of ['operations', 'messages']) {
+    const notes = { operations: /^[\d,]+ op/u, messages: /^[1-9][\d,]* of [\d,]+ matching items/u };
+    for (const [name, note] of Object.entries(notes)) {
       const stage = page.locator(`[data-stage="${name}"]`);
-      await expect.poll(() => stage.locator('.note').textContent()).toMatch(/^[\d,]+ (?:op|mess)/u);
+      await expect.poll(() => stage.locator('.note').textContent()).toMatch(note);
     }
     expect(complaints).toEqual([]);
     expect(requests.filter((url) => !/^(?:file:.*report\.html|data:image)/u.test(url))).toEqual([]);

@@ -3,7 +3,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import { stripVTControlCharacters } from 'node:util';
 import type { Link } from '../../core/cluster.ts';
-import type { MachineEventKind, TimelineEvent } from '../../core/timeline.ts';
+import { type MachineEventKind, type TimelineEvent, fileKinds } from '../../core/timeline.ts';
 import { type MessageCollector, describeMessage } from '../../reports/messages/collect.ts';
 import { excerptBytes, excerptText } from '../../reports/messages/excerpt.ts';
 import type { TimelineFocus } from '../../reports/messages/focus.ts';
@@ -25,8 +25,6 @@ interface Entry extends TimelineEvent {
   kind: TimelineEvent['kind'];
   readonly order: number;
 }
-
-const fileKinds: ReadonlySet<MachineEventKind> = new Set(['file', 'write', 'read', 'sync']);
 
 export class TimelineRecorder extends RunClock implements Trace, ProgramObserver {
   readonly programs: ProgramObserver = this;

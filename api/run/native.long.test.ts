@@ -56,7 +56,7 @@ function listProcessesIn(directory: string): string[] {
 describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc') || !existsSync(python))(
   'a program with child processes in the simulator',
   () => {
-    it('keeps its synced data in a power loss, and is told of files that it has only written', async () => {
+    it('keeps its synced data in a power loss, and the result lists other files that it has only written', async () => {
       const script = 'echo >> /tmp/log; echo > /tmp/settings; cat /tmp/settings; exec "$@"';
       const result = await runStore('{dataDir}/registers', 'sync', script);
       expect(result.run.results.valid).toBe('valid');

@@ -38,7 +38,10 @@ export async function withRecords(
   );
   const withMessages = { ...run, ...(messages && { messages }) };
   const timeline =
-    savedTimeline ?? (await createTimeline(withMessages, await record()).catch(() => undefined));
+    savedTimeline ??
+    (await createTimeline(withMessages, await record(), { isProvisional: !canSimulate }).catch(
+      () => undefined,
+    ));
   const recorded = { ...withMessages, ...(timeline && { timeline }) };
   const lists = ['story', 'settings', 'steps', 'nodes'];
   // Earlier versions saved no headline, and steps of another form.
@@ -54,12 +57,14 @@ export async function withRecords(
 async function createTimeline(
   run: Run,
   recording: ProtocolRecording | null,
+  { isProvisional }: { readonly isProvisional: boolean },
 ): Promise<readonly TimelineEvent[] | undefined> {
   if (!needsTimeline(run.results)) return undefined;
   const ofNodes =
     recording?.events ?? listSavedEvents(run, [...readNodeLogs(join(run.path, historyFile))]);
   const timeline = buildTimeline(run, ofNodes);
-  await writeTimeline(run, timeline);
+  // If the disk is full, the timeline is created again with the next report.
+  if (!isProvisional) await writeTimeline(run, timeline);
   return timeline;
 }
 

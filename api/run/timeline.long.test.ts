@@ -74,7 +74,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('the run of a simulated progra
     expect([...again.history.events()]).toEqual([...execution.history.events()]);
   });
 
-  it('tells of the power loss before a crash, and keeps the files that it has left', async () => {
+  it('reports the power loss before a crash, and saves the damaged files', async () => {
     const result = await run({
       ...common,
       system: defineStore('durable', 'strict'),

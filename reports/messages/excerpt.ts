@@ -1,6 +1,6 @@
 // Turns the data of a system under test into one line of text.
 import { maskExternalText, maskRawData } from '../../core/secrets/mask.ts';
-import { revealHiddenCharacters } from '../markup/visible.ts';
+import { clip, revealHiddenCharacters } from '../markup/visible.ts';
 
 const maxTextLength = 1000;
 const headLength = 360;
@@ -32,10 +32,6 @@ export function excerptBytes(bytes: Uint8Array, followed: readonly RegExp[] = []
   );
 }
 
-function clip(text: string, limit: number): string {
-  return text.length > limit ? `${text.slice(0, limit)}…` : text;
-}
-
 /** The headers would fill the excerpt. They stay if there is no body. */
 function dropHttpHeaders(text: string): string {
   return text.replace(
@@ -44,7 +40,7 @@ function dropHttpHeaders(text: string): string {
   );
 }
 
-/** As in Python's `surrogateescape`, a byte that is not UTF-8 becomes a lone surrogate. */
+/** A byte that is not UTF-8 becomes a lone surrogate. */
 const surrogateBase = 0xdc_00;
 const decoder = new TextDecoder('utf8', { ignoreBOM: true });
 

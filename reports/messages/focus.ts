@@ -12,7 +12,7 @@ export function needsTimeline({ valid, findings = [] }: Results): boolean {
 
 /** What the timeline of a failed run is about. */
 export interface TimelineFocus {
-  /** The time of the violation. If it has none, the time at which the first node served for the last time. */
+  /** The time of the violation. If it has none, the last success of the node that stopped serving first. */
   readonly atNs: number;
   readonly node: string | undefined;
   readonly key?: string | null;

@@ -39,38 +39,41 @@ it.each([
   expect(parseAssertion(line)).toEqual(expected);
 });
 
-it('only an earlier error in the same process excuses an assertion, also in a long log', async () => {
-  const lines = [
-    '[dtest] started',
-    record({ message: 'before' }),
-    '[dtest] injected error: write failed with ENOSPC',
-    record({ message: 'after' }),
-    '[dtest] started',
-    record({ message: 'restarted' }),
-    ...Array.from({ length: 3000 }, () => 'serving'),
-  ];
-  const declarations = { plan: { settings: {}, hasOpaqueNodes: true }, system: {} } as const;
-  const excerpt = new LogExcerpt(declarations, 5000);
-  for (const line of lines) excerpt.add(`1.250000 | ${line}\n`);
-  const fault = {
-    index: 0,
-    timeNs: 0,
-    process: 'nemesis',
-    fault: 'disk',
-    faultId: 0,
-    phase: 'active',
-    value: { targets: ['n1'] },
-  } as const;
-  const options = {
-    ...declarations,
-    nemeses,
-    windows: listFaultWindows(historyOf([fault])),
-    crashes: [],
-  };
-  const { verdicts } = await checkExcerpts(new Map([['n1', excerpt.finish()]]), options);
-  expect(verdicts[0]?.findings?.map(({ status }) => status)).toEqual([
-    'violation',
-    'excused',
-    'violation',
-  ]);
-});
+it.each(['1.250000', '-0.250000'])(
+  'only an earlier error in the same process excuses an assertion, also in a long log (at %s s)',
+  async (time) => {
+    const lines = [
+      '[dtest] started',
+      record({ message: 'before' }),
+      '[dtest] injected error: write failed with ENOSPC',
+      record({ message: 'after' }),
+      '[dtest] started',
+      record({ message: 'restarted' }),
+      ...Array.from({ length: 3000 }, () => 'serving'),
+    ];
+    const declarations = { plan: { settings: {}, hasOpaqueNodes: true }, system: {} } as const;
+    const excerpt = new LogExcerpt(declarations, 5000);
+    for (const line of lines) excerpt.add(`${time} | ${line}\n`);
+    const fault = {
+      index: 0,
+      timeNs: 0,
+      process: 'nemesis',
+      fault: 'disk',
+      faultId: 0,
+      phase: 'active',
+      value: { targets: ['n1'] },
+    } as const;
+    const options = {
+      ...declarations,
+      nemeses,
+      windows: listFaultWindows(historyOf([fault])),
+      crashes: [],
+    };
+    const { verdicts } = await checkExcerpts(new Map([['n1', excerpt.finish()]]), options);
+    expect(verdicts[0]?.findings?.map(({ status }) => status)).toEqual([
+      'violation',
+      'excused',
+      'violation',
+    ]);
+  },
+);

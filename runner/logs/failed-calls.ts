@@ -1,7 +1,7 @@
 // The simulator labels each line of a node's output with the time, and adds notes of its own. They
 // tell which process printed a line, and whether a fault had made one of its calls fail by then.
 
-const timeLabel = /^\d+\.\d{6} \| /;
+const timeLabel = /^-?\d+\.\d{6} \| /;
 const note = /^-?[\d.]+ \| \[dtest\] (?:started|injected error: (.+))$/;
 
 export function isProcessNote(line: string): boolean {

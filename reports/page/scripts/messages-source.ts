@@ -1,4 +1,4 @@
-import type { TimelineEvent } from '../../../core/timeline.ts';
+import { type TimelineEvent, fileKinds } from '../../../core/timeline.ts';
 import type { MessageBlock } from '../../messages/block.ts';
 import { createValuePattern, formatTimelineEvent } from '../../messages/timeline-log.ts';
 import type { Item, Scene, SceneSource } from './scene.ts';
@@ -152,7 +152,6 @@ const harmfulKinds = new Set<TimelineEvent['kind']>([
   'power',
   'damage',
 ]);
-const fileKinds = new Set<TimelineEvent['kind']>(['file', 'write', 'read', 'sync']);
 const maxLabelLength = 18;
 
 function createItem(

@@ -8,6 +8,7 @@ import { runTrial } from './try.ts';
 /** These findings must reproduce even on a busy machine. `npm run findings` runs all of them. */
 const some = [
   { name: 'postgresql-lost-updates', side: 'bug', isHere: existsSync('/usr/lib/postgresql') },
+  { name: 'postgresql-cached-sequence', side: 'bug', isHere: existsSync('/usr/lib/postgresql') },
   { name: 'postgresql-write-skew', side: 'cure', isHere: existsSync('/usr/lib/postgresql') },
   { name: 'mariadb-lost-updates', side: 'bug', isHere: isInstalled('mariadbd') },
   { name: 'redis-forgets-on-restart', side: 'bug', isHere: isInstalled('redis-server') },

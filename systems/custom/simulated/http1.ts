@@ -1,4 +1,4 @@
-// An HTTP/1.1 client on the simulated network. The streams of `node:http` would cost a quarter of a seed's time.
+// An HTTP/1.1 client on the simulated network, without the overhead of the streams of `node:http`.
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { type Address, formatAddress } from '../../../core/cluster.ts';
 import type {

@@ -100,7 +100,7 @@ func compareAndSet(w http.ResponseWriter, r *http.Request) {
 	save(r.PathValue("key"), fmt.Appendf(nil, "%*s", valueBytes, r.PathValue("to")))
 }
 
-// recordStart rejects the damage that it invites, because it never syncs its records.
+// recordStart has a deliberate bug: it never syncs its records, but rejects a damaged one.
 func recordStart() {
 	paths := must(filepath.Glob("/data/start-*"))
 	for _, path := range paths {
