@@ -134,7 +134,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     });
     expect(valid).toBe('valid');
     const { statements, coveredStatements, functionsNotRun } = codeCoverage![0]!;
-    expect(functionsNotRun).toMatchObject([{ name: 'compareAndSet' }]);
+    expect(functionsNotRun).toMatchObject([{ name: 'compareAndSet' }, { name: 'recordStart' }]);
     expect(readFileSync(join(path, 'summary.html'), 'utf8')).toContain('compareAndSet');
 
     // No process of this program ever exits by itself.

@@ -26,10 +26,12 @@ describe('a queued campaign', () => {
   it('gives the same result as a single machine, although workers are killed and Redis restarts', async () => {
     await using redis = await startTestRedis();
     const workers = [startWorker(redis), startWorker(redis)];
+    let restarted = Promise.resolve();
     const faults = [
       { after: 10, inject: () => workers[0]?.kill('SIGKILL') },
-      { after: 20, inject: () => void workers.push(startWorker(redis)) },
-      { after: 30, inject: () => void redis.restart() },
+      { after: 20, inject: () => void (restarted = redis.restart()) },
+      // A worker exits if Redis is down when it starts.
+      { after: 30, inject: () => void restarted.then(() => workers.push(startWorker(redis))) },
       { after: 45, inject: () => workers[1]?.kill('SIGKILL') },
     ];
     const notes: string[] = [];
