@@ -19,7 +19,7 @@ export {
   forEachConcurrent,
 } from './core/concurrent/for-each-concurrent.ts';
 export type { Json, JsonObject } from './core/json.ts';
-export type { Rng } from './core/rng.ts';
+export type { Rng } from './core/math/rng.ts';
 export type {
   FinalState,
   KeyRead,
@@ -28,11 +28,11 @@ export type {
   Workload,
   WorkloadDefinition,
   WorkloadOptions,
-} from './core/workload.ts';
-export type { SmokeProblem, SmokeSession, SmokeTest } from './core/smoke-test.ts';
-export type { FaultCounts, GeneratorContext, OpGenerator } from './core/generator.ts';
+} from './core/workload/workload.ts';
+export type { SmokeProblem, SmokeSession, SmokeTest } from './core/workload/smoke-test.ts';
+export type { FaultCounts, GeneratorContext, OpGenerator } from './core/workload/generator.ts';
 export { generators } from './workloads/generators/index.ts';
-export type { Checker } from './core/checker.ts';
+export type { Checker } from './core/verdict/checker.ts';
 export {
   type CheckerDefinition,
   type CheckerResult,
@@ -46,15 +46,15 @@ export {
   type OpEvent,
   type Outcome,
   isFaultEvent,
-} from './core/event.ts';
-export { type History, type Operation, historyOf, operationsOf } from './core/history.ts';
-export type { Fault, FaultContext, FaultTime, Nemesis } from './core/nemesis.ts';
-export type { Statement, StatementAction, StatementMoment } from './core/statement.ts';
-export type { FaultCluster, FaultNode } from './core/fault-cluster.ts';
-export type { DiskFault, Link, LinkImpairments } from './core/cluster.ts';
-export type { NodeId } from './core/node-id.ts';
-export type { Plan, Results } from './core/run.ts';
-export type { Validity, Verdict } from './core/verdict.ts';
+} from './core/history/event.ts';
+export { type History, type Operation, historyOf, operationsOf } from './core/history/history.ts';
+export type { Fault, FaultContext, FaultTime, Nemesis } from './core/faults/nemesis.ts';
+export type { Statement, StatementAction, StatementMoment } from './core/system/statement.ts';
+export type { FaultCluster, FaultNode } from './core/faults/fault-cluster.ts';
+export type { DiskFault, Link, LinkImpairments } from './core/cluster/cluster.ts';
+export type { NodeId } from './core/cluster/node-id.ts';
+export type { Plan, Results } from './core/run/run.ts';
+export type { Validity, Verdict } from './core/verdict/verdict.ts';
 export type { CampaignSummary } from './reports/campaign/campaign-summary.ts';
 export type { Comparison } from './reports/comparison/comparison.ts';
 export {
@@ -84,7 +84,7 @@ export {
   type HttpRequest,
   http,
 } from './systems/custom/clients/http-requests.ts';
-export { DefiniteFailure } from './core/definite-failure.ts';
+export { DefiniteFailure } from './core/history/definite-failure.ts';
 export { type ClientTarget, DataLoss, type Operations } from './systems/custom/operations.ts';
 export type {
   Endpoint,
@@ -116,7 +116,7 @@ export type {
   ProtocolStatus,
   Reply,
   Request,
-} from './core/protocol.ts';
+} from './core/protocol/protocol.ts';
 export {
   type ProtocolDefinition,
   defineProtocol,
@@ -138,7 +138,7 @@ export { type DtestConfig, defineConfig } from './api/plan/define-config.ts';
 export { UsageError } from './core/failure.ts';
 export { type NemesisDefinition, defineNemesis } from './systems/custom/faults/define-nemesis.ts';
 export type { NemesisContext, NemesisNode } from './systems/custom/faults/nemesis-context.ts';
-export type { DataFiles } from './core/real-node.ts';
+export type { DataFiles } from './core/cluster/real-node.ts';
 export type { MembershipHooks } from './systems/custom/faults/administration.ts';
 export type { ExploreOptions } from './explore/explore.ts';
 export type { RequestList, Scenario } from './explore/scenario.ts';
@@ -150,7 +150,7 @@ export type { RunOptions } from './api/run/run.ts';
 export type { ShrinkOptions } from './api/shrink/shrink.ts';
 export { type ClientTurn, type Clients, recordClients } from './api/record-clients.ts';
 export type { Finding } from './api/try/finding.ts';
-export type { RunFinding } from './core/finding.ts';
+export type { RunFinding } from './core/verdict/finding.ts';
 export type { TryResult, TryOptions } from './api/try/try-system.ts';
 export type { ProgressOptions } from './api/progress-options.ts';
 
@@ -210,5 +210,5 @@ export type { ProgressOptions as Watching } from './api/progress-options.ts';
 export type { NemesisContext as Struck } from './systems/custom/faults/nemesis-context.ts';
 export type { ConcurrencyOptions as Crew } from './core/concurrent/for-each-concurrent.ts';
 export { forEachConcurrent as shareOut } from './core/concurrent/for-each-concurrent.ts';
-export { DefiniteFailure as NotDone } from './core/definite-failure.ts';
+export { DefiniteFailure as NotDone } from './core/history/definite-failure.ts';
 export { trySystem as tryOut };

@@ -3,12 +3,12 @@ import { defineConfig } from 'oxlint';
 // Only these directories may do I/O. All others take a Clock and an Rng, so that the simulator can
 // control both.
 const outside = [
-  'core/node-start.ts',
-  'core/go-build.ts',
-  'core/go-command.ts',
-  'core/open-file.ts',
-  'core/platform.ts',
-  'core/watchdog.ts',
+  'core/cluster/node-start.ts',
+  'core/host/go-build.ts',
+  'core/host/go-command.ts',
+  'core/host/open-file.ts',
+  'core/host/platform.ts',
+  'core/host/watchdog.ts',
   'systems/',
   'checkers/linearizability/workers.ts',
   'checkers/linearizability/search-thread.ts',
@@ -60,7 +60,7 @@ const globalsOfPages = [
   ...['top', 'window'],
 ];
 
-// What differs between platforms, and so is read only by core/platform.ts.
+// What differs between platforms, and so is read only by core/host/platform.ts.
 const processFacts = '/^(platform|arch|gete?[ug]id)$/';
 const osFacts = '/^(platform|arch|machine|type|release|version|hostname|homedir|userInfo)$/';
 const kernelPath = String.raw`/^\u002F(proc|sys)(\u002F|$)/`;
@@ -253,7 +253,7 @@ export default defineConfig({
     {
       files: ['**/*.ts'],
       excludeFiles: [
-        'core/{platform,open-file}.ts',
+        'core/host/{platform,open-file}.ts',
         'scripts/**',
         'examples/**',
         '**/*.test.ts',
@@ -264,11 +264,11 @@ export default defineConfig({
           'error',
           ...platformFacts.map((selector) => ({
             selector,
-            message: 'Ask core/platform.ts, so that a test can choose the platform.',
+            message: 'Ask core/host/platform.ts, so that a test can choose the platform.',
           })),
           {
             selector: "ImportDeclaration[source.value='node:fs/promises'] [imported.name='open']",
-            message: 'Use openFile of core/open-file.ts, which also works with Yarn.',
+            message: 'Use openFile of core/host/open-file.ts, which also works with Yarn.',
           },
         ],
       },

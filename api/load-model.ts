@@ -4,7 +4,7 @@ import { models } from '../checkers/models/index.ts';
 import type { ModelEntry } from '../checkers/models/model.ts';
 import { UsageError } from '../core/failure.ts';
 import { importFile } from './import-file.ts';
-import { lookUp } from '../core/lookup.ts';
+import { lookUp } from '../core/collections/lookup.ts';
 
 /** Loads the model that `--model` names: a bundled one, or a file such as `./my-model.ts`. */
 export async function loadModel(text: string): Promise<ModelEntry> {

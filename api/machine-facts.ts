@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import type { Json } from '../core/json.ts';
-import { getArch, getOs } from '../core/platform.ts';
+import { getArch, getOs } from '../core/host/platform.ts';
 import { readPackageJson } from './package-root.ts';
 
 /** The version of dtest and the platform, as recorded in a saved run. */

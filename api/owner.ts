@@ -6,7 +6,7 @@ import {
   isLinux,
   procPath,
   readPidNamespace,
-} from '../core/platform.ts';
+} from '../core/host/platform.ts';
 import { defaultStateDir } from '../worlds/local/state-directory.ts';
 
 /**

@@ -1,6 +1,6 @@
-import type { OpEvent } from '../core/event.ts';
+import type { OpEvent } from '../core/history/event.ts';
 import type { Json } from '../core/json.ts';
-import { rngOf } from '../core/rng.ts';
+import { rngOf } from '../core/math/rng.ts';
 
 /** The options of `recordClients`. */
 export interface Clients {

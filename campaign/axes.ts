@@ -6,7 +6,7 @@ import {
   expandCombinations,
 } from './combinations.ts';
 import { type CampaignChoices, campaignPlanOptions, variedNames } from './options.ts';
-import { worldTraits } from '../core/world-traits.ts';
+import { worldTraits } from '../core/cluster/world-traits.ts';
 import type { ProgressOptions } from '../api/progress-options.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { rngOf } from '../core/rng.ts';
+import { rngOf } from '../core/math/rng.ts';
 
 /**
  * A seed whose run reached rare coverage points. Its children inherit most of its nodes, load,

@@ -7,7 +7,7 @@ import { isLink, readJson, writeJson } from '../results/run-directory.ts';
 import { createTimestampedDirectory } from '../results/timestamped-directory.ts';
 import { UsageError, throwUsageError } from '../core/failure.ts';
 import { quoteSavedCommand } from '../api/saved-data/saved-command.ts';
-import { shellQuote } from '../core/shell-quote.ts';
+import { shellQuote } from '../core/host/shell-quote.ts';
 import type { CampaignPlan } from './campaign-plan.ts';
 import type { ResultLine } from './result-line.ts';
 import { detectKind, isFile, rejectOtherKind, resultKinds } from '../results/kinds.ts';

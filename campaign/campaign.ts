@@ -1,6 +1,6 @@
 import type { CampaignSummary } from '../reports/campaign/campaign-summary.ts';
 import { validateOptions, toPropertyName } from '../api/options/accept.ts';
-import type { Given } from '../core/option.ts';
+import type { Given } from '../core/options/option.ts';
 import type { ProgressOptions } from '../api/progress-options.ts';
 import { campaignOptions } from './options.ts';
 import { prepareCampaign } from './request.ts';

@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { forEachConcurrent } from '../core/concurrent/for-each-concurrent.ts';
-import type { Plan } from '../core/run.ts';
+import type { Plan } from '../core/run/run.ts';
 import { classifyFailure } from '../runner/verdict/failure-kind.ts';
 import { loadParts } from '../api/registry/parts.ts';
 import { BrokenOff, executeRun } from '../api/run/saved-run.ts';

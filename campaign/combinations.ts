@@ -1,9 +1,9 @@
 import { parseSetting } from '../api/plan/settings.ts';
-import type { Plan } from '../core/run.ts';
+import type { Plan } from '../core/run/run.ts';
 import { bundledSystems } from '../systems/index.ts';
 import { workloads } from '../workloads/index.ts';
 import { UsageError } from '../core/failure.ts';
-import { UnsupportedUse } from '../core/unsupported-use.ts';
+import { UnsupportedUse } from '../core/simulation/unsupported-use.ts';
 import { findSystem } from '../api/registry/find-system.ts';
 import { type Parts, resolveParts } from '../api/registry/parts.ts';
 import { createPlan } from '../api/plan/plan.ts';

@@ -1,5 +1,11 @@
-import { type Condition, adaptCondition, met, notEstablished, violated } from '../core/decision.ts';
-import { labelFailureKind } from '../core/display-labels.ts';
+import {
+  type Condition,
+  adaptCondition,
+  met,
+  notEstablished,
+  violated,
+} from '../core/verdict/decision.ts';
+import { labelFailureKind } from '../core/protocol/display-labels.ts';
 import type { CampaignSummary } from '../reports/campaign/campaign-summary.ts';
 import { describeCombination } from '../reports/campaign/tables.ts';
 import { count, plural } from '../reports/format.ts';

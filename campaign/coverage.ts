@@ -1,4 +1,4 @@
-import { formatCoveragePoint } from '../core/coverage-point.ts';
+import { formatCoveragePoint } from '../core/protocol/coverage-point.ts';
 import type { CoverageSummary } from '../reports/campaign/campaign-summary.ts';
 import type { Planner } from './combinations.ts';
 import type { Tally } from './tally.ts';

@@ -1,9 +1,9 @@
-import { countMismatches } from '../core/errors.ts';
-import { type HistoryEvent, isFaultEvent } from '../core/event.ts';
-import type { History } from '../core/history.ts';
-import type { Topology } from '../core/roles.ts';
-import type { Results } from '../core/run.ts';
-import { formatFinding } from '../core/finding.ts';
+import { countMismatches } from '../core/history/errors.ts';
+import { type HistoryEvent, isFaultEvent } from '../core/history/event.ts';
+import type { History } from '../core/history/history.ts';
+import type { Topology } from '../core/system/roles.ts';
+import type { Results } from '../core/run/run.ts';
+import { formatFinding } from '../core/verdict/finding.ts';
 import { listOtherFindings, listOwnWarnings } from '../reports/findings.ts';
 import type { FindingGroup, Outcome } from '../reports/campaign/campaign-summary.ts';
 import { createNodeNamer } from '../reports/node-names.ts';
@@ -16,7 +16,7 @@ import {
 } from '../runner/verdict/failure-kind.ts';
 import { messageOf } from '../core/failure.ts';
 import { NotReady } from '../runner/phases/readiness.ts';
-import type { CoveredBlocks } from '../core/code-coverage.ts';
+import type { CoveredBlocks } from '../core/simulation/code-coverage.ts';
 
 /** Why a run that may have failed has no verdict. */
 export type Gap = 'unrepeated-failure' | 'hang' | 'harness-error' | 'incomplete-run';

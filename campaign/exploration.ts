@@ -1,6 +1,6 @@
 import { plural } from '../reports/format.ts';
 import { UsageError } from '../core/failure.ts';
-import { getNodeTraits } from '../core/world-traits.ts';
+import { getNodeTraits } from '../core/cluster/world-traits.ts';
 import type { ProgressOptions } from '../api/progress-options.ts';
 import { type SeedCoverage, selectParents } from './breeding.ts';
 import { parseCombinationFlags } from './campaign-plan.ts';

@@ -4,7 +4,7 @@ import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { simulate } from '../api/plan/simulate.ts';
 import { createRunRequest } from '../api/run/run.ts';
-import { isLinux } from '../core/platform.ts';
+import { isLinux } from '../core/host/platform.ts';
 import { isInstalled } from '../core/testing/programs.ts';
 import { createSuiteDirectory } from '../core/testing/temporary-directory.ts';
 import { type RunOptions, campaign, merge } from '../index.ts';

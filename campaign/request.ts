@@ -1,4 +1,4 @@
-import { takeFirst } from '../core/first-of.ts';
+import { takeFirst } from '../core/collections/first-of.ts';
 import { count, plural } from '../reports/format.ts';
 import { markAsLocal } from '../results/local-mark.ts';
 import { parseDuration } from '../api/durations.ts';
@@ -7,8 +7,8 @@ import { toFlagName } from '../api/options/accept.ts';
 import { formatArguments } from '../api/options/arguments.ts';
 import { readPackageJson } from '../api/package-root.ts';
 import { findOrigin } from '../api/saved-data/trust.ts';
-import { shellQuote } from '../core/shell-quote.ts';
-import { worldTraits } from '../core/world-traits.ts';
+import { shellQuote } from '../core/host/shell-quote.ts';
+import { worldTraits } from '../core/cluster/world-traits.ts';
 import { campaignFile, createCampaignDirectory, openCampaign } from './campaign-directory.ts';
 import { type CampaignPlan, isOfThisVersion, unmaskCampaign } from './campaign-plan.ts';
 import { planCombinations } from './axes.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Plan } from '../core/run.ts';
+import type { Plan } from '../core/run/run.ts';
 import { openJournal } from '../results/journal.ts';
 import { type SavedLine, savedFile } from './campaign-directory.ts';
 import { type FailureGroups, bySize } from './failure-groups.ts';

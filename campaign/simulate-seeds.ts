@@ -17,7 +17,7 @@ import { iterateSeeds } from './seeds.ts';
 import { shardIncludes } from './shard.ts';
 import { type SimulationJob, createSimulatorPool } from './simulator-pool.ts';
 import { summarizeCampaign } from './summarize.ts';
-import { worldTraits } from '../core/world-traits.ts';
+import { worldTraits } from '../core/cluster/world-traits.ts';
 import { addCodeCoverage } from './code-coverage.ts';
 
 /** The progress of a campaign, reported after each run and while the last failures are saved. */

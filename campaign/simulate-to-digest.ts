@@ -1,6 +1,6 @@
-import type { Plan } from '../core/run.ts';
-import { sameData } from '../core/same-data.ts';
-import { UnsupportedUse } from '../core/unsupported-use.ts';
+import type { Plan } from '../core/run/run.ts';
+import { sameData } from '../core/collections/same-data.ts';
+import { UnsupportedUse } from '../core/simulation/unsupported-use.ts';
 import { messageOf } from '../core/failure.ts';
 import { simulate } from '../api/plan/simulate.ts';
 import { verifyPlan } from '../api/run/verify.ts';

@@ -3,7 +3,7 @@ import { channel } from '../core/concurrent/channel.ts';
 import { forEachConcurrent } from '../core/concurrent/for-each-concurrent.ts';
 import { entryUrl } from '../core/entry-point.ts';
 import type { Json } from '../core/json.ts';
-import type { Plan } from '../core/run.ts';
+import type { Plan } from '../core/run/run.ts';
 import { type Digest, createHarnessErrorDigest, createTimeoutDigest } from './digest.ts';
 import type { SaveResult, Task, TaskResponse } from './thread.ts';
 import { watchTimeBudget } from './time-budget.ts';

@@ -1,13 +1,13 @@
-import { decide } from '../core/decision.ts';
+import { decide } from '../core/verdict/decision.ts';
 import { maskSecrets } from '../core/secrets/mask.ts';
-import { shellQuote } from '../core/shell-quote.ts';
+import { shellQuote } from '../core/host/shell-quote.ts';
 import type {
   CampaignSummary,
   CombinationSummary,
   FindingGroup,
 } from '../reports/campaign/campaign-summary.ts';
 import { count, plural } from '../reports/format.ts';
-import { exitCodes } from '../core/exit-codes.ts';
+import { exitCodes } from '../core/verdict/exit-codes.ts';
 import { formatRunCommand } from '../api/plan/command-line.ts';
 import { type CampaignFacts, campaignConditions } from './conditions.ts';
 import { listCoveragePoints } from './coverage.ts';

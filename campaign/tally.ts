@@ -6,7 +6,7 @@ import {
   outcomes,
 } from '../reports/campaign/campaign-summary.ts';
 import { type ResultLine, countEffectiveFaults, countOperations } from './result-line.ts';
-import type { CoveredBlocks } from '../core/code-coverage.ts';
+import type { CoveredBlocks } from '../core/simulation/code-coverage.ts';
 import { listBlocks } from '../worlds/simulator/go/block-set.ts';
 
 /** The statistics of one combination's runs. */

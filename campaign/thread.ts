@@ -1,6 +1,6 @@
 import { parentPort } from 'node:worker_threads';
 import type { Json } from '../core/json.ts';
-import type { Plan } from '../core/run.ts';
+import type { Plan } from '../core/run/run.ts';
 import { classifyFailure } from '../runner/verdict/failure-kind.ts';
 import { messageOf } from '../core/failure.ts';
 import { loadParts } from '../api/registry/parts.ts';

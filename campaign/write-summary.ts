@@ -1,4 +1,4 @@
-import { exitCodeAfterFailedWrite } from '../core/exit-codes.ts';
+import { exitCodeAfterFailedWrite } from '../core/verdict/exit-codes.ts';
 import { maskData } from '../core/secrets/mask.ts';
 import type { CampaignSummary } from '../reports/campaign/campaign-summary.ts';
 import { renderCampaignMarkdown } from '../reports/campaign/markdown.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { historyOf } from '../core/history.ts';
-import type { Verdict } from '../core/verdict.ts';
+import { historyOf } from '../core/history/history.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { compose } from './compose.ts';
 import { linearizable } from './linearizability/index.ts';
 import { defineModel } from './models/define-model.ts';

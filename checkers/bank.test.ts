@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { historyOf, operationsOf } from '../core/history.ts';
-import type { Verdict } from '../core/verdict.ts';
+import { historyOf, operationsOf } from '../core/history/history.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { type BankOptions, bank } from './bank.ts';
 import { anyHistory } from './testing/any-history.ts';
 import { brief } from './testing/brief.ts';

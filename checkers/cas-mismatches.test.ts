@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { OpEvent } from '../core/event.ts';
-import { type History, historyOf } from '../core/history.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { type History, historyOf } from '../core/history/history.ts';
 import { checkMismatches } from './cas-mismatches.ts';
 import { checkers } from './index.ts';
 

@@ -1,7 +1,7 @@
-import type { CheckContext, Checker } from '../core/checker.ts';
-import { type HistoryEvent, type OpEvent, isFaultEvent } from '../core/event.ts';
-import { type History, historyOf } from '../core/history.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { CheckContext, Checker } from '../core/verdict/checker.ts';
+import { type HistoryEvent, type OpEvent, isFaultEvent } from '../core/history/event.ts';
+import { type History, historyOf } from '../core/history/history.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { defaultMaxSteps } from './linearizability/linearizable.ts';
 
 /** A mismatch rules out the fast algorithms, so this limits each search whose result is optional. */

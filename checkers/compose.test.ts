@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { Checker } from '../core/checker.ts';
-import { historyOf } from '../core/history.ts';
-import type { Validity, Verdict } from '../core/verdict.ts';
+import type { Checker } from '../core/verdict/checker.ts';
+import { historyOf } from '../core/history/history.ts';
+import type { Validity, Verdict } from '../core/verdict/verdict.ts';
 import { compose } from './compose.ts';
 
 const saying = (valid: Validity): Checker => ({

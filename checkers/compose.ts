@@ -1,5 +1,5 @@
-import type { CheckContext, CheckStream, Checker } from '../core/checker.ts';
-import { type Verdict, mergeValidity } from '../core/verdict.ts';
+import type { CheckContext, CheckStream, Checker } from '../core/verdict/checker.ts';
+import { type Verdict, mergeValidity } from '../core/verdict/verdict.ts';
 import { messageOf } from '../core/message-of.ts';
 
 /**

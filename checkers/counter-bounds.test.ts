@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { OpEvent } from '../core/event.ts';
-import { historyOf, operationsOf } from '../core/history.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { historyOf, operationsOf } from '../core/history/history.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { counterBounds } from './counter-bounds.ts';
 import { isLinearizable } from './testing/brute-force.ts';
 import { createBundledModel } from './models/index.ts';

@@ -1,9 +1,9 @@
-import type { CheckContext, Checker } from '../core/checker.ts';
-import { assertShape, formatGiven, shapes } from '../core/definitions.ts';
-import type { History } from '../core/history.ts';
+import type { CheckContext, Checker } from '../core/verdict/checker.ts';
+import { assertShape, formatGiven, shapes } from '../core/options/definitions.ts';
+import type { History } from '../core/history/history.ts';
 import { type Json, isObject } from '../core/json.ts';
 import { messageOf } from '../core/message-of.ts';
-import type { Validity, Verdict } from '../core/verdict.ts';
+import type { Validity, Verdict } from '../core/verdict/verdict.ts';
 
 /** A custom checker: a function from a history to a verdict. */
 export interface CheckerDefinition {

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { OpEvent } from '../core/event.ts';
-import { historyOf } from '../core/history.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { historyOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { atRest, dht } from './dht.ts';
 
 type Did = readonly [node: string, op: string, key: number, value: Json, answer?: Json];

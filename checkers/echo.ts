@@ -1,5 +1,5 @@
-import type { Checker } from '../core/checker.ts';
-import { operationsOf } from '../core/history.ts';
+import type { Checker } from '../core/verdict/checker.ts';
+import { operationsOf } from '../core/history/history.ts';
 import { type Json, isObject } from '../core/json.ts';
 import {
   createEventTimeFormatter,

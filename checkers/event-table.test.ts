@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { HistoryEvent, OpEvent } from '../core/event.ts';
+import type { HistoryEvent, OpEvent } from '../core/history/event.ts';
 import type { Json } from '../core/json.ts';
 import { EventTable } from './event-table.ts';
 

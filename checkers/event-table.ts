@@ -1,4 +1,4 @@
-import { type HistoryEvent, type Key, type OpEvent, isFaultEvent } from '../core/event.ts';
+import { type HistoryEvent, type Key, type OpEvent, isFaultEvent } from '../core/history/event.ts';
 import type { Json } from '../core/json.ts';
 import { type ValueList, decodeValue, encodeValue } from './value-codes.ts';
 

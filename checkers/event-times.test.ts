@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { OpEvent } from '../core/event.ts';
-import { historyOf, operationsOf } from '../core/history.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { historyOf, operationsOf } from '../core/history/history.ts';
 import { linearizable } from './linearizability/linearizable.ts';
 import { createBundledModel } from './models/index.ts';
 import { listAppend } from './transactions/list-append.ts';

@@ -1,6 +1,6 @@
-import { findMax, findMin } from '../core/arrays.ts';
-import type { OpEvent } from '../core/event.ts';
-import type { Operation } from '../core/history.ts';
+import { findMax, findMin } from '../core/collections/arrays.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import type { Operation } from '../core/history/history.ts';
 
 /** A clock is too coarse if at least this fraction of operations have zero duration. */
 export const coarseClockRatio = 1 / 4;

@@ -1,5 +1,5 @@
-import type { EvidenceOperation } from '../core/evidence.ts';
-import type { Operation } from '../core/history.ts';
+import type { EvidenceOperation } from '../core/verdict/evidence.ts';
+import type { Operation } from '../core/history/history.ts';
 import { getEventTime } from './event-times.ts';
 import type { Model, ModelOperation } from './models/model.ts';
 

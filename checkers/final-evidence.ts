@@ -1,9 +1,9 @@
 /* A checker finds no violation in a lost update that nothing observes. This counts those that were observed. */
-import { type FaultEvent, type Op, type OpEvent, isFaultEvent } from '../core/event.ts';
-import { collectFaultSpans } from '../core/fault-spans.ts';
-import type { History } from '../core/history.ts';
+import { type FaultEvent, type Op, type OpEvent, isFaultEvent } from '../core/history/event.ts';
+import { collectFaultSpans } from '../core/faults/fault-spans.ts';
+import type { History } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
-import type { CheckerSpec } from '../core/workload.ts';
+import type { CheckerSpec } from '../core/workload/workload.ts';
 import { valueKey } from './models/value.ts';
 
 /** The acknowledged updates whose effect the final reads, or the drain of a queue, returned. */

@@ -1,8 +1,8 @@
-import type { Checker } from '../core/checker.ts';
-import { formatGiven } from '../core/definitions.ts';
-import type { OpEvent } from '../core/event.ts';
-import { type Operation, operationsOf } from '../core/history.ts';
-import type { WorkloadDefinition } from '../core/workload.ts';
+import type { Checker } from '../core/verdict/checker.ts';
+import { formatGiven } from '../core/options/definitions.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { type Operation, operationsOf } from '../core/history/history.ts';
+import type { WorkloadDefinition } from '../core/workload/workload.ts';
 import { type CheckerResult, defineChecker } from './define-checker.ts';
 
 type Rule = NonNullable<WorkloadDefinition['finalState']>;

@@ -1,8 +1,8 @@
-import type { AnomalyName } from '../core/anomaly.ts';
-import type { OpEvent } from '../core/event.ts';
-import type { Operation } from '../core/history.ts';
+import type { AnomalyName } from '../core/verdict/anomaly.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import type { Operation } from '../core/history/history.ts';
 import type { Json, JsonObject } from '../core/json.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { hasUsableTimes } from './event-times.ts';
 import { keyName, formatValue } from './models/value.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { historyOf } from '../core/history.ts';
+import { historyOf } from '../core/history/history.ts';
 import { checkers } from './index.ts';
 import { models, createBundledModel } from './models/index.ts';
 

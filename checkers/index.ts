@@ -1,4 +1,4 @@
-import type { Checker } from '../core/checker.ts';
+import type { Checker } from '../core/verdict/checker.ts';
 import type { Json } from '../core/json.ts';
 import { type BankOptions, bank } from './bank.ts';
 import type { Algorithm, FailedCas } from './linearizability/index.ts';

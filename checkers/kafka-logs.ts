@@ -1,5 +1,5 @@
 import { type ExactNumber, compareExact, isExactNumber } from '../core/exact-json.ts';
-import type { OpEvent } from '../core/event.ts';
+import type { OpEvent } from '../core/history/event.ts';
 import type { Json } from '../core/json.ts';
 
 /** A message in the log of one key, as a send or a poll reported it. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { OpEvent } from '../core/event.ts';
-import { historyOf } from '../core/history.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { historyOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { echo } from './echo.ts';
 import { kafka } from './kafka.ts';
 import { setFull } from './set-full.ts';

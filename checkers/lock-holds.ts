@@ -1,5 +1,5 @@
-import type { OpEvent } from '../core/event.ts';
-import type { Operation } from '../core/history.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import type { Operation } from '../core/history/history.ts';
 import { outcomeOf } from './findings.ts';
 
 /**

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { OpEvent } from '../core/event.ts';
-import { historyOf, operationsOf } from '../core/history.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { historyOf, operationsOf } from '../core/history/history.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { isLinearizable } from './testing/brute-force.ts';
 import { type LockOptions, lock } from './lock.ts';
 import { createBundledModel } from './models/index.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { historyOf } from '../core/history.ts';
-import type { Verdict } from '../core/verdict.ts';
+import { historyOf } from '../core/history/history.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { type LogPatternsOptions, commonPatterns, logPatterns } from './log-patterns.ts';
 
 const verdictOn = (lines: readonly string[], options: LogPatternsOptions = {}) =>

@@ -1,4 +1,4 @@
-import type { Checker } from '../core/checker.ts';
+import type { Checker } from '../core/verdict/checker.ts';
 import { type Tally, createTally, createVerdict } from './findings.ts';
 
 /** The log of one node. Its lines are read once and not kept. */

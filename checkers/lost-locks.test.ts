@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { OpEvent } from '../core/event.ts';
-import { historyOf } from '../core/history.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { historyOf } from '../core/history/history.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { lock } from './lock.ts';
 
 const leaseMs = 1000;

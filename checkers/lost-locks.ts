@@ -1,6 +1,6 @@
-import { findMax } from '../core/arrays.ts';
-import type { OpEvent } from '../core/event.ts';
-import type { Operation } from '../core/history.ts';
+import { findMax } from '../core/collections/arrays.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import type { Operation } from '../core/history/history.ts';
 import { outcomeOf } from './findings.ts';
 import { renewalNames } from './lock-holds.ts';
 

@@ -1,11 +1,11 @@
 // A checker gives up on a result that it cannot parse. But if other results of the same operation are
 // well-formed, the checker fits the history, and the system has returned something impossible.
-import type { CheckContext, Checker } from '../core/checker.ts';
-import { type OpEvent, isFaultEvent } from '../core/event.ts';
+import type { CheckContext, Checker } from '../core/verdict/checker.ts';
+import { type OpEvent, isFaultEvent } from '../core/history/event.ts';
 import { isLargeInteger } from '../core/exact-json.ts';
-import { type History, operationsOf } from '../core/history.ts';
+import { type History, operationsOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import {
   createEventTimeFormatter,
   createTally,

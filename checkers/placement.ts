@@ -1,6 +1,6 @@
-import type { Checker } from '../core/checker.ts';
-import type { OpEvent } from '../core/event.ts';
-import { operationsOf } from '../core/history.ts';
+import type { Checker } from '../core/verdict/checker.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { operationsOf } from '../core/history/history.ts';
 import type { JsonObject } from '../core/json.ts';
 import {
   type Tally,

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tries } from '../core/testing/tries.ts';
-import type { OpEvent } from '../core/event.ts';
-import { historyOf, operationsOf } from '../core/history.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { historyOf, operationsOf } from '../core/history/history.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { isLinearizable } from './testing/brute-force.ts';
 import { createBundledModel } from './models/index.ts';
 import { anyHistory } from './testing/any-history.ts';

@@ -1,9 +1,9 @@
-import { findPartitionPoint } from '../core/binary-search.ts';
-import type { OpEvent } from '../core/event.ts';
-import { type Operation, operationsOf } from '../core/history.ts';
-import type { History } from '../core/history.ts';
+import { findPartitionPoint } from '../core/collections/binary-search.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { type Operation, operationsOf } from '../core/history/history.ts';
+import type { History } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import {
   createEventTimeFormatter,
   truncateValue,

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { FaultEvent, OpEvent } from '../core/event.ts';
-import { historyOf } from '../core/history.ts';
+import type { FaultEvent, OpEvent } from '../core/history/event.ts';
+import { historyOf } from '../core/history/history.ts';
 import { createLateElementCounter } from './queue-takers.ts';
 
 const at = (seconds: number) => ({ index: seconds, timeNs: seconds * 1e9 }) as OpEvent;

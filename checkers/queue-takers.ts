@@ -1,8 +1,8 @@
 // An indeterminate dequeue may take effect at any later time, so one early outage could excuse
 // every loss in the rest of a run. In practice, a request does not outlive its faults for long.
-import { type OpEvent, isFaultEvent } from '../core/event.ts';
-import { collectFaultSpans, overlapsSpan } from '../core/fault-spans.ts';
-import type { History, Operation } from '../core/history.ts';
+import { type OpEvent, isFaultEvent } from '../core/history/event.ts';
+import { collectFaultSpans, overlapsSpan } from '../core/faults/fault-spans.ts';
+import type { History, Operation } from '../core/history/history.ts';
 
 /** Allows for reconnections and retransmissions after a fault. */
 const lingerNs = 5e9;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { OpEvent } from '../core/event.ts';
-import { historyOf } from '../core/history.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { historyOf } from '../core/history/history.ts';
 import type { Json, JsonObject } from '../core/json.ts';
-import { type Rng, rngOf } from '../core/rng.ts';
-import type { Validity } from '../core/verdict.ts';
+import { type Rng, rngOf } from '../core/math/rng.ts';
+import type { Validity } from '../core/verdict/verdict.ts';
 import { type CheckerOptions, checkers } from './index.ts';
 import { describeEvents, historyOfSeed } from './testing/agreement.ts';
 import { randomTransactions, stores } from './transactions/testing/random-transactions.ts';

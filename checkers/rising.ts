@@ -1,5 +1,5 @@
-import type { OpEvent } from '../core/event.ts';
-import { type Operation } from '../core/history.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { type Operation } from '../core/history/history.ts';
 import { successOf } from './findings.ts';
 
 /** A successful operation's numeric value and its completion event. */

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tries } from '../core/testing/tries.ts';
-import type { LinearizabilityFailure } from '../core/evidence.ts';
-import type { OpEvent } from '../core/event.ts';
-import { historyOf } from '../core/history.ts';
+import type { LinearizabilityFailure } from '../core/verdict/evidence.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { historyOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
 import { isLinearizable } from './testing/brute-force.ts';
 import { createBundledModel } from './models/index.ts';

@@ -1,7 +1,7 @@
-import type { CheckContext, Checker } from '../core/checker.ts';
-import type { History } from '../core/history.ts';
+import type { CheckContext, Checker } from '../core/verdict/checker.ts';
+import type { History } from '../core/history/history.ts';
 import type { Json, JsonObject } from '../core/json.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { messageOf } from '../core/message-of.ts';
 import { attempt } from './attempt.ts';
 import { type LinearizableOptions, linearizable } from './linearizability/index.ts';

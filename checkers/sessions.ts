@@ -1,8 +1,8 @@
-import { pushAll } from '../core/arrays.ts';
-import type { Checker } from '../core/checker.ts';
-import { type Operation, operationsOf } from '../core/history.ts';
+import { pushAll } from '../core/collections/arrays.ts';
+import type { Checker } from '../core/verdict/checker.ts';
+import { type Operation, operationsOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import {
   type Finding,
   createEventTimeFormatter,

@@ -1,6 +1,6 @@
-import { findPartitionPoint } from '../core/binary-search.ts';
-import type { OpEvent } from '../core/event.ts';
-import type { Operation } from '../core/history.ts';
+import { findPartitionPoint } from '../core/collections/binary-search.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import type { Operation } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
 import { outcomeOf, successOf } from './findings.ts';
 import { valueKey } from './models/value.ts';

@@ -1,6 +1,6 @@
-import type { Checker } from '../core/checker.ts';
-import type { OpEvent } from '../core/event.ts';
-import { type Operation, operationsOf } from '../core/history.ts';
+import type { Checker } from '../core/verdict/checker.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { type Operation, operationsOf } from '../core/history/history.ts';
 import type { Json, JsonObject } from '../core/json.ts';
 import { describeEarlyRead, isPastDeadline, listLastRecoveryReads } from './final-reads.ts';
 import {

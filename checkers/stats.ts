@@ -1,6 +1,6 @@
-import type { CheckStream, Checker } from '../core/checker.ts';
-import { isFaultEvent } from '../core/event.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { CheckStream, Checker } from '../core/verdict/checker.ts';
+import { isFaultEvent } from '../core/history/event.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 
 /**
  * Detects vacuous runs, in which some kind of operation never succeeded. The verdict is then

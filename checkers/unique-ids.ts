@@ -1,7 +1,7 @@
-import type { Checker } from '../core/checker.ts';
-import type { OpEvent } from '../core/event.ts';
+import type { Checker } from '../core/verdict/checker.ts';
+import type { OpEvent } from '../core/history/event.ts';
 import { isLargeInteger } from '../core/exact-json.ts';
-import { operationsOf } from '../core/history.ts';
+import { operationsOf } from '../core/history/history.ts';
 import {
   createEventTimeFormatter,
   createTally,

@@ -1,4 +1,4 @@
-import type { Checker } from '../core/checker.ts';
+import type { Checker } from '../core/verdict/checker.ts';
 import { type Delivery, checkQueueDelivery, hasExtraElements } from './queue-account.ts';
 import type { QueueOptions } from './total-queue.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { historyOf } from '../core/history.ts';
-import type { Verdict } from '../core/verdict.ts';
+import { historyOf } from '../core/history/history.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { brief } from './testing/brief.ts';
 import { watch } from './watch.ts';
 

@@ -1,7 +1,7 @@
 import { type ExactNumber, compareExact, isExactNumber } from '../core/exact-json.ts';
-import type { Checker } from '../core/checker.ts';
-import type { OpEvent } from '../core/event.ts';
-import { type Operation, operationsOf } from '../core/history.ts';
+import type { Checker } from '../core/verdict/checker.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { type Operation, operationsOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
 import {
   createEventTimeFormatter,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { isThorough } from '../core/testing/tries.ts';
-import type { CheckContext, Checker } from '../core/checker.ts';
-import type { OpEvent } from '../core/event.ts';
-import { historyOf } from '../core/history.ts';
+import type { CheckContext, Checker } from '../core/verdict/checker.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { historyOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
 import { isolation } from './transactions/isolation.ts';
 import { listAppend } from './transactions/list-append.ts';

@@ -1,5 +1,5 @@
-import type { CheckContext } from '../core/checker.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { CheckContext } from '../core/verdict/checker.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { pause } from './linearizability/pause.ts';
 
 /** The cost of a computation between two `yield`s. */

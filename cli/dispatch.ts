@@ -1,6 +1,6 @@
 // Finds and runs a command with oclif.
 import { Config, run, settings } from '@oclif/core';
-import { lookUp } from '../core/lookup.ts';
+import { lookUp } from '../core/collections/lookup.ts';
 import { readPackageJson, packageRoot } from '../api/package-root.ts';
 import { entryPath } from '../core/entry-point.ts';
 

@@ -13,7 +13,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startTestRedis } from '../campaign/queue/testing/redis.ts';
 import { findEntryPoints } from '../scripts/build/entry-points.js';
-import type { Results } from '../core/run.ts';
+import type { Results } from '../core/run/run.ts';
 import { isThorough } from '../core/testing/tries.ts';
 import { commands } from './commands.ts';
 import { inkInTitle } from './testing/chart-ink.ts';

@@ -1,8 +1,8 @@
 import { cpSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { Bench } from '../core/bench.ts';
-import { exitCodes } from '../core/exit-codes.ts';
+import type { Bench } from '../core/run/bench.ts';
+import { exitCodes } from '../core/verdict/exit-codes.ts';
 import { eventually } from '../core/testing/eventually.ts';
 import type { commands } from './commands.ts';
 import { createWorkspace } from './testing/workspace.ts';

@@ -2,7 +2,7 @@ import { Errors } from '@oclif/core';
 import { BadInput } from '../histories/bad-input.ts';
 import { NotKeyed } from '../histories/events/keyed.ts';
 import { escapeOutput } from '../reports/markup/terminal.ts';
-import { exitCodeAfterFailedWrite, exitCodes } from '../core/exit-codes.ts';
+import { exitCodeAfterFailedWrite, exitCodes } from '../core/verdict/exit-codes.ts';
 import { NotText } from '../results/lines.ts';
 import { formatParseError } from './shared/parse-errors.ts';
 import { exitAfterHealing, exitWhenIdle } from '../api/exit-after-healing.ts';

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import type { CleanOptions } from '../core/world.ts';
+import type { CleanOptions } from '../core/cluster/world.ts';
 import { isOrphaned } from '../worlds/shared/orphans.ts';
 import { type DockerResource, listResources, removeAll } from './remove.ts';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { getHomeDirectory } from '../core/platform.ts';
+import { getHomeDirectory } from '../core/host/platform.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 

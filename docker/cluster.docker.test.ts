@@ -1,6 +1,6 @@
 import Docker from 'dockerode';
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import type { System } from '../core/system.ts';
+import type { System } from '../core/system/system.ts';
 import { eventually } from '../core/testing/eventually.ts';
 import { detectReach } from './endpoint.ts';
 import { ensureImages } from './images/index.ts';

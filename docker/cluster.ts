@@ -1,11 +1,11 @@
 import type Docker from 'dockerode';
 import { randomBytes } from 'node:crypto';
-import { type Cluster, healthyLinks } from '../core/cluster.ts';
-import { startDatabases } from '../core/database.ts';
+import { type Cluster, healthyLinks } from '../core/cluster/cluster.ts';
+import { startDatabases } from '../core/system/database.ts';
 import { messageOf } from '../core/message-of.ts';
-import type { NodeId } from '../core/node-id.ts';
-import { settleAll } from '../core/settle-all.ts';
-import type { WorldOptions } from '../core/world.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
+import { settleAll } from '../core/concurrent/settle-all.ts';
+import type { WorldOptions } from '../core/cluster/world.ts';
 import {
   type DataAccess,
   needsStorage,

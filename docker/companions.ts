@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import type { Companion } from '../core/container.ts';
+import type { Companion } from '../core/system/container.ts';
 import { toCreateOptions, toHostConfig } from './container-options.ts';
 import type { PreparedMounts } from './mounts.ts';
 import type { Member } from './start-order.ts';

@@ -1,9 +1,9 @@
 import type Docker from 'dockerode';
-import type { Node, Pausable, CpuLimit } from '../core/cluster.ts';
-import type { LogChunk, Monitored } from '../core/incarnation.ts';
+import type { Node, Pausable, CpuLimit } from '../core/cluster/cluster.ts';
+import type { LogChunk, Monitored } from '../core/cluster/incarnation.ts';
 import { messageOf } from '../core/message-of.ts';
-import type { StartKind } from '../core/node-start.ts';
-import { type Stoppable, stopGraceMs } from '../core/real-node.ts';
+import type { StartKind } from '../core/cluster/node-start.ts';
+import { type Stoppable, stopGraceMs } from '../core/cluster/real-node.ts';
 import { collectLogEnd } from '../worlds/local/log-file.ts';
 import { ignoreStatus } from './errors.ts';
 import { trackExits } from './exits.ts';

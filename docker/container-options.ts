@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import type { Container, HealthCheck } from '../core/container.ts';
+import type { Container, HealthCheck } from '../core/system/container.ts';
 
 /** Converts the settings that nodes and companions have in common to Docker API options. */
 export function toCreateOptions(container: Container): Docker.ContainerCreateOptions {

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import type { CpuControl } from '../core/cpu-control.ts';
+import type { CpuControl } from '../core/cluster/cpu-control.ts';
 import { readAllowedCpus } from '../worlds/local/cpu-control.ts';
 import { readStats } from './limits.ts';
 import { listContainerPids } from './processes.ts';

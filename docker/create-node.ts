@@ -1,9 +1,9 @@
 import type Docker from 'dockerode';
-import type { Container } from '../core/container.ts';
-import type { DataExport, Limited } from '../core/real-node.ts';
-import type { Settings } from '../core/settings.ts';
-import type { NodeConfig } from '../core/system.ts';
-import type { WorldOptions } from '../core/world.ts';
+import type { Container } from '../core/system/container.ts';
+import type { DataExport, Limited } from '../core/cluster/real-node.ts';
+import type { Settings } from '../core/options/settings.ts';
+import type { NodeConfig } from '../core/system/system.ts';
+import type { WorldOptions } from '../core/cluster/world.ts';
 import { includesData } from '../worlds/local/data-files.ts';
 import { addFaultControls, faultEnvironment } from '../worlds/local/fault-controls.ts';
 import { createProcessLimiter } from '../worlds/local/limits.ts';

@@ -1,8 +1,8 @@
 import type Docker from 'dockerode';
 import { readFile } from 'node:fs/promises';
 import { messageOf } from '../core/message-of.ts';
-import type { NodeId } from '../core/node-id.ts';
-import { settleAll } from '../core/settle-all.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
+import { settleAll } from '../core/concurrent/settle-all.ts';
 import { type DataAccess, type DiskTool, diskToolPath } from '../worlds/local/storage/disk-tool.ts';
 import { ignoreStatus } from './errors.ts';
 import { execute } from './execute.ts';

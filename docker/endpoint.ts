@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
-import { getHomeDirectory, getOs } from '../core/platform.ts';
+import { getHomeDirectory, getOs } from '../core/host/platform.ts';
 import { type Environment, findConfigDirectory, getText, readJson } from './client-config.ts';
 import { findOwnContainer } from './own-container.ts';
 

@@ -1,8 +1,8 @@
 import { existsSync, globSync, realpathSync, statSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
-import type { BindMount, Container } from '../core/container.ts';
-import { containsPath } from '../core/contains-path.ts';
-import { getGroupId, getHomeDirectory, getUserId } from '../core/platform.ts';
+import type { BindMount, Container } from '../core/system/container.ts';
+import { containsPath } from '../core/host/contains-path.ts';
+import { getGroupId, getHomeDirectory, getUserId } from '../core/host/platform.ts';
 import { findProgram } from '../worlds/shared/find-program.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { messageOf } from '../core/message-of.ts';
-import type { ImageSpec } from '../core/system.ts';
-import type { World } from '../core/world.ts';
+import type { ImageSpec } from '../core/system/system.ts';
+import type { World } from '../core/cluster/world.ts';
 import { cleanEngine } from './clean.ts';
 import { startCluster } from './cluster.ts';
 import { connectEngine } from './engine.ts';

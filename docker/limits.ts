@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import type { CpuLimit } from '../core/cluster.ts';
+import type { CpuLimit } from '../core/cluster/cluster.ts';
 
 const periodUs = 100_000;
 /** The kernel's minimum quota. */

@@ -4,8 +4,8 @@ import {
   type LinkImpairments,
   canCutClients,
   isImpairable,
-} from '../core/cluster.ts';
-import { listRoundTrips } from '../core/geography.ts';
+} from '../core/cluster/cluster.ts';
+import { listRoundTrips } from '../core/cluster/geography.ts';
 import { eventually } from '../core/testing/eventually.ts';
 import { docker } from './index.ts';
 import { chatterOptions } from './testing/chatter.ts';

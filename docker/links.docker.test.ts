@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import type { Cluster, Link, Node, Pausable } from '../core/cluster.ts';
+import type { Cluster, Link, Node, Pausable } from '../core/cluster/cluster.ts';
 import { eventually } from '../core/testing/eventually.ts';
 import { linksBetween, split } from '../worlds/local/testing/heartbeats.ts';
 import { askChatter, chatterOptions, startChatter, waitForChatter } from './testing/chatter.ts';

@@ -1,4 +1,4 @@
-import type { Node } from '../core/cluster.ts';
+import type { Node } from '../core/cluster/cluster.ts';
 import type { LinkEnd } from '../worlds/links/link-end.ts';
 
 /** 0A is the state LISTEN. grep fails if there is no match, or no IPv6. */

@@ -1,7 +1,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import { promisify } from 'node:util';
 import type Docker from 'dockerode';
-import type { LogChunk } from '../core/incarnation.ts';
+import type { LogChunk } from '../core/cluster/incarnation.ts';
 import { readFrames } from './demultiplex.ts';
 import { dataDir } from './node-config.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
-import type { BindMount, Mount } from '../core/container.ts';
-import { containsPath } from '../core/contains-path.ts';
+import type { BindMount, Mount } from '../core/system/container.ts';
+import { containsPath } from '../core/host/contains-path.ts';
 import { dataDir } from './node-config.ts';
 
 /** A container and the mounts that it asks for. */

@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { join } from 'node:path/posix';
-import { settleAll } from '../core/settle-all.ts';
+import { settleAll } from '../core/concurrent/settle-all.ts';
 import { demultiplex, tailOf } from './demultiplex.ts';
 import type { Engine } from './engine.ts';
 import type { MountPlan, PlannedMount, Seed } from './mount-plan.ts';

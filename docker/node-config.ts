@@ -1,6 +1,6 @@
-import type { Address } from '../core/cluster.ts';
-import type { NodeId } from '../core/node-id.ts';
-import type { NodeConfig, PortSpec } from '../core/system.ts';
+import type { Address } from '../core/cluster/cluster.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
+import type { NodeConfig, PortSpec } from '../core/system/system.ts';
 
 /** A node's data directory in its container. It is a volume that lasts as long as the cluster. */
 export const dataDir = '/var/lib/dtest';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Cluster, Node, Pausable } from '../core/cluster.ts';
-import type { FaultNode } from '../core/fault-cluster.ts';
+import type { Cluster, Node, Pausable } from '../core/cluster/cluster.ts';
+import type { FaultNode } from '../core/faults/fault-cluster.ts';
 import { eventually } from '../core/testing/eventually.ts';
 import { itAsRoot } from '../core/testing/root.ts';
 import type { ContainerNode } from './container-node.ts';

@@ -1,12 +1,12 @@
 import type Docker from 'dockerode';
 import { basename, dirname } from 'node:path/posix';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Address } from '../core/cluster.ts';
-import type { Container } from '../core/container.ts';
-import type { NodeId } from '../core/node-id.ts';
-import type { StartKind } from '../core/node-start.ts';
-import { sameData } from '../core/same-data.ts';
-import type { PortSpec } from '../core/system.ts';
+import type { Address } from '../core/cluster/cluster.ts';
+import type { Container } from '../core/system/container.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
+import type { StartKind } from '../core/cluster/node-start.ts';
+import { sameData } from '../core/collections/same-data.ts';
+import type { PortSpec } from '../core/system/system.ts';
 import type { Version } from './container-node.ts';
 import type { Reach } from './endpoint.ts';
 import type { Engine } from './engine.ts';

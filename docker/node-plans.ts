@@ -1,7 +1,7 @@
-import type { Container } from '../core/container.ts';
-import type { NodeId } from '../core/node-id.ts';
-import type { NodeConfig, PortSpec } from '../core/system.ts';
-import type { WorldOptions } from '../core/world.ts';
+import type { Container } from '../core/system/container.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
+import type { NodeConfig, PortSpec } from '../core/system/system.ts';
+import type { WorldOptions } from '../core/cluster/world.ts';
 import { createHostContainer } from './host-program.ts';
 import type { ReadyImages } from './images/index.ts';
 import { createNodeConfig } from './node-config.ts';

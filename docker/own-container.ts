@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { existsSync, readFileSync } from 'node:fs';
-import { getHostname, procPath } from '../core/platform.ts';
+import { getHostname, procPath } from '../core/host/platform.ts';
 
 /**
  * Finds the container in which dtest itself runs, if this daemon manages it: for example, a CI job

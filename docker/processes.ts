@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { readFile } from 'node:fs/promises';
-import { isLinux, isRootUser, procPath } from '../core/platform.ts';
+import { isLinux, isRootUser, procPath } from '../core/host/platform.ts';
 import { listProcessTree } from '../worlds/local/process-tree.ts';
 import { findControlGroup, throttleGroup } from '../worlds/local/storage/throttle.ts';
 import type { Reach } from './endpoint.ts';

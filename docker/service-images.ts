@@ -2,17 +2,17 @@ import type Docker from 'dockerode';
 import { execa } from 'execa';
 import { existsSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
-import type { Build, Container } from '../core/container.ts';
+import type { Build, Container } from '../core/system/container.ts';
 import { messageOf } from '../core/message-of.ts';
-import type { Launch } from '../core/system.ts';
-import type { WorldOptions } from '../core/world.ts';
+import type { Launch } from '../core/system/system.ts';
+import type { WorldOptions } from '../core/cluster/world.ts';
 import { tailOf } from './demultiplex.ts';
 import { getStatusCode } from './errors.ts';
 import type { Report } from './images/events.ts';
 import { imageId, pullImage } from './images/pull-and-build.ts';
 import { contentTag } from './images/tags.ts';
 import type { Labels } from './labels.ts';
-import { killAfterExit } from '../core/watchdog.ts';
+import { killAfterExit } from '../core/host/watchdog.ts';
 
 const buildTimeoutMs = 3_600_000;
 

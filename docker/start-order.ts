@@ -1,10 +1,10 @@
 import type Docker from 'dockerode';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Container, Dependency } from '../core/container.ts';
-import { ExitedAtStart } from '../core/incarnation.ts';
-import { summarizeLog } from '../core/log-summary.ts';
+import type { Container, Dependency } from '../core/system/container.ts';
+import { ExitedAtStart } from '../core/cluster/incarnation.ts';
+import { summarizeLog } from '../core/cluster/log-summary.ts';
 import { messageOf } from '../core/message-of.ts';
-import type { WorldOptions } from '../core/world.ts';
+import type { WorldOptions } from '../core/cluster/world.ts';
 import { demultiplex } from './demultiplex.ts';
 
 /** A node or companion whose container has been created. */

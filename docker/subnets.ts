@@ -1,4 +1,4 @@
-import type { NodeId } from '../core/node-id.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
 import { messageOf } from '../core/message-of.ts';
 
 /** The address pool for cluster networks. `DTEST_SUBNETS` overrides it. */

@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { messageOf } from '../core/message-of.ts';
-import type { MechanismTrials } from '../core/preflight.ts';
+import type { MechanismTrials } from '../core/faults/preflight.ts';
 import { tryProcessLimits } from '../worlds/local/limits.ts';
 import { createCpuLimiter, tryMemoryLimit } from './limits.ts';
 import { expectProcesses } from './processes.ts';

@@ -6,7 +6,7 @@
  * at each commit point. The others are kept, because SQL text hides triggers and cascades, and
  * because a fault at a read may still crash a process or leak a connection.
  */
-import type { Statement } from '../core/statement.ts';
+import type { Statement } from '../core/system/statement.ts';
 import type { Coverage } from '../reports/exploration/exploration.ts';
 import type { Case } from './cases.ts';
 import { type Answer, Footprints, listAnswers, wasOvertaken } from './conflicts.ts';

@@ -1,4 +1,4 @@
-import { type OpaqueConnections, clientCaller } from '../core/statement.ts';
+import { type OpaqueConnections, clientCaller } from '../core/system/statement.ts';
 import { listWrites } from './login-page.ts';
 import type { CaseRun } from './run-case.ts';
 import { isOwnRequest } from './scheduled-request.ts';

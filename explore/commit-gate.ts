@@ -5,7 +5,7 @@
  * The snapshot's trigger takes a shared advisory lock on the ID of its own session after each write.
  * While dtest has that lock, the statement has written but cannot end.
  */
-import { type Statement, everything } from '../core/statement.ts';
+import { type Statement, everything } from '../core/system/statement.ts';
 import { openDatabase } from '../systems/databases/database-client.ts';
 import type { Testbed } from './testbed.ts';
 

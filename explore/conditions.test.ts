@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { decide } from '../core/decision.ts';
+import { decide } from '../core/verdict/decision.ts';
 import { listDocumentedConditions } from '../core/testing/documented-conditions.ts';
-import type { Validity } from '../core/verdict.ts';
+import type { Validity } from '../core/verdict/verdict.ts';
 import { type ScenarioFacts, scenarioConditions } from './conditions.ts';
 
 const passed = { pin: 'reset after web>db COMMIT', result: 'passed', durationMs: 1 } as const;

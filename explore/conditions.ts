@@ -5,8 +5,8 @@ import {
   notEstablished,
   requireEvidence,
   violated,
-} from '../core/decision.ts';
-import type { Verdict } from '../core/verdict.ts';
+} from '../core/verdict/decision.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import type { Problem, ScenarioResult } from '../reports/exploration/exploration.ts';
 import { countCases } from '../reports/exploration/steps.ts';
 import { plural } from '../reports/format.ts';

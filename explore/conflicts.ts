@@ -4,7 +4,7 @@ import {
   clientCaller,
   getCanonicalShape,
   isConflicting,
-} from '../core/statement.ts';
+} from '../core/system/statement.ts';
 import { removeIdentifiers } from '../worlds/statements/text.ts';
 import { replaceGenerated } from './placeholders.ts';
 import { formatPosition } from './positions.ts';

@@ -1,11 +1,11 @@
 import { randomInt } from 'node:crypto';
 import { mkdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { nodeIds } from '../core/node-id.ts';
-import { formatRoles } from '../core/roles.ts';
+import { nodeIds } from '../core/cluster/node-id.ts';
+import { formatRoles } from '../core/system/roles.ts';
 import { maskData, maskError, maskSecrets } from '../core/secrets/mask.ts';
-import { type System, getDefaultNodes } from '../core/system.ts';
-import { mergeValidity } from '../core/verdict.ts';
+import { type System, getDefaultNodes } from '../core/system/system.ts';
+import { mergeValidity } from '../core/verdict/verdict.ts';
 import type { Exploration, ScenarioResult } from '../reports/exploration/exploration.ts';
 import { formatExploration } from '../reports/exploration/text.ts';
 import { escapeOutput } from '../reports/markup/terminal.ts';

@@ -1,5 +1,5 @@
-import { assertKnown } from '../core/nearest.ts';
-import type { StatementMoment } from '../core/statement.ts';
+import { assertKnown } from '../core/options/nearest.ts';
+import type { StatementMoment } from '../core/system/statement.ts';
 import { resolveStatementFault } from '../nemesis/statement-actions.ts';
 
 /** A fault that can occur at a statement. */

@@ -1,7 +1,7 @@
 // The HTTP client of scenarios.
 import { Agent } from 'node:http';
 import { tryParseExactJson } from '../core/exact-json.ts';
-import type { Address } from '../core/cluster.ts';
+import type { Address } from '../core/cluster/cluster.ts';
 import { UsageError, messageOf } from '../core/failure.ts';
 import type { Json } from '../core/json.ts';
 import { discoverInHeaders, discoverSecrets } from '../core/secrets/discover.ts';

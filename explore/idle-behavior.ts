@@ -4,7 +4,7 @@ import {
   type StatementConnection,
   clientCaller,
   getCanonicalShape,
-} from '../core/statement.ts';
+} from '../core/system/statement.ts';
 import { replaceGenerated } from './placeholders.ts';
 import { type ClaimTest, type Position, Positions, mentionsId } from './positions.ts';
 import type { CaseRun } from './run-case.ts';

@@ -1,5 +1,5 @@
 // Decides which request takes the next step, and records the other choices for later cases.
-import type { Statement } from '../core/statement.ts';
+import type { Statement } from '../core/system/statement.ts';
 import type { Case, Switch } from './cases.ts';
 import type { Request, RequestIdentity, RequestStep } from './scheduled-request.ts';
 

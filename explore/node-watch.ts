@@ -1,12 +1,12 @@
-import type { Node } from '../core/cluster.ts';
-import type { LogCursor } from '../core/incarnation.ts';
+import type { Node } from '../core/cluster/cluster.ts';
+import type { LogCursor } from '../core/cluster/incarnation.ts';
 import type { Problem } from '../reports/exploration/exploration.ts';
 import { createNodeNamer } from '../reports/node-names.ts';
 import { checkExcerpts } from '../runner/logs/analyze.ts';
 import { type LogSources, type Logs, readLogs } from '../runner/logs/read.ts';
 import { findCrashes, findExits, listLifetimes } from '../runner/monitor.ts';
 import { type Crash, describeCrashKind, isViolation } from '../runner/verdict/crashes.ts';
-import { formatFinding } from '../core/finding.ts';
+import { formatFinding } from '../core/verdict/finding.ts';
 
 export interface LogFindings extends Pick<Logs, 'gaps' | 'warnings'> {
   readonly problem: Problem | undefined;

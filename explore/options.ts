@@ -1,4 +1,4 @@
-import type { Given, Options } from '../core/option.ts';
+import type { Given, Options } from '../core/options/option.ts';
 import { runOptions } from '../api/plan/options.ts';
 
 /** The options of `dtest explore`. */

@@ -12,7 +12,7 @@ import {
   type StatementMoment,
   type StatementReply,
   getCanonicalShape,
-} from '../core/statement.ts';
+} from '../core/system/statement.ts';
 
 export interface Position {
   readonly label: string;

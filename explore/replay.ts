@@ -11,7 +11,7 @@ import {
   findOrigin,
 } from '../api/saved-data/trust.ts';
 import { UsageError } from '../core/failure.ts';
-import { lookUp } from '../core/lookup.ts';
+import { lookUp } from '../core/collections/lookup.ts';
 import type { Exploration } from '../reports/exploration/exploration.ts';
 import { resultKinds } from '../results/kinds.ts';
 import { parsePin } from './cases.ts';

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
-import { ExitedAtStart } from '../core/incarnation.ts';
+import { ExitedAtStart } from '../core/cluster/incarnation.ts';
 import { maskExternalText } from '../core/secrets/mask.ts';
-import type { Statement, StatementConnection } from '../core/statement.ts';
+import type { Statement, StatementConnection } from '../core/system/statement.ts';
 import type { Phase, Problem, Step } from '../reports/exploration/exploration.ts';
 import { NotReady } from '../runner/phases/readiness.ts';
 import { runWithOwner } from '../systems/custom/stray-errors.ts';

@@ -1,7 +1,7 @@
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { getCurrentProject } from '../api/saved-data/project.ts';
-import { containsPath } from '../core/contains-path.ts';
+import { containsPath } from '../core/host/contains-path.ts';
 import { UsageError, messageOf } from '../core/failure.ts';
 import { type JsonObject, isObject } from '../core/json.ts';
 import { escapeRegExp } from '../core/secrets/mask.ts';

@@ -1,5 +1,5 @@
 // The state of one request of a scenario, which the scheduler advances one step at a time.
-import { type Statement, clientCaller } from '../core/statement.ts';
+import { type Statement, clientCaller } from '../core/system/statement.ts';
 
 export interface RequestIdentity {
   readonly number: number;

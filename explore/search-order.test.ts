@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Statement } from '../core/statement.ts';
+import type { Statement } from '../core/system/statement.ts';
 import { Agenda } from './agenda.ts';
 import { type Switch, formatPin, parsePin, upgradePin } from './cases.ts';
 import { Positions } from './positions.ts';

@@ -1,4 +1,4 @@
-import { type Decision, decide } from '../core/decision.ts';
+import { type Decision, decide } from '../core/verdict/decision.ts';
 import { messageOf } from '../core/failure.ts';
 import type { CaseResult, Failure, ScenarioResult } from '../reports/exploration/exploration.ts';
 import { formatCoverage, formatKinds } from '../reports/exploration/steps.ts';

@@ -1,4 +1,4 @@
-import type { Statement } from '../core/statement.ts';
+import type { Statement } from '../core/system/statement.ts';
 import type { Reply, Request } from './scheduled-request.ts';
 
 /** Infers which request has sent a statement, from its connection and from the requests that are not held. */

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Address, Cluster, Node } from '../core/cluster.ts';
-import { type Database, findDatabaseAddress } from '../core/database.ts';
-import { type Role, listStartStages, mapNodeNames } from '../core/roles.ts';
+import type { Address, Cluster, Node } from '../core/cluster/cluster.ts';
+import { type Database, findDatabaseAddress } from '../core/system/database.ts';
+import { type Role, listStartStages, mapNodeNames } from '../core/system/roles.ts';
 import {
   type Statement,
   type StatementConnection,
@@ -9,8 +9,8 @@ import {
   type StatementProxies,
   type StatementReply,
   clientCaller,
-} from '../core/statement.ts';
-import type { System } from '../core/system.ts';
+} from '../core/system/statement.ts';
+import type { System } from '../core/system/system.ts';
 import type { Logs } from '../runner/logs/read.ts';
 import { waitForReadiness } from '../runner/phases/readiness.ts';
 import type { LogSources } from '../runner/logs/read.ts';

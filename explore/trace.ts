@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isPausable } from '../core/cluster.ts';
+import { isPausable } from '../core/cluster/cluster.ts';
 import {
   type Statement,
   type StatementDecision,
   type StatementInterceptor,
   type StatementMoment,
   type StatementReply,
-} from '../core/statement.ts';
+} from '../core/system/statement.ts';
 import { findStatementAction } from '../nemesis/statement-actions.ts';
 import type { Step } from '../reports/exploration/exploration.ts';
 import type { PlacedFault } from './cases.ts';

@@ -1,6 +1,6 @@
 // The stages of reading pass their items on in arrays, because resuming a generator for each of millions
 // of items costs about as much as the work on it.
-import { pushAll } from '../core/arrays.ts';
+import { pushAll } from '../core/collections/arrays.ts';
 
 /**
  * If 100 objects of a new literal all survive a collection, V8 allocates the following ones in the old

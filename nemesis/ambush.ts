@@ -5,12 +5,12 @@ import {
   ambushVariants,
   isAmbushable,
   isScripted,
-} from '../core/ambush.ts';
-import type { Nemesis } from '../core/nemesis.ts';
+} from '../core/faults/ambush.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import { checkScript, describeSteps, healScript, runScript } from './elections/scripts.ts';
 import { chooseEventAmbush, isEventVariant, parseEventAmbush } from './event-ambush.ts';
-import type { FaultCluster } from '../core/fault-cluster.ts';
-import { holdsTrafficFor } from '../core/cluster.ts';
+import type { FaultCluster } from '../core/faults/fault-cluster.ts';
+import { holdsTrafficFor } from '../core/cluster/cluster.ts';
 
 const scriptSummaries: Readonly<Record<string, string>> = {
   'second-election': 'each new leader is cut off as it wins, and its voters are restarted',

@@ -1,4 +1,4 @@
-import type { FaultCluster } from '../core/fault-cluster.ts';
+import type { FaultCluster } from '../core/faults/fault-cluster.ts';
 
 export type WorldName = FaultCluster['world'];
 

@@ -1,5 +1,5 @@
-import type { Nemesis } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node-id.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
 import { chooseAmount } from './intensity.ts';
 import { countRunning, isReal, tallyEvidence } from './tally.ts';
 import { allNodesHave, requireNode, listHealthyNodes } from './targets.ts';

@@ -1,5 +1,5 @@
-import type { FaultContext, Nemesis } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node-id.ts';
+import type { FaultContext, Nemesis } from '../core/faults/nemesis.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
 import { damageFiles, repairFiles, startOnDamage } from './damage-files.ts';
 import { chooseAmount } from './intensity.ts';
 import { hasSimulatedDisks, requireDiskControl } from './simulated-machines.ts';

@@ -1,7 +1,7 @@
-import type { FaultCluster } from '../core/fault-cluster.ts';
+import type { FaultCluster } from '../core/faults/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
-import type { Fault, FaultTime } from '../core/nemesis.ts';
-import type { Tally } from '../core/real-node.ts';
+import type { Fault, FaultTime } from '../core/faults/nemesis.ts';
+import type { Tally } from '../core/cluster/real-node.ts';
 import { hasStoredData, requireStorage } from './storage.ts';
 import { tallyEvidence } from './tally.ts';
 

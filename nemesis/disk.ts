@@ -1,8 +1,8 @@
-import type { DiskFault } from '../core/cluster.ts';
-import type { FaultCluster } from '../core/fault-cluster.ts';
+import type { DiskFault } from '../core/cluster/cluster.ts';
+import type { FaultCluster } from '../core/faults/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
-import type { Nemesis } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node-id.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
 import { chooseAmount } from './intensity.ts';
 import { requireDiskControl, hasSimulatedDisks } from './simulated-machines.ts';
 import {

@@ -8,9 +8,9 @@ import {
   ambushEvents,
   eventVariants,
   slowParts,
-} from '../core/ambush.ts';
-import type { Fault } from '../core/nemesis.ts';
-import type { Rng } from '../core/rng.ts';
+} from '../core/faults/ambush.ts';
+import type { Fault } from '../core/faults/nemesis.ts';
+import type { Rng } from '../core/math/rng.ts';
 
 type Action = AmbushMove['shape'];
 

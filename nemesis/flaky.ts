@@ -1,5 +1,5 @@
-import type { LinkImpairments } from '../core/cluster.ts';
-import type { Fault, FaultContext, Nemesis } from '../core/nemesis.ts';
+import type { LinkImpairments } from '../core/cluster/cluster.ts';
+import type { Fault, FaultContext, Nemesis } from '../core/faults/nemesis.ts';
 import { chooseAmount } from './intensity.ts';
 import {
   healImpairments,

@@ -1,4 +1,4 @@
-import type { Nemesis } from '../core/nemesis.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import { ambush } from './ambush.ts';
 import type { WorldName } from './catalog.ts';
 import { clock } from './clock.ts';

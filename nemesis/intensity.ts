@@ -1,4 +1,4 @@
-import type { FaultContext } from '../core/nemesis.ts';
+import type { FaultContext } from '../core/faults/nemesis.ts';
 
 /**
  * Picks one of the amounts, which are ordered from mild to severe: by `--intensity` if set, and at

@@ -1,4 +1,4 @@
-import type { Nemesis } from '../core/nemesis.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import { countRunning, isReal, tallyEvidence } from './tally.ts';
 import { chooseProcessFault, getNode, nodeVariants, rareVariants } from './targets.ts';
 

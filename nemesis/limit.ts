@@ -1,5 +1,5 @@
-import type { FaultCluster } from '../core/fault-cluster.ts';
-import type { Fault, Nemesis } from '../core/nemesis.ts';
+import type { FaultCluster } from '../core/faults/fault-cluster.ts';
+import type { Fault, Nemesis } from '../core/faults/nemesis.ts';
 import { chooseAllowance } from './intensity.ts';
 import { countRunning, tallyEvidence } from './tally.ts';
 import {

@@ -1,9 +1,9 @@
-import type { Link, LinkImpairments } from '../core/cluster.ts';
-import type { FaultCluster } from '../core/fault-cluster.ts';
+import type { Link, LinkImpairments } from '../core/cluster/cluster.ts';
+import type { FaultCluster } from '../core/faults/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
-import type { Fault, FaultContext, Nemesis } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node-id.ts';
-import type { Rng } from '../core/rng.ts';
+import type { Fault, FaultContext, Nemesis } from '../core/faults/nemesis.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
+import type { Rng } from '../core/math/rng.ts';
 import {
   chooseNodes,
   formatNodes,

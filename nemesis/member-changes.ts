@@ -1,5 +1,5 @@
-import type { Fault, FaultContext } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node-id.ts';
+import type { Fault, FaultContext } from '../core/faults/nemesis.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
 import { chooseNodes, formatNodes } from './targets.ts';
 
 /**

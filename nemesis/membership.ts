@@ -1,8 +1,8 @@
-import type { Link } from '../core/cluster.ts';
-import type { FaultCluster } from '../core/fault-cluster.ts';
+import type { Link } from '../core/cluster/cluster.ts';
+import type { FaultCluster } from '../core/faults/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
-import type { Fault, Nemesis } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node-id.ts';
+import type { Fault, Nemesis } from '../core/faults/nemesis.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
 import { chooseChange } from './member-changes.ts';
 import { tallyEvidence } from './tally.ts';
 import { nodeVariants, linksBetween } from './targets.ts';

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Link } from '../core/cluster.ts';
-import { type FaultContext, intensities } from '../core/nemesis.ts';
-import { nodeIds } from '../core/node-id.ts';
-import { rngOf } from '../core/rng.ts';
+import type { Link } from '../core/cluster/cluster.ts';
+import { type FaultContext, intensities } from '../core/faults/nemesis.ts';
+import { nodeIds } from '../core/cluster/node-id.ts';
+import { rngOf } from '../core/math/rng.ts';
 import { nemeses } from './index.ts';
 
 const context = (count: number, more: Partial<FaultContext> = {}, seed = 1): FaultContext => ({

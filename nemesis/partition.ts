@@ -1,6 +1,6 @@
-import type { Link } from '../core/cluster.ts';
-import type { Fault, FaultContext, Nemesis } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node-id.ts';
+import type { Link } from '../core/cluster/cluster.ts';
+import type { Fault, FaultContext, Nemesis } from '../core/faults/nemesis.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
 import { chooseAmount } from './intensity.ts';
 import {
   chooseNodes,

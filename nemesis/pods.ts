@@ -1,8 +1,8 @@
 /* Faults that remove pods through the Kubernetes API, as operators and node drains do. */
-import type { FaultCluster, FaultNode } from '../core/fault-cluster.ts';
-import type { Fault, Nemesis } from '../core/nemesis.ts';
-import { type Tally, sumTallies } from '../core/real-node.ts';
-import { settleAll } from '../core/settle-all.ts';
+import type { FaultCluster, FaultNode } from '../core/faults/fault-cluster.ts';
+import type { Fault, Nemesis } from '../core/faults/nemesis.ts';
+import { type Tally, sumTallies } from '../core/cluster/real-node.ts';
+import { settleAll } from '../core/concurrent/settle-all.ts';
 import {
   type NodeWith,
   allNodesHave,

@@ -1,6 +1,6 @@
-import type { FaultCluster } from '../core/fault-cluster.ts';
+import type { FaultCluster } from '../core/faults/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
-import type { Fault, FaultContext, Nemesis } from '../core/nemesis.ts';
+import type { Fault, FaultContext, Nemesis } from '../core/faults/nemesis.ts';
 import { hasSimulatedPower, requirePowerControl } from './simulated-machines.ts';
 import { cutRealPower, diskMechanisms, diskPrerequisites, explainNoDiskFaults } from './storage.ts';
 import { isReal } from './tally.ts';

@@ -1,4 +1,4 @@
-import type { Nemesis } from '../core/nemesis.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import {
   chooseLinks,
   createImpairmentFault,

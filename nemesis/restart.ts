@@ -1,6 +1,6 @@
-import type { FaultNode } from '../core/fault-cluster.ts';
-import type { Fault, FaultContext, FaultTime, Nemesis } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node-id.ts';
+import type { FaultNode } from '../core/faults/fault-cluster.ts';
+import type { Fault, FaultContext, FaultTime, Nemesis } from '../core/faults/nemesis.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
 import { chooseAllowance } from './intensity.ts';
 import { rollingRestart } from './rolling.ts';
 import { countRunning, tallyEvidence } from './tally.ts';

@@ -1,5 +1,5 @@
-import type { FaultNode } from '../core/fault-cluster.ts';
-import type { FaultTime } from '../core/nemesis.ts';
+import type { FaultNode } from '../core/faults/fault-cluster.ts';
+import type { FaultTime } from '../core/faults/nemesis.ts';
 
 /**
  * Restarts the nodes one at a time. Like an operator, it stops at the first node that does not

@@ -4,9 +4,9 @@ import {
   type PowerControl,
   hasDiskControl,
   hasPowerControl,
-} from '../core/cluster.ts';
-import type { FaultCluster, FaultNode } from '../core/fault-cluster.ts';
-import type { NodeId } from '../core/node-id.ts';
+} from '../core/cluster/cluster.ts';
+import type { FaultCluster, FaultNode } from '../core/faults/fault-cluster.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
 import { getNode } from './targets.ts';
 
 export function hasSimulatedPower({ nodes }: FaultCluster): boolean {

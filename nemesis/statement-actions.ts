@@ -1,4 +1,4 @@
-import type { Statement, StatementAction, StatementMoment } from '../core/statement.ts';
+import type { Statement, StatementAction, StatementMoment } from '../core/system/statement.ts';
 
 /**
  * Returns what the proxy does for a fault of a run or an exploration. It is undefined if the fault

@@ -1,7 +1,7 @@
-import type { FaultCluster } from '../core/fault-cluster.ts';
+import type { FaultCluster } from '../core/faults/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
-import type { Fault } from '../core/nemesis.ts';
-import type { Statement, StatementMoment } from '../core/statement.ts';
+import type { Fault } from '../core/faults/nemesis.ts';
+import type { Statement, StatementMoment } from '../core/system/statement.ts';
 
 interface Hit {
   readonly statement: Statement;

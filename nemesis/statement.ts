@@ -1,7 +1,7 @@
-import type { FaultCluster } from '../core/fault-cluster.ts';
-import type { Fault, FaultTime, Nemesis } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node-id.ts';
-import type { Statement, StatementAction, StatementMoment } from '../core/statement.ts';
+import type { FaultCluster } from '../core/faults/fault-cluster.ts';
+import type { Fault, FaultTime, Nemesis } from '../core/faults/nemesis.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
+import type { Statement, StatementAction, StatementMoment } from '../core/system/statement.ts';
 import { chooseAllowance, chooseAmount } from './intensity.ts';
 import { findStatementAction, resolveStatementFault } from './statement-actions.ts';
 import { countHits, recordHit, reportHits } from './statement-log.ts';

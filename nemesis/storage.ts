@@ -1,8 +1,8 @@
-import type { FaultCluster } from '../core/fault-cluster.ts';
+import type { FaultCluster } from '../core/faults/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
-import type { Fault } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node-id.ts';
-import { settleAll } from '../core/settle-all.ts';
+import type { Fault } from '../core/faults/nemesis.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
+import { settleAll } from '../core/concurrent/settle-all.ts';
 import { countRunning, tallyEvidence } from './tally.ts';
 import { type NodeWith, allNodesHave, requireNode } from './targets.ts';
 

@@ -1,6 +1,6 @@
-import type { FaultCluster, FaultNode } from '../core/fault-cluster.ts';
+import type { FaultCluster, FaultNode } from '../core/faults/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
-import { type Tally, sumTallies } from '../core/real-node.ts';
+import { type Tally, sumTallies } from '../core/cluster/real-node.ts';
 
 /**
  * Whether the nodes are real processes started by dtest, so that the effects of a fault can be

@@ -1,7 +1,7 @@
-import type { Link } from '../core/cluster.ts';
-import type { FaultCluster, FaultNode } from '../core/fault-cluster.ts';
-import type { Fault, FaultContext } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node-id.ts';
+import type { Link } from '../core/cluster/cluster.ts';
+import type { FaultCluster, FaultNode } from '../core/faults/fault-cluster.ts';
+import type { Fault, FaultContext } from '../core/faults/nemesis.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
 
 /** The variants that select the targets of a node-level fault. */
 export const nodeVariants = ['one', 'leader', 'minority'] as const;

@@ -1,4 +1,4 @@
-import type { Nemesis } from '../core/nemesis.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import { chooseNodes, formatNodes, mergeFaults, nodeVariants } from './targets.ts';
 
 /** Cuts clients off from nodes that their peers can still reach. */

@@ -1,6 +1,6 @@
-import type { FaultCluster } from '../core/fault-cluster.ts';
-import type { Fault, Nemesis } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node-id.ts';
+import type { FaultCluster } from '../core/faults/fault-cluster.ts';
+import type { Fault, Nemesis } from '../core/faults/nemesis.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
 import { rollingRestart } from './rolling.ts';
 import { type NodeWith, allNodesHave, formatNodes, requireNode, startNodes } from './targets.ts';
 

@@ -1,5 +1,5 @@
-import type { FaultCluster } from '../core/fault-cluster.ts';
-import type { FaultContext, Nemesis } from '../core/nemesis.ts';
+import type { FaultCluster } from '../core/faults/fault-cluster.ts';
+import type { FaultContext, Nemesis } from '../core/faults/nemesis.ts';
 import { chooseAmount } from './intensity.ts';
 import { tallyEvidence } from './tally.ts';
 import { allNodesHave, formatNodes, requireNode } from './targets.ts';

@@ -1,7 +1,7 @@
-import type { FaultCluster } from '../core/fault-cluster.ts';
+import type { FaultCluster } from '../core/faults/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
 import { messageOf } from '../core/message-of.ts';
-import type { Nemesis } from '../core/nemesis.ts';
+import type { Nemesis } from '../core/faults/nemesis.ts';
 import { hasSimulatedDisks, requireDiskControl } from './simulated-machines.ts';
 import { hasStoredData, fileMechanisms, requireStorage } from './storage.ts';
 import { isReal, tallyEvidence } from './tally.ts';

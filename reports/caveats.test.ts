@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { isFaultEvent } from '../core/event.ts';
-import { listRoles } from '../core/roles.ts';
-import type { Run } from '../core/run.ts';
-import type { Verdict } from '../core/verdict.ts';
+import { isFaultEvent } from '../core/history/event.ts';
+import { listRoles } from '../core/system/roles.ts';
+import type { Run } from '../core/run/run.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { listCaveats } from './caveats.ts';
 import { verdictSection } from './page/sections.ts';
 import { formatSummary } from './summary.ts';

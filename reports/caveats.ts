@@ -1,8 +1,8 @@
-import type { FaultSpan } from '../core/fault-spans.ts';
-import type { Run } from '../core/run.ts';
-import { shellQuote } from '../core/shell-quote.ts';
-import type { Verdict } from '../core/verdict.ts';
-import { worldTraits } from '../core/world-traits.ts';
+import type { FaultSpan } from '../core/faults/fault-spans.ts';
+import type { Run } from '../core/run/run.ts';
+import { shellQuote } from '../core/host/shell-quote.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
+import { worldTraits } from '../core/cluster/world-traits.ts';
 import { findCounterexample } from './evidence/witness.ts';
 
 /** Lists the ways in which a violation may come from the test's setup rather than from a bug. */

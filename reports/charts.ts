@@ -1,4 +1,4 @@
-import type { Reporter } from '../core/reporter.ts';
+import type { Reporter } from '../core/run/reporter.ts';
 import { buildRunCharts } from './charts/all.ts';
 import { renderPng } from './charts/png.ts';
 

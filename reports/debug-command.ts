@@ -1,6 +1,6 @@
-import { findRespondingNode } from '../core/history.ts';
-import type { Run } from '../core/run.ts';
-import { shellQuote } from '../core/shell-quote.ts';
+import { findRespondingNode } from '../core/history/history.ts';
+import type { Run } from '../core/run/run.ts';
+import { shellQuote } from '../core/host/shell-quote.ts';
 import { findCounterexample } from './evidence/witness.ts';
 import { findFocus } from './messages/focus.ts';
 

@@ -1,5 +1,5 @@
-import { type RunFinding, formatFinding } from '../core/finding.ts';
-import type { Results, RunWarning } from '../core/run.ts';
+import { type RunFinding, formatFinding } from '../core/verdict/finding.ts';
+import type { Results, RunWarning } from '../core/run/run.ts';
 
 /** Lists the findings of a run, except the one that decided its verdict. */
 export function listOtherFindings({

@@ -1,5 +1,5 @@
 import type { Json } from '../core/json.ts';
-import type { ThresholdResult } from '../core/run.ts';
+import type { ThresholdResult } from '../core/run/run.ts';
 import { clip } from './markup/visible.ts';
 
 /**

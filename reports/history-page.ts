@@ -1,4 +1,4 @@
-import type { Results } from '../core/run.ts';
+import type { Results } from '../core/run/run.ts';
 import { buildRunCharts } from './charts/all.ts';
 import { renderExplanationSection } from './explanation/section.ts';
 import { plural } from './format.ts';

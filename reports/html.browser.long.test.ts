@@ -8,7 +8,7 @@ import { renderHtml } from './testing/render-html.ts';
 import { sampleRun } from './testing/sample-run.ts';
 import { lacksBrowser, overflow, shareBrowser } from './testing/shared-browser.ts';
 import { tracedRun } from './testing/traced-run.ts';
-import type { TimelineEvent } from '../core/timeline.ts';
+import type { TimelineEvent } from '../core/run/timeline.ts';
 import { findFocus } from './messages/focus.ts';
 
 describe.skipIf(lacksBrowser)('report.html in a browser (skipped without Chromium)', () => {

@@ -1,8 +1,8 @@
 import { Script } from 'node:vm';
 import { createHash } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { HistoryEvent } from '../core/event.ts';
-import { historyOf } from '../core/history.ts';
+import type { HistoryEvent } from '../core/history/event.ts';
+import { historyOf } from '../core/history/history.ts';
 import { buildRunCharts } from './charts/all.ts';
 import { revealHiddenCharacters } from './markup/visible.ts';
 import { hostileValues } from './testing/hostile.ts';

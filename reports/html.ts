@@ -1,5 +1,5 @@
-import type { Reporter } from '../core/reporter.ts';
-import type { Run } from '../core/run.ts';
+import type { Reporter } from '../core/run/reporter.ts';
+import type { Run } from '../core/run/run.ts';
 import { buildRunCharts } from './charts/all.ts';
 import { renderExplanationSection } from './explanation/section.ts';
 import { shorten } from './markup/visible.ts';

@@ -1,4 +1,4 @@
-import type { Reporter } from '../core/reporter.ts';
+import type { Reporter } from '../core/run/reporter.ts';
 import { charts } from './charts.ts';
 import { html } from './html.ts';
 import { junit } from './junit.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Run } from '../core/run.ts';
+import type { Run } from '../core/run/run.ts';
 import { junit } from './junit.ts';
 import { revealHiddenCharacters } from './markup/visible.ts';
 import { hostileValues } from './testing/hostile.ts';

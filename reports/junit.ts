@@ -1,8 +1,8 @@
 import type { JsonObject } from '../core/json.ts';
-import type { Reporter } from '../core/reporter.ts';
-import { formatRoles } from '../core/roles.ts';
-import type { Run, ThresholdResult } from '../core/run.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { Reporter } from '../core/run/reporter.ts';
+import { formatRoles } from '../core/system/roles.ts';
+import type { Run, ThresholdResult } from '../core/run/run.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { explain, getExplanation } from './explanation/explain.ts';
 import { formatExplanation } from './explanation/text.ts';
 import { formatMeasured } from './format.ts';
@@ -14,7 +14,7 @@ import {
 } from './junit-document.ts';
 import { shorten } from './markup/visible.ts';
 import { formatPeriods } from './summary.ts';
-import { formatGeography } from '../core/geography.ts';
+import { formatGeography } from '../core/cluster/geography.ts';
 import { formatFindingLines } from './findings.ts';
 
 /**

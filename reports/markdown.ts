@@ -1,5 +1,5 @@
-import type { Reporter } from '../core/reporter.ts';
-import type { Run } from '../core/run.ts';
+import type { Reporter } from '../core/run/reporter.ts';
+import type { Run } from '../core/run/run.ts';
 import { formatShrinkCommand } from './caveats.ts';
 import { getExplanation } from './explanation/explain.ts';
 import { formatExplanationMarkdown } from './explanation/text.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { listRoles } from '../core/roles.ts';
+import { listRoles } from '../core/system/roles.ts';
 import { createNodeNamer, withNodeNames } from './node-names.ts';
 import { sampleRun } from './testing/sample-run.ts';
 

@@ -1,6 +1,6 @@
-import { type HistoryEvent, isFaultEvent } from '../core/event.ts';
-import { type Topology, mapNodeNames } from '../core/roles.ts';
-import type { Run } from '../core/run.ts';
+import { type HistoryEvent, isFaultEvent } from '../core/history/event.ts';
+import { type Topology, mapNodeNames } from '../core/system/roles.ts';
+import type { Run } from '../core/run/run.ts';
 
 /** A quoted string, which is a user's text, or a node ID that is not part of a path or an address. */
 const quotedOrId = /"[^"\n]*"|(?<![\w/.='-])n\d+(?![\w/-]|[.:]\w)/gu;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { OpStats, RunStats } from '../core/run.ts';
+import type { OpStats, RunStats } from '../core/run/run.ts';
 import { formatErrors, buildMetricRows, formatInDoubt } from './outcomes.ts';
 
 const latencyMs = { p50: 1, p90: 1, p99: 1, p999: 1, max: 1, mean: 1 };

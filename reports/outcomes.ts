@@ -3,8 +3,8 @@ import {
   countErrors,
   countMismatches,
   countOpMismatches,
-} from '../core/errors.ts';
-import type { LatencyStats, RunStats } from '../core/run.ts';
+} from '../core/history/errors.ts';
+import type { LatencyStats, RunStats } from '../core/run/run.ts';
 import { count, duration, formatFields, plural } from './format.ts';
 
 /** The outcome columns of tables. A mismatch is a definite negative response, not an error. */

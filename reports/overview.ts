@@ -1,6 +1,6 @@
 // What the terminal, the page and the Markdown summary say about a run. Every number is read from its results.
-import { formatWorld } from '../core/cluster.ts';
-import type { Exercised, FaultEffect, IdleNode, Run, RunStats } from '../core/run.ts';
+import { formatWorld } from '../core/cluster/cluster.ts';
+import type { Exercised, FaultEffect, IdleNode, Run, RunStats } from '../core/run/run.ts';
 import { count, duration, plural } from './format.ts';
 import { shorten } from './markup/visible.ts';
 import { formatErrors, formatInDoubt } from './outcomes.ts';

@@ -1,4 +1,4 @@
-import type { Run } from '../core/run.ts';
+import type { Run } from '../core/run/run.ts';
 
 /**
  * Describes the bug that was deliberately enabled in the system for this run. Returns `null` if

@@ -1,8 +1,8 @@
-import type { StatusSample } from '../core/nemesis.ts';
-import type { History } from '../core/history.ts';
-import type { Plan, Results, Run } from '../core/run.ts';
+import type { StatusSample } from '../core/faults/nemesis.ts';
+import type { History } from '../core/history/history.ts';
+import type { Plan, Results, Run } from '../core/run/run.ts';
 import type { MessageRecord } from './messages/message-record.ts';
-import type { TimelineEvent } from '../core/timeline.ts';
+import type { TimelineEvent } from '../core/run/timeline.ts';
 
 /** The input of charts and timelines: a run, or an externally recorded history. */
 export interface ReportInput {

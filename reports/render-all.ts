@@ -1,5 +1,5 @@
-import type { Artifact, Reporter } from '../core/reporter.ts';
-import type { Run } from '../core/run.ts';
+import type { Artifact, Reporter } from '../core/run/reporter.ts';
+import type { Run } from '../core/run/run.ts';
 import { withNodeNames } from './node-names.ts';
 
 export interface Rendering {

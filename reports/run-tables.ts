@@ -1,6 +1,12 @@
-import { errorPercent } from '../core/errors.ts';
-import type { FaultEffect, PeriodStats, Results, RunStats, ThresholdResult } from '../core/run.ts';
-import { sumLengthsMs } from '../core/time-ranges.ts';
+import { errorPercent } from '../core/history/errors.ts';
+import type {
+  FaultEffect,
+  PeriodStats,
+  Results,
+  RunStats,
+  ThresholdResult,
+} from '../core/run/run.ts';
+import { sumLengthsMs } from '../core/time/time-ranges.ts';
 import {
   count,
   duration,

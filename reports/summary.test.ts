@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { historyOf } from '../core/history.ts';
+import { historyOf } from '../core/history/history.ts';
 import { markdown } from './markdown.ts';
 import { revealHiddenCharacters } from './markup/visible.ts';
 import { formatSummary } from './summary.ts';

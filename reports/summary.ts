@@ -1,4 +1,4 @@
-import type { Run } from '../core/run.ts';
+import type { Run } from '../core/run/run.ts';
 import { formatShrinkCommand, listCaveats } from './caveats.ts';
 import { getExplanation } from './explanation/explain.ts';
 import { formatExplanation } from './explanation/text.ts';

@@ -1,4 +1,4 @@
-import { findMax } from '../core/arrays.ts';
+import { findMax } from '../core/collections/arrays.ts';
 import { type Mark, paint } from './verdict-marks.ts';
 import { wrapText } from './wrap.ts';
 

@@ -1,4 +1,4 @@
-import type { Validity } from '../core/verdict.ts';
+import type { Validity } from '../core/verdict/verdict.ts';
 
 /** The meaning of a color. It is also the name of a CSS class. */
 export type Tone = 'good' | 'bad' | 'unsure' | 'none';

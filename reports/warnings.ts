@@ -1,7 +1,7 @@
-import type { Run, RunWarning } from '../core/run.ts';
+import type { Run, RunWarning } from '../core/run/run.ts';
 import { plural } from './format.ts';
 import { clip } from './markup/visible.ts';
-import { formatFinding } from '../core/finding.ts';
+import { formatFinding } from '../core/verdict/finding.ts';
 import { listOtherFindings, listOwnWarnings } from './findings.ts';
 
 const maxWarnings = 5;

@@ -1,5 +1,5 @@
 import { mutex } from '../core/concurrent/mutex.ts';
-import { openFile } from '../core/open-file.ts';
+import { openFile } from '../core/host/open-file.ts';
 import { maskData } from '../core/secrets/mask.ts';
 
 /** The maximum time for which lines are buffered, and so the most that a killed harness loses. */

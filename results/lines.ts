@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
-import { findPartitionPoint } from '../core/binary-search.ts';
+import { findPartitionPoint } from '../core/collections/binary-search.ts';
 import { type Encoding, detectEncoding, detectArchive } from './encoding.ts';
 
 /** V8 maps fresh memory for every string above 128 KB, which is slower than more reads. */

@@ -1,7 +1,7 @@
 import { lstatSync } from 'node:fs';
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, normalize, relative, resolve, sep } from 'node:path';
-import type { Artifact } from '../core/reporter.ts';
+import type { Artifact } from '../core/run/reporter.ts';
 import { messageOf } from '../core/message-of.ts';
 import { maskData } from '../core/secrets/mask.ts';
 import { pointLatestAt } from './latest.ts';

@@ -1,4 +1,4 @@
-import type { Results } from '../core/run.ts';
+import type { Results } from '../core/run/run.ts';
 
 /** Why a run has no verdict of its own. Every version of `report` has put this in `reason`. */
 export const abortedReason = 'dtest itself was killed before the end';

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { OpEvent } from '../core/event.ts';
+import type { OpEvent } from '../core/history/event.ts';
 import { eventually } from '../core/testing/eventually.ts';
 import { openJournal } from './journal.ts';
 import { pointLatestAt } from './latest.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Cluster } from '../core/cluster.ts';
+import type { Cluster } from '../core/cluster/cluster.ts';
 import { explainWrongDistance } from './distances.ts';
 
 const link = { from: 'n1', to: 'n2' };

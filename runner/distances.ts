@@ -1,5 +1,9 @@
-import type { Cluster } from '../core/cluster.ts';
-import { type Geography, type MeasuredRoundTrip, listRoundTrips } from '../core/geography.ts';
+import type { Cluster } from '../core/cluster/cluster.ts';
+import {
+  type Geography,
+  type MeasuredRoundTrip,
+  listRoundTrips,
+} from '../core/cluster/geography.ts';
 import type { RunListener } from './test.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { getSimulatorLimits } from '../core/simulator-limits.ts';
+import { getSimulatorLimits } from '../core/simulation/simulator-limits.ts';
 import { waitForReplicas } from './phases/replica-catch-up.ts';
 import { checkStart } from './phases/start-check.ts';
 import type { EventSink, RunListener, Test } from './test.ts';

@@ -1,11 +1,11 @@
-import type { Address, Cluster, Thrown } from '../core/cluster.ts';
-import { type History, historyOf } from '../core/history.ts';
+import type { Address, Cluster, Thrown } from '../core/cluster/cluster.ts';
+import { type History, historyOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
-import type { StatusSample } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node-id.ts';
-import type { InvariantViolation } from '../core/invariant.ts';
-import type { Role } from '../core/roles.ts';
-import type { Verdict } from '../core/verdict.ts';
+import type { StatusSample } from '../core/faults/nemesis.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
+import type { InvariantViolation } from '../core/protocol/invariant.ts';
+import type { Role } from '../core/system/roles.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import type { StopConditions } from './stop-conditions.ts';
 import type { Monitoring } from './monitor.ts';
 import { listViolatedAssumptions } from './faults/violated-assumptions.ts';

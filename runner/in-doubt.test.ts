@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { StatusSample } from '../core/nemesis.ts';
-import type { NodeStatus } from '../core/system.ts';
+import type { StatusSample } from '../core/faults/nemesis.ts';
+import type { NodeStatus } from '../core/system/system.ts';
 import { countInDoubt } from './in-doubt.ts';
 
 function seen(

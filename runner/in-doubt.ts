@@ -1,4 +1,4 @@
-import type { InDoubt } from '../core/run.ts';
+import type { InDoubt } from '../core/run/run.ts';
 import type { Observer } from './observer.ts';
 
 /**

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { getBundledParts } from '../api/registry/parts.ts';
 import { simulate } from '../api/plan/simulate.ts';
 import { planCommand } from '../api/testing/plans.ts';
-import { historyOf } from '../core/history.ts';
-import type { Checker } from '../core/checker.ts';
-import type { OpEvent } from '../core/event.ts';
-import type { Verdict } from '../core/verdict.ts';
+import { historyOf } from '../core/history/history.ts';
+import type { Checker } from '../core/verdict/checker.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { startLiveCheck } from './stop-conditions.ts';
 import { type Script, createStore, runScript } from './testing/scripted-cluster.ts';
 

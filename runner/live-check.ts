@@ -1,8 +1,8 @@
 import { models } from '../checkers/models/index.ts';
-import { historyOf } from '../core/history.ts';
-import { isMonitored } from '../core/incarnation.ts';
-import type { TimeRange } from '../core/run.ts';
-import { worldTraits } from '../core/world-traits.ts';
+import { historyOf } from '../core/history/history.ts';
+import { isMonitored } from '../core/cluster/incarnation.ts';
+import type { TimeRange } from '../core/run/run.ts';
+import { worldTraits } from '../core/cluster/world-traits.ts';
 import { listFaultWindows } from './faults/fault-windows.ts';
 import { checkLeaderReports } from './leader-reports/check.ts';
 import { hasCrashed } from './monitor.ts';

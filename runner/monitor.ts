@@ -1,6 +1,6 @@
-import type { Cluster, Node } from '../core/cluster.ts';
-import { type Monitored, isMonitored } from '../core/incarnation.ts';
-import type { NodeId } from '../core/node-id.ts';
+import type { Cluster, Node } from '../core/cluster/cluster.ts';
+import { type Monitored, isMonitored } from '../core/cluster/incarnation.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
 import { findExpectedExit, listExpectedExits } from './findings/expected-exits.ts';
 import { judge } from './findings/judge.ts';
 import type { Circumstances, Declarations } from './findings/observation.ts';

@@ -1,9 +1,9 @@
-import type { Clock } from '../core/clock.ts';
-import type { Cluster, Node } from '../core/cluster.ts';
-import type { StatusSample } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node-id.ts';
-import type { ShardStatus } from '../core/node-status.ts';
-import type { NodeStatus, System } from '../core/system.ts';
+import type { Clock } from '../core/time/clock.ts';
+import type { Cluster, Node } from '../core/cluster/cluster.ts';
+import type { StatusSample } from '../core/faults/nemesis.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
+import type { ShardStatus } from '../core/cluster/node-status.ts';
+import type { NodeStatus, System } from '../core/system/system.ts';
 import { isSharded, listShardSeries, splitByShard } from './shards.ts';
 import type { ReportLog } from './leader-reports/report-log.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Outcome } from '../core/event.ts';
-import { listRoles } from '../core/roles.ts';
+import type { Outcome } from '../core/history/event.ts';
+import { listRoles } from '../core/system/roles.ts';
 import { createExplicitPlan } from './schedule/explicit-plan.ts';
 import { listFaultWindows } from './faults/fault-windows.ts';
 import { type Script, createStore, rejected, runScript } from './testing/scripted-cluster.ts';

@@ -1,9 +1,16 @@
-import type { Clock } from '../core/clock.ts';
-import type { FaultEvent, HistoryEvent, Op, OpEvent, OpStage, Outcome } from '../core/event.ts';
-import type { FaultCounts } from '../core/generator.ts';
-import { type History, historyOf } from '../core/history.ts';
-import type { NodeId } from '../core/node-id.ts';
-import { reasonOf } from '../core/reason.ts';
+import type { Clock } from '../core/time/clock.ts';
+import type {
+  FaultEvent,
+  HistoryEvent,
+  Op,
+  OpEvent,
+  OpStage,
+  Outcome,
+} from '../core/history/event.ts';
+import type { FaultCounts } from '../core/workload/generator.ts';
+import { type History, historyOf } from '../core/history/history.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
+import { reasonOf } from '../core/history/reason.ts';
 import { maskData } from '../core/secrets/mask.ts';
 import type { EventSink } from './test.ts';
 

@@ -1,7 +1,7 @@
-import type { Cluster } from '../core/cluster.ts';
-import type { OpGenerator } from '../core/generator.ts';
-import { rngOf } from '../core/rng.ts';
-import type { Workload } from '../core/workload.ts';
+import type { Cluster } from '../core/cluster/cluster.ts';
+import type { OpGenerator } from '../core/workload/generator.ts';
+import { rngOf } from '../core/math/rng.ts';
+import type { Workload } from '../core/workload/workload.ts';
 import type { StopConditions } from './stop-conditions.ts';
 import type { Observer } from './observer.ts';
 import { type OpSource, createOpSource } from './clients/op-source.ts';
@@ -12,7 +12,7 @@ import type { Workers } from './clients/workers.ts';
 import { onSingleObject } from '../workloads/single-object.ts';
 import { listFaultWindows } from './faults/fault-windows.ts';
 import type { Circumstances } from './findings/observation.ts';
-import type { RunFinding } from '../core/finding.ts';
+import type { RunFinding } from '../core/verdict/finding.ts';
 
 /** What exists once the nodes have been started. */
 export interface ClusterContext {

@@ -1,6 +1,6 @@
-import type { StatusSample } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node-id.ts';
-import type { NodeStatus } from '../core/node-status.ts';
+import type { StatusSample } from '../core/faults/nemesis.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
+import type { NodeStatus } from '../core/cluster/node-status.ts';
 
 /** The name under which a cluster without shards counts as a single shard. */
 const wholeCluster = '';

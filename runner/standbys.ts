@@ -1,10 +1,10 @@
 // A standby runs, but may open no port and pass no readiness check until it takes over.
-import type { Cluster, WorldName } from '../core/cluster.ts';
-import type { StatusSample } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node-id.ts';
-import { type Role, type Topology, listRoles } from '../core/roles.ts';
-import type { SystemTraits } from '../core/system.ts';
-import { worldTraits } from '../core/world-traits.ts';
+import type { Cluster, WorldName } from '../core/cluster/cluster.ts';
+import type { StatusSample } from '../core/faults/nemesis.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
+import { type Role, type Topology, listRoles } from '../core/system/roles.ts';
+import type { SystemTraits } from '../core/system/system.ts';
+import { worldTraits } from '../core/cluster/world-traits.ts';
 import type { Observer } from './observer.ts';
 
 export interface StandbyContext {

@@ -1,6 +1,6 @@
-import type { Checker } from '../core/checker.ts';
-import type { HistoryEvent } from '../core/event.ts';
-import type { InvariantViolation, ReportedViolation } from '../core/invariant.ts';
+import type { Checker } from '../core/verdict/checker.ts';
+import type { HistoryEvent } from '../core/history/event.ts';
+import type { InvariantViolation, ReportedViolation } from '../core/protocol/invariant.ts';
 import type { Test, RunListener } from './test.ts';
 
 /** The conditions that can end a run early, and their state. */

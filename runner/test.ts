@@ -1,12 +1,12 @@
-import type { Clock } from '../core/clock.ts';
-import type { HistoryEvent } from '../core/event.ts';
-import type { OpenLoadBalancer } from '../core/load-balancer.ts';
-import type { Nemesis, StatusSample } from '../core/nemesis.ts';
-import type { NodeId } from '../core/node-id.ts';
-import type { Plan } from '../core/run.ts';
-import type { System } from '../core/system.ts';
-import type { Workload } from '../core/workload.ts';
-import type { World, WorldOptions } from '../core/world.ts';
+import type { Clock } from '../core/time/clock.ts';
+import type { HistoryEvent } from '../core/history/event.ts';
+import type { OpenLoadBalancer } from '../core/system/load-balancer.ts';
+import type { Nemesis, StatusSample } from '../core/faults/nemesis.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
+import type { Plan } from '../core/run/run.ts';
+import type { System } from '../core/system/system.ts';
+import type { Workload } from '../core/workload/workload.ts';
+import type { World, WorldOptions } from '../core/cluster/world.ts';
 
 /** A test as a value: its components, and the plan that says how to use them. */
 export interface Test {

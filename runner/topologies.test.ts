@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../core/json.ts';
-import type { Role, RoleKind } from '../core/roles.ts';
+import type { Role, RoleKind } from '../core/system/roles.ts';
 import { unreachable } from '../nemesis/unreachable.ts';
 import { formatSummary } from '../reports/summary.ts';
 import { parseLeadership } from '../systems/custom/leadership.ts';

@@ -1,6 +1,6 @@
-import type { Bug } from '../core/bug.ts';
-import { oneOf } from '../core/setting-kinds.ts';
-import type { SettingSpec } from '../core/settings.ts';
+import type { Bug } from '../core/protocol/bug.ts';
+import { oneOf } from '../core/options/setting-kinds.ts';
+import type { SettingSpec } from '../core/options/settings.ts';
 
 /** Creates the `bug` setting, which selects one of these planted bugs. */
 export function bugSetting(bugs: readonly Bug[]): SettingSpec {

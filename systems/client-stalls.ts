@@ -1,6 +1,6 @@
-import { rngOf } from '../core/rng.ts';
-import { integerSetting } from '../core/setting-kinds.ts';
-import type { ConnectOptions } from '../core/system.ts';
+import { rngOf } from '../core/math/rng.ts';
+import { integerSetting } from '../core/options/setting-kinds.ts';
+import type { ConnectOptions } from '../core/system/system.ts';
 
 /** A client-side setting, which is not passed to the nodes. */
 export const clientStallSetting = integerSetting('clientStallMs', {

@@ -1,7 +1,7 @@
 import { type RequestListener, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { Address } from '../core/cluster.ts';
+import type { Address } from '../core/cluster/cluster.ts';
 import { fetchStatus } from './http-status.ts';
 
 /** A generous deadline, for busy machines. */

@@ -1,7 +1,7 @@
 import { isNatural } from '../bundled/protocols/fields.ts';
-import { type Address, formatAddress } from '../core/cluster.ts';
+import { type Address, formatAddress } from '../core/cluster/cluster.ts';
 import { tryParseJson, isObject } from '../core/json.ts';
-import type { NodeStatus } from '../core/system.ts';
+import type { NodeStatus } from '../core/system/system.ts';
 
 /** A node that does not report its status within this time counts as unresponsive. */
 const deadlineMs = 500;

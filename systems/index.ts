@@ -1,5 +1,5 @@
 import type { StoreName } from '../bundled/protocols/index.ts';
-import type { System } from '../core/system.ts';
+import type { System } from '../core/system/system.ts';
 import { balancer } from './bundled/balancer.ts';
 import { chain } from './bundled/chain.ts';
 import { chord } from './bundled/chord.ts';

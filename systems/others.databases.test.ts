@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { isInstalled } from '../core/testing/programs.ts';
 import { eventually } from '../core/testing/eventually.ts';
-import type { Op } from '../core/event.ts';
+import type { Op } from '../core/history/event.ts';
 import type { Json } from '../core/json.ts';
 import { systems } from './index.ts';
 import { foreignCluster } from './testing/local-cluster.ts';

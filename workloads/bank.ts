@@ -1,6 +1,6 @@
-import { type Op, isFaultEvent } from '../core/event.ts';
-import type { OpGenerator } from '../core/generator.ts';
-import type { Workload, WorkloadOptions } from '../core/workload.ts';
+import { type Op, isFaultEvent } from '../core/history/event.ts';
+import type { OpGenerator } from '../core/workload/generator.ts';
+import type { Workload, WorkloadOptions } from '../core/workload/workload.ts';
 import { checkedBy } from './checked-by.ts';
 import { listWrittenKeys } from './final-reads.ts';
 import { endless } from './generators/combinators.ts';

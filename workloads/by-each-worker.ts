@@ -1,5 +1,5 @@
-import type { Op } from '../core/event.ts';
-import type { OpGenerator } from '../core/generator.ts';
+import type { Op } from '../core/history/event.ts';
+import type { OpGenerator } from '../core/workload/generator.ts';
 import { none } from './generators/combinators.ts';
 
 /**

@@ -3,9 +3,9 @@ import { defaultSettleMs } from '../checkers/final-reads.ts';
 import { hasFindings } from '../checkers/findings.ts';
 import { type CheckerEntry, type CheckerOptions, checkers } from '../checkers/index.ts';
 import { allowStaleReads } from '../checkers/stale-reads.ts';
-import type { Checker } from '../core/checker.ts';
-import { assertKnown } from '../core/nearest.ts';
-import type { Guarantee, Workload, WorkloadOptions } from '../core/workload.ts';
+import type { Checker } from '../core/verdict/checker.ts';
+import { assertKnown } from '../core/options/nearest.ts';
+import type { Guarantee, Workload, WorkloadOptions } from '../core/workload/workload.ts';
 
 export type Checking = Pick<Workload, 'checker' | 'checkerSpec' | 'guarantee'>;
 

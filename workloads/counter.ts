@@ -1,4 +1,4 @@
-import type { Workload } from '../core/workload.ts';
+import type { Workload } from '../core/workload/workload.ts';
 import { checkedAsCounters } from './checked-by.ts';
 import { listKeyReads } from './final-reads.ts';
 import { probeCounter } from './probes.ts';

@@ -1,7 +1,7 @@
-import { type HistoryEvent, type Key, type Op, isFaultEvent } from '../core/event.ts';
-import type { GeneratorContext, OpGenerator } from '../core/generator.ts';
+import { type HistoryEvent, type Key, type Op, isFaultEvent } from '../core/history/event.ts';
+import type { GeneratorContext, OpGenerator } from '../core/workload/generator.ts';
 import type { Json } from '../core/json.ts';
-import type { Rng } from '../core/rng.ts';
+import type { Rng } from '../core/math/rng.ts';
 import { toToken } from './fencing-token.ts';
 import { pending } from './generators/combinators.ts';
 

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { type CheckerDefinition, defineChecker } from '../checkers/define-checker.ts';
-import type { Checker } from '../core/checker.ts';
-import type { OpEvent } from '../core/event.ts';
-import { historyOf } from '../core/history.ts';
+import type { Checker } from '../core/verdict/checker.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { historyOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
-import { rngOf } from '../core/rng.ts';
-import type { WorkloadDefinition } from '../core/workload.ts';
+import { rngOf } from '../core/math/rng.ts';
+import type { WorkloadDefinition } from '../core/workload/workload.ts';
 import { assertGeneratorsWork, createCustomWorkload } from './custom-workload.ts';
 import { generators } from './generators/index.ts';
 import { workloads } from './index.ts';

@@ -4,11 +4,16 @@ import { checkFinalState } from '../checkers/final-state.ts';
 import { createModel } from '../checkers/models/index.ts';
 import type { ModelEntry } from '../checkers/models/model.ts';
 import { registerOperations } from '../checkers/stale-reads.ts';
-import type { Checker } from '../core/checker.ts';
-import { formatGiven } from '../core/definitions.ts';
-import { assertKnown } from '../core/nearest.ts';
-import type { Verdict } from '../core/verdict.ts';
-import type { Guarantee, Workload, WorkloadDefinition, WorkloadOptions } from '../core/workload.ts';
+import type { Checker } from '../core/verdict/checker.ts';
+import { formatGiven } from '../core/options/definitions.ts';
+import { assertKnown } from '../core/options/nearest.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
+import type {
+  Guarantee,
+  Workload,
+  WorkloadDefinition,
+  WorkloadOptions,
+} from '../core/workload/workload.ts';
 import {
   type Checking,
   checkedAsCounters,

@@ -1,10 +1,10 @@
 // cspell:ignore opne plaec regsiter
 import { describe, expect, it } from 'vitest';
 import { defineModel } from '../checkers/models/define-model.ts';
-import type { Op } from '../core/event.ts';
-import { historyOf } from '../core/history.ts';
-import { rngOf } from '../core/rng.ts';
-import type { WorkloadDefinition } from '../core/workload.ts';
+import type { Op } from '../core/history/event.ts';
+import { historyOf } from '../core/history/history.ts';
+import { rngOf } from '../core/math/rng.ts';
+import type { WorkloadDefinition } from '../core/workload/workload.ts';
 import { defineWorkload } from './define-workload.ts';
 import { createCustomWorkload } from './custom-workload.ts';
 

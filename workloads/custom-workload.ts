@@ -1,17 +1,17 @@
-import { formatGiven } from '../core/definitions.ts';
-import type { Op } from '../core/event.ts';
-import type { OpGenerator } from '../core/generator.ts';
-import { historyOf } from '../core/history.ts';
+import { formatGiven } from '../core/options/definitions.ts';
+import type { Op } from '../core/history/event.ts';
+import type { OpGenerator } from '../core/workload/generator.ts';
+import { historyOf } from '../core/history/history.ts';
 import { type Json, isObject } from '../core/json.ts';
 import { messageOf } from '../core/message-of.ts';
-import { assertKnown } from '../core/nearest.ts';
-import { rngOf } from '../core/rng.ts';
+import { assertKnown } from '../core/options/nearest.ts';
+import { rngOf } from '../core/math/rng.ts';
 import type {
   OperationValues,
   Workload,
   WorkloadDefinition,
   WorkloadOptions,
-} from '../core/workload.ts';
+} from '../core/workload/workload.ts';
 import { chooseChecking } from './custom-checking.ts';
 import { defineWorkload, listOperations } from './define-workload.ts';
 import { listKeyReads } from './final-reads.ts';

@@ -1,7 +1,7 @@
-import { type Shape, assertShape, shapes } from '../core/definitions.ts';
+import { type Shape, assertShape, shapes } from '../core/options/definitions.ts';
 import { isObject } from '../core/json.ts';
-import { assertKnown } from '../core/nearest.ts';
-import type { WorkloadDefinition } from '../core/workload.ts';
+import { assertKnown } from '../core/options/nearest.ts';
+import type { WorkloadDefinition } from '../core/workload/workload.ts';
 
 /** Whether a value is the result of `defineChecker`, or an object of the same form. */
 export function isChecker(value: unknown): boolean {

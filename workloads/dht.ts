@@ -1,5 +1,5 @@
 import { atRest, dht as dhtChecker } from '../checkers/dht.ts';
-import type { Workload } from '../core/workload.ts';
+import type { Workload } from '../core/workload/workload.ts';
 import { listKeyReads } from './final-reads.ts';
 import { rotatingKeys } from './rotating-keys.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { OpEvent } from '../core/event.ts';
-import { rngOf } from '../core/rng.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import { rngOf } from '../core/math/rng.ts';
 import { drainQueues } from './drain-queues.ts';
 
 const answered: Pick<OpEvent, 'index' | 'op'> = { index: 0, op: 'dequeue' };

@@ -1,5 +1,5 @@
-import { type Key, type OpEvent, isFaultEvent } from '../core/event.ts';
-import type { OpGenerator } from '../core/generator.ts';
+import { type Key, type OpEvent, isFaultEvent } from '../core/history/event.ts';
+import type { OpGenerator } from '../core/workload/generator.ts';
 import { pending } from './generators/combinators.ts';
 
 /** The queues that a worker still has to drain, the current one first. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { historyOf } from '../core/history.ts';
+import { historyOf } from '../core/history/history.ts';
 import { listKeyReads, listTransactionReads } from './final-reads.ts';
 
 function historyWith(...events: object[]) {

@@ -1,7 +1,7 @@
-import { type Key, type OpEvent, isFaultEvent } from '../core/event.ts';
-import type { History } from '../core/history.ts';
+import { type Key, type OpEvent, isFaultEvent } from '../core/history/event.ts';
+import type { History } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
-import type { KeyRead } from '../core/workload.ts';
+import type { KeyRead } from '../core/workload/workload.ts';
 
 type WrittenKey = Omit<KeyRead, 'op'>;
 

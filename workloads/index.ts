@@ -1,4 +1,4 @@
-import type { Workload } from '../core/workload.ts';
+import type { Workload } from '../core/workload/workload.ts';
 import { append } from './append.ts';
 import { bank } from './bank.ts';
 import { counter } from './counter.ts';

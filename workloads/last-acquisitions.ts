@@ -1,5 +1,5 @@
-import { type Key, type OpEvent, isFaultEvent } from '../core/event.ts';
-import type { OpGenerator } from '../core/generator.ts';
+import { type Key, type OpEvent, isFaultEvent } from '../core/history/event.ts';
+import type { OpGenerator } from '../core/workload/generator.ts';
 import type { Json } from '../core/json.ts';
 import type { SectionOptions } from './critical-sections.ts';
 import { toToken } from './fencing-token.ts';

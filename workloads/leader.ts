@@ -1,5 +1,5 @@
-import type { Op } from '../core/event.ts';
-import type { Workload } from '../core/workload.ts';
+import type { Op } from '../core/history/event.ts';
+import type { Workload } from '../core/workload/workload.ts';
 import { checkedBy } from './checked-by.ts';
 import { endless, withDefaultRateLimit } from './generators/combinators.ts';
 

@@ -1,9 +1,9 @@
-import { type Key, type Op, type OpEvent, isFaultEvent } from '../core/event.ts';
+import { type Key, type Op, type OpEvent, isFaultEvent } from '../core/history/event.ts';
 import { isLargeInteger } from '../core/exact-json.ts';
-import type { OpGenerator } from '../core/generator.ts';
+import type { OpGenerator } from '../core/workload/generator.ts';
 import type { Json } from '../core/json.ts';
-import type { Rng } from '../core/rng.ts';
-import type { Workload } from '../core/workload.ts';
+import type { Rng } from '../core/math/rng.ts';
+import type { Workload } from '../core/workload/workload.ts';
 import { type SectionOptions, prioritizeHolders } from './critical-sections.ts';
 import { pending } from './generators/combinators.ts';
 import { createLockTest } from './lock-smoke-test.ts';

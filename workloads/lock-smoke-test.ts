@@ -1,4 +1,4 @@
-import type { Op, OpEvent } from '../core/event.ts';
+import type { Op, OpEvent } from '../core/history/event.ts';
 import { decodeNumber } from '../core/exact-json.ts';
 import type { Json } from '../core/json.ts';
 import {
@@ -9,7 +9,7 @@ import {
   type Visibility,
   type VisibilityTest,
   writeDeadlineMs,
-} from '../core/smoke-test.ts';
+} from '../core/workload/smoke-test.ts';
 import type { SectionOptions } from './critical-sections.ts';
 import { toToken } from './fencing-token.ts';
 import { describeNoSuccess, quote } from './smoke-tests.ts';

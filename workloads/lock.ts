@@ -1,6 +1,6 @@
-import { type Key, type OpEvent, isFaultEvent } from '../core/event.ts';
-import { type History, operationsOf } from '../core/history.ts';
-import type { Workload, WorkloadOptions } from '../core/workload.ts';
+import { type Key, type OpEvent, isFaultEvent } from '../core/history/event.ts';
+import { type History, operationsOf } from '../core/history/history.ts';
+import type { Workload, WorkloadOptions } from '../core/workload/workload.ts';
 import { checkedBy } from './checked-by.ts';
 import {
   type SectionOptions,

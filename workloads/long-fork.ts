@@ -1,5 +1,5 @@
-import type { OpGenerator } from '../core/generator.ts';
-import type { Workload, WorkloadOptions } from '../core/workload.ts';
+import type { OpGenerator } from '../core/workload/generator.ts';
+import type { Workload, WorkloadOptions } from '../core/workload/workload.ts';
 import { createNamedChecker } from './checked-by.ts';
 import { listTransactionReads } from './final-reads.ts';
 import { unfold } from './generators/combinators.ts';

@@ -1,4 +1,4 @@
-import type { Workload } from '../core/workload.ts';
+import type { Workload } from '../core/workload/workload.ts';
 import { endless } from './generators/combinators.ts';
 import { byEachWorker } from './by-each-worker.ts';
 import { checkedBy } from './checked-by.ts';

@@ -1,5 +1,5 @@
-import type { Op } from '../core/event.ts';
-import type { Workload } from '../core/workload.ts';
+import type { Op } from '../core/history/event.ts';
+import type { Workload } from '../core/workload/workload.ts';
 import { createNamedChecker } from './checked-by.ts';
 import { endless, sequence } from './generators/combinators.ts';
 

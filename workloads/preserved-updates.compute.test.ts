@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Outcome } from '../core/event.ts';
+import type { Outcome } from '../core/history/event.ts';
 import type { Json } from '../core/json.ts';
 import {
   type Script,
@@ -8,7 +8,7 @@ import {
   rejected,
   runScript,
 } from '../runner/testing/scripted-cluster.ts';
-import { findDecidingPart } from '../core/verdict.ts';
+import { findDecidingPart } from '../core/verdict/verdict.ts';
 
 const timedOut: Outcome = { phase: 'info', reason: 'timeout', error: 'too late' };
 const load = { time: '12s', rate: 40, opsPerKey: 10_000 };

@@ -1,6 +1,6 @@
-import type { Op } from '../core/event.ts';
+import type { Op } from '../core/history/event.ts';
 import type { Json } from '../core/json.ts';
-import type { Probe } from '../core/workload.ts';
+import type { Probe } from '../core/workload/workload.ts';
 
 type CreateProbe = (key: number, value: number) => Probe;
 

@@ -1,4 +1,4 @@
-import type { Op, Outcome } from '../core/event.ts';
+import type { Op, Outcome } from '../core/history/event.ts';
 import type { Json } from '../core/json.ts';
 import {
   type SmokeProblem,
@@ -6,8 +6,8 @@ import {
   type SmokeTest,
   type VisibilityTest,
   readDeadlineMs,
-} from '../core/smoke-test.ts';
-import type { WorkloadOptions } from '../core/workload.ts';
+} from '../core/workload/smoke-test.ts';
+import type { WorkloadOptions } from '../core/workload/workload.ts';
 import {
   describeNoSuccess,
   firstSmokeValue,

@@ -1,5 +1,5 @@
-import type { OpGenerator } from '../core/generator.ts';
-import type { Workload, WorkloadOptions } from '../core/workload.ts';
+import type { OpGenerator } from '../core/workload/generator.ts';
+import type { Workload, WorkloadOptions } from '../core/workload/workload.ts';
 import { checkedBy } from './checked-by.ts';
 import { drainQueues } from './drain-queues.ts';
 import { listUsedKeys } from './final-reads.ts';

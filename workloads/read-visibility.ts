@@ -1,7 +1,7 @@
-import type { Op, OpName, Outcome } from '../core/event.ts';
+import type { Op, OpName, Outcome } from '../core/history/event.ts';
 import type { Json } from '../core/json.ts';
-import { sameData } from '../core/same-data.ts';
-import type { SmokeClient, VisibilityTest } from '../core/smoke-test.ts';
+import { sameData } from '../core/collections/same-data.ts';
+import type { SmokeClient, VisibilityTest } from '../core/workload/smoke-test.ts';
 
 interface ReadOptions {
   readonly update: OpName;

@@ -1,6 +1,6 @@
-import type { OpEvent } from '../core/event.ts';
+import type { OpEvent } from '../core/history/event.ts';
 import type { Json } from '../core/json.ts';
-import type { Workload, WorkloadOptions } from '../core/workload.ts';
+import type { Workload, WorkloadOptions } from '../core/workload/workload.ts';
 import { checkedAsRegisters } from './checked-by.ts';
 import { listKeyReads } from './final-reads.ts';
 import { probeCasRegister } from './probes.ts';

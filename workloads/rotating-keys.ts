@@ -1,8 +1,8 @@
-import { type HistoryEvent, type Op, type OpEvent, isFaultEvent } from '../core/event.ts';
-import type { GeneratorContext, OpGenerator } from '../core/generator.ts';
+import { type HistoryEvent, type Op, type OpEvent, isFaultEvent } from '../core/history/event.ts';
+import type { GeneratorContext, OpGenerator } from '../core/workload/generator.ts';
 import type { Json } from '../core/json.ts';
-import type { Rng } from '../core/rng.ts';
-import type { WorkloadOptions, Workload } from '../core/workload.ts';
+import type { Rng } from '../core/math/rng.ts';
+import type { WorkloadOptions, Workload } from '../core/workload/workload.ts';
 import { type Sampler, countAcknowledgment, createSampler, sampleUpdate } from './write-once.ts';
 
 /** One of the keys in use. */

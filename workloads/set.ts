@@ -1,4 +1,4 @@
-import type { Workload } from '../core/workload.ts';
+import type { Workload } from '../core/workload/workload.ts';
 import { checkedAsSets } from './checked-by.ts';
 import { listKeyReads } from './final-reads.ts';
 import { probeCollection } from './probes.ts';

@@ -1,5 +1,5 @@
-import { maxSmokeValue } from '../core/smoke-test.ts';
-import type { Workload, WorkloadOptions } from '../core/workload.ts';
+import { maxSmokeValue } from '../core/workload/smoke-test.ts';
+import type { Workload, WorkloadOptions } from '../core/workload/workload.ts';
 import { withDefaultRateLimit } from './generators/combinators.ts';
 
 /**

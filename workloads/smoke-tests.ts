@@ -1,10 +1,10 @@
-import type { Op, OpName, Outcome } from '../core/event.ts';
-import type { OpGenerator } from '../core/generator.ts';
-import { historyOf } from '../core/history.ts';
+import type { Op, OpName, Outcome } from '../core/history/event.ts';
+import type { OpGenerator } from '../core/workload/generator.ts';
+import { historyOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
-import { isError } from '../core/reason.ts';
-import { type Rng, rngOf } from '../core/rng.ts';
-import { sameData } from '../core/same-data.ts';
+import { isError } from '../core/history/reason.ts';
+import { type Rng, rngOf } from '../core/math/rng.ts';
+import { sameData } from '../core/collections/same-data.ts';
 import {
   type SmokeClient,
   type SmokeProblem,
@@ -12,8 +12,8 @@ import {
   type SmokeTest,
   readDeadlineMs,
   writeDeadlineMs,
-} from '../core/smoke-test.ts';
-import type { Probe, Workload, WorkloadOptions } from '../core/workload.ts';
+} from '../core/workload/smoke-test.ts';
+import type { Probe, Workload, WorkloadOptions } from '../core/workload/workload.ts';
 import { createReadVisibility } from './read-visibility.ts';
 
 /** Unlike 1, this value is recognizable in a response that also has a count or a version. */

@@ -1,8 +1,8 @@
-import { isFaultEvent } from '../core/event.ts';
-import type { Rng } from '../core/rng.ts';
-import type { OpGenerator } from '../core/generator.ts';
+import { isFaultEvent } from '../core/history/event.ts';
+import type { Rng } from '../core/math/rng.ts';
+import type { OpGenerator } from '../core/workload/generator.ts';
 import type { Json } from '../core/json.ts';
-import type { Workload, WorkloadOptions } from '../core/workload.ts';
+import type { Workload, WorkloadOptions } from '../core/workload/workload.ts';
 import { checkedBy, getConsistencyOption } from './checked-by.ts';
 import { listTransactionReads } from './final-reads.ts';
 import { probeTransaction } from './probes.ts';

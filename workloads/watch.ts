@@ -1,7 +1,7 @@
-import { type Op, isFaultEvent } from '../core/event.ts';
-import type { OpGenerator } from '../core/generator.ts';
-import type { History } from '../core/history.ts';
-import type { Workload, WorkloadOptions } from '../core/workload.ts';
+import { type Op, isFaultEvent } from '../core/history/event.ts';
+import type { OpGenerator } from '../core/workload/generator.ts';
+import type { History } from '../core/history/history.ts';
+import type { Workload, WorkloadOptions } from '../core/workload/workload.ts';
 import { createNamedChecker } from './checked-by.ts';
 import { byEachWorker } from './by-each-worker.ts';
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { Op, OpEvent } from '../core/event.ts';
-import type { OpGenerator } from '../core/generator.ts';
-import { historyOf } from '../core/history.ts';
-import { rngOf } from '../core/rng.ts';
-import type { WorkloadOptions } from '../core/workload.ts';
+import type { Op, OpEvent } from '../core/history/event.ts';
+import type { OpGenerator } from '../core/workload/generator.ts';
+import { historyOf } from '../core/history/history.ts';
+import { rngOf } from '../core/math/rng.ts';
+import type { WorkloadOptions } from '../core/workload/workload.ts';
 import { none } from './generators/combinators.ts';
 import { workloads } from './index.ts';
 

@@ -2,8 +2,8 @@
  * A lost update goes unnoticed if a later one overwrites it, or if an indeterminate one makes up for
  * it. So some updates go to a key of their own, which nothing else uses until the final reads.
  */
-import type { OpEvent } from '../core/event.ts';
-import type { GeneratorContext } from '../core/generator.ts';
+import type { OpEvent } from '../core/history/event.ts';
+import type { GeneratorContext } from '../core/workload/generator.ts';
 
 /** Selects these updates, for every node and in every period between two changes of the faults. */
 export interface Sampler {

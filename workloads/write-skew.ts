@@ -1,6 +1,6 @@
-import type { Op } from '../core/event.ts';
-import type { Rng } from '../core/rng.ts';
-import type { Workload } from '../core/workload.ts';
+import type { Op } from '../core/history/event.ts';
+import type { Rng } from '../core/math/rng.ts';
+import type { Workload } from '../core/workload/workload.ts';
 import { checkedBy, getConsistencyOption } from './checked-by.ts';
 import { listTransactionReads } from './final-reads.ts';
 import { unfold } from './generators/combinators.ts';

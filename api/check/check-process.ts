@@ -9,7 +9,7 @@ import { inputErrors } from '../../histories/check/input-errors.ts';
 import type { PlainSource } from '../../histories/check/history-source.ts';
 import type { CheckStep } from '../../histories/check/check-request.ts';
 import type { Task, TaskName, TaskResult } from './tasks.ts';
-import { killAfterExit } from '../../core/watchdog.ts';
+import { killAfterExit } from '../../core/host/watchdog.ts';
 import { listCheckFlags } from '../v8-flags.ts';
 
 export interface CheckJob {

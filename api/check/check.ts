@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
-import type { History } from '../../core/history.ts';
-import { type Validity, mergeValidity } from '../../core/verdict.ts';
+import type { History } from '../../core/history/history.ts';
+import { type Validity, mergeValidity } from '../../core/verdict/verdict.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { checkResponsively, createStoppedResult } from './choose-process.ts';

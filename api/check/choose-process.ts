@@ -3,7 +3,7 @@
 import { getHeapStatistics } from 'node:v8';
 import { Script, createContext } from 'node:vm';
 import { isTimeout } from '../../checkers/work.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { isModelFile } from '../load-model.ts';
 import type { CheckProcess } from './check-process.ts';
 import {

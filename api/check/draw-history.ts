@@ -1,6 +1,6 @@
 import { hasUsableTimes } from '../../checkers/event-times.ts';
-import { historyOf, operationsOf } from '../../core/history.ts';
-import type { HistoryEvent } from '../../core/event.ts';
+import { historyOf, operationsOf } from '../../core/history/history.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
 import { historyPage } from '../../reports/history-page.ts';
 import { computeRunStats } from '../../runner/verdict/stats.ts';
 import {

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { casRegisterModel } from '../../checkers/models/register.ts';
 import { randomHistory } from '../../checkers/testing/random-history.ts';
 import { generatorsByModel } from '../../checkers/testing/generators.ts';
-import type { HistoryEvent } from '../../core/event.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
 import type { Model } from '../../checkers/models/model.ts';
 import { checkFiles } from '../../cli/check/check-files.ts';
 import { exportHistory } from './export-history.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { Completed } from '../../core/option.ts';
+import type { Completed } from '../../core/options/option.ts';
 import { findGaps, gapMarker } from '../../histories/mapping/print/source-text.ts';
 import {
   parseFields,

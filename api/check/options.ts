@@ -1,5 +1,5 @@
 import { roles } from '../../histories/mapping/mapping.ts';
-import type { Options } from '../../core/option.ts';
+import type { Options } from '../../core/options/option.ts';
 
 /** The options that say how to read a history file, for every command that takes one. */
 export const readingOptions = {

@@ -1,5 +1,5 @@
 import { getHeapStatistics } from 'node:v8';
-import { type HistoryEvent, type Key, isFaultEvent } from '../../core/event.ts';
+import { type HistoryEvent, type Key, isFaultEvent } from '../../core/history/event.ts';
 import { count } from '../../reports/format.ts';
 import {
   type CheckSettings,

@@ -1,5 +1,5 @@
 import type { CheckerOptions } from '../../checkers/index.ts';
-import type { PlannedCheckerOptions } from '../../core/workload.ts';
+import type { PlannedCheckerOptions } from '../../core/workload/workload.ts';
 import { planFile } from '../../results/run-directory.ts';
 import { workloads } from '../../workloads/index.ts';
 import { createChecker, listCheckerFlags } from '../plan/checker-options.ts';

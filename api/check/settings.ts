@@ -4,13 +4,13 @@ import type { MappingFunction } from '../../histories/mapping/mapping-function.t
 import type { Mapping } from '../../histories/mapping/mapping.ts';
 import { checkers } from '../../checkers/index.ts';
 import type { ModelEntry } from '../../checkers/models/model.ts';
-import type { CheckContext } from '../../core/checker.ts';
+import type { CheckContext } from '../../core/verdict/checker.ts';
 import { parseDuration } from '../durations.ts';
 import { UsageError } from '../../core/failure.ts';
 import { loadModel } from '../load-model.ts';
-import { lookUp } from '../../core/lookup.ts';
+import { lookUp } from '../../core/collections/lookup.ts';
 import { toFlagName, validateOptions } from '../options/accept.ts';
-import type { Given } from '../../core/option.ts';
+import type { Given } from '../../core/options/option.ts';
 import type { CheckSettings } from './check-source.ts';
 import {
   type CheckerOptionsInput,

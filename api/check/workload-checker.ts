@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import type { Results } from '../../core/run.ts';
-import { type Verdict, mergeValidity } from '../../core/verdict.ts';
+import type { Results } from '../../core/run/run.ts';
+import { type Verdict, mergeValidity } from '../../core/verdict/verdict.ts';
 import { historyFile, planFile, readJson, resultsFile } from '../../results/run-directory.ts';
 import { isOfFinishedRun, isUnfoundedVerdict } from '../../results/saved-results.ts';
 import type { PortablePlan } from '../saved-data/saved-paths.ts';

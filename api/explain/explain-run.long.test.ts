@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Plan, Run } from '../../core/run.ts';
+import type { Plan, Run } from '../../core/run/run.ts';
 import { findSeed } from '../../core/testing/find-seed.ts';
 import { formatExplanation } from '../../reports/explanation/text.ts';
 import { listSearches, createSearchPlanner } from '../../scripts/bugs/search.ts';

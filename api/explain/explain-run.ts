@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { type StateSummary, summarizeFields } from '../../core/state-summary.ts';
-import { getRoleInfo } from '../../core/protocol.ts';
-import type { Run } from '../../core/run.ts';
-import { defaultOf } from '../../core/settings.ts';
-import type { System } from '../../core/system.ts';
-import { getNodeTraits } from '../../core/world-traits.ts';
+import { type StateSummary, summarizeFields } from '../../core/protocol/state-summary.ts';
+import { getRoleInfo } from '../../core/protocol/protocol.ts';
+import type { Run } from '../../core/run/run.ts';
+import { defaultOf } from '../../core/options/settings.ts';
+import type { System } from '../../core/system/system.ts';
+import { getNodeTraits } from '../../core/cluster/world-traits.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import type { Explanation } from '../../reports/explanation/explanation.ts';
 import { describeRole } from '../../reports/explanation/roles.ts';

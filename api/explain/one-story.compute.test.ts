@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Plan, Run } from '../../core/run.ts';
+import type { Plan, Run } from '../../core/run/run.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { findCounterexample } from '../../reports/evidence/witness.ts';
 import { findEvidenceRegions } from '../../reports/operations/evidence-regions.ts';

@@ -1,4 +1,4 @@
-import type { HistoryEvent } from '../../core/event.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
 import type { Trace } from '../../worlds/simulator/trace.ts';
 
 /** Follows the time of a simulation, which starts before the run. The first event of the history relates the two. */

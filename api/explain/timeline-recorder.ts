@@ -2,8 +2,8 @@
 // nothing, so the run is the same as without it.
 import { StringDecoder } from 'node:string_decoder';
 import { stripVTControlCharacters } from 'node:util';
-import type { Link } from '../../core/cluster.ts';
-import { type MachineEventKind, type TimelineEvent, fileKinds } from '../../core/timeline.ts';
+import type { Link } from '../../core/cluster/cluster.ts';
+import { type MachineEventKind, type TimelineEvent, fileKinds } from '../../core/run/timeline.ts';
 import { type MessageCollector, describeMessage } from '../../reports/messages/collect.ts';
 import { excerptBytes, excerptText } from '../../reports/messages/excerpt.ts';
 import type { TimelineFocus } from '../../reports/messages/focus.ts';

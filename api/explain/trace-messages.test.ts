@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { findSeed } from '../../core/testing/find-seed.ts';
-import { isFaultEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
-import type { Run } from '../../core/run.ts';
+import { isFaultEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
+import type { Run } from '../../core/run/run.ts';
 import { type PlanChoices, planBundled } from '../testing/plans.ts';
 import { simulate } from '../plan/simulate.ts';
 import { recordProtocol } from './trace-messages.ts';

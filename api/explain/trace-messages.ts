@@ -1,13 +1,13 @@
-import type { History } from '../../core/history.ts';
-import type { Run } from '../../core/run.ts';
-import { sameData } from '../../core/same-data.ts';
-import { nodeIds } from '../../core/node-id.ts';
-import { getNodeTraits } from '../../core/world-traits.ts';
+import type { History } from '../../core/history/history.ts';
+import type { Run } from '../../core/run/run.ts';
+import { sameData } from '../../core/collections/same-data.ts';
+import { nodeIds } from '../../core/cluster/node-id.ts';
+import { getNodeTraits } from '../../core/cluster/world-traits.ts';
 import type { MessageRecord } from '../../reports/messages/message-record.ts';
 import { createMessageCollector } from '../../reports/messages/collect.ts';
 import { findEvidenceRegions } from '../../reports/operations/evidence-regions.ts';
 import { simulate } from '../plan/simulate.ts';
-import type { TimelineEvent } from '../../core/timeline.ts';
+import type { TimelineEvent } from '../../core/run/timeline.ts';
 import { findFocus } from '../../reports/messages/focus.ts';
 import { TimelineRecorder } from './timeline-recorder.ts';
 

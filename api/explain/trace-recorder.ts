@@ -1,6 +1,6 @@
-import type { HistoryEvent } from '../../core/event.ts';
-import { findRespondingNode } from '../../core/history.ts';
-import type { StateSummary } from '../../core/state-summary.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
+import { findRespondingNode } from '../../core/history/history.ts';
+import type { StateSummary } from '../../core/protocol/state-summary.ts';
 import { type Scene, getEndNs } from '../../reports/explanation/scene.ts';
 import {
   type Message,

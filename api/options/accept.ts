@@ -1,6 +1,6 @@
 import { UsageError } from '../../core/failure.ts';
-import { lookUp } from '../../core/lookup.ts';
-import type { Completed, Option, Options, TextOption } from '../../core/option.ts';
+import { lookUp } from '../../core/collections/lookup.ts';
+import type { Completed, Option, Options, TextOption } from '../../core/options/option.ts';
 
 /**
  * Validates options against a table and adds the defaults. A name may be spelled as a property

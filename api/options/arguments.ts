@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { validateOptions, toFlagName } from './accept.ts';
-import type { Completed, Option, Options } from '../../core/option.ts';
+import type { Completed, Option, Options } from '../../core/options/option.ts';
 
 /**
  * Parses and validates command-line arguments, such as those that a campaign saves: `--rate 17

@@ -1,4 +1,4 @@
-import type { Options } from '../../core/option.ts';
+import type { Options } from '../../core/options/option.ts';
 
 /** The options of `--world kubernetes`. */
 export const kubernetesOptions = {

@@ -1,4 +1,4 @@
-import type { Option } from '../../core/option.ts';
+import type { Option } from '../../core/options/option.ts';
 
 export const storeOption = {
   kind: 'text',

@@ -1,8 +1,8 @@
-import { isAvailableIn } from '../../core/nemesis.ts';
-import { type Role, listFailoverRoles } from '../../core/roles.ts';
-import type { Plan } from '../../core/run.ts';
-import type { System } from '../../core/system.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import { isAvailableIn } from '../../core/faults/nemesis.ts';
+import { type Role, listFailoverRoles } from '../../core/system/roles.ts';
+import type { Plan } from '../../core/run/run.ts';
+import type { System } from '../../core/system/system.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { ambush } from '../../nemesis/ambush.ts';
 import { minTimeForElectionsMs } from '../../runner/faults/election-plan.ts';
 import { whyFaultUnsupported } from '../worlds/compatibility.ts';

@@ -1,9 +1,9 @@
-import type { Bug } from '../../core/bug.ts';
-import type { Settings } from '../../core/settings.ts';
-import type { System } from '../../core/system.ts';
+import type { Bug } from '../../core/protocol/bug.ts';
+import type { Settings } from '../../core/options/settings.ts';
+import type { System } from '../../core/system/system.ts';
 import { systems } from '../../systems/index.ts';
 import { UsageError } from '../../core/failure.ts';
-import { findNearest } from '../../core/nearest.ts';
+import { findNearest } from '../../core/options/nearest.ts';
 
 /** The planted bug that the settings enable, or null. */
 export function getPlantedBug(system: System, { bug }: Settings): Bug | null {

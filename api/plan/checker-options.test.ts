@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Plan } from '../../core/run.ts';
+import type { Plan } from '../../core/run/run.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import smallKv from '../../systems/custom/testing/kv.system.ts';
 import { smallPlan } from '../../campaign/testing/small-plan.ts';

@@ -1,11 +1,15 @@
 import { collectFinalEvidence, isConclusive } from '../../checkers/final-evidence.ts';
-import type { Checker } from '../../core/checker.ts';
-import { suggestWeakerGuarantee } from '../../core/guarantee.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import { suggestWeakerGuarantee } from '../../core/verdict/guarantee.ts';
 import type { JsonObject } from '../../core/json.ts';
-import { type Verdict, findDecidingPart } from '../../core/verdict.ts';
-import type { Plan } from '../../core/run.ts';
-import type { System, SystemTraits } from '../../core/system.ts';
-import type { PlannedCheckerOptions, Workload, WorkloadOptions } from '../../core/workload.ts';
+import { type Verdict, findDecidingPart } from '../../core/verdict/verdict.ts';
+import type { Plan } from '../../core/run/run.ts';
+import type { System, SystemTraits } from '../../core/system/system.ts';
+import type {
+  PlannedCheckerOptions,
+  Workload,
+  WorkloadOptions,
+} from '../../core/workload/workload.ts';
 import {
   checkerOptions,
   describeCheckerFlag,
@@ -15,7 +19,7 @@ import { formatCheckerFlags, parseCheckerFlags } from '../options/option-values.
 import { parseDuration } from '../durations.ts';
 import { UsageError, blameInput } from '../../core/failure.ts';
 import { validateOptions, toFlagName } from '../options/accept.ts';
-import type { Completed } from '../../core/option.ts';
+import type { Completed } from '../../core/options/option.ts';
 import { defaultDeadlineMs } from '../../runner/phases/settle.ts';
 import type { RunOption, RunOptionTable } from './run-option.ts';
 

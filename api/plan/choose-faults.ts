@@ -1,7 +1,7 @@
-import { intensities } from '../../core/nemesis.ts';
-import { rngOf } from '../../core/rng.ts';
-import { countMinority, listFailoverRoles } from '../../core/roles.ts';
-import type { Mode, Plan } from '../../core/run.ts';
+import { intensities } from '../../core/faults/nemesis.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import { countMinority, listFailoverRoles } from '../../core/system/roles.ts';
+import type { Mode, Plan } from '../../core/run/run.ts';
 import {
   type FaultPlanOptions,
   type NemesisChoice,
@@ -11,7 +11,7 @@ import {
 import { planElections } from '../../runner/faults/election-plan.ts';
 import { usesNamespaces } from '../../worlds/local/network-mode.ts';
 import { UsageError } from '../../core/failure.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type Parts, getNemeses } from '../registry/parts.ts';
 import { whyTooFewNodes, whyFaultUnsupported } from '../worlds/compatibility.ts';
 import { findElectingRole, whyElectionsUnaimed } from './aimed-elections.ts';

@@ -1,6 +1,6 @@
-import { formatWorld } from '../../core/cluster.ts';
-import type { Plan } from '../../core/run.ts';
-import type { System } from '../../core/system.ts';
+import { formatWorld } from '../../core/cluster/cluster.ts';
+import type { Plan } from '../../core/run/run.ts';
+import type { System } from '../../core/system/system.ts';
 import { UsageError } from '../../core/failure.ts';
 import { assertValidSettings } from '../worlds/compatibility.ts';
 import { parseSetting, resolveSettings } from './settings.ts';

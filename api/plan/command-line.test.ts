@@ -6,7 +6,7 @@ import { bank } from '../../workloads/bank.ts';
 import { checkerOptions } from '../../histories/check/checker-options.ts';
 import { toFlagName } from '../options/accept.ts';
 import { parseArguments } from '../options/arguments.ts';
-import type { Option } from '../../core/option.ts';
+import type { Option } from '../../core/options/option.ts';
 import { getBundledParts } from '../registry/parts.ts';
 import { formatRunCommand, listRunArguments } from './command-line.ts';
 import { readFaultSchedule } from './fault-schedule.ts';

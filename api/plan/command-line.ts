@@ -1,7 +1,7 @@
-import type { Plan } from '../../core/run.ts';
-import type { System } from '../../core/system.ts';
+import type { Plan } from '../../core/run/run.ts';
+import type { System } from '../../core/system/system.ts';
 import { toFlagName } from '../options/accept.ts';
-import { shellQuote } from '../../core/shell-quote.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 import { runOptions } from './options.ts';
 import type { RunOption } from './run-option.ts';
 import { getDefaultLoad } from './swarm-ranges.ts';

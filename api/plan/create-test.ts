@@ -1,9 +1,9 @@
-import type { Plan } from '../../core/run.ts';
-import type { System } from '../../core/system.ts';
-import type { World } from '../../core/world.ts';
+import type { Plan } from '../../core/run/run.ts';
+import type { System } from '../../core/system/system.ts';
+import type { World } from '../../core/cluster/world.ts';
 import type { Test } from '../../runner/test.ts';
 import { chooseLoadBalancer } from '../../worlds/load-balancer/choose-load-balancer.ts';
-import { lookUp } from '../../core/lookup.ts';
+import { lookUp } from '../../core/collections/lookup.ts';
 import { ownerMark } from '../owner.ts';
 import { type Parts, getNemeses } from '../registry/parts.ts';
 import { realClock } from '../real-clock.ts';

@@ -1,5 +1,5 @@
-import type { Plan } from '../../core/run.ts';
-import type { System } from '../../core/system.ts';
+import type { Plan } from '../../core/run/run.ts';
+import type { System } from '../../core/system/system.ts';
 
 export const defaultTimeMs = 30_000;
 

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { type FaultEvent, isFaultEvent } from '../../core/event.ts';
-import type { Plan } from '../../core/run.ts';
+import { type FaultEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
 import { type PlanChoices, planBundled } from '../testing/plans.ts';

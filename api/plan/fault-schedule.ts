@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { extname, resolve } from 'node:path';
 import { isObject } from '../../core/json.ts';
-import { assertKnown } from '../../core/nearest.ts';
-import { type Fault, type Intensity, intensities } from '../../core/nemesis.ts';
+import { assertKnown } from '../../core/options/nearest.ts';
+import { type Fault, type Intensity, intensities } from '../../core/faults/nemesis.ts';
 import { UsageError, blameInput, messageOf } from '../../core/failure.ts';
 import { importFile } from '../import-file.ts';
 import type { RunChoices } from './options.ts';

@@ -1,6 +1,6 @@
-import { type Fault, type Nemesis, isRelativeToLeader } from '../../core/nemesis.ts';
-import type { Topology } from '../../core/roles.ts';
-import type { PlannedFault } from '../../core/run.ts';
+import { type Fault, type Nemesis, isRelativeToLeader } from '../../core/faults/nemesis.ts';
+import type { Topology } from '../../core/system/roles.ts';
+import type { PlannedFault } from '../../core/run/run.ts';
 import { getEndMs } from '../../runner/faults/timeline.ts';
 import type { LostFault } from '../../runner/schedule/schedule.ts';
 import { formatDuration } from '../durations.ts';

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { listRoundTrips } from '../../core/geography.ts';
+import { listRoundTrips } from '../../core/cluster/geography.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { raft } from '../../systems/bundled/raft.ts';
 import { parseGeography, validateGeography } from './geography.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { type WorldName, formatWorld } from '../../core/cluster.ts';
+import { type WorldName, formatWorld } from '../../core/cluster/cluster.ts';
 import { UsageError, blameInput } from '../../core/failure.ts';
-import type { Geography, Regions } from '../../core/geography.ts';
+import type { Geography, Regions } from '../../core/cluster/geography.ts';
 import { detectEncoding } from '../../results/encoding.ts';
 import { parseDuration } from '../durations.ts';
 

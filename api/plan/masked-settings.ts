@@ -1,8 +1,8 @@
 /* Saved runs and campaigns have a mask in place of a secret setting, which must be given again. */
-import type { Plan } from '../../core/run.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { mask, maskData } from '../../core/secrets/mask.ts';
-import { type Settings, defaultOf } from '../../core/settings.ts';
-import type { System } from '../../core/system.ts';
+import { type Settings, defaultOf } from '../../core/options/settings.ts';
+import type { System } from '../../core/system/system.ts';
 import { UsageError } from '../../core/failure.ts';
 import { parseSetting, resolveSettings } from './settings.ts';
 

@@ -1,11 +1,11 @@
 // Runs a simulated Go program once without clients, to learn what its runs depend on.
-import type { Clock } from '../../core/clock.ts';
-import type { Cluster } from '../../core/cluster.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
 import { linksBetween } from '../../nemesis/targets.ts';
-import type { CodeCoverage } from '../../core/code-coverage.ts';
-import { type NodeId, nodeIds } from '../../core/node-id.ts';
-import type { Plan } from '../../core/run.ts';
-import { UnsupportedUse } from '../../core/unsupported-use.ts';
+import type { CodeCoverage } from '../../core/simulation/code-coverage.ts';
+import { type NodeId, nodeIds } from '../../core/cluster/node-id.ts';
+import type { Plan } from '../../core/run/run.ts';
+import { UnsupportedUse } from '../../core/simulation/unsupported-use.ts';
 import { findLeader, isSettled, observe } from '../../runner/observer.ts';
 import { waitUntilReady } from '../../runner/phases/prepare-cluster.ts';
 import { splitByShard } from '../../runner/shards.ts';

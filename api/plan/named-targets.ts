@@ -1,7 +1,7 @@
-import { type Fault, type Nemesis, isRelativeToLeader } from '../../core/nemesis.ts';
-import { type NodeId, nodeIds } from '../../core/node-id.ts';
-import { rngOf } from '../../core/rng.ts';
-import type { Topology } from '../../core/roles.ts';
+import { type Fault, type Nemesis, isRelativeToLeader } from '../../core/faults/nemesis.ts';
+import { type NodeId, nodeIds } from '../../core/cluster/node-id.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import type { Topology } from '../../core/system/roles.ts';
 import { listNamedNodes } from '../../runner/faults/fault-nodes.ts';
 
 interface Candidate {

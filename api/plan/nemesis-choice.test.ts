@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { WorldName } from '../../core/cluster.ts';
+import type { WorldName } from '../../core/cluster/cluster.ts';
 import { formatNemesisChoice, parseNemesis } from './nemesis-choice.ts';
 
 const common = {

@@ -1,12 +1,12 @@
-import { type WorldName, formatWorld } from '../../core/cluster.ts';
-import type { Database } from '../../core/database.ts';
-import { findNearest } from '../../core/nearest.ts';
+import { type WorldName, formatWorld } from '../../core/cluster/cluster.ts';
+import type { Database } from '../../core/system/database.ts';
+import { findNearest } from '../../core/options/nearest.ts';
 import {
   type Nemesis,
   isAvailableIn,
   listSupportingWorlds,
   targetsLeader,
-} from '../../core/nemesis.ts';
+} from '../../core/faults/nemesis.ts';
 import {
   type Role,
   type Topology,
@@ -14,8 +14,8 @@ import {
   listRoles,
   mapNodeNames,
   mapNodeReferences,
-} from '../../core/roles.ts';
-import type { Mode } from '../../core/run.ts';
+} from '../../core/system/roles.ts';
+import type { Mode } from '../../core/run/run.ts';
 import { faultAliases, faultGroups, faultsInAll, findFaultGroup } from '../../nemesis/catalog.ts';
 import { nemeses } from '../../nemesis/index.ts';
 import type { NemesisChoice } from '../../runner/faults/fault-plan.ts';

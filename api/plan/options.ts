@@ -1,9 +1,9 @@
-import { formatWorld } from '../../core/cluster.ts';
-import { intensities } from '../../core/nemesis.ts';
-import type { Plan } from '../../core/run.ts';
-import type { System } from '../../core/system.ts';
-import { getDefaultNodes } from '../../core/system.ts';
-import { transportSetting, defaultTransport } from '../../core/transport.ts';
+import { formatWorld } from '../../core/cluster/cluster.ts';
+import { intensities } from '../../core/faults/nemesis.ts';
+import type { Plan } from '../../core/run/run.ts';
+import type { System } from '../../core/system/system.ts';
+import { getDefaultNodes } from '../../core/system/system.ts';
+import { transportSetting, defaultTransport } from '../../core/system/transport.ts';
 import { policies } from '../../bundled/protocols/balancer/pool.ts';
 import { balancerPrograms } from '../../worlds/load-balancer/programs.ts';
 import { forwardSetting } from '../../bundled/protocols/replica/settings.ts';
@@ -11,8 +11,8 @@ import { readsSetting } from '../../bundled/protocols/settings.ts';
 import { formatDuration } from '../durations.ts';
 import { validateOptions } from '../options/accept.ts';
 import { kubernetesOptions } from '../options/kubernetes.ts';
-import type { Completed, Given } from '../../core/option.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import type { Completed, Given } from '../../core/options/option.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { storeOption } from '../options/store.ts';
 import { runCheckerOptions } from './checker-options.ts';
 import {

@@ -1,8 +1,8 @@
 import { relative } from 'node:path';
-import type { Plan } from '../../core/run.ts';
-import { defaultOf } from '../../core/settings.ts';
-import type { System } from '../../core/system.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import type { Plan } from '../../core/run/run.ts';
+import { defaultOf } from '../../core/options/settings.ts';
+import type { System } from '../../core/system/system.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { formatDuration } from '../durations.ts';
 import { hasDefaultFaults } from './default-time.ts';
 import type { FlagValue } from './run-option.ts';

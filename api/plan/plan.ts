@@ -1,10 +1,10 @@
 import { randomInt } from 'node:crypto';
-import type { Checker } from '../../core/checker.ts';
-import { type WorldName, formatWorld } from '../../core/cluster.ts';
-import type { Mode, Plan } from '../../core/run.ts';
-import type { Settings } from '../../core/settings.ts';
-import { type System, getDefaultNodes } from '../../core/system.ts';
-import type { Workload } from '../../core/workload.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import { type WorldName, formatWorld } from '../../core/cluster/cluster.ts';
+import type { Mode, Plan } from '../../core/run/run.ts';
+import type { Settings } from '../../core/options/settings.ts';
+import { type System, getDefaultNodes } from '../../core/system/system.ts';
+import type { Workload } from '../../core/workload/workload.ts';
 import { progressBoundMs } from '../../runner/verdict/liveness.ts';
 import { parseThreshold } from '../../runner/verdict/thresholds.ts';
 import {
@@ -19,7 +19,7 @@ import { type FaultOptions, chooseFaults } from './choose-faults.ts';
 import { parseDuration } from '../durations.ts';
 import { toClientName } from '../../systems/custom/clients/client-call.ts';
 import { UsageError, blameInput } from '../../core/failure.ts';
-import { getNodeTraits, worldTraits } from '../../core/world-traits.ts';
+import { getNodeTraits, worldTraits } from '../../core/cluster/world-traits.ts';
 import { assertLoadBalancerSupported } from '../../worlds/load-balancer/compatibility.ts';
 import { hasSameDialect, listMissingOperations } from '../registry/workload-support.ts';
 import { type Parts, listSupportedWorkloads } from '../registry/parts.ts';

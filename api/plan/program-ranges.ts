@@ -1,8 +1,8 @@
 // The swarm of a simulated program. dtest cannot change its timeouts, so times and rates are
 // multiples of the time that its elections take.
-import { isScripted } from '../../core/ambush.ts';
-import type { Nemesis } from '../../core/nemesis.ts';
-import type { System } from '../../core/system.ts';
+import { isScripted } from '../../core/faults/ambush.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { System } from '../../core/system/system.ts';
 import { type SwarmRange, anyOf, narrowRange } from './swarm-ranges.ts';
 
 const electionsPerRun = 16;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { formatRoles } from '../../core/roles.ts';
-import type { Plan } from '../../core/run.ts';
+import { formatRoles } from '../../core/system/roles.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { createCustomSystem } from '../../systems/custom/create-system.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { http } from '../../systems/custom/clients/http-requests.ts';

@@ -1,5 +1,10 @@
-import { type Role, type RoleKind, type Topology, listFaultableRoles } from '../../core/roles.ts';
-import type { PlannedFault } from '../../core/run.ts';
+import {
+  type Role,
+  type RoleKind,
+  type Topology,
+  listFaultableRoles,
+} from '../../core/system/roles.ts';
+import type { PlannedFault } from '../../core/run/run.ts';
 import {
   type FaultPlanOptions,
   type NemesisChoice,

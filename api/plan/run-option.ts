@@ -1,6 +1,6 @@
-import type { Plan } from '../../core/run.ts';
-import type { System } from '../../core/system.ts';
-import type { Option } from '../../core/option.ts';
+import type { Plan } from '../../core/run/run.ts';
+import type { System } from '../../core/system/system.ts';
+import type { Option } from '../../core/options/option.ts';
 
 /** The value of a flag. An array repeats the flag; undefined and false leave it out. */
 export type FlagValue = string | number | boolean | readonly string[] | undefined;

@@ -1,9 +1,9 @@
-import { type Settings, discoverInSettings, withDefaults } from '../../core/settings.ts';
-import type { System } from '../../core/system.ts';
+import { type Settings, discoverInSettings, withDefaults } from '../../core/options/settings.ts';
+import type { System } from '../../core/system/system.ts';
 import { UsageError } from '../../core/failure.ts';
-import { lookUp } from '../../core/lookup.ts';
-import { type Geography, listRoundTrips } from '../../core/geography.ts';
-import { nodeIds } from '../../core/node-id.ts';
+import { lookUp } from '../../core/collections/lookup.ts';
+import { type Geography, listRoundTrips } from '../../core/cluster/geography.ts';
+import { nodeIds } from '../../core/cluster/node-id.ts';
 
 export type GivenSetting = readonly [name: string, value: string];
 

@@ -1,5 +1,5 @@
-import type { Thrown } from '../../core/cluster.ts';
-import type { Plan, Results } from '../../core/run.ts';
+import type { Thrown } from '../../core/cluster/cluster.ts';
+import type { Plan, Results } from '../../core/run/run.ts';
 import { executeTest } from '../../runner/execute.ts';
 import { noSink } from '../../runner/recorder.ts';
 import { evaluateDespiteError } from '../../runner/verdict/despite-error.ts';
@@ -11,7 +11,7 @@ import { createSimulatedWorld } from '../../worlds/simulator/world.ts';
 import { createTest } from './create-test.ts';
 import { type Parts, getNemeses, loadParts } from '../registry/parts.ts';
 import type { NodeLog } from '../../checkers/log-patterns.ts';
-import type { CoveredBlocks } from '../../core/code-coverage.ts';
+import type { CoveredBlocks } from '../../core/simulation/code-coverage.ts';
 import { collectGoals } from '../../runner/logs/assertions.ts';
 
 /** The result of a simulated run. Nothing is written to disk. */

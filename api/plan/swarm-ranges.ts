@@ -1,6 +1,6 @@
-import type { Nemesis } from '../../core/nemesis.ts';
-import type { Rng } from '../../core/rng.ts';
-import type { Plan } from '../../core/run.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { Rng } from '../../core/math/rng.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { randomConditions } from '../../worlds/simulator/conditions.ts';
 
 /** The client load of a run. */

@@ -1,5 +1,5 @@
-import type { Conditions, RangeMs } from '../../core/conditions.ts';
-import type { CampaignHints } from '../../core/system.ts';
+import type { Conditions, RangeMs } from '../../core/simulation/conditions.ts';
+import type { CampaignHints } from '../../core/system/system.ts';
 import type { Load, SwarmRange } from './swarm-ranges.ts';
 
 /** The load and timing of a run. */

@@ -1,7 +1,7 @@
-import { nodeIds } from '../../core/node-id.ts';
-import { type Rng, rngOf } from '../../core/rng.ts';
-import type { SettingSpec, Settings } from '../../core/settings.ts';
-import type { CampaignHints, WeakerMode } from '../../core/system.ts';
+import { nodeIds } from '../../core/cluster/node-id.ts';
+import { type Rng, rngOf } from '../../core/math/rng.ts';
+import type { SettingSpec, Settings } from '../../core/options/settings.ts';
+import type { CampaignHints, WeakerMode } from '../../core/system/system.ts';
 import type { NemesisChoice } from '../../runner/faults/fault-plan.ts';
 import { clientStallSetting } from '../../systems/client-stalls.ts';
 import { randomConditions } from '../../worlds/simulator/conditions.ts';

@@ -1,8 +1,8 @@
 import type { JsonObject } from '../../core/json.ts';
-import type { Plan } from '../../core/run.ts';
-import { listSupportingWorlds } from '../../core/nemesis.ts';
-import { listFaultableRoles } from '../../core/roles.ts';
-import type { System } from '../../core/system.ts';
+import type { Plan } from '../../core/run/run.ts';
+import { listSupportingWorlds } from '../../core/faults/nemesis.ts';
+import { listFaultableRoles } from '../../core/system/roles.ts';
+import type { System } from '../../core/system/system.ts';
 import { type Parts, getNemeses } from '../registry/parts.ts';
 import { whyFaultUnsupported, whyWorldUnsupported } from '../worlds/compatibility.ts';
 import { listUnaimedElections } from './aimed-elections.ts';

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { commonPatterns } from '../../checkers/log-patterns.ts';
-import { assertKnown } from '../../core/nearest.ts';
-import type { System } from '../../core/system.ts';
+import { assertKnown } from '../../core/options/nearest.ts';
+import type { System } from '../../core/system/system.ts';
 import { discoverSecrets } from '../../core/secrets/discover.ts';
 import { addPublicTexts } from '../../core/secrets/mask.ts';
 import { type NodeDefinition, isNodeDefinition } from '../../bundled/async-node/define-node.ts';
@@ -19,7 +19,7 @@ import { createDatabase } from '../../systems/databases/index.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { workloads } from '../../workloads/index.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
-import { lookUp } from '../../core/lookup.ts';
+import { lookUp } from '../../core/collections/lookup.ts';
 
 /**
  * Resolves `--system`: a bundled system, a file such as `./my-system.ts`, a Maelstrom program such

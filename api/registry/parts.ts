@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
-import type { Nemesis } from '../../core/nemesis.ts';
-import type { Plan } from '../../core/run.ts';
-import type { System } from '../../core/system.ts';
-import type { Workload } from '../../core/workload.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { Plan } from '../../core/run/run.ts';
+import type { System } from '../../core/system/system.ts';
+import type { Workload } from '../../core/workload/workload.ts';
 import { nemeses } from '../../nemesis/index.ts';
 import { workloads } from '../../workloads/index.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { UsageError } from '../../core/failure.ts';
-import { lookUp } from '../../core/lookup.ts';
+import { lookUp } from '../../core/collections/lookup.ts';
 import { findSystem, getBundledSystem } from './find-system.ts';
 import { adaptToWorkload, supportsWorkload } from './workload-support.ts';
 import { withStatedGuarantee } from './stated-guarantee.ts';

@@ -1,8 +1,8 @@
 import { type FinalEvidence, collectFinalEvidence } from '../../checkers/final-evidence.ts';
-import type { Checker } from '../../core/checker.ts';
-import { stateGuarantee } from '../../core/guarantee.ts';
-import type { Verdict } from '../../core/verdict.ts';
-import type { Workload, WorkloadOptions } from '../../core/workload.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import { stateGuarantee } from '../../core/verdict/guarantee.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
+import type { Workload, WorkloadOptions } from '../../core/workload/workload.ts';
 import { formatCheckerFlags } from '../options/option-values.ts';
 
 /** Wraps a workload so that its verdicts name the guarantee that was checked, and the evidence for it. */

@@ -1,6 +1,6 @@
-import type { OpName } from '../../core/event.ts';
-import type { System } from '../../core/system.ts';
-import type { Workload } from '../../core/workload.ts';
+import type { OpName } from '../../core/history/event.ts';
+import type { System } from '../../core/system/system.ts';
+import type { Workload } from '../../core/workload/workload.ts';
 import { withDerivedOperations } from '../../systems/bundled/derived.ts';
 import { withLeaderOperation } from '../../systems/custom/leader-operation.ts';
 import { withPrefixedLogs } from '../../systems/custom/log-keys.ts';

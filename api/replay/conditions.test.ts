@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { decide } from '../../core/decision.ts';
+import { decide } from '../../core/verdict/decision.ts';
 import { listDocumentedConditions } from '../../core/testing/documented-conditions.ts';
 import { type ReplayFacts, replayConditions } from './conditions.ts';
 

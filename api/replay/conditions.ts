@@ -5,9 +5,9 @@ import {
   notEstablished,
   requireEvidence,
   violated,
-} from '../../core/decision.ts';
-import { shellQuote } from '../../core/shell-quote.ts';
-import type { Validity } from '../../core/verdict.ts';
+} from '../../core/verdict/decision.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
+import type { Validity } from '../../core/verdict/verdict.ts';
 import { count, duration, plural } from '../../reports/format.ts';
 import type { LostFault } from '../../runner/schedule/schedule.ts';
 import { workFinished } from '../../runner/verdict/shared-conditions.ts';

@@ -1,9 +1,9 @@
-import { type WorldName, formatWorld } from '../../core/cluster.ts';
-import type { Plan, PlannedFault } from '../../core/run.ts';
-import { defaultOf } from '../../core/settings.ts';
-import { isAvailableIn } from '../../core/nemesis.ts';
+import { type WorldName, formatWorld } from '../../core/cluster/cluster.ts';
+import type { Plan, PlannedFault } from '../../core/run/run.ts';
+import { defaultOf } from '../../core/options/settings.ts';
+import { isAvailableIn } from '../../core/faults/nemesis.ts';
 import { defaultConditions } from '../../worlds/simulator/conditions.ts';
-import { type System, getDefaultNodes } from '../../core/system.ts';
+import { type System, getDefaultNodes } from '../../core/system/system.ts';
 import { getNemeses } from '../registry/parts.ts';
 import {
   listIneffectiveSettings,
@@ -11,7 +11,7 @@ import {
   whyTooFewNodes,
 } from '../worlds/compatibility.ts';
 import { withFaults } from '../../runner/shrink/plan-parts.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import type { Repetition } from '../../runner/schedule/explicit-plan.ts';
 import { type LostFault, releaseTargets } from '../../runner/schedule/schedule.ts';
 import { planNodes } from '../plan/plan.ts';

@@ -1,8 +1,8 @@
-import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
-import { collectFaultSpans, readFaultField } from '../../core/fault-spans.ts';
-import type { Fault } from '../../core/nemesis.ts';
-import { type NodeId, nodeIds } from '../../core/node-id.ts';
-import { type Topology, mapNodeReferences } from '../../core/roles.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/history/event.ts';
+import { collectFaultSpans, readFaultField } from '../../core/faults/fault-spans.ts';
+import type { Fault } from '../../core/faults/nemesis.ts';
+import { type NodeId, nodeIds } from '../../core/cluster/node-id.ts';
+import { type Topology, mapNodeReferences } from '../../core/system/roles.ts';
 import { listNamedNodes } from '../../runner/faults/fault-nodes.ts';
 import { readSpan } from '../../runner/schedule/run-faults.ts';
 import type { RecordedFault } from '../../runner/schedule/schedule.ts';

@@ -1,8 +1,8 @@
-import type { Op, OpEvent } from '../../core/event.ts';
+import type { Op, OpEvent } from '../../core/history/event.ts';
 import { UsageError } from '../../core/failure.ts';
 import type { Json } from '../../core/json.ts';
-import type { PlannedOperation } from '../../core/run.ts';
-import type { System } from '../../core/system.ts';
+import type { PlannedOperation } from '../../core/run/run.ts';
+import type { System } from '../../core/system/system.ts';
 import { guessChecker } from '../../histories/check/guess-checker.ts';
 import { isMicroOperation, kinds } from '../../histories/events/transactions.ts';
 import { workloads } from '../../workloads/index.ts';

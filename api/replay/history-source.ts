@@ -1,7 +1,7 @@
-import { isFaultEvent } from '../../core/event.ts';
+import { isFaultEvent } from '../../core/history/event.ts';
 import { UsageError } from '../../core/failure.ts';
-import { nodeIds } from '../../core/node-id.ts';
-import { getDefaultNodes } from '../../core/system.ts';
+import { nodeIds } from '../../core/cluster/node-id.ts';
+import { getDefaultNodes } from '../../core/system/system.ts';
 import { openSource } from '../../histories/check/history-source.ts';
 import { ensureOrdered } from '../../histories/check/in-order.ts';
 import { describeUnrecognized } from '../../histories/mapping/findings.ts';

@@ -1,5 +1,5 @@
-import type { Link } from '../../core/cluster.ts';
-import type { FaultEvent } from '../../core/event.ts';
+import type { Link } from '../../core/cluster/cluster.ts';
+import type { FaultEvent } from '../../core/history/event.ts';
 import { type Json, isObject } from '../../core/json.ts';
 import { unnamedFault } from '../../histories/events/jepsen-nemesis.ts';
 

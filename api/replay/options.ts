@@ -1,5 +1,5 @@
 import { kubernetesOptions } from '../options/kubernetes.ts';
-import type { Completed, Option, Options } from '../../core/option.ts';
+import type { Completed, Option, Options } from '../../core/options/option.ts';
 import { storeOption } from '../options/store.ts';
 import { trustValuesOption } from '../saved-data/trust-option.ts';
 import { UsageError } from '../../core/failure.ts';

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import type { Plan } from '../../core/run.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { simulate } from '../plan/simulate.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import type { Parts } from '../registry/parts.ts';

@@ -1,9 +1,9 @@
 import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import type { WorldName } from '../../core/cluster.ts';
+import type { WorldName } from '../../core/cluster/cluster.ts';
 import { isObject } from '../../core/json.ts';
-import type { Results } from '../../core/run.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import type { Results } from '../../core/run/run.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { planFile, readJson, resultsFile } from '../../results/run-directory.ts';
 import { type Recurrence, computePValue, countPassesNeeded } from '../../runner/verdict/rates.ts';
 import type { SavedTest } from '../run/saved-run.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Plan } from '../../core/run.ts';
+import type { Plan } from '../../core/run/run.ts';
 import type { RecordedRun } from '../../runner/schedule/run-faults.ts';
 import { defaultRunOptions } from '../plan/options.ts';
 import { getBundledParts } from '../registry/parts.ts';

@@ -1,5 +1,5 @@
-import type { Plan, PlannedOperation } from '../../core/run.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import type { Plan, PlannedOperation } from '../../core/run/run.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type Repetition, createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
 import type { RecordedRun } from '../../runner/schedule/run-faults.ts';
 import { getPlannedOperations, withFaults } from '../../runner/shrink/plan-parts.ts';

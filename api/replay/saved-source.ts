@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '../../core/failure.ts';
-import type { Plan } from '../../core/run.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { mask, maskSecrets } from '../../core/secrets/mask.ts';
-import { defaultOf } from '../../core/settings.ts';
-import type { System } from '../../core/system.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import { defaultOf } from '../../core/options/settings.ts';
+import type { System } from '../../core/system/system.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type Repetition, listSentOperations } from '../../runner/schedule/explicit-plan.ts';
 import { systems } from '../../systems/index.ts';
 import { unmaskPlan, upgradePrefix } from '../plan/masked-settings.ts';

@@ -1,7 +1,7 @@
 // The schedule that a replay writes for the user to edit, and takes back with `--nemesis-file`.
 
 import { join } from 'node:path';
-import type { Plan } from '../../core/run.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { writeJson } from '../../results/run-directory.ts';
 import type { Repetition } from '../../runner/schedule/explicit-plan.ts';
 import { replaceFaults } from '../plan/choose-faults.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { findSeed } from '../../core/testing/find-seed.ts';
-import type { Plan } from '../../core/run.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { bundledSystems as systems } from '../../systems/index.ts';
 import {

@@ -1,9 +1,9 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { HistoryEvent } from '../../core/event.ts';
-import type { StatusSample } from '../../core/nemesis.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Plan } from '../../core/run.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { type ExecutionListener, executeTest } from '../../runner/execute.ts';
 import { noSink } from '../../runner/recorder.ts';

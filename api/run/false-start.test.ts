@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { historyOf } from '../../core/history.ts';
+import { historyOf } from '../../core/history/history.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import { formatExplanation } from '../../reports/explanation/text.ts';
 import { overrideProtocol } from '../../runner/testing/changed-systems.ts';

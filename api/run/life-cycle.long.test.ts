@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'vitest';
-import { containsPath } from '../../core/contains-path.ts';
+import { containsPath } from '../../core/host/contains-path.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import {
   type RunOptions,

@@ -1,11 +1,11 @@
 // A Docker engine that responds may still lack images, networks or a working runtime, and only a start
 // shows that. Plans depend on the world, so the whole command is repeated.
 import { rm } from 'node:fs/promises';
-import type { Cluster } from '../../core/cluster.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
 import { messageOf } from '../../core/failure.ts';
-import { assertRunning, findExitAtStart } from '../../core/incarnation.ts';
-import type { System } from '../../core/system.ts';
-import type { World, WorldOptions } from '../../core/world.ts';
+import { assertRunning, findExitAtStart } from '../../core/cluster/incarnation.ts';
+import type { System } from '../../core/system/system.ts';
+import type { World, WorldOptions } from '../../core/cluster/world.ts';
 import { observe } from '../../runner/observer.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { realClock } from '../real-clock.ts';

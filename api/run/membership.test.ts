@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isFaultEvent } from '../../core/event.ts';
+import { isFaultEvent } from '../../core/history/event.ts';
 import { planCommand } from '../testing/plans.ts';
 import { simulate } from '../plan/simulate.ts';
 

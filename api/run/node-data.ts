@@ -4,15 +4,15 @@
  */
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { Cluster } from '../../core/cluster.ts';
-import { canExportData } from '../../core/real-node.ts';
-import type { Run } from '../../core/run.ts';
-import type { World } from '../../core/world.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
+import { canExportData } from '../../core/cluster/real-node.ts';
+import type { Run } from '../../core/run/run.ts';
+import type { World } from '../../core/cluster/world.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { defaultStateDir, ensureStateDirectory } from '../../worlds/local/state-directory.ts';
 import { messageOf } from '../../core/failure.ts';
 import type { FileCopy } from '../../worlds/simulator/trace.ts';
-import { openFile } from '../../core/open-file.ts';
+import { openFile } from '../../core/host/open-file.ts';
 
 const maxKeptRuns = 3;
 const maxBytesPerNode = 500e6;

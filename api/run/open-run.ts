@@ -2,9 +2,9 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { dtestJsonl } from '../../histories/formats/dtest-jsonl.ts';
-import type { History } from '../../core/history.ts';
-import type { StatusSample } from '../../core/nemesis.ts';
-import type { Plan, PlannedOperation, Results, Run } from '../../core/run.ts';
+import type { History } from '../../core/history/history.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
+import type { Plan, PlannedOperation, Results, Run } from '../../core/run/run.ts';
 import { textChunks } from '../../results/lines.ts';
 import {
   type RunDirectory,
@@ -22,7 +22,7 @@ import { type Origin, findOrigin } from '../saved-data/trust.ts';
 import { admitPlan } from '../saved-data/saved-paths.ts';
 import type { SavedTest } from './saved-run.ts';
 import { UsageError, blameInput, messageOf, throwUsageError } from '../../core/failure.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { findResult } from '../../results/kinds.ts';
 
 /** A saved run. It has no results if dtest was killed before the verdict. */

@@ -1,4 +1,4 @@
-import type { Run } from '../../core/run.ts';
+import type { Run } from '../../core/run/run.ts';
 import { reporters } from '../../reports/index.ts';
 import { renderAll } from '../../reports/render-all.ts';
 import { messageOf } from '../../core/failure.ts';

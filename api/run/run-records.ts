@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Run } from '../../core/run.ts';
+import type { Run } from '../../core/run/run.ts';
 import {
   type RunDirectory,
   explanationFile,
@@ -11,7 +11,7 @@ import {
 } from '../../results/run-directory.ts';
 import { type ExplainOptions, explainRun } from '../explain/explain-run.ts';
 import { type ProtocolRecording, recordProtocol } from '../explain/trace-messages.ts';
-import type { TimelineEvent } from '../../core/timeline.ts';
+import type { TimelineEvent } from '../../core/run/timeline.ts';
 import { readNodeLogs } from '../../histories/check/run-logs.ts';
 import { needsTimeline } from '../../reports/messages/focus.ts';
 import { buildTimeline, listSavedEvents } from '../../reports/messages/timeline.ts';

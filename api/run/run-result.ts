@@ -1,5 +1,5 @@
 import type { Json } from '../../core/json.ts';
-import type { Plan, Results, Run } from '../../core/run.ts';
+import type { Plan, Results, Run } from '../../core/run/run.ts';
 import type { RunListener } from '../../runner/test.ts';
 import { messageOf } from '../../core/failure.ts';
 import type { ProgressOptions } from '../progress-options.ts';

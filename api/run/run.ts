@@ -1,6 +1,6 @@
-import { formatWorld } from '../../core/cluster.ts';
-import { formatRoles } from '../../core/roles.ts';
-import type { Run } from '../../core/run.ts';
+import { formatWorld } from '../../core/cluster/cluster.ts';
+import { formatRoles } from '../../core/system/roles.ts';
+import type { Run } from '../../core/run/run.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { plural } from '../../reports/format.ts';
 import { assertGeneratorsWork } from '../../workloads/custom-workload.ts';

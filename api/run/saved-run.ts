@@ -1,12 +1,12 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import type { CheckContext } from '../../core/checker.ts';
-import { exitCodeAfterFailedWrite } from '../../core/exit-codes.ts';
+import type { CheckContext } from '../../core/verdict/checker.ts';
+import { exitCodeAfterFailedWrite } from '../../core/verdict/exit-codes.ts';
 import type { Json } from '../../core/json.ts';
-import type { Artifact } from '../../core/reporter.ts';
-import type { Plan, PlannedOperation, Results, Run } from '../../core/run.ts';
+import type { Artifact } from '../../core/run/reporter.ts';
+import type { Plan, PlannedOperation, Results, Run } from '../../core/run/run.ts';
 import { maskData, maskError, maskSecrets } from '../../core/secrets/mask.ts';
-import { discoverInSettings } from '../../core/settings.ts';
+import { discoverInSettings } from '../../core/options/settings.ts';
 import type { Execution } from '../../runner/execution.ts';
 import { evaluateDespiteError } from '../../runner/verdict/despite-error.ts';
 import { evaluateRun } from '../../runner/verdict/evaluate.ts';
@@ -26,7 +26,7 @@ import {
 import { markAsLocal } from '../../results/local-mark.ts';
 import { getPlantedBug } from '../plan/bug.ts';
 import { formatRunCommand } from '../plan/command-line.ts';
-import { shellQuote } from '../../core/shell-quote.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 import { executeIntoDirectory } from './execute-into-directory.ts';
 import { createChecker } from '../plan/checker-options.ts';
 import { describeMachine } from '../machine-facts.ts';

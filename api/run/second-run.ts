@@ -1,5 +1,5 @@
 import { messageOf } from '../../core/failure.ts';
-import type { Plan, Run } from '../../core/run.ts';
+import type { Plan, Run } from '../../core/run/run.ts';
 import { findFocus, needsTimeline } from '../../reports/messages/focus.ts';
 import { buildTimeline } from '../../reports/messages/timeline.ts';
 import { TimelineRecorder } from '../explain/timeline-recorder.ts';

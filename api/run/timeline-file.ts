@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { mapNodeNames } from '../../core/roles.ts';
-import type { Run } from '../../core/run.ts';
-import type { TimelineEvent } from '../../core/timeline.ts';
+import { mapNodeNames } from '../../core/system/roles.ts';
+import type { Run } from '../../core/run/run.ts';
+import type { TimelineEvent } from '../../core/run/timeline.ts';
 import { splitLines } from '../../histories/formats/lines.ts';
 import { formatTimelineEvent, parseTimelineEvent } from '../../reports/messages/timeline-log.ts';
 import { isFile } from '../../results/kinds.ts';

@@ -1,13 +1,13 @@
-import { formatWorld } from '../../core/cluster.ts';
-import type { HistoryEvent } from '../../core/event.ts';
-import type { Plan, Run } from '../../core/run.ts';
+import { formatWorld } from '../../core/cluster/cluster.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
+import type { Plan, Run } from '../../core/run/run.ts';
 import {
   type DeterminismResult,
   formatDifference,
   runTwice,
 } from '../../worlds/simulator/run-twice.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { simulate } from '../plan/simulate.ts';
 import { isWorldName } from '../worlds/worlds.ts';
 

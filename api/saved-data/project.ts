@@ -1,7 +1,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { execaSync } from 'execa';
-import { containsPath } from '../../core/contains-path.ts';
+import { containsPath } from '../../core/host/contains-path.ts';
 import { isFile } from '../../results/kinds.ts';
 
 /** The root of the repository that contains a directory, or else of the nearest package. */

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
-import { shellQuote } from '../../core/shell-quote.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 import { quoteSavedCommand } from './saved-command.ts';
 
 it('a command that dtest wrote is unchanged', () => {

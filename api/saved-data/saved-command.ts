@@ -1,4 +1,4 @@
-import { shellQuote } from '../../core/shell-quote.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 
 /** `dtest` and arguments as `shellQuote` writes them, on one line. */
 const quotedCommand = /^dtest(?: (?:[\w.,:=/%@+-]|'[^'\p{Cc}]*'|\\')+)*$/u;

@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
-import type { Plan } from '../../core/run.ts';
-import type { Workload } from '../../core/workload.ts';
+import type { Plan } from '../../core/run/run.ts';
+import type { Workload } from '../../core/workload/workload.ts';
 import { workloads } from '../../workloads/index.ts';
 import { UsageError } from '../../core/failure.ts';
 import { findSystem } from '../registry/find-system.ts';

@@ -1,4 +1,4 @@
-import type { Option } from '../../core/option.ts';
+import type { Option } from '../../core/options/option.ts';
 
 /** The flag with which the user accepts what `assertValuesTrusted` rejects. */
 export const trustValuesOption = {

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { Plan } from '../../core/run.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { markAsLocal } from '../../results/local-mark.ts';
 import { createSettingSpecs } from '../../systems/custom/settings.ts';
 import { bundledSystems, systems } from '../../systems/index.ts';

@@ -1,15 +1,15 @@
 import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
-import { containsPath } from '../../core/contains-path.ts';
-import type { Plan } from '../../core/run.ts';
-import { type Settings, defaultOf } from '../../core/settings.ts';
-import type { System } from '../../core/system.ts';
+import { containsPath } from '../../core/host/contains-path.ts';
+import type { Plan } from '../../core/run/run.ts';
+import { type Settings, defaultOf } from '../../core/options/settings.ts';
+import type { System } from '../../core/system/system.ts';
 import { mask } from '../../core/secrets/mask.ts';
 import { isFile } from '../../results/kinds.ts';
 import { isMarkedAsLocal } from '../../results/local-mark.ts';
 import { UsageError } from '../../core/failure.ts';
 import { isPath } from '../registry/find-system.ts';
-import { shellQuote } from '../../core/shell-quote.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 import { findProjectRoot, getCurrentProject, isTracked, listMatchingFiles } from './project.ts';
 import { validateGeography } from '../plan/geography.ts';
 

@@ -1,6 +1,6 @@
-import { type History, type Operation, findRespondingNode } from '../../core/history.ts';
-import type { StatusSample } from '../../core/nemesis.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import { type History, type Operation, findRespondingNode } from '../../core/history/history.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { findCounterexample } from '../../reports/evidence/witness.ts';
 import { getFailureSignature } from '../../runner/verdict/failure-kind.ts';
 

@@ -1,7 +1,7 @@
-import type { Plan, Results, Run } from '../../core/run.ts';
+import type { Plan, Results, Run } from '../../core/run/run.ts';
 import type { Necessity } from '../../runner/shrink/necessity.ts';
 import type { Progress } from '../../runner/test.ts';
-import type { Completed } from '../../core/option.ts';
+import type { Completed } from '../../core/options/option.ts';
 import type { SavedRun } from '../run/open-run.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import type { RunRequest } from '../run/saved-run.ts';

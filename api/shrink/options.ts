@@ -1,4 +1,4 @@
-import type { Options } from '../../core/option.ts';
+import type { Options } from '../../core/options/option.ts';
 import { kubernetesOptions } from '../options/kubernetes.ts';
 import { storeOption } from '../options/store.ts';
 import { trustValuesOption } from '../saved-data/trust-option.ts';

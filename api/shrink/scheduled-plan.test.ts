@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Plan } from '../../core/run.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { listFaultWindows } from '../../runner/faults/fault-windows.ts';
 import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
 import { listLeaders } from '../../runner/observer.ts';

@@ -1,4 +1,4 @@
-import type { Plan, PlannedFault } from '../../core/run.ts';
+import type { Plan, PlannedFault } from '../../core/run/run.ts';
 import { getEndMs } from '../../runner/faults/timeline.ts';
 import { type RecordedRun, readRunFaults } from '../../runner/schedule/run-faults.ts';
 import { createSchedule } from '../../runner/schedule/schedule.ts';

@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { messageOf } from '../../core/failure.ts';
-import type { Plan, Run } from '../../core/run.ts';
+import type { Plan, Run } from '../../core/run/run.ts';
 import { pointLatestAt } from '../../results/latest.ts';
 import { toRunDirectory } from '../../results/run-directory.ts';
 import { measureNecessity } from '../../runner/shrink/necessity.ts';

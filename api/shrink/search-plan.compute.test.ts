@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { isThorough } from '../../core/testing/tries.ts';
-import { historyOf } from '../../core/history.ts';
+import { historyOf } from '../../core/history/history.ts';
 import { getFailureSignature } from '../../runner/verdict/failure-kind.ts';
 import { lock } from '../../workloads/lock.ts';
 import { createSearchPlanner } from '../../scripts/bugs/search.ts';

@@ -1,6 +1,6 @@
-import { operationsOf } from '../../core/history.ts';
-import type { Plan } from '../../core/run.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import { operationsOf } from '../../core/history/history.ts';
+import type { Plan } from '../../core/run/run.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { createScene, getEndNs } from '../../reports/explanation/scene.ts';
 import type { Clue } from '../../runner/shrink/big-cuts.ts';
 import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';

@@ -1,7 +1,7 @@
 import { basename, dirname, join } from 'node:path';
-import type { Checker } from '../../core/checker.ts';
-import type { History, Operation } from '../../core/history.ts';
-import { type Verdict, findDecidingPart } from '../../core/verdict.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import type { History, Operation } from '../../core/history/history.ts';
+import { type Verdict, findDecidingPart } from '../../core/verdict/verdict.ts';
 import { plural } from '../../reports/format.ts';
 import { ddmin } from '../../runner/shrink/ddmin.ts';
 import { type HistoryParts, splitHistory } from '../../runner/shrink/history-parts.ts';

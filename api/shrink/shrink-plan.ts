@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { labelFailureKind } from '../../core/display-labels.ts';
-import type { Plan, Run } from '../../core/run.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import { labelFailureKind } from '../../core/protocol/display-labels.ts';
+import type { Plan, Run } from '../../core/run/run.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { duration, plural } from '../../reports/format.ts';
 import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
 import type { RecordedRun } from '../../runner/schedule/run-faults.ts';

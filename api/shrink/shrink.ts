@@ -1,8 +1,8 @@
 import { getFailureSignature } from '../../runner/verdict/failure-kind.ts';
 import { UsageError } from '../../core/failure.ts';
 import { validateOptions } from '../options/accept.ts';
-import type { Given } from '../../core/option.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import type { Given } from '../../core/options/option.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type HistoryFileOptions, rejectHistoryFileOptions } from '../check/settings.ts';
 import { isHistoryFile } from '../run/history-file.ts';
 import { openRun } from '../run/open-run.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Results } from '../../core/run.ts';
+import type { Results } from '../../core/run/run.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import type { RunOptions } from '../run/run.ts';
 

@@ -1,6 +1,6 @@
-import type { WorldName } from '../../core/cluster.ts';
-import type { Plan, Results } from '../../core/run.ts';
-import type { System } from '../../core/system.ts';
+import type { WorldName } from '../../core/cluster/cluster.ts';
+import type { Plan, Results } from '../../core/run/run.ts';
+import type { System } from '../../core/system/system.ts';
 import { parseArguments } from '../options/arguments.ts';
 import { getBundledSystem } from '../registry/find-system.ts';
 import { type Parts, resolveParts } from '../registry/parts.ts';

@@ -1,4 +1,4 @@
-import type { Results, Run } from '../../core/run.ts';
+import type { Results, Run } from '../../core/run/run.ts';
 import { type RunOptions, createRunRequest } from '../run/run.ts';
 import { recordRun } from '../run/saved-run.ts';
 

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { isFaultEvent } from '../../core/event.ts';
-import { collectFaultSpans, listFaultTargets } from '../../core/fault-spans.ts';
-import { type History, operationsOf } from '../../core/history.ts';
-import { nodeIds } from '../../core/node-id.ts';
+import { isFaultEvent } from '../../core/history/event.ts';
+import { collectFaultSpans, listFaultTargets } from '../../core/faults/fault-spans.ts';
+import { type History, operationsOf } from '../../core/history/history.ts';
+import { nodeIds } from '../../core/cluster/node-id.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import type { ScheduledFault } from '../plan/fault-schedule.ts';
 import { replay } from '../replay/replay.ts';

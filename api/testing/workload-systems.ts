@@ -1,4 +1,4 @@
-import type { Plan } from '../../core/run.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { workloads } from '../../workloads/index.ts';
 import { planCommand } from './plans.ts';
 

@@ -2,7 +2,7 @@
  * Checks that the client understands the responses of a service. If it does not, candidate lines are
  * tried on the running cluster, and only one that works is proposed.
  */
-import type { Outcome } from '../../core/event.ts';
+import type { Outcome } from '../../core/history/event.ts';
 import {
   type Sample,
   listAbsentConditions,

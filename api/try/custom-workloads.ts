@@ -1,9 +1,9 @@
-import type { Node } from '../../core/cluster.ts';
-import type { HistoryEvent, Key, Op, OpStage } from '../../core/event.ts';
-import type { OpGenerator } from '../../core/generator.ts';
-import { historyOf } from '../../core/history.ts';
-import { rngOf } from '../../core/rng.ts';
-import type { Workload } from '../../core/workload.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { HistoryEvent, Key, Op, OpStage } from '../../core/history/event.ts';
+import type { OpGenerator } from '../../core/workload/generator.ts';
+import { historyOf } from '../../core/history/history.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import type { Workload } from '../../core/workload/workload.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { planCheckerOptions } from '../plan/checker-options.ts';
 import { defaultRunOptions } from '../plan/options.ts';

@@ -1,5 +1,5 @@
-import type { Link } from '../../core/cluster.ts';
-import { healthyLinks } from '../../core/cluster.ts';
+import type { Link } from '../../core/cluster/cluster.ts';
+import { healthyLinks } from '../../core/cluster/cluster.ts';
 import { plural } from '../../reports/format.ts';
 import { type Finding, unknownCause } from './finding.ts';
 import { type Trial, createUpdate, invokeOnce, whyNotReady } from './trial.ts';

@@ -1,5 +1,5 @@
-import type { Node } from '../../core/cluster.ts';
-import type { Op, Outcome } from '../../core/event.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
 import { formatOutcome } from './deviation.ts';
 import { type Finding, toExchanges } from './finding.ts';
 import { describeNoRecovery, startAgain } from './restart.ts';

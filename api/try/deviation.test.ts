@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Outcome } from '../../core/event.ts';
+import type { Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { findDeviation } from './deviation.ts';
 import type { ProbeStep, Expected } from './probe-cases.ts';

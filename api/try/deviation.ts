@@ -1,6 +1,6 @@
-import type { Outcome } from '../../core/event.ts';
+import type { Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
-import { sameData } from '../../core/same-data.ts';
+import { sameData } from '../../core/collections/same-data.ts';
 import { type Finding, quoteResponse, unknownCause } from './finding.ts';
 import type { ProbeStep, Expected } from './probe-cases.ts';
 import { findPath } from './responses.ts';

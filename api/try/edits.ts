@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, extname, join, relative } from 'node:path';
-import type { System } from '../../core/system.ts';
+import type { System } from '../../core/system/system.ts';
 import { loadSystem } from '../../systems/custom/load.ts';
 import type { Change, Finding } from './finding.ts';
 

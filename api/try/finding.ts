@@ -1,6 +1,6 @@
-import type { Node } from '../../core/cluster.ts';
-import type { Outcome, RawExchange } from '../../core/event.ts';
-import type { Validity } from '../../core/verdict.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { Outcome, RawExchange } from '../../core/history/event.ts';
+import type { Validity } from '../../core/verdict/verdict.ts';
 import { abbreviate } from '../../systems/custom/abbreviate.ts';
 import { getLongResponse } from '../../systems/custom/raw-exchange.ts';
 

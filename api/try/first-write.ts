@@ -1,6 +1,6 @@
 /* Waits until some node accepts a write, since a cluster may serve reads long before it has a leader. */
-import type { Node } from '../../core/cluster.ts';
-import type { Key, Outcome } from '../../core/event.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { Key, Outcome } from '../../core/history/event.ts';
 import { suggestsIndeterminate } from '../../systems/custom/clients/failure-signals.ts';
 import { formatOutcome, formatRequest } from './deviation.ts';
 import { type Finding, unknownCause } from './finding.ts';

@@ -1,6 +1,6 @@
-import { type Condition, adaptCondition, decide } from '../../core/decision.ts';
-import { isMonitored } from '../../core/incarnation.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import { type Condition, adaptCondition, decide } from '../../core/verdict/decision.ts';
+import { isMonitored } from '../../core/cluster/incarnation.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { checkExcerpts } from '../../runner/logs/analyze.ts';
 import { readLogs } from '../../runner/logs/read.ts';
 import { findCrashes, listLifetimes } from '../../runner/monitor.ts';

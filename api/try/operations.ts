@@ -1,5 +1,5 @@
-import type { Node } from '../../core/cluster.ts';
-import type { Op, OpName, Outcome } from '../../core/event.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { Op, OpName, Outcome } from '../../core/history/event.ts';
 import { listOperations } from '../../workloads/define-workload.ts';
 import { findDeviation, formatExpected, formatOutcome } from './deviation.ts';
 import { type Exchange, type Finding, toExchanges, unknownCause } from './finding.ts';

@@ -1,5 +1,5 @@
 import { kubernetesOptions } from '../options/kubernetes.ts';
-import type { Given, Options } from '../../core/option.ts';
+import type { Given, Options } from '../../core/options/option.ts';
 import { runOptions } from '../plan/options.ts';
 
 /** The options of `dtest try`. */

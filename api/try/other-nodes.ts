@@ -1,5 +1,5 @@
-import type { Node } from '../../core/cluster.ts';
-import type { Outcome } from '../../core/event.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { Outcome } from '../../core/history/event.ts';
 import { formatOutcome } from './deviation.ts';
 import { type Finding, quoteResponse, unknownCause } from './finding.ts';
 import { marker } from './first-write.ts';

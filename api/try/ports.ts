@@ -1,6 +1,6 @@
 /* Compares the ports that the system file gives the nodes with those on which they listen. */
-import type { Node } from '../../core/cluster.ts';
-import type { Outcome } from '../../core/event.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { Outcome } from '../../core/history/event.ts';
 import { listListeningPorts } from '../../worlds/local/listening-ports.ts';
 import type { LocalNode } from '../../worlds/local/node.ts';
 import type { Change } from './finding.ts';

@@ -1,4 +1,4 @@
-import type { OpName } from '../../core/event.ts';
+import type { OpName } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 
 /** Sequential operations on a new key, with their expected responses. */

@@ -1,4 +1,4 @@
-import type { VisibilityTest } from '../../core/smoke-test.ts';
+import type { VisibilityTest } from '../../core/workload/smoke-test.ts';
 import { type Propagation, mustJoin, traceUpdates } from '../../runner/phases/visibility.ts';
 import { type Finding, unknownCause } from './finding.ts';
 import { type TrialWorkload, openSession, toFindingExchanges } from './smoke-tests.ts';

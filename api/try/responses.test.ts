@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Outcome } from '../../core/event.ts';
+import type { Outcome } from '../../core/history/event.ts';
 import { isRefusal, listAnswers, parseResponse } from './responses.ts';
 
 const fail = (response: string): Outcome => ({

@@ -1,7 +1,7 @@
 /* Reads raw responses, and derives candidates for what may follow `->`. */
-import type { Outcome } from '../../core/event.ts';
+import type { Outcome } from '../../core/history/event.ts';
 import { type Json, tryParseJson } from '../../core/json.ts';
-import { sameData } from '../../core/same-data.ts';
+import { sameData } from '../../core/collections/same-data.ts';
 import { isNotLeaderText } from '../../systems/custom/clients/failure-signals.ts';
 import { getLongResponse } from '../../systems/custom/raw-exchange.ts';
 

@@ -1,7 +1,11 @@
-import type { Node } from '../../core/cluster.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
 import { messageOf } from '../../core/message-of.ts';
-import { settleAll } from '../../core/settle-all.ts';
-import { type SentUpdate, type Visibility, writeDeadlineMs } from '../../core/smoke-test.ts';
+import { settleAll } from '../../core/concurrent/settle-all.ts';
+import {
+  type SentUpdate,
+  type Visibility,
+  writeDeadlineMs,
+} from '../../core/workload/smoke-test.ts';
 import type { OpenSession } from '../../runner/phases/smoke-test.ts';
 import { waitForUpdate } from '../../runner/phases/visibility.ts';
 import { formatOutcome } from './deviation.ts';

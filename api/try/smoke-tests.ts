@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
-import type { OpName } from '../../core/event.ts';
-import type { VisibilityTest } from '../../core/smoke-test.ts';
-import type { Workload, WorkloadOptions } from '../../core/workload.ts';
+import type { OpName } from '../../core/history/event.ts';
+import type { VisibilityTest } from '../../core/workload/smoke-test.ts';
+import type { Workload, WorkloadOptions } from '../../core/workload/workload.ts';
 import {
   type OpenSession,
   openSmokeSession,

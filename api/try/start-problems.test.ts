@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ExitedAtStart } from '../../core/incarnation.ts';
+import { ExitedAtStart } from '../../core/cluster/incarnation.ts';
 import { adviseOnStartError } from './start-problems.ts';
 
 it.each([

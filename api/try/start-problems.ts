@@ -1,6 +1,6 @@
 /* Says what is known about a cluster that did not start, or cannot be tried. */
 import { messageOf } from '../../core/failure.ts';
-import { ExitedAtStart, findExitAtStart } from '../../core/incarnation.ts';
+import { ExitedAtStart, findExitAtStart } from '../../core/cluster/incarnation.ts';
 import { OutageError } from '../../runner/clients/unused-keys.ts';
 import { formatOutcome } from './deviation.ts';
 import { type Finding, toExchanges, unknownCause } from './finding.ts';

@@ -1,5 +1,5 @@
 /* Tests the proposed lines against a response that is certainly an error. */
-import type { Node } from '../../core/cluster.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
 import { formatOutcome } from './deviation.ts';
 import { type Change, type Finding, toExchanges } from './finding.ts';
 import { marker } from './first-write.ts';

@@ -1,8 +1,8 @@
-import type { Clock } from '../../core/clock.ts';
-import type { Cluster, Node } from '../../core/cluster.ts';
-import type { Key, Op, Outcome } from '../../core/event.ts';
-import type { Settings } from '../../core/settings.ts';
-import type { Client, System } from '../../core/system.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { Cluster, Node } from '../../core/cluster/cluster.ts';
+import type { Key, Op, Outcome } from '../../core/history/event.ts';
+import type { Settings } from '../../core/options/settings.ts';
+import type { Client, System } from '../../core/system/system.ts';
 import { waitForReadiness } from '../../runner/phases/readiness.ts';
 import { leaseMs } from '../../workloads/critical-sections.ts';
 import { messageOf } from '../../core/failure.ts';

@@ -1,5 +1,5 @@
 import { UsageError, messageOf } from '../../core/failure.ts';
-import type { CleanOptions, World } from '../../core/world.ts';
+import type { CleanOptions, World } from '../../core/cluster/world.ts';
 import { isOwnerAlive } from '../owner.ts';
 import { findSystem } from '../registry/find-system.ts';
 import { loadWorld, worldNames } from './worlds.ts';

@@ -1,13 +1,13 @@
-import { type WorldName, formatWorld } from '../../core/cluster.ts';
-import { nodeIds } from '../../core/node-id.ts';
-import { type SettingSpec, type Settings, defaultOf } from '../../core/settings.ts';
-import { type StatementRoute, clientCaller } from '../../core/statement.ts';
-import { listStatementRoutes } from '../../core/statement-routes.ts';
-import type { System } from '../../core/system.ts';
+import { type WorldName, formatWorld } from '../../core/cluster/cluster.ts';
+import { nodeIds } from '../../core/cluster/node-id.ts';
+import { type SettingSpec, type Settings, defaultOf } from '../../core/options/settings.ts';
+import { type StatementRoute, clientCaller } from '../../core/system/statement.ts';
+import { listStatementRoutes } from '../../core/system/statement-routes.ts';
+import type { System } from '../../core/system/system.ts';
 import { explainUnsupportedFault } from '../../worlds/existing/fault-actions.ts';
 import { adviseOnProblem, findNamespaceSupport } from '../../worlds/local/network-mode.ts';
 import { UsageError } from '../../core/failure.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { nemeses } from '../../nemesis/index.ts';
 import {
   whyOsUnsupported,

@@ -1,4 +1,4 @@
-import type { KubernetesOptions } from '../../core/kubernetes.ts';
+import type { KubernetesOptions } from '../../core/system/kubernetes.ts';
 import { type KubernetesFacts, inspectKubernetes } from '../../worlds/kubernetes/doctor.ts';
 import { chooseHelperImage } from '../../worlds/kubernetes/world.ts';
 import { messageOf } from '../../core/failure.ts';

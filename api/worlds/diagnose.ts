@@ -1,13 +1,13 @@
 import { availableParallelism, totalmem } from 'node:os';
-import type { KubernetesOptions } from '../../core/kubernetes.ts';
-import { getArch, getOs } from '../../core/platform.ts';
+import type { KubernetesOptions } from '../../core/system/kubernetes.ts';
+import { getArch, getOs } from '../../core/host/platform.ts';
 import type { NamespaceProblem } from '../../worlds/local/namespaces/support.ts';
 import { messageOf } from '../../core/failure.ts';
 import { ownerMark } from '../owner.ts';
 import { readPackageJson } from '../package-root.ts';
 import type { Finding } from './finding.ts';
 import { loadWorld } from './worlds.ts';
-import { findToolchain } from '../../core/go-build.ts';
+import { findToolchain } from '../../core/host/go-build.ts';
 import { whyOsUnsupported, whyToolchainUnsupported } from '../../worlds/simulator/go/support.ts';
 import { runAlone } from '../../worlds/simulator/linux/run-alone.ts';
 import { createNativeGuest } from '../../worlds/simulator/native/guest.ts';

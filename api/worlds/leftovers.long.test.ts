@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
-import { getUserId } from '../../core/platform.ts';
+import { getUserId } from '../../core/host/platform.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import { processTable } from '../../worlds/local/process-table.ts';
 import { localWorld } from '../../worlds/local/world.ts';

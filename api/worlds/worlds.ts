@@ -1,12 +1,12 @@
 import { fileURLToPath } from 'node:url';
-import { type WorldName, formatWorld } from '../../core/cluster.ts';
-import type { KubernetesOptions } from '../../core/kubernetes.ts';
-import type { System } from '../../core/system.ts';
+import { type WorldName, formatWorld } from '../../core/cluster/cluster.ts';
+import type { KubernetesOptions } from '../../core/system/kubernetes.ts';
+import type { System } from '../../core/system/system.ts';
 import { UsageError } from '../../core/failure.ts';
-import type { World } from '../../core/world.ts';
+import type { World } from '../../core/cluster/world.ts';
 import { whyWorldUnsupported } from './compatibility.ts';
 import { entryUrl } from '../../core/entry-point.ts';
-import { runAfterExit } from '../../core/watchdog.ts';
+import { runAfterExit } from '../../core/host/watchdog.ts';
 
 /** Worlds are loaded on demand: the Docker client alone takes 0.2 s. */
 const loaders: Readonly<Record<string, (options: KubernetesOptions) => Promise<World>>> = {

@@ -1,7 +1,7 @@
-import type { BenchCell, KeyChoice, Load, Mix } from '../../core/bench.ts';
-import type { WorldName } from '../../core/cluster.ts';
-import { type Geography, formatGeography } from '../../core/geography.ts';
-import type { Settings } from '../../core/settings.ts';
+import type { BenchCell, KeyChoice, Load, Mix } from '../../core/run/bench.ts';
+import type { WorldName } from '../../core/cluster/cluster.ts';
+import { type Geography, formatGeography } from '../../core/cluster/geography.ts';
+import type { Settings } from '../../core/options/settings.ts';
 
 /** A named system configuration to benchmark. */
 export interface Subject {

@@ -1,11 +1,11 @@
-import type { Bench } from '../../core/bench.ts';
+import type { Bench } from '../../core/run/bench.ts';
 import {
   type Condition,
   type Decision,
   adaptCondition,
   decide,
   requireEvidence,
-} from '../../core/decision.ts';
+} from '../../core/verdict/decision.ts';
 import { defineCheck, workFinished } from '../../runner/verdict/shared-conditions.ts';
 
 type BenchFacts = Pick<Bench, 'rounds' | 'failures' | 'isUnfinished'>;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { BenchWindow } from '../../core/bench.ts';
+import type { BenchWindow } from '../../core/run/bench.ts';
 import { measureFaultCost } from './fault-cost.ts';
 
 const windowMs = 100;

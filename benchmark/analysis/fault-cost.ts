@@ -1,4 +1,4 @@
-import type { BenchWindow, FaultCost } from '../../core/bench.ts';
+import type { BenchWindow, FaultCost } from '../../core/run/bench.ts';
 
 /** An injected fault. Times are milliseconds since the start of the round. */
 export type InjectedFault = Pick<FaultCost, 'kind' | 'summary' | 'targets' | 'beginMs' | 'endMs'>;

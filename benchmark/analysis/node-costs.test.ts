@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { NodeStatus } from '../../core/system.ts';
+import type { NodeStatus } from '../../core/system/system.ts';
 import { computeOperationCosts } from './node-costs.ts';
 
 function node(id: string, counters: Record<string, number>): NodeStatus {

@@ -1,6 +1,6 @@
-import type { OperationCosts } from '../../core/bench.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { NodeStatus } from '../../core/system.ts';
+import type { OperationCosts } from '../../core/run/bench.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { NodeStatus } from '../../core/system/system.ts';
 
 export type Statuses = Readonly<Record<NodeId, NodeStatus | null>>;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { BenchWindow } from '../../core/bench.ts';
-import { rngOf } from '../../core/rng.ts';
+import type { BenchWindow } from '../../core/run/bench.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { findTruncationPoint, computeRoundMs, detectWarmUpMs } from './warm-up.ts';
 
 const windowMs = 100;

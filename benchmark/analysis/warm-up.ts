@@ -1,4 +1,4 @@
-import type { BenchWindow } from '../../core/bench.ts';
+import type { BenchWindow } from '../../core/run/bench.ts';
 
 /** Windows per batch (MSER-5). */
 const batch = 5;

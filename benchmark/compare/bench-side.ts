@@ -1,5 +1,5 @@
-import { errorPercent } from '../../core/errors.ts';
-import type { Bench, BenchCell, BenchRound, FailedRound } from '../../core/bench.ts';
+import { errorPercent } from '../../core/history/errors.ts';
+import type { Bench, BenchCell, BenchRound, FailedRound } from '../../core/run/bench.ts';
 import { describeCell, describeSubjectCell } from '../../reports/benchmark/cell-labels.ts';
 import { findLimit } from '../../reports/benchmark/cells.ts';
 import { decodeLatencies } from '../../reports/benchmark/latencies.ts';

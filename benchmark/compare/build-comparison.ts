@@ -1,9 +1,9 @@
-import { mergeValidity } from '../../core/verdict.ts';
+import { mergeValidity } from '../../core/verdict/verdict.ts';
 import type { Comparison, GateOutcome } from '../../reports/comparison/comparison.ts';
 import { listFindings } from '../../reports/comparison/findings.ts';
 import { adviseOnLimit, formatRoundsNeeded } from '../../reports/comparison/format.ts';
 import { plural } from '../../reports/format.ts';
-import { exitCodes } from '../../core/exit-codes.ts';
+import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { type Basis, pairCells, compareOverall, compareSides } from './compare-sides.ts';
 import { defaultMetrics } from './metrics.ts';
 import { type Gate, evaluateGate } from './gate.ts';

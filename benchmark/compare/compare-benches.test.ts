@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Bench, BenchRound } from '../../core/bench.ts';
+import type { Bench, BenchRound } from '../../core/run/bench.ts';
 import { chooseTone, listOtherFindings } from '../../reports/comparison/findings.ts';
 import { type SavedBench, compareBenches } from './compare-benches.ts';
 import { parseGates } from './gate.ts';

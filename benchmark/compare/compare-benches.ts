@@ -1,4 +1,4 @@
-import type { Bench } from '../../core/bench.ts';
+import type { Bench } from '../../core/run/bench.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { benchToSide, listSubjects, getCellKey, hasSeveralSubjects } from './bench-side.ts';
 import type { Basis } from './compare-sides.ts';

@@ -1,4 +1,4 @@
-import type { PlannedFault, Run, RunStats } from '../../core/run.ts';
+import type { PlannedFault, Run, RunStats } from '../../core/run/run.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import type { Basis } from './compare-sides.ts';
 import { type ComparisonCriteria, buildComparison } from './build-comparison.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Bench } from '../../core/bench.ts';
+import type { Bench } from '../../core/run/bench.ts';
 import type { ChartDefinition } from '../../reports/charts/definition.ts';
 import type { SavedBench } from './compare-benches.ts';
 import { buildOverlayCharts } from './comparison-charts.ts';

@@ -1,4 +1,4 @@
-import type { Bench, BenchCell } from '../../core/bench.ts';
+import type { Bench, BenchCell } from '../../core/run/bench.ts';
 import { type BenchCharts, buildBenchCharts } from '../../reports/benchmark/charts.ts';
 import { getCellKey, hasSeveralSubjects } from './bench-side.ts';
 import type { SavedBench } from './compare-benches.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { rngOf } from '../../core/rng.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { sampleNormal } from './testing/normal.ts';
 import { type MetricSamples, minRounds, computeIntervals } from './intervals.ts';
 

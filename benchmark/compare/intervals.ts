@@ -1,4 +1,4 @@
-import { findCriticalValue } from '../../core/student-t.ts';
+import { findCriticalValue } from '../../core/math/student-t.ts';
 
 /** One metric of one cell, measured in several rounds of a baseline and a candidate. */
 export interface MetricSamples {

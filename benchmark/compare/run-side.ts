@@ -1,7 +1,7 @@
-import { errorPercent } from '../../core/errors.ts';
-import type { LatencyStats, Run, RunStats } from '../../core/run.ts';
-import { divideRanges } from '../../core/time-ranges.ts';
-import { mergeValidity } from '../../core/verdict.ts';
+import { errorPercent } from '../../core/history/errors.ts';
+import type { LatencyStats, Run, RunStats } from '../../core/run/run.ts';
+import { divideRanges } from '../../core/time/time-ranges.ts';
+import { mergeValidity } from '../../core/verdict/verdict.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { type NamedPeriod, listPeriods } from '../../reports/run-tables.ts';
 import { measurePeriods } from '../../runner/verdict/stats.ts';

@@ -1,5 +1,5 @@
-import { type Geography, getNodeRegion, getRegionRttMs } from '../../core/geography.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import { type Geography, getNodeRegion, getRegionRttMs } from '../../core/cluster/geography.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 
 /** Where a client is. Clients take the places of a list in turn. */
 export interface ClientPlace {

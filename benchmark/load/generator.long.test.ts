@@ -3,7 +3,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import type { Load } from '../../core/bench.ts';
+import type { Load } from '../../core/run/bench.ts';
 import { createRequestParser } from '../../core/wire/resp-request.ts';
 import { measurePeriod } from './metrics/measurement.ts';
 import { createLoadGenerator } from './generator.ts';

@@ -1,8 +1,8 @@
-import type { Address } from '../../core/cluster.ts';
-import type { KeyChoice, Load, Mix } from '../../core/bench.ts';
-import type { KnownNode } from '../../core/known-node.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Settings } from '../../core/settings.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
+import type { KeyChoice, Load, Mix } from '../../core/run/bench.ts';
+import type { KnownNode } from '../../core/cluster/known-node.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Settings } from '../../core/options/settings.ts';
 import type { ClientPlace } from './client-places.ts';
 
 /** The load of one round. It is plain data, so that it can be sent to worker threads. */

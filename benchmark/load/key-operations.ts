@@ -1,4 +1,4 @@
-import type { Driver } from '../../core/system.ts';
+import type { Driver } from '../../core/system/system.ts';
 
 interface HasOperations {
   readonly driver: Pick<Driver, 'operations'>;

@@ -1,5 +1,5 @@
-import { lookUp } from '../../core/lookup.ts';
-import type { System } from '../../core/system.ts';
+import { lookUp } from '../../core/collections/lookup.ts';
+import type { System } from '../../core/system/system.ts';
 import { systems } from '../../systems/index.ts';
 import type { LoadJob } from './job.ts';
 import { nullSystems } from './null/index.ts';

@@ -1,4 +1,4 @@
-import type { KeyChoice, Mix } from '../../core/bench.ts';
+import type { KeyChoice, Mix } from '../../core/run/bench.ts';
 
 /** A named benchmark workload: its operation ratios and key distribution. */
 export interface MixEntry extends Mix {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { realClock } from '../../api/real-clock.ts';
-import type { Node } from '../../core/cluster.ts';
-import type { Op, Outcome } from '../../core/event.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
 import { nullSystem } from './null/null-system.ts';
 import { withTranslatingClients } from './translating-client.ts';
 import { createValueCodec } from './values.ts';

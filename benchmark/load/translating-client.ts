@@ -1,5 +1,5 @@
 import type { Json } from '../../core/json.ts';
-import type { Client, System } from '../../core/system.ts';
+import type { Client, System } from '../../core/system/system.ts';
 import type { LoadJob } from './job.ts';
 import { createValueCodec } from './values.ts';
 

@@ -5,15 +5,15 @@ import type {
   FaultCost,
   OperationCosts,
   RoundNetwork,
-} from '../../core/bench.ts';
-import type { FaultEvent } from '../../core/event.ts';
-import type { Fault } from '../../core/nemesis.ts';
+} from '../../core/run/bench.ts';
+import type { FaultEvent } from '../../core/history/event.ts';
+import type { Fault } from '../../core/faults/nemesis.ts';
 import { summarizeHealth } from '../load/metrics/generator-health.ts';
 import { type Latencies } from '../load/metrics/latencies.ts';
 import { measurePeriod } from '../load/metrics/measurement.ts';
 import { listSuccessTimes, buildWindows } from '../load/metrics/windows.ts';
 import type { LoadOutput } from '../load/generator.ts';
-import type { System } from '../../core/system.ts';
+import type { System } from '../../core/system/system.ts';
 import { type RoundVerdict, checkColumns } from '../load/check/check-columns.ts';
 import { checkHashTable } from '../load/check/check-hash-table.ts';
 import { isHashTable } from '../load/key-operations.ts';

@@ -1,10 +1,10 @@
-import type { BenchCell, BenchRound } from '../../core/bench.ts';
-import { UnreachablePodsError } from '../../core/kubernetes.ts';
+import type { BenchCell, BenchRound } from '../../core/run/bench.ts';
+import { UnreachablePodsError } from '../../core/system/kubernetes.ts';
 import { type PlannedRound } from '../analysis/cells.ts';
 import { computeRoundMs } from '../analysis/warm-up.ts';
 import { DockerFailed } from '../../api/run/local-fallback.ts';
 import { messageOf } from '../../core/failure.ts';
-import { lookUp } from '../../core/lookup.ts';
+import { lookUp } from '../../core/collections/lookup.ts';
 import { planRoundFault } from './fault-choices.ts';
 import { worldForSystem } from './null-systems.ts';
 import { BenchInterruptedError, measureRound } from './measure.ts';

@@ -2,7 +2,7 @@ import { type SavedBench, haveCommonCell } from '../compare/compare-benches.ts';
 import { buildOverlayCharts } from '../compare/comparison-charts.ts';
 import { listSubjects } from '../compare/bench-side.ts';
 import { minRounds } from '../compare/intervals.ts';
-import type { Bench } from '../../core/bench.ts';
+import type { Bench } from '../../core/run/bench.ts';
 import {
   describeSharedConditions,
   describeSubjectCell,

@@ -5,10 +5,10 @@ import type {
   BenchRound,
   FailedRound,
   ObjectiveFound,
-} from '../../core/bench.ts';
+} from '../../core/run/bench.ts';
 import type { Json } from '../../core/json.ts';
 import { maskData } from '../../core/secrets/mask.ts';
-import type { World } from '../../core/world.ts';
+import type { World } from '../../core/cluster/world.ts';
 import { warmUpRule } from '../analysis/warm-up.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { benchFile, writeJson } from '../../results/run-directory.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { decide } from '../../core/decision.ts';
+import { decide } from '../../core/verdict/decision.ts';
 import { type RoundFacts, decideRound, roundConditions } from './conditions.ts';
 import { listDocumentedConditions } from '../../core/testing/documented-conditions.ts';
 

@@ -7,7 +7,7 @@ import {
   met,
   notEstablished,
   violated,
-} from '../../core/decision.ts';
+} from '../../core/verdict/decision.ts';
 import { listFindings, mergeFindings } from '../../runner/findings/findings.ts';
 import { checkCrashes } from '../../runner/verdict/crashes.ts';
 import {

@@ -1,5 +1,5 @@
 import { dirname, sep } from 'node:path';
-import type { System } from '../../core/system.ts';
+import type { System } from '../../core/system/system.ts';
 import { UsageError } from '../../core/failure.ts';
 import { findSystem, isPath } from '../../api/registry/find-system.ts';
 import { createDatabases } from '../../systems/databases/index.ts';

@@ -1,6 +1,6 @@
-import { formatWorld } from '../../core/cluster.ts';
-import type { System } from '../../core/system.ts';
-import type { World } from '../../core/world.ts';
+import { formatWorld } from '../../core/cluster/cluster.ts';
+import type { System } from '../../core/system/system.ts';
+import type { World } from '../../core/cluster/world.ts';
 import { defaultThreadCount } from '../load/generator.ts';
 import { UsageError } from '../../core/failure.ts';
 import {

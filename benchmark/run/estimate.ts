@@ -1,4 +1,4 @@
-import type { World } from '../../core/world.ts';
+import type { World } from '../../core/cluster/world.ts';
 import { plural, formatRoughDuration } from '../../reports/format.ts';
 import { listConditions } from '../analysis/cells.ts';
 import { computeRoundMs } from '../analysis/warm-up.ts';

@@ -1,4 +1,4 @@
-import type { Bench, BenchCell } from '../../core/bench.ts';
+import type { Bench, BenchCell } from '../../core/run/bench.ts';
 import { type PlannedRound, buildCells, scheduleRounds } from '../analysis/cells.ts';
 import { attemptRound } from './attempt.ts';
 import { BenchInterruptedError } from './measure.ts';

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { WorldName } from '../../core/cluster.ts';
-import type { Nemesis } from '../../core/nemesis.ts';
-import { rngOf } from '../../core/rng.ts';
-import type { PlannedFault } from '../../core/run.ts';
-import type { System } from '../../core/system.ts';
+import type { WorldName } from '../../core/cluster/cluster.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import type { PlannedFault } from '../../core/run/run.ts';
+import type { System } from '../../core/system/system.ts';
 import type { Subject } from '../analysis/cells.ts';
 import { UsageError } from '../../core/failure.ts';
 import { parseNemesis } from '../../api/plan/nemesis-choice.ts';

@@ -1,4 +1,4 @@
-import type { Load } from '../../core/bench.ts';
+import type { Load } from '../../core/run/bench.ts';
 import { type Threshold, parseThreshold } from '../../runner/verdict/thresholds.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { parseIntegers, parseNumbers } from './number-lists.ts';

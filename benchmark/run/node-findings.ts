@@ -1,5 +1,5 @@
-import type { Cluster } from '../../core/cluster.ts';
-import { isMonitored } from '../../core/incarnation.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
+import { isMonitored } from '../../core/cluster/incarnation.ts';
 import type { JudgedVerdict } from '../../runner/findings/findings.ts';
 import { checkExcerpts } from '../../runner/logs/analyze.ts';
 import { type LogSources, type Logs, readLogs } from '../../runner/logs/read.ts';

@@ -1,4 +1,4 @@
-import type { World } from '../../core/world.ts';
+import type { World } from '../../core/cluster/world.ts';
 import { nullSystems } from '../load/null/index.ts';
 import { nullWorld } from '../load/null/null-world.ts';
 import { loadWorld } from '../../api/worlds/worlds.ts';

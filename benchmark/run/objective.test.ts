@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { sampleBench } from '../compare/testing/sample-bench.ts';
-import type { BenchCell, BenchRound } from '../../core/bench.ts';
+import type { BenchCell, BenchRound } from '../../core/run/bench.ts';
 import { parseThreshold } from '../../runner/verdict/thresholds.ts';
 import { evaluateObjective, toRunStats } from './objective.ts';
 

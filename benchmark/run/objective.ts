@@ -1,5 +1,5 @@
-import type { BenchCell, BenchRound, ObjectiveFound } from '../../core/bench.ts';
-import type { LatencyStats, OpStats, RunStats } from '../../core/run.ts';
+import type { BenchCell, BenchRound, ObjectiveFound } from '../../core/run/bench.ts';
+import type { LatencyStats, OpStats, RunStats } from '../../core/run/run.ts';
 import { type Latencies, decodeLatencies } from '../../reports/benchmark/latencies.ts';
 import { digits } from '../../reports/format.ts';
 import { type Threshold, checkThreshold } from '../../runner/verdict/thresholds.ts';

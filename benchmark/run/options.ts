@@ -1,5 +1,5 @@
 import { kubernetesOptions } from '../../api/options/kubernetes.ts';
-import type { Completed, Options } from '../../core/option.ts';
+import type { Completed, Options } from '../../core/options/option.ts';
 import { storeOption } from '../../api/options/store.ts';
 import { conclusionOptions } from '../compare/command/options.ts';
 import { runOptions } from '../../api/plan/options.ts';

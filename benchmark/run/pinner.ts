@@ -1,6 +1,6 @@
-import type { Pinning } from '../../core/bench.ts';
-import type { Node } from '../../core/cluster.ts';
-import { hasCpuControl } from '../../core/cpu-control.ts';
+import type { Pinning } from '../../core/run/bench.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import { hasCpuControl } from '../../core/cluster/cpu-control.ts';
 import { messageOf } from '../../core/message-of.ts';
 
 /** Keeps the load generator and the nodes on separate cores, if that is possible. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Node } from '../../core/cluster.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
 import { describePinning } from '../../reports/benchmark/notes.ts';
 import { createPinner } from './pinner.ts';
 import { assignCpus } from './pinning.ts';

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { execa } from 'execa';
-import type { CpuAssignment, Pinning } from '../../core/bench.ts';
-import { isLinux, sysPath } from '../../core/platform.ts';
+import type { CpuAssignment, Pinning } from '../../core/run/bench.ts';
+import { isLinux, sysPath } from '../../core/host/platform.ts';
 import { plural } from '../../reports/format.ts';
 import { readAllowedCpus } from '../../worlds/local/cpu-control.ts';
 import type { BenchRequest } from './request.ts';

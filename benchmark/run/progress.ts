@@ -1,4 +1,4 @@
-import type { BenchCell } from '../../core/bench.ts';
+import type { BenchCell } from '../../core/run/bench.ts';
 import { describeSubjectCell } from '../../reports/benchmark/cell-labels.ts';
 import type { PlannedRound } from '../analysis/cells.ts';
 import type { BenchProgressFile } from '../../results/bench-progress.ts';

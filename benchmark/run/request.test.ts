@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { validateOptions } from '../../api/options/accept.ts';
-import type { Given } from '../../core/option.ts';
+import type { Given } from '../../core/options/option.ts';
 import { planRounds } from './execute.ts';
 import { benchOptions } from './options.ts';
 import { type BenchRequest, parseBenchRequest } from './request.ts';

@@ -1,8 +1,8 @@
 import { realClock } from '../../api/real-clock.ts';
-import type { RoundNetwork } from '../../core/bench.ts';
-import type { Administrable, Cluster } from '../../core/cluster.ts';
-import type { Geography } from '../../core/geography.ts';
-import type { System } from '../../core/system.ts';
+import type { RoundNetwork } from '../../core/run/bench.ts';
+import type { Administrable, Cluster } from '../../core/cluster/cluster.ts';
+import type { Geography } from '../../core/cluster/geography.ts';
+import type { System } from '../../core/system/system.ts';
 import { applyGeography, explainWrongDistance } from '../../runner/distances.ts';
 import type { Statuses } from '../analysis/node-costs.ts';
 import { locateNode } from '../load/client-places.ts';

@@ -1,4 +1,4 @@
-import type { ObjectiveFound, BenchCell } from '../../core/bench.ts';
+import type { ObjectiveFound, BenchCell } from '../../core/run/bench.ts';
 import { formatConditionsId } from '../../reports/benchmark/cell-labels.ts';
 import { type Subject, createCell, listConditions } from '../analysis/cells.ts';
 import { chooseNextRate, findBestRate } from '../analysis/slo-search.ts';

@@ -1,7 +1,7 @@
 import { realClock } from '../../api/real-clock.ts';
-import type { Node } from '../../core/cluster.ts';
-import { hasCpuControl } from '../../core/cpu-control.ts';
-import { isMonitored } from '../../core/incarnation.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import { hasCpuControl } from '../../core/cluster/cpu-control.ts';
+import { isMonitored } from '../../core/cluster/incarnation.ts';
 
 /** The CPU time that all nodes used between two times of a round's clock. */
 export interface CpuUsage {

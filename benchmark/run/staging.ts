@@ -1,4 +1,4 @@
-import type { Bench } from '../../core/bench.ts';
+import type { Bench } from '../../core/run/bench.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import { stages } from '../compare/stages.ts';
 

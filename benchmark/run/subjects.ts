@@ -1,11 +1,11 @@
-import type { System } from '../../core/system.ts';
+import type { System } from '../../core/system/system.ts';
 import { maskExternalText, maskSecrets } from '../../core/secrets/mask.ts';
-import { discoverInSettings } from '../../core/settings.ts';
+import { discoverInSettings } from '../../core/options/settings.ts';
 import { nullSystems } from '../load/null/index.ts';
 import type { Subject } from '../analysis/cells.ts';
 import { systems } from '../../systems/index.ts';
 import { UsageError } from '../../core/failure.ts';
-import { lookUp } from '../../core/lookup.ts';
+import { lookUp } from '../../core/collections/lookup.ts';
 import {
   type GivenSetting,
   parseSetting,

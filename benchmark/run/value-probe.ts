@@ -1,7 +1,7 @@
 import { realClock } from '../../api/real-clock.ts';
-import type { BenchCell } from '../../core/bench.ts';
-import type { Node } from '../../core/cluster.ts';
-import type { System } from '../../core/system.ts';
+import type { BenchCell } from '../../core/run/bench.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { System } from '../../core/system/system.ts';
 import { keyOperationsOf } from '../load/key-operations.ts';
 import { createValueCodec } from '../load/values.ts';
 

@@ -1,6 +1,6 @@
-import { assertShape, shapes } from '../../core/definitions.ts';
+import { assertShape, shapes } from '../../core/options/definitions.ts';
 import { isObject } from '../../core/json.ts';
-import type { ProtocolStatus } from '../../core/protocol.ts';
+import type { ProtocolStatus } from '../../core/protocol/protocol.ts';
 import {
   type SimulatedSystemDefinition,
   synchronous,

@@ -1,6 +1,6 @@
 // What the code of an async node sees of its machine. These types are public.
-import type { NodeId } from '../../core/node-id.ts';
-import type { Invocation } from '../../core/protocol.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Invocation } from '../../core/protocol/protocol.ts';
 
 /** The argument of an async node's `main`. `Message` is JSON, which may also contain `Uint8Array`s. */
 export interface NodeEnv<Message = unknown> {

@@ -1,6 +1,6 @@
 // The boundary between an async node's program and the world in which it runs. Values cross it as
 // JSON text, so that no object is shared between two nodes, or between a node and dtest.
-import type { NodeId } from '../../core/node-id.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { NodeFiles } from './env.ts';
 
 /** The user's file and its imports as one CommonJS module. */

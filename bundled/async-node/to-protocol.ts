@@ -1,4 +1,10 @@
-import type { Effect, Input, Protocol, ProtocolOptions, Reply } from '../../core/protocol.ts';
+import type {
+  Effect,
+  Input,
+  Protocol,
+  ProtocolOptions,
+  Reply,
+} from '../../core/protocol/protocol.ts';
 import type { Outputs, Program, Start } from './platform.ts';
 
 /** Runs the program of one start of a node: in a simulated context, or natively. */

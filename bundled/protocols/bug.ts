@@ -1,5 +1,5 @@
-import type { Bug } from '../../core/bug.ts';
-import type { Protocol } from '../../core/protocol.ts';
+import type { Bug } from '../../core/protocol/bug.ts';
+import type { Protocol } from '../../core/protocol/protocol.ts';
 import type { Consensus, ConsensusEffect, ConsensusInput, ConsensusOptions } from './consensus.ts';
 import type { ReplicaMessage, ReplicaState } from './replica/index.ts';
 

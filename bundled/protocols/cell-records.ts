@@ -1,4 +1,4 @@
-import type { Durable } from '../../core/protocol.ts';
+import type { Durable } from '../../core/protocol/protocol.ts';
 import { type Cell, isLater } from './cell.ts';
 
 /** A log record: a key with its version, or only the key if it was removed. */

@@ -1,4 +1,4 @@
-import type { SettingSpec } from '../../core/settings.ts';
+import type { SettingSpec } from '../../core/options/settings.ts';
 import type { ConsensusBug, ReplicaBug } from './bug.ts';
 import type { Consensus } from './consensus.ts';
 import { replicate } from './replica/index.ts';

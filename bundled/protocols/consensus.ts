@@ -1,11 +1,11 @@
-import type { NodeId } from '../../core/node-id.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import type {
   Administration,
   Counters,
   ProtocolStatus,
   Reply,
   RoleInfo,
-} from '../../core/protocol.ts';
+} from '../../core/protocol/protocol.ts';
 
 /**
  * Consensus on a log of opaque commands. Raft and Multi-Paxos implement this interface, and

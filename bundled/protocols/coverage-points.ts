@@ -1,4 +1,4 @@
-import type { CoveragePoint } from '../../core/coverage-point.ts';
+import type { CoveragePoint } from '../../core/protocol/coverage-point.ts';
 import { chainCoveragePoints } from './chain/coverage-points.ts';
 import type { StoreName } from './index.ts';
 import { paxosCoveragePoints } from './paxos/coverage-points.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { formatCoveragePoint } from '../../core/coverage-point.ts';
-import { coveragePointLabels, invariantLabels } from '../../core/display-labels.ts';
+import { formatCoveragePoint } from '../../core/protocol/coverage-point.ts';
+import { coveragePointLabels, invariantLabels } from '../../core/protocol/display-labels.ts';
 import { storeBehaviorInvariants } from './behavior/index.ts';
 import { storeCoveragePoints } from './coverage-points.ts';
 import { storeInvariants } from './invariants.ts';

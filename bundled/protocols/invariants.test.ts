@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Invariant } from '../../core/invariant.ts';
+import type { Invariant } from '../../core/protocol/invariant.ts';
 import { storeInvariants } from './invariants.ts';
 
 /** Checks a sequence of states, each given as a node and the relevant part of its replica. */

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../core/node-id.ts';
-import { type SettingSpec, readSettings } from '../../core/settings.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { type SettingSpec, readSettings } from '../../core/options/settings.ts';
 import type { ConsensusOptions } from './consensus.ts';
 
 /** Must have the same value on every node, including non-members. */

@@ -1,4 +1,4 @@
-import { oneOf, integerSetting } from '../../core/setting-kinds.ts';
+import { oneOf, integerSetting } from '../../core/options/setting-kinds.ts';
 import { membersSetting } from './members.ts';
 
 /** Also available as the flag `--reads`. */

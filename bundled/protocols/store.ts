@@ -1,6 +1,6 @@
-import type { Bug } from '../../core/bug.ts';
-import type { Protocol } from '../../core/protocol.ts';
-import type { SettingSpec, Settings } from '../../core/settings.ts';
+import type { Bug } from '../../core/protocol/bug.ts';
+import type { Protocol } from '../../core/protocol/protocol.ts';
+import type { SettingSpec, Settings } from '../../core/options/settings.ts';
 
 /** A protocol with opaque state and message types. */
 export type AnyProtocol = Protocol<unknown, unknown>;

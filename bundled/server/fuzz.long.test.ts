@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { eventually } from '../../core/testing/eventually.ts';
-import { rngOf } from '../../core/rng.ts';
-import { type TransportName, transportSetting } from '../../core/transport.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import { type TransportName, transportSetting } from '../../core/system/transport.ts';
 import { loadCarrier } from './peers/load-carrier.ts';
 import {
   type HostProcess,

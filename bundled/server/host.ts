@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import type { HostConfig } from '../../core/host-config.ts';
-import { type Protocol, getRoleInfo } from '../../core/protocol.ts';
-import { rngOf } from '../../core/rng.ts';
-import type { FullStatus } from '../../core/system.ts';
-import { defaultTransport } from '../../core/transport.ts';
+import type { HostConfig } from '../../core/protocol/host-config.ts';
+import { type Protocol, getRoleInfo } from '../../core/protocol/protocol.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import type { FullStatus } from '../../core/system/system.ts';
+import { defaultTransport } from '../../core/system/transport.ts';
 import { type AsyncNodeState, isAsyncProtocol } from '../async-node/to-protocol.ts';
 import { createEnvironment } from './faults/environment.ts';
 import { createPages } from './http/pages.ts';

@@ -1,5 +1,5 @@
 import type { Server } from 'node:net';
-import type { Address } from '../../core/cluster.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
 
 /** Starts listening. Rejects if the port cannot be bound. */
 export function listen(server: Server, address: Address): Promise<void> {

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../core/node-id.ts';
-import type { Input, Protocol, Reply } from '../../core/protocol.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Input, Protocol, Reply } from '../../core/protocol/protocol.ts';
 import { type HeldEffects, createHeldEffects } from './held-effects.ts';
 import type { Schedule } from './schedule.ts';
 

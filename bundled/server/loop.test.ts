@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Effect, Input, Protocol, Reply } from '../../core/protocol.ts';
+import type { Effect, Input, Protocol, Reply } from '../../core/protocol/protocol.ts';
 import { decodePayload, encodePayload } from '../../core/wire/frame-payload.ts';
 import { byteCodec } from './byte-codec.ts';
 import { type Crash, type Loop, createLoop } from './loop.ts';

@@ -1,5 +1,5 @@
-import { isMapRenewalDue } from '../../core/map-renewal.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import { isMapRenewalDue } from '../../core/collections/map-renewal.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import type {
   Counters,
   Effect,
@@ -8,7 +8,7 @@ import type {
   ProtocolStatus,
   Reply,
   Request,
-} from '../../core/protocol.ts';
+} from '../../core/protocol/protocol.ts';
 import {
   type Codec,
   type Crash,
@@ -23,7 +23,7 @@ import {
 export type { Codec, Crash, LoopOptions, LoopStats };
 
 /**
- * Runs one protocol: feeds it inputs and executes its effects by the rules of `core/protocol.ts`.
+ * Runs one protocol: feeds it inputs and executes its effects by the rules of `core/protocol/protocol.ts`.
  * All inputs that arrive in one turn of the Node.js event loop are processed together, so that they
  * share one disk write and one write per socket.
  */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { HostConfig } from '../../core/host-config.ts';
+import type { HostConfig } from '../../core/protocol/host-config.ts';
 import { ConfigError, parseConfig } from './parse-config.ts';
 
 const at = (port: number): { host: string; port: number } => ({ host: '127.0.0.1', port });

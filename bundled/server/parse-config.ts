@@ -1,7 +1,7 @@
-import type { Address } from '../../core/cluster.ts';
-import type { HostConfig } from '../../core/host-config.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { type TransportName, transportSetting } from '../../core/transport.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
+import type { HostConfig } from '../../core/protocol/host-config.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { type TransportName, transportSetting } from '../../core/system/transport.ts';
 
 /** The program's argument is invalid. */
 export class ConfigError extends Error {
@@ -112,6 +112,6 @@ function fail(path: string, expected: string, got: unknown): never {
   const shown = got === undefined ? 'nothing' : JSON.stringify(got).slice(0, 200);
   throw new ConfigError(
     `expected ${path} to be ${expected}, got ${shown}; the program takes one argument, ` +
-      'a HostConfig (core/host-config.ts) as JSON',
+      'a HostConfig (core/protocol/host-config.ts) as JSON',
   );
 }

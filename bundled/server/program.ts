@@ -1,7 +1,7 @@
 import { writeSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { inspect } from 'node:util';
-import type { Settings } from '../../core/settings.ts';
+import type { Settings } from '../../core/options/settings.ts';
 import { ConfigError, parseConfig } from './parse-config.ts';
 import { type AnyProtocol, type Host, startHost } from './host.ts';
 import { type Log, stdoutLog } from './log.ts';

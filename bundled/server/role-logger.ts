@@ -1,4 +1,4 @@
-import type { RoleInfo } from '../../core/protocol.ts';
+import type { RoleInfo } from '../../core/protocol/protocol.ts';
 import type { Log } from './log.ts';
 
 /**

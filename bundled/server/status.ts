@@ -1,6 +1,6 @@
-import type { HostConfig } from '../../core/host-config.ts';
-import type { Counters, ProtocolStatus } from '../../core/protocol.ts';
-import type { FullStatus } from '../../core/system.ts';
+import type { HostConfig } from '../../core/protocol/host-config.ts';
+import type { Counters, ProtocolStatus } from '../../core/protocol/protocol.ts';
+import type { FullStatus } from '../../core/system/system.ts';
 import type { LoopStats } from './loop.ts';
 import type { PeerStats } from './peers/peer-transport.ts';
 import type { RespStats } from './resp/server.ts';

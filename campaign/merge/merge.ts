@@ -5,7 +5,7 @@ import { openJournal } from '../../results/journal.ts';
 import { markAsLocal } from '../../results/local-mark.ts';
 import { UsageError } from '../../core/failure.ts';
 import { validateOptions } from '../../api/options/accept.ts';
-import type { Given } from '../../core/option.ts';
+import type { Given } from '../../core/options/option.ts';
 import type { ProgressOptions } from '../../api/progress-options.ts';
 import { findOrigin } from '../../api/saved-data/trust.ts';
 import {

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { Plan } from '../../core/run.ts';
+import type { Plan } from '../../core/run/run.ts';
 import type { Combination } from '../combinations.ts';
 import type { RunId } from '../run-order.ts';
 import type { SimulateAllOptions, SimulationJob } from '../simulator-pool.ts';

@@ -1,5 +1,5 @@
 import { UsageError } from '../../core/failure.ts';
-import type { TextOption } from '../../core/option.ts';
+import type { TextOption } from '../../core/options/option.ts';
 import { discoverSecrets } from '../../core/secrets/discover.ts';
 
 export const queueOption = {

@@ -1,4 +1,4 @@
-import type { Options } from '../../core/option.ts';
+import type { Options } from '../../core/options/option.ts';
 import { campaignOptions } from '../options.ts';
 import { queueOption } from './queue-url.ts';
 

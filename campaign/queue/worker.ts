@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { getHostname } from '../../core/platform.ts';
+import { getHostname } from '../../core/host/platform.ts';
 import { plural } from '../../reports/format.ts';
 import { parseDuration } from '../../api/durations.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { validateOptions } from '../../api/options/accept.ts';
-import type { Given } from '../../core/option.ts';
+import type { Given } from '../../core/options/option.ts';
 import type { ProgressOptions } from '../../api/progress-options.ts';
 import { queueOrigin } from '../../api/saved-data/trust.ts';
 import type { Planner } from '../combinations.ts';

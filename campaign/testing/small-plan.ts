@@ -1,4 +1,4 @@
-import type { Plan } from '../../core/run.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { parseArguments } from '../../api/options/arguments.ts';
 import { getBundledParts } from '../../api/registry/parts.ts';
 import { runOptions } from '../../api/plan/options.ts';

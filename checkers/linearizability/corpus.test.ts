@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../core/json.ts';
-import type { Validity } from '../../core/verdict.ts';
+import type { Validity } from '../../core/verdict/verdict.ts';
 import { guessFormat } from '../../histories/formats/guess.ts';
 import { createBundledModel, models } from '../models/index.ts';
 import { linearizable } from './index.ts';

@@ -1,5 +1,5 @@
-import type { EvidenceOperation, LinearizabilityFailure } from '../../core/evidence.ts';
-import type { Operation } from '../../core/history.ts';
+import type { EvidenceOperation, LinearizabilityFailure } from '../../core/verdict/evidence.ts';
+import type { Operation } from '../../core/history/history.ts';
 import { hasUsableTimes, findTimeWindow } from '../event-times.ts';
 import { toEvidenceOperation } from '../evidence-operation.ts';
 import type { Model } from '../models/model.ts';

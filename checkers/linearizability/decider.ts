@@ -1,4 +1,4 @@
-import type { Validity } from '../../core/verdict.ts';
+import type { Validity } from '../../core/verdict/verdict.ts';
 import type { Operations } from './operations.ts';
 
 /**

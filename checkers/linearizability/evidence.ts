@@ -1,5 +1,5 @@
-import { anomalyNames } from '../../core/anomaly.ts';
-import type { LinearizabilityFailure, Linearization } from '../../core/evidence.ts';
+import { anomalyNames } from '../../core/verdict/anomaly.ts';
+import type { LinearizabilityFailure, Linearization } from '../../core/verdict/evidence.ts';
 import type { Model } from '../models/model.ts';
 import { partitionByKey } from '../models/value.ts';
 

@@ -1,5 +1,5 @@
-import type { LinearizabilityFailure } from '../../core/evidence.ts';
-import type { History } from '../../core/history.ts';
+import type { LinearizabilityFailure } from '../../core/verdict/evidence.ts';
+import type { History } from '../../core/history/history.ts';
 import { attempt } from '../attempt.ts';
 import type { Model } from '../models/model.ts';
 import { valueKey } from '../models/value.ts';

@@ -1,6 +1,6 @@
-import type { OpEvent } from '../../core/event.ts';
-import { formatInstant } from '../../core/format-instant.ts';
-import { type Operation, findRespondingNode } from '../../core/history.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import { formatInstant } from '../../core/time/format-instant.ts';
+import { type Operation, findRespondingNode } from '../../core/history/history.ts';
 import { hasUsableTimes } from '../event-times.ts';
 import type { Model } from '../models/model.ts';
 import { getTimedOperation } from './operations.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { CheckContext } from '../../core/checker.ts';
-import type { HistoryEvent, OpEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
+import type { CheckContext } from '../../core/verdict/checker.ts';
+import type { HistoryEvent, OpEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
 import type { Model } from '../models/model.ts';
 import { createBundledModel } from '../models/index.ts';
 import { generatorsByModel } from '../testing/generators.ts';

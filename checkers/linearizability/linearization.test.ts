@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { CheckContext } from '../../core/checker.ts';
-import type { OpEvent } from '../../core/event.ts';
-import type { Linearization } from '../../core/evidence.ts';
-import { type Operation, historyOf, operationsOf } from '../../core/history.ts';
+import type { CheckContext } from '../../core/verdict/checker.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import type { Linearization } from '../../core/verdict/evidence.ts';
+import { type Operation, historyOf, operationsOf } from '../../core/history/history.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { createBundledModel, models } from '../models/index.ts';
 import type { Model, ModelOperation } from '../models/model.ts';

@@ -1,5 +1,5 @@
-import type { Linearization, LinearizationStep } from '../../core/evidence.ts';
-import type { Operation } from '../../core/history.ts';
+import type { Linearization, LinearizationStep } from '../../core/verdict/evidence.ts';
+import type { Operation } from '../../core/history/history.ts';
 import { hasUsableTimes } from '../event-times.ts';
 import { toEvidenceOperation } from '../evidence-operation.ts';
 import type { Model } from '../models/model.ts';

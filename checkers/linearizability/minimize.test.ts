@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tries } from '../../core/testing/tries.ts';
-import type { EvidenceOperation } from '../../core/evidence.ts';
-import { historyOf } from '../../core/history.ts';
+import type { EvidenceOperation } from '../../core/verdict/evidence.ts';
+import { historyOf } from '../../core/history/history.ts';
 import { createBundledModel } from '../models/index.ts';
 import { generateHistory } from '../testing/generators.ts';
 import { createDecider } from './algorithm.ts';

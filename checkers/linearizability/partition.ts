@@ -1,5 +1,5 @@
-import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
-import type { History, Operation } from '../../core/history.ts';
+import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { History, Operation } from '../../core/history/history.ts';
 import { type EventList, EventTable } from '../event-table.ts';
 import type { Model, ModelOperation } from '../models/model.ts';
 import { type ExchangeRecorder, createExchangeRecorder } from './exchanges.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { historyOf } from '../../core/history.ts';
+import { historyOf } from '../../core/history/history.ts';
 import { createBundledModel } from '../models/index.ts';
 import { generatorsByModel } from '../testing/generators.ts';
 import { randomHistory } from '../testing/random-history.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { historyOf } from '../../core/history.ts';
+import { historyOf } from '../../core/history/history.ts';
 import { linearizable } from '../linearizability/index.ts';
 import { brief } from '../testing/brief.ts';
 import { type ModelDefinition, defineModel } from './define-model.ts';

@@ -2,7 +2,7 @@
  * A read reveals the store at one revision, whenever it returned. Comparing each new revision with those
  * reads makes a log of earlier revisions unnecessary, and rejects a wrong indeterminate update at once.
  */
-import { findPartitionPoint } from '../../core/binary-search.ts';
+import { findPartitionPoint } from '../../core/collections/binary-search.ts';
 import type { JsonObject } from '../../core/json.ts';
 import {
   type EtcdState,

@@ -1,5 +1,5 @@
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
-import { sameData } from '../../core/same-data.ts';
+import { sameData } from '../../core/collections/same-data.ts';
 
 /**
  * The state of etcd, following the model of its robustness tests (Apache 2.0, © The etcd Authors).

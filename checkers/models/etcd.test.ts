@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { JsonObject } from '../../core/json.ts';
-import { rngOf } from '../../core/rng.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { createDecider } from '../linearizability/algorithm.ts';
 import { type TimedOperation, operationsFrom } from '../linearizability/operations.ts';
 import { applyEtcdRequest, emptyStore } from './etcd-store.ts';

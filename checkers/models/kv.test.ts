@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { historyOf } from '../../core/history.ts';
+import { historyOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
 import { linearizable } from '../linearizability/linearizable.ts';
 import { anyHistory } from '../testing/any-history.ts';

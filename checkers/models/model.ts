@@ -1,4 +1,4 @@
-import type { Key, OpName } from '../../core/event.ts';
+import type { Key, OpName } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { VersionHint } from './versioning.ts';
 import type { ObjectView, RegisterView } from './view.ts';

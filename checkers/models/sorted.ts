@@ -1,4 +1,4 @@
-import { findPartitionPoint } from '../../core/binary-search.ts';
+import { findPartitionPoint } from '../../core/collections/binary-search.ts';
 import type { Json } from '../../core/json.ts';
 import { toCanonicalJson } from './value.ts';
 

@@ -1,7 +1,7 @@
 import { type ExactNumber, isExactNumber } from '../../core/exact-json.ts';
-import type { Key } from '../../core/event.ts';
+import type { Key } from '../../core/history/event.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import { sameData } from '../../core/same-data.ts';
+import { sameData } from '../../core/collections/same-data.ts';
 import type { ModelOperation } from './model.ts';
 
 /** Returns a map key that is equal exactly for equal values. A number represents itself. */

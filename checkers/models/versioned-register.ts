@@ -1,4 +1,4 @@
-import { findPartitionPoint } from '../../core/binary-search.ts';
+import { findPartitionPoint } from '../../core/collections/binary-search.ts';
 import { type ExactNumber, addExact, compareExact, isInteger } from '../../core/exact-json.ts';
 import { type Json, isObject } from '../../core/json.ts';
 import type { Model, ModelOperation, Versioning } from './model.ts';

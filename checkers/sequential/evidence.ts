@@ -1,6 +1,6 @@
-import { findMax } from '../../core/arrays.ts';
-import type { LinearizabilityFailure } from '../../core/evidence.ts';
-import type { Operation } from '../../core/history.ts';
+import { findMax } from '../../core/collections/arrays.ts';
+import type { LinearizabilityFailure } from '../../core/verdict/evidence.ts';
+import type { Operation } from '../../core/history/history.ts';
 import { hasUsableTimes, findTimeWindow } from '../event-times.ts';
 import { toEvidenceOperation } from '../evidence-operation.ts';
 import { createEventTimeFormatter } from '../findings.ts';

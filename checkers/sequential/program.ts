@@ -1,4 +1,4 @@
-import type { Operation } from '../../core/history.ts';
+import type { Operation } from '../../core/history/history.ts';
 import type { Partition } from '../linearizability/partition.ts';
 import type { Model, ModelOperation } from '../models/model.ts';
 

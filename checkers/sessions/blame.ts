@@ -1,4 +1,4 @@
-import type { Operation } from '../../core/history.ts';
+import type { Operation } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
 import { findViolation } from './cycle.ts';
 import { type Guarantee, buildEdges, guarantees } from './guarantees.ts';

@@ -1,4 +1,4 @@
-import type { OpEvent } from '../../core/event.ts';
+import type { OpEvent } from '../../core/history/event.ts';
 
 /**
  * A graph node: a register value, or a gathering point, which is an auxiliary node that stands for

@@ -1,6 +1,6 @@
-import { pushAll } from '../../core/arrays.ts';
-import type { OpEvent } from '../../core/event.ts';
-import type { Operation } from '../../core/history.ts';
+import { pushAll } from '../../core/collections/arrays.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import type { Operation } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
 import { outcomeOf } from '../findings.ts';
 import { valueKey, formatValue } from '../models/value.ts';

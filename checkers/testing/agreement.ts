@@ -1,7 +1,7 @@
-import type { OpEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
-import { rngOf } from '../../core/rng.ts';
-import type { Validity } from '../../core/verdict.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import type { Validity } from '../../core/verdict/verdict.ts';
 import { type Algorithm, createDecider } from '../linearizability/algorithm.ts';
 import { isLinearizable } from './brute-force.ts';
 import { type FailedCas, type Partition, partitionHistory } from '../linearizability/partition.ts';

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import type { Key, OpEvent } from '../../core/event.ts';
+import type { Key, OpEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 
 /** An operation, and its result if it succeeds. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { historyOf } from '../../core/history.ts';
+import { historyOf } from '../../core/history/history.ts';
 import { isLinearizable } from './brute-force.ts';
 import { defineModel } from '../models/define-model.ts';
 import { createBundledModel } from '../models/index.ts';

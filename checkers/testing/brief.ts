@@ -1,4 +1,4 @@
-import type { OpEvent } from '../../core/event.ts';
+import type { OpEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { type History, type Operation, operationsOf } from '../../core/history.ts';
+import { type History, type Operation, operationsOf } from '../../core/history/history.ts';
 import type { Model, ModelOperation } from '../models/model.ts';
 import type { FailedCas } from '../linearizability/partition.ts';
 

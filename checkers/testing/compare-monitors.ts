@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { historyOf } from '../../core/history.ts';
+import { historyOf } from '../../core/history/history.ts';
 import { isLinearizable } from './brute-force.ts';
 import type { Monitor } from '../linearizability/monitors/index.ts';
 import {

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type History, historyOf } from '../../core/history.ts';
+import { type History, historyOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
-import type { Validity } from '../../core/verdict.ts';
+import type { Validity } from '../../core/verdict/verdict.ts';
 import { getFormat } from '../../histories/formats/index.ts';
 
 /**

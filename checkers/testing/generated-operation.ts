@@ -1,5 +1,5 @@
 import type { Json } from '../../core/json.ts';
-import type { Rng } from '../../core/rng.ts';
+import type { Rng } from '../../core/math/rng.ts';
 
 /** A randomly generated operation, with functions that compute its output. */
 export interface GeneratedOperation {

@@ -1,5 +1,5 @@
 import type { Json, JsonObject } from '../../core/json.ts';
-import type { Rng } from '../../core/rng.ts';
+import type { Rng } from '../../core/math/rng.ts';
 import { type EtcdState, getNumber, applyEtcdRequest } from '../models/etcd-store.ts';
 import { createBundledModel, models } from '../models/index.ts';
 import { decodeSequence } from '../models/sequence.ts';
@@ -9,7 +9,7 @@ import { parseSum } from '../models/value.ts';
 import type { Versioned } from '../models/versioned-register.ts';
 import { createGenericGenerator } from './any-operations.ts';
 import type { GeneratedOperation, OperationGenerator } from './generated-operation.ts';
-import type { OpEvent } from '../../core/event.ts';
+import type { OpEvent } from '../../core/history/event.ts';
 import { type HistoryShape, randomHistory } from './random-history.ts';
 
 /** An operation whose output is its input, such as a write. */

@@ -1,7 +1,7 @@
-import type { OpEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
-import { rngOf } from '../../core/rng.ts';
-import type { Validity } from '../../core/verdict.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import type { Validity } from '../../core/verdict/verdict.ts';
 import { partitionHistory } from '../linearizability/partition.ts';
 import { createBundledModel } from '../models/index.ts';
 import { decideWithEach } from './agreement.ts';

@@ -1,5 +1,5 @@
-import type { OpEvent } from '../../core/event.ts';
-import type { Rng } from '../../core/rng.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import type { Rng } from '../../core/math/rng.ts';
 import type { Model } from '../models/model.ts';
 
 /** What a mutation does to a linearizable history; `open` means that the result may be either. */

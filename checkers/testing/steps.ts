@@ -1,5 +1,5 @@
-import type { OpEvent } from '../../core/event.ts';
-import { type History, historyOf } from '../../core/history.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import { type History, historyOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
 
 /** One operation, which completes before the next is invoked. */

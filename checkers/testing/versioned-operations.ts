@@ -1,7 +1,7 @@
 // Generators whose conditions keep succeeding in long histories, and whose mutations reach every field.
 import { type ExactNumber, addExact, isExactNumber } from '../../core/exact-json.ts';
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
-import type { Rng } from '../../core/rng.ts';
+import type { Rng } from '../../core/math/rng.ts';
 import { type EtcdState, applyEtcdRequest, emptyStore } from '../models/etcd-store.ts';
 import type { Versioned } from '../models/versioned-register.ts';
 import type { OperationGenerator } from './generated-operation.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tries } from '../../core/testing/tries.ts';
-import type { DependencyKind } from '../../core/evidence.ts';
+import type { DependencyKind } from '../../core/verdict/evidence.ts';
 import { runToCompletion } from '../work.ts';
 import {
   type Anomaly,

@@ -1,4 +1,4 @@
-import type { DependencyKind } from '../../core/evidence.ts';
+import type { DependencyKind } from '../../core/verdict/evidence.ts';
 import type { WorkCost } from '../work.ts';
 import { createUint8Column, createUint32Column } from './column.ts';
 

@@ -2,7 +2,7 @@ import type {
   EvidenceDependency,
   EvidenceTransaction,
   TransactionCycle,
-} from '../../core/evidence.ts';
+} from '../../core/verdict/evidence.ts';
 import { classifyCycle } from './anomaly.ts';
 import type { Cycle } from './path-finder.ts';
 import { type Transactions, never, outcome } from './transaction.ts';

@@ -1,8 +1,8 @@
-import type { Checker } from '../../core/checker.ts';
-import type { TransactionCycle } from '../../core/evidence.ts';
-import type { History } from '../../core/history.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import type { TransactionCycle } from '../../core/verdict/evidence.ts';
+import type { History } from '../../core/history/history.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { attempt } from '../attempt.ts';
 import { maxExamples, inconclusive } from '../findings.ts';
 import { type Work, runToCompletion, runWithinLimits } from '../work.ts';

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { tries } from '../../core/testing/tries.ts';
-import type { OpEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
-import { rngOf } from '../../core/rng.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { listAppend } from './list-append.ts';
 import { strongLevels } from './testing/agreement.ts';
 import { type ReferenceLevel, levelsByBruteForce } from './testing/brute-force.ts';

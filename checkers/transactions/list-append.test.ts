@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { TransactionCycle } from '../../core/evidence.ts';
-import { historyOf } from '../../core/history.ts';
+import type { TransactionCycle } from '../../core/verdict/evidence.ts';
+import { historyOf } from '../../core/history/history.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { brief } from '../testing/brief.ts';
 import { listAppend } from './list-append.ts';
 import { briefTransactions } from './testing/brief-transactions.ts';

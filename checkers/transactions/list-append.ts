@@ -1,6 +1,6 @@
-import type { CheckContext, Checker } from '../../core/checker.ts';
-import type { History } from '../../core/history.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { CheckContext, Checker } from '../../core/verdict/checker.ts';
+import type { History } from '../../core/history/history.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { inconclusive } from '../findings.ts';
 import { formatValue } from '../models/value.ts';
 import { type Work, runWithinLimits } from '../work.ts';

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { tries } from '../../core/testing/tries.ts';
-import { historyOf } from '../../core/history.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import { historyOf } from '../../core/history/history.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { brief } from '../testing/brief.ts';
 import { longFork } from './long-fork.ts';
 import { rwRegister } from './rw-register.ts';

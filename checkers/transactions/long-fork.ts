@@ -1,8 +1,8 @@
-import type { Checker } from '../../core/checker.ts';
-import type { OpEvent } from '../../core/event.ts';
-import { type History, operationsOf } from '../../core/history.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import { type History, operationsOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import {
   createEventTimeFormatter,
   createTally,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { historyOf } from '../../core/history.ts';
+import { historyOf } from '../../core/history/history.ts';
 import { runToCompletion } from '../work.ts';
 import { type DependencyGraph, createGraphBuilder } from './dependency-graph.ts';
 import { createListValues } from './list-values.ts';

@@ -1,5 +1,5 @@
 import { type DependencyGraph, kindBit, kindOf } from './dependency-graph.ts';
-import type { DependencyKind } from '../../core/evidence.ts';
+import type { DependencyKind } from '../../core/verdict/evidence.ts';
 import { type StrongComponents, maskAt } from './strong-components.ts';
 
 /** A cycle of transactions, each with the kind of dependency that leads to the next. */

@@ -1,4 +1,4 @@
-import type { History } from '../../core/history.ts';
+import type { History } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
 import { sameValue, valueKey, formatValue } from '../models/value.ts';
 import type { Work } from '../work.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { historyOf } from '../../core/history.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import { historyOf } from '../../core/history/history.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { brief } from '../testing/brief.ts';
 import { assumptions, rwRegister } from './rw-register.ts';
 import { briefTransactions } from './testing/brief-transactions.ts';

@@ -1,7 +1,7 @@
-import type { Checker } from '../../core/checker.ts';
-import type { History } from '../../core/history.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import type { History } from '../../core/history/history.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { attempt } from '../attempt.ts';
 import { maxExamples, inconclusive } from '../findings.ts';
 import { formatValue } from '../models/value.ts';

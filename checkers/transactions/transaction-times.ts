@@ -1,4 +1,4 @@
-import type { OpEvent } from '../../core/event.ts';
+import type { OpEvent } from '../../core/history/event.ts';
 import { coarseClockRatio } from '../event-times.ts';
 import { createFloat64Column } from './column.ts';
 

@@ -1,5 +1,5 @@
-import { type OpEvent, isFaultEvent } from '../../core/event.ts';
-import type { History } from '../../core/history.ts';
+import { type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { History } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
 import { valueKey, formatValue } from '../models/value.ts';
 import type { Work } from '../work.ts';

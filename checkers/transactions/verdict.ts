@@ -1,6 +1,6 @@
-import type { TransactionCycle } from '../../core/evidence.ts';
+import type { TransactionCycle } from '../../core/verdict/evidence.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { attempt } from '../attempt.ts';
 import { maxExamples } from '../findings.ts';
 import {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { type History, historyOf } from '../../core/history.ts';
+import { type History, historyOf } from '../../core/history/history.ts';
 import { tries } from '../../core/testing/tries.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { levels } from './levels.ts';
 import { listAppend } from './list-append.ts';
 import { rwRegister } from './rw-register.ts';

@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { type Level, levels, findStrongestLevels } from './levels.ts';
 
 /**

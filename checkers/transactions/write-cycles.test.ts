@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { rwRegister } from './rw-register.ts';
 import { briefTransactions } from './testing/brief-transactions.ts';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, expect, it } from 'vitest';
-import type { Bench } from '../../core/bench.ts';
+import type { Bench } from '../../core/run/bench.ts';
 import { bin } from '../testing/installation.ts';
 
 const timeoutMs = 500_000;

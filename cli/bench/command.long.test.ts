@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, expect, it } from 'vitest';
-import type { Bench } from '../../core/bench.ts';
+import type { Bench } from '../../core/run/bench.ts';
 import { decodeLatencies } from '../../reports/benchmark/latencies.ts';
 import { inProcess } from '../testing/in-process.ts';
 import { bin } from '../testing/installation.ts';

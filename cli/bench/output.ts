@@ -1,5 +1,5 @@
 import type { BenchResult } from '../../benchmark/run/bench.ts';
-import { exitCodeOf, exitCodes } from '../../core/exit-codes.ts';
+import { exitCodeOf, exitCodes } from '../../core/verdict/exit-codes.ts';
 import {
   renderBenchJunit,
   renderBenchMarkdown,

@@ -2,7 +2,7 @@ import { build, encodeIntoCompressedBase64 } from 'hdr-histogram-js';
 import { expect, it } from 'vitest';
 import { sampleBench } from '../../benchmark/compare/testing/sample-bench.ts';
 import { compareSubjects } from '../../benchmark/run/render.ts';
-import type { Bench, BenchRound } from '../../core/bench.ts';
+import type { Bench, BenchRound } from '../../core/run/bench.ts';
 import { buildBenchCharts } from '../../reports/benchmark/charts.ts';
 import { formatBench } from './result-text.ts';
 

@@ -1,6 +1,6 @@
-import { formatWorld } from '../../core/cluster.ts';
-import { sumReasons } from '../../core/errors.ts';
-import type { Bench } from '../../core/bench.ts';
+import { formatWorld } from '../../core/cluster/cluster.ts';
+import { sumReasons } from '../../core/history/errors.ts';
+import type { Bench } from '../../core/run/bench.ts';
 import { describeSharedConditions } from '../../reports/benchmark/cell-labels.ts';
 import {
   type MeasuredCell,

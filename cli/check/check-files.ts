@@ -8,9 +8,9 @@ import { type DrawnCheck, checkAndDraw } from '../../api/check/check-and-draw.ts
 import type { CheckStep } from '../../histories/check/check-request.ts';
 import type { checkOptions } from '../../api/check/options.ts';
 import { UsageError } from '../../core/failure.ts';
-import type { Given } from '../../core/option.ts';
+import type { Given } from '../../core/options/option.ts';
 import { escapeLine } from '../../reports/markup/terminal.ts';
-import { exitCodeOf, exitCodes } from '../../core/exit-codes.ts';
+import { exitCodeOf, exitCodes } from '../../core/verdict/exit-codes.ts';
 import { type CheckReport, checkJunit, checkMarkdown } from '../shared/ci/check-report.ts';
 import { isGitHubActions, publishToGitHub } from '../shared/ci/github.ts';
 import { checkNotices } from '../shared/ci/notices.ts';
@@ -21,7 +21,7 @@ import { parseCheckerFlags } from '../../api/options/option-values.ts';
 import { formatJoinAdvice, replaceFiles } from './join-advice.ts';
 import { describeChecking } from './progress.ts';
 import { formatFileResult, formatTotals } from './verdict-text.ts';
-import { shellQuote } from '../../core/shell-quote.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 
 /** The command-line flags of `dtest check`. */
 export interface CheckFlags extends Given<typeof checkOptions> {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { Validity } from '../../core/verdict.ts';
+import type { Validity } from '../../core/verdict/verdict.ts';
 import { checkFiles } from './check-files.ts';
 import { checkFlagsFor, filesOf } from '../testing/check-flags-for.ts';
 import { corpus } from '../../checkers/testing/corpus.ts';

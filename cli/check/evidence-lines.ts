@@ -1,5 +1,5 @@
 import type { CheckedFile } from '../../api/check/check-source.ts';
-import { historyOf } from '../../core/history.ts';
+import { historyOf } from '../../core/history/history.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import { formatExplanation } from '../../reports/explanation/text.ts';
 

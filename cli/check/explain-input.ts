@@ -4,7 +4,7 @@ import type { ExplainedEvent, ExplainedInput } from '../../histories/review/expl
 import { runTaskOnFile } from '../../api/check/run-task.ts';
 import { type HistoryOptions, createSettings } from '../../api/check/settings.ts';
 import { describeUnrecognized } from '../../histories/mapping/findings.ts';
-import { exitCodeOf, exitCodes } from '../../core/exit-codes.ts';
+import { exitCodeOf, exitCodes } from '../../core/verdict/exit-codes.ts';
 import { interruptible } from '../shared/interrupt.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
 

@@ -1,5 +1,5 @@
 import { type ExportOptions, exportHistory } from '../../api/check/export-history.ts';
-import { exitCodeOf, exitCodes } from '../../core/exit-codes.ts';
+import { exitCodeOf, exitCodes } from '../../core/verdict/exit-codes.ts';
 import { interruptible } from '../shared/interrupt.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
 

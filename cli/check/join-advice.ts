@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { extname, isAbsolute } from 'node:path';
-import { shellQuote } from '../../core/shell-quote.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 import { escapeLine } from '../../reports/markup/terminal.ts';
 
 /** Formats the next steps for files that may be parts of one history. `typed` is the command that checked them. */

@@ -1,11 +1,11 @@
-import type { Validity, Verdict } from '../../core/verdict.ts';
+import type { Validity, Verdict } from '../../core/verdict/verdict.ts';
 import { count, plural } from '../../reports/format.ts';
 import type { CheckedFile } from '../../api/check/check-source.ts';
 import { describeCheck } from '../../api/check/describe-check.ts';
-import { shellQuote } from '../../core/shell-quote.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 import { escapeLine } from '../../reports/markup/terminal.ts';
 import { formatEvidenceLines } from './evidence-lines.ts';
-import type { Linearization } from '../../core/evidence.ts';
+import type { Linearization } from '../../core/verdict/evidence.ts';
 import { listLinearizations } from '../../reports/evidence/linearizations.ts';
 import { shorten } from '../../reports/markup/visible.ts';
 import { standardInput } from '../../histories/check/history-source.ts';

@@ -1,6 +1,6 @@
 import { Flags } from '@oclif/core';
 import type { CleanResult } from '../../api/worlds/clean-worlds.ts';
-import { exitCodes } from '../../core/exit-codes.ts';
+import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { type SkippedRun, createOwnerCheck, formatSkippedRun } from './skipped-runs.ts';
 

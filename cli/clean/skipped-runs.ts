@@ -1,5 +1,5 @@
 import { type OwnerState, checkOwner } from '../../api/owner.ts';
-import { shellQuote } from '../../core/shell-quote.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 
 /** A run that `dtest clean` leaves alone, because its dtest process is or may be running. */
 export interface SkippedRun {

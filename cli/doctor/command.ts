@@ -1,6 +1,6 @@
 import { Flags } from '@oclif/core';
 import { kubernetesOptions } from '../../api/options/kubernetes.ts';
-import { exitCodes } from '../../core/exit-codes.ts';
+import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { formatFindings, listAvailableWorlds } from './format.ts';
 

@@ -1,6 +1,6 @@
 import { Console } from 'node:console';
 import type { ProgressOptions } from '../../api/progress-options.ts';
-import { exitCodes } from '../../core/exit-codes.ts';
+import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { createPinFormat } from '../../explore/inputs.ts';
 import { toPortable } from '../../explore/save.ts';
 import type { Exploration } from '../../reports/exploration/exploration.ts';

@@ -1,4 +1,4 @@
-import { formatWorld } from '../../core/cluster.ts';
+import { formatWorld } from '../../core/cluster/cluster.ts';
 import { faultAliases, faultGroups } from '../../nemesis/catalog.ts';
 import { terminalWidth, textTable } from '../../reports/text-table.ts';
 import { wrapIndented } from '../../reports/wrap.ts';

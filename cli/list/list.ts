@@ -1,8 +1,8 @@
 import { UsageError } from '../../core/failure.ts';
-import { lookUp } from '../../core/lookup.ts';
+import { lookUp } from '../../core/collections/lookup.ts';
 import { findSystem, isPath } from '../../api/registry/find-system.ts';
-import { findNearest } from '../../core/nearest.ts';
-import { shellQuote } from '../../core/shell-quote.ts';
+import { findNearest } from '../../core/options/nearest.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 import { listScenarios } from '../../systems/custom/import-file.ts';
 import { type Catalog, type Entry, describeCustomSystem, listers } from './catalog.ts';
 import { formatDetails, formatOverview, formatTable } from './format.ts';

@@ -7,7 +7,7 @@ import { oneLine } from '../../reports/markup/one-line.ts';
 import { withNodeNames } from '../../reports/node-names.ts';
 import { formatSummary } from '../../reports/summary.ts';
 import { formatVerdictMarkdown, formatVerdictWord } from '../../reports/verdict-marks.ts';
-import { exitCodeAfterFailedWrite, exitCodeOf, exitCodes } from '../../core/exit-codes.ts';
+import { exitCodeAfterFailedWrite, exitCodeOf, exitCodes } from '../../core/verdict/exit-codes.ts';
 import { runJson } from '../run/run-json.ts';
 import { publishToGitHub } from '../shared/ci/github.ts';
 import { runNotices } from '../shared/ci/notices.ts';

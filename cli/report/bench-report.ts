@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { exitCodes } from '../../core/exit-codes.ts';
+import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { readBench } from '../../benchmark/compare/command/sources.ts';
 import { openInBrowser } from '../shared/open-in-browser.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';

@@ -1,7 +1,7 @@
 import { basename, dirname, join, parse, resolve } from 'node:path';
 import { checkAndDraw } from '../../api/check/check-and-draw.ts';
 import type { HistoryFileOptions } from '../../api/check/settings.ts';
-import { exitCodes } from '../../core/exit-codes.ts';
+import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { tryWriteArtifacts } from '../../results/run-directory.ts';
 import { writePage } from '../check/check-files.ts';
 import { formatFileResult } from '../check/verdict-text.ts';

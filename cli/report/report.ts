@@ -1,14 +1,14 @@
 import { join } from 'node:path';
-import type { Results } from '../../core/run.ts';
+import type { Results } from '../../core/run/run.ts';
 import { formatSummary } from '../../reports/summary.ts';
 import type { Execution } from '../../runner/execution.ts';
 import { noPhaseFinished } from '../../runner/phases/outcomes.ts';
 import { abortedReason } from '../../results/saved-results.ts';
-import { exitCodes } from '../../core/exit-codes.ts';
+import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { resultsFile, writeJson } from '../../results/run-directory.ts';
 import { rejectHistoryFileOptions } from '../../api/check/settings.ts';
 import { UsageError } from '../../core/failure.ts';
-import { getNodeTraits } from '../../core/world-traits.ts';
+import { getNodeTraits } from '../../core/cluster/world-traits.ts';
 import { isHistoryFile } from '../../api/run/history-file.ts';
 import { isEtcdReport } from '../../histories/check/history-source.ts';
 import { reportBench } from './bench-report.ts';

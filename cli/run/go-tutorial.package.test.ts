@@ -1,5 +1,5 @@
 import { it } from 'vitest';
-import { isLinux } from '../../core/platform.ts';
+import { isLinux } from '../../core/host/platform.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
 import { followTutorial } from '../testing/follow-tutorial.ts';
 

@@ -9,10 +9,10 @@ import {
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { isLinux } from '../../core/platform.ts';
+import { isLinux } from '../../core/host/platform.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
-import type { Results } from '../../core/run.ts';
+import type { Results } from '../../core/run/run.ts';
 import { bin } from '../testing/installation.ts';
 
 const root = join(import.meta.dirname, '../..');

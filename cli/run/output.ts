@@ -1,7 +1,7 @@
 import type { RunResult } from '../../api/run/run-result.ts';
 import { verifyRun } from '../../api/run/verify.ts';
-import type { Reporter } from '../../core/reporter.ts';
-import type { Run } from '../../core/run.ts';
+import type { Reporter } from '../../core/run/reporter.ts';
+import type { Run } from '../../core/run/run.ts';
 import { junit } from '../../reports/junit.ts';
 import { markdown } from '../../reports/markdown.ts';
 import { createNodeNamer, withNodeNames } from '../../reports/node-names.ts';

@@ -1,4 +1,4 @@
-import type { Run } from '../../core/run.ts';
+import type { Run } from '../../core/run/run.ts';
 
 /** Builds the `--json` output of a run (docs/schema/run.json). */
 export function runJson(run: Run): unknown {

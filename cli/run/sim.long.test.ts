@@ -1,6 +1,6 @@
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import type { Results } from '../../core/run.ts';
+import type { Results } from '../../core/run/run.ts';
 import { createWorkspace } from '../testing/workspace.ts';
 import { bin } from '../testing/installation.ts';
 

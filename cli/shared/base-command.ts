@@ -1,7 +1,7 @@
 import { Command, ux } from '@oclif/core';
-import { shellQuote } from '../../core/shell-quote.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 import { escapeOutput } from '../../reports/markup/terminal.ts';
-import { exitCodeAfterFailedWrite } from '../../core/exit-codes.ts';
+import { exitCodeAfterFailedWrite } from '../../core/verdict/exit-codes.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { wantsColor } from './color.ts';
 import { repeatListFlags } from './list-flags.ts';

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { UsageError, messageOf, throwUsageError } from '../../core/failure.ts';
 import { importFile } from '../../api/import-file.ts';
 import { toFlagName, normalizeValue, toPropertyName } from '../../api/options/accept.ts';
-import type { Options } from '../../core/option.ts';
+import type { Options } from '../../core/options/option.ts';
 import { runOptions } from '../../api/plan/options.ts';
 import { isObject } from '../../core/json.ts';
 import { type ParsedLine, isSpecified } from './given-options.ts';

@@ -1,7 +1,7 @@
 import { Flags, type Interfaces } from '@oclif/core';
 import { toFlagName } from '../../api/options/accept.ts';
 import { storeOption } from '../../api/options/store.ts';
-import type { Option, Options } from '../../core/option.ts';
+import type { Option, Options } from '../../core/options/option.ts';
 
 export const quietFlag = Flags.boolean({
   char: 'q',

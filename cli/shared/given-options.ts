@@ -1,5 +1,5 @@
 import { toFlagName } from '../../api/options/accept.ts';
-import type { Given, Options } from '../../core/option.ts';
+import type { Given, Options } from '../../core/options/option.ts';
 
 /** oclif's parse result: the arguments, the flags, and the origin of each value. */
 export interface ParsedLine {

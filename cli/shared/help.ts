@@ -1,5 +1,5 @@
 import { type Command, CommandHelp, Help } from '@oclif/core';
-import { optionGroups } from '../../core/option.ts';
+import { optionGroups } from '../../core/options/option.ts';
 
 /** A command with at most this many flags lists them without group headings. */
 const maxUngroupedFlags = 8;

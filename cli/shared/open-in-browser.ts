@@ -1,5 +1,5 @@
 import { execa } from 'execa';
-import { getOs } from '../../core/platform.ts';
+import { getOs } from '../../core/host/platform.ts';
 
 /** Opens a file or URL with the desktop's default application. */
 export async function openInBrowser(target: string): Promise<void> {

@@ -1,4 +1,4 @@
-import { findNearest } from '../../core/nearest.ts';
+import { findNearest } from '../../core/options/nearest.ts';
 
 /**
  * Rewrites an oclif parse error as one line in dtest's style, and suggests the nearest of `flags`

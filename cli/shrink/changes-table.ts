@@ -1,4 +1,4 @@
-import type { Plan } from '../../core/run.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { duration } from '../../reports/format.ts';
 import { textTable } from '../../reports/text-table.ts';
 

@@ -1,6 +1,6 @@
 import { hasUsableTimes, getEventTime } from '../../checkers/event-times.ts';
-import { formatInstant } from '../../core/format-instant.ts';
-import type { Operation } from '../../core/history.ts';
+import { formatInstant } from '../../core/time/format-instant.ts';
+import type { Operation } from '../../core/history/history.ts';
 import { duration, plural } from '../../reports/format.ts';
 import { formatOperationLabel } from '../../reports/operations/label.ts';
 import { textTable } from '../../reports/text-table.ts';

@@ -1,12 +1,12 @@
 import type { ShrinkStep } from '../../api/shrink/failed-run.ts';
-import { shellQuote } from '../../core/shell-quote.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 import type { ShrunkHistory } from '../../api/shrink/shrink-history.ts';
 import type { ShrunkRun } from '../../api/shrink/shrink-plan.ts';
-import { labelFailureKind } from '../../core/display-labels.ts';
-import type { Plan } from '../../core/run.ts';
+import { labelFailureKind } from '../../core/protocol/display-labels.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { plural } from '../../reports/format.ts';
 import { formatSummary } from '../../reports/summary.ts';
-import { exitCodes } from '../../core/exit-codes.ts';
+import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { runJson } from '../run/run-json.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
 import { type ProgressLine, describeRun } from '../shared/progress-line.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Results } from '../../core/run.ts';
+import type { Results } from '../../core/run/run.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import { bin } from './installation.ts';
 

@@ -1,8 +1,8 @@
 import { Args } from '@oclif/core';
 import { formatArguments } from '../../api/options/arguments.ts';
-import { shellQuote } from '../../core/shell-quote.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 import { tryOptions } from '../../api/try/options.ts';
-import { exitCodes } from '../../core/exit-codes.ts';
+import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';
 import { getProgramName } from '../shared/program-name.ts';
 import { flagsFor, quietFlag } from '../shared/flags.ts';

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { Exchange, Finding } from '../../api/try/finding.ts';
 import type { TryResult } from '../../api/try/try-system.ts';
-import { findFirstError } from '../../core/log-summary.ts';
+import { findFirstError } from '../../core/cluster/log-summary.ts';
 import { nameNodesInData } from '../../reports/node-names.ts';
 import { plural } from '../../reports/format.ts';
 

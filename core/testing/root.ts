@@ -1,5 +1,5 @@
 import { it } from 'vitest';
-import { isLinux } from '../platform.ts';
+import { isLinux } from '../host/platform.ts';
 
 export const isRoot = isLinux() && process.getuid?.() === 0;
 

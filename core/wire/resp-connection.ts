@@ -1,5 +1,5 @@
-import type { Node } from '../cluster.ts';
-import type { IndeterminateReason } from '../reason.ts';
+import type { Node } from '../cluster/cluster.ts';
+import type { IndeterminateReason } from '../history/reason.ts';
 import type { RespReply } from './resp-reply.ts';
 
 /** A command and its arguments, as byte strings. */

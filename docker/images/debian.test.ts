@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { isLinux } from '../../core/platform.ts';
+import { isLinux } from '../../core/host/platform.ts';
 import { explainNoBootstrap } from './debian.ts';
-import { getCacheDirectory } from '../../core/platform.ts';
+import { getCacheDirectory } from '../../core/host/platform.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 

@@ -4,10 +4,10 @@ import { addAbortListener } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { getArch, getCacheDirectory, isLinux, isRootUser } from '../../core/platform.ts';
+import { getArch, getCacheDirectory, isLinux, isRootUser } from '../../core/host/platform.ts';
 import type { Report } from './events.ts';
 import { imageId, importImage } from './pull-and-build.ts';
-import { killAfterExit } from '../../core/watchdog.ts';
+import { killAfterExit } from '../../core/host/watchdog.ts';
 import { sendToGroup } from '../../worlds/local/process-group.ts';
 import { getAbortSignal } from '../engine.ts';
 

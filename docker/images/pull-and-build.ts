@@ -9,7 +9,7 @@ import { getStatusCode } from '../errors.ts';
 import { type EngineEvent, createTranscript } from './events.ts';
 import { type Credentials, findLogin } from './login.ts';
 import type { ContextFile } from './tags.ts';
-import { runAfterExit } from '../../core/watchdog.ts';
+import { runAfterExit } from '../../core/host/watchdog.ts';
 
 /**
  * The maximum time without output. apt-get in a build step can be quiet for a long time. The engine

@@ -1,9 +1,9 @@
 import { json } from 'node:stream/consumers';
-import type { Cluster, Node } from '../../core/cluster.ts';
-import type { Launch, System } from '../../core/system.ts';
+import type { Cluster, Node } from '../../core/cluster/cluster.ts';
+import type { Launch, System } from '../../core/system/system.ts';
 import { connect } from 'node:net';
 import { eventually } from '../../core/testing/eventually.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 import { docker } from '../index.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { canCutClients, isImpairable, isPausable } from '../../core/cluster.ts';
+import { canCutClients, isImpairable, isPausable } from '../../core/cluster/cluster.ts';
 import { docker } from '../index.ts';
 import { chatterOptions } from './chatter.ts';
 

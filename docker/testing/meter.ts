@@ -1,7 +1,7 @@
 import { createConnection } from 'node:net';
 import { json } from 'node:stream/consumers';
-import type { Node } from '../../core/cluster.ts';
-import type { System } from '../../core/system.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { System } from '../../core/system/system.ts';
 import { chatter } from './chatter.ts';
 
 /**

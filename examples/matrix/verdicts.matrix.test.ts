@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { isInstalled } from '../../core/testing/programs.ts';
 import { type RunOptions, createRunRequest } from '../../api/run/run.ts';
 import { recordRun } from '../../api/run/saved-run.ts';
-import type { Run } from '../../core/run.ts';
+import type { Run } from '../../core/run/run.ts';
 import { forEachConcurrent } from '../../index.ts';
 import { type Shape, listEntries } from './cells.ts';
 import { createSystem } from './systems.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { UsageError, messageOf } from '../../core/failure.ts';
-import type { Statement } from '../../core/statement.ts';
+import type { Statement } from '../../core/system/statement.ts';
 import type { Failure, Problem } from '../../reports/exploration/exploration.ts';
 import { withoutFaults } from '../cases.ts';
 import { awaitJobs, isAssertion, runOnNode, runUnscheduled } from '../context.ts';

@@ -1,4 +1,9 @@
-import { type Condition, type Decision, met, requireEvidence } from '../../core/decision.ts';
+import {
+  type Condition,
+  type Decision,
+  met,
+  requireEvidence,
+} from '../../core/verdict/decision.ts';
 import { plural } from '../../reports/format.ts';
 import { type SearchFacts, noCaseFailed, searchFinished } from '../conditions.ts';
 import type { Disagreement } from './specification.ts';

@@ -1,6 +1,6 @@
 // Describes changed rows as text that is equal for runs that differ only in their generated values.
 import { inspect } from 'node:util';
-import { subtract } from '../../core/arrays.ts';
+import { subtract } from '../../core/collections/arrays.ts';
 import { tryParseExactJson } from '../../core/exact-json.ts';
 import { isPlainObject, mask, maskExternalText } from '../../core/secrets/mask.ts';
 import { isSecretName } from '../../core/secrets/positions.ts';

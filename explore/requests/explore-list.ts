@@ -1,6 +1,6 @@
 // Explores a list of requests in parts: the races of each conflicting pair, then the faults of each request.
 import { UsageError, messageOf } from '../../core/failure.ts';
-import { type Statement, everything, isConflicting } from '../../core/statement.ts';
+import { type Statement, everything, isConflicting } from '../../core/system/statement.ts';
 import { type Case, formatPin, prefixRequests } from '../cases.ts';
 import { generalize } from '../conflicts.ts';
 import type { FaultKind } from '../faults.ts';

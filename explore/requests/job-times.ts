@@ -1,4 +1,4 @@
-import type { Statement } from '../../core/statement.ts';
+import type { Statement } from '../../core/system/statement.ts';
 import { isOwnRequest } from '../scheduled-request.ts';
 import type { Jobs } from '../scheduler.ts';
 import type { Site } from '../trace.ts';

@@ -5,7 +5,7 @@
  * object by their constant words and the number of the others, and a time by its distance from the
  * run. Only if that varies too is the whole value masked.
  */
-import { subtract } from '../../core/arrays.ts';
+import { subtract } from '../../core/collections/arrays.ts';
 
 /** The value of a field in one run. */
 export interface Sample {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Statement, StatementReply } from '../../core/statement.ts';
+import type { Statement, StatementReply } from '../../core/system/statement.ts';
 import { IdleBehavior } from '../idle-behavior.ts';
 import type { Testbed } from '../testbed.ts';
 import { SideEffects } from './side-effects.ts';

@@ -1,5 +1,5 @@
 // What requests change outside of SQL: the keys of Redis, and other roles through their calls.
-import type { Statement, StatementReply } from '../../core/statement.ts';
+import type { Statement, StatementReply } from '../../core/system/statement.ts';
 import { generalizeKey } from '../conflicts.ts';
 import type { IdleBehavior } from '../idle-behavior.ts';
 import { Positions } from '../positions.ts';

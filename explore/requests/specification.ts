@@ -1,6 +1,6 @@
 // Judges what requests left behind by what their serial runs leave, as in Line-Up (Burckhardt et al. 2010).
 // cspell:ignore Burckhardt
-import { subtract } from '../../core/arrays.ts';
+import { subtract } from '../../core/collections/arrays.ts';
 import type { RequestFinding } from '../../reports/exploration/exploration.ts';
 import { type Difference, listDifferences } from './accept.ts';
 import {

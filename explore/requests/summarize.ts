@@ -1,7 +1,7 @@
 // Joins the parts of a list of requests into the result of one scenario.
-import { type Decision, decide } from '../../core/decision.ts';
-import { sumTallies } from '../../core/real-node.ts';
-import { everything } from '../../core/statement.ts';
+import { type Decision, decide } from '../../core/verdict/decision.ts';
+import { sumTallies } from '../../core/cluster/real-node.ts';
+import { everything } from '../../core/system/statement.ts';
 import { sortByCause } from '../../reports/exploration/causes.ts';
 import type {
   Comparison,

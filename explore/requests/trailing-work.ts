@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Statement } from '../../core/statement.ts';
+import type { Statement } from '../../core/system/statement.ts';
 import type { CaseRun } from '../run-case.ts';
 import { lagsMs } from './job-times.ts';
 

@@ -1,6 +1,6 @@
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { isObject } from '../../core/json.ts';
-import { assertKnown } from '../../core/nearest.ts';
+import { assertKnown } from '../../core/options/nearest.ts';
 import { splitRequests } from '../cases.ts';
 import type { RequestList } from '../scenario.ts';
 import type { Table } from '../snapshot/dialect.ts';

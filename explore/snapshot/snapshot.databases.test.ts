@@ -1,6 +1,6 @@
 // cspell:ignore bytea dbsize flushall hgetall hset plpgsql rpush sadd xadd zadd
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { rngOf } from '../../core/rng.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import { type DatabaseClient, openDatabase } from '../../systems/databases/database-client.ts';
 import { mysql, postgres, redis } from '../../systems/databases/roles.ts';

@@ -1,4 +1,4 @@
-import type { Database } from '../../core/database.ts';
+import type { Database } from '../../core/system/database.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { openDatabase } from '../../systems/databases/database-client.ts';
 import type { Testbed } from '../testbed.ts';

@@ -3,7 +3,7 @@
  * is converted. Triggers then record which tables change, also through other triggers and cascades,
  * and only those are read and restored. Sequences keep running, as they do after a rollback.
  */
-import { subtract } from '../../core/arrays.ts';
+import { subtract } from '../../core/collections/arrays.ts';
 import { UsageError } from '../../core/failure.ts';
 import { count } from '../../reports/format.ts';
 import type { DatabaseClient } from '../../systems/databases/database-client.ts';

@@ -1,5 +1,5 @@
 import { findSystem } from '../../api/registry/find-system.ts';
-import { findDatabaseAddress } from '../../core/database.ts';
+import { findDatabaseAddress } from '../../core/system/database.ts';
 import { type RoleDefinition, defineSystem } from '../../systems/custom/definition.ts';
 import { startOnStage } from '../../worlds/local/testing/heartbeats.ts';
 import type { RequestList } from '../scenario.ts';

@@ -1,5 +1,10 @@
 import { isMicroOperation } from '../events/transactions.ts';
-import { type HistoryEvent, type Key, type OpEvent, isFaultEvent } from '../../core/event.ts';
+import {
+  type HistoryEvent,
+  type Key,
+  type OpEvent,
+  isFaultEvent,
+} from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 
 /** One value that an operation wrote or read. */

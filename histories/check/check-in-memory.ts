@@ -1,9 +1,9 @@
 import { EventTable } from '../../checkers/event-table.ts';
 import { isCustomLayout } from '../mapping/layout.ts';
 import { checkers } from '../../checkers/index.ts';
-import type { CheckContext, Checker } from '../../core/checker.ts';
-import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { CheckContext, Checker } from '../../core/verdict/checker.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { BlockList } from './block-list.ts';
 import { chooseChecker } from './choose-checker.ts';
 import { visitEvents } from './event-visit.ts';

@@ -1,8 +1,8 @@
 import type { Unrecognized } from '../mapping/findings.ts';
 import { isTimeout } from '../../checkers/work.ts';
-import type { CheckContext } from '../../core/checker.ts';
-import type { Verdict } from '../../core/verdict.ts';
-import type { HistoryEvent } from '../../core/event.ts';
+import type { CheckContext } from '../../core/verdict/checker.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
 import type { Ambiguity } from '../mapping/ambiguity.ts';
 import type { Layout } from '../mapping/layout.ts';
 import { count } from '../../reports/format.ts';

@@ -1,6 +1,6 @@
-import type { Checker } from '../../core/checker.ts';
-import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { ChosenChecker } from './choose-checker.ts';
 import { type VisitResult, takeFirst, visitEvents } from './event-visit.ts';
 import {

@@ -1,5 +1,5 @@
 import type { CheckerOptions } from '../../checkers/index.ts';
-import type { TextOption } from '../../core/option.ts';
+import type { TextOption } from '../../core/options/option.ts';
 
 /** A flag of `dtest check` that configures some checkers. */
 interface CheckerOption {

@@ -5,9 +5,9 @@ import { type CheckerOptions, checkers } from '../../checkers/index.ts';
 import type { ModelEntry } from '../../checkers/models/model.ts';
 import { needsRealTime } from '../../checkers/transactions/levels.ts';
 import { weakLevels } from '../../checkers/transactions/weak-levels.ts';
-import type { Checker } from '../../core/checker.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
-import { lookUp } from '../../core/lookup.ts';
+import { lookUp } from '../../core/collections/lookup.ts';
 import { checkerOptions, modelledCheckers } from './checker-options.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
-import type { HistoryEvent } from '../../core/event.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
 
 /** Cancellation and progress reporting for reading a long history. */
 export interface VisitOptions {

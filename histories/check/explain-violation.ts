@@ -1,8 +1,8 @@
-import type { CheckContext } from '../../core/checker.ts';
-import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
+import type { CheckContext } from '../../core/verdict/checker.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { ChosenChecker } from './choose-checker.ts';
 import { visitEvents } from './event-visit.ts';
 import type { OpenedHistory } from './opened-history.ts';

@@ -1,6 +1,11 @@
-import { type HistoryEvent, type Key, type OpEvent, isFaultEvent } from '../../core/event.ts';
+import {
+  type HistoryEvent,
+  type Key,
+  type OpEvent,
+  isFaultEvent,
+} from '../../core/history/event.ts';
 import { parseExactJson } from '../../core/exact-json.ts';
-import type { History } from '../../core/history.ts';
+import type { History } from '../../core/history/history.ts';
 import { type Json, isObject } from '../../core/json.ts';
 import { valueKey, toCanonicalJson } from '../../checkers/models/value.ts';
 import { UsageError } from '../../core/failure.ts';

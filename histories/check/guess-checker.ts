@@ -1,4 +1,9 @@
-import { type HistoryEvent, type Key, type OpEvent, isFaultEvent } from '../../core/event.ts';
+import {
+  type HistoryEvent,
+  type Key,
+  type OpEvent,
+  isFaultEvent,
+} from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { valueKey } from '../../checkers/models/value.ts';
 import { type MicroOperation, isMicroOperation } from '../events/transactions.ts';

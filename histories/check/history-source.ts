@@ -15,7 +15,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { isLinux } from '../../core/platform.ts';
+import { isLinux } from '../../core/host/platform.ts';
 import { historyFile } from '../../results/run-directory.ts';
 import { isRoundDirectory, roundHistory } from '../../results/op-log/round-history.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';

@@ -13,11 +13,11 @@ import { createOrderWatch } from '../events/order/order-watch.ts';
 import { normalizeEvents } from '../events/normalize-events.ts';
 import { models } from '../../checkers/models/index.ts';
 import type { ModelEntry } from '../../checkers/models/model.ts';
-import type { HistoryEvent } from '../../core/event.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { textChunks } from '../../results/lines.ts';
 import { UsageError } from '../../core/failure.ts';
-import { lookUp } from '../../core/lookup.ts';
+import { lookUp } from '../../core/collections/lookup.ts';
 import type { PlainSource } from './history-source.ts';
 import {
   type FirstValues,

@@ -1,7 +1,7 @@
 import { minRecordedOperations } from '../record.ts';
 import { models } from '../../checkers/models/index.ts';
-import type { Checker } from '../../core/checker.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { messageOf } from '../../core/failure.ts';
 import type { CheckerSelection, ChosenChecker } from './choose-checker.ts';
 import { type ReadDiagnostics, unknown } from './check-request.ts';

@@ -1,4 +1,4 @@
-import type { HistoryEvent } from '../../core/event.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
 import { UsageError } from '../../core/failure.ts';
 import { mapEvents } from './accesses.ts';
 

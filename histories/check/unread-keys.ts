@@ -1,4 +1,4 @@
-import type { Key, OpEvent } from '../../core/event.ts';
+import type { Key, OpEvent } from '../../core/history/event.ts';
 import { hasMicroOperations, isBlindUpdate, listReads, listWrites } from './accesses.ts';
 
 /** Tracks the keys whose writes no check can verify, because no successful operation read them. */

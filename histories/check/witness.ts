@@ -1,4 +1,4 @@
-import type { Key, OpEvent } from '../../core/event.ts';
+import type { Key, OpEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { sameValue, valueKey } from '../../checkers/models/value.ts';
 import {

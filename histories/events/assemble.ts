@@ -1,4 +1,4 @@
-import type { FaultEvent, OpEvent } from '../../core/event.ts';
+import type { FaultEvent, OpEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { LooseEvent } from './loose-event.ts';
 import type { OpNames } from '../mapping/op-names.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { OpEvent } from '../../core/event.ts';
+import type { OpEvent } from '../../core/history/event.ts';
 import { brief } from '../../checkers/testing/brief.ts';
 import { normalizeEvents } from './normalize-events.ts';
 

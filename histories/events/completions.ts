@@ -1,5 +1,5 @@
-import { pushAll } from '../../core/arrays.ts';
-import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
+import { pushAll } from '../../core/collections/arrays.ts';
+import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { Batches } from '../batches.ts';
 import { operationsWithInput, definiteRefusals, isRefusal } from '../mapping/conventions.ts';

@@ -1,5 +1,5 @@
 import type { Json } from '../../core/json.ts';
-import { parseReason } from '../../core/reason.ts';
+import { parseReason } from '../../core/history/reason.ts';
 import { BadInput, type SourceLocation } from '../bad-input.ts';
 import { pairOfKey } from './keyed.ts';
 import { type Lane, createLanes } from './lanes.ts';

@@ -1,4 +1,4 @@
-import type { HistoryEvent } from '../../core/event.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
 import { Batches } from '../batches.ts';
 import { type EventReader, createEventReader } from './event-records.ts';
 import type { ReadOptions } from './read-options.ts';

@@ -1,8 +1,8 @@
 // Infers what an update returns from the first events of a history.
 import { parseSum } from '../../checkers/models/value.ts';
-import type { OpEvent } from '../../core/event.ts';
+import type { OpEvent } from '../../core/history/event.ts';
 import { type Json, isObject } from '../../core/json.ts';
-import { sameData } from '../../core/same-data.ts';
+import { sameData } from '../../core/collections/same-data.ts';
 import type { Ambiguity, Answer } from '../mapping/ambiguity.ts';
 import {
   isAcknowledgement,

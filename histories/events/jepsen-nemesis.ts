@@ -1,4 +1,4 @@
-import type { FaultEvent } from '../../core/event.ts';
+import type { FaultEvent } from '../../core/history/event.ts';
 import type { LooseFault } from './assemble.ts';
 import type { NemesisLine } from './loose-event.ts';
 import type { ReadOptions } from './read-options.ts';

@@ -1,4 +1,9 @@
-import { type HistoryEvent, type Key, type OpEvent, isFaultEvent } from '../../core/event.ts';
+import {
+  type HistoryEvent,
+  type Key,
+  type OpEvent,
+  isFaultEvent,
+} from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { queries, updates } from '../mapping/conventions.ts';
 import { type Unrecognized, quote } from '../mapping/findings.ts';

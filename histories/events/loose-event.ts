@@ -1,6 +1,6 @@
-import type { Key, OpEvent } from '../../core/event.ts';
+import type { Key, OpEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
-import type { Reason } from '../../core/reason.ts';
+import type { Reason } from '../../core/history/reason.ts';
 import type { SourceLocation } from '../bad-input.ts';
 
 /** A client event as decoded from a file, before it is paired and numbered. */

@@ -1,4 +1,4 @@
-import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/history/event.ts';
 import { Batches } from '../batches.ts';
 import { type CompletionOptions, interpretCompletions } from './completions.ts';
 import { type EventTransform, type Keyed, findKeyedConflict, createKeySplitter } from './keyed.ts';

@@ -1,4 +1,4 @@
-import type { Key, OpEvent } from '../../core/event.ts';
+import type { Key, OpEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { type ValueList, decodeValue, encodeValue } from '../../checkers/value-codes.ts';
 import type { DecodedRecord } from '../mapping/record-decoder.ts';

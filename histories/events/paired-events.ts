@@ -1,4 +1,4 @@
-import type { HistoryEvent } from '../../core/event.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
 import { createAssembler } from './assemble.ts';
 import { BadInput } from '../bad-input.ts';
 import { Batches } from '../batches.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { HistoryEvent } from '../../core/event.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
 import { getFormat } from '../formats/index.ts';
 
 function read(text: string, notes: string[] = []): HistoryEvent[] {

@@ -1,5 +1,5 @@
-import type { OpEvent } from '../../core/event.ts';
-import { sameData } from '../../core/same-data.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import { sameData } from '../../core/collections/same-data.ts';
 import { BadInput } from '../bad-input.ts';
 import type { LooseEvent } from './loose-event.ts';
 import { ProcessMap } from './process-map.ts';

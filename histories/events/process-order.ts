@@ -1,4 +1,4 @@
-import type { OpEvent } from '../../core/event.ts';
+import type { OpEvent } from '../../core/history/event.ts';
 import { BadInput, type SourceLocation } from '../bad-input.ts';
 import { ProcessMap } from './process-map.ts';
 

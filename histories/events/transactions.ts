@@ -1,4 +1,4 @@
-import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { EventTransform } from './keyed.ts';
 

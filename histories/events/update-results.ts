@@ -2,7 +2,7 @@ import { hasVersion } from '../../checkers/models/versioned-register.ts';
 import { addExact, isExactNumber } from '../../core/exact-json.ts';
 import { isLabeledResult } from '../../checkers/models/kv.ts';
 import { parseSum } from '../../checkers/models/value.ts';
-import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
+import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { quote } from '../mapping/findings.ts';
 import { type Layout, nameField } from '../mapping/layout.ts';

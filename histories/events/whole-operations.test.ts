@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { HistoryEvent, OpEvent } from '../../core/event.ts';
-import { historyOf, operationsOf } from '../../core/history.ts';
+import type { HistoryEvent, OpEvent } from '../../core/history/event.ts';
+import { historyOf, operationsOf } from '../../core/history/history.ts';
 import { linearizable } from '../../checkers/linearizability/linearizable.ts';
 import { createBundledModel } from '../../checkers/models/index.ts';
 import { anyHistory } from '../../checkers/testing/any-history.ts';

@@ -8,7 +8,7 @@ import { orderIntervals } from './order/intervals.ts';
 import type { FilePass } from './file-pass.ts';
 import type { HistoryRecord } from '../record.ts';
 import { isNever } from '../mapping/times.ts';
-import type { OpEvent } from '../../core/event.ts';
+import type { OpEvent } from '../../core/history/event.ts';
 
 /** Times that all lie this close together are counters, not measurements. */
 const minSpanNs = 1_000;

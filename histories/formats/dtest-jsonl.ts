@@ -1,4 +1,4 @@
-import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/history/event.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { BadInput, type SourceLocation } from '../bad-input.ts';
 import type { HistoryFormat } from './format.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { JsonObject } from '../../core/json.ts';
-import { rngOf } from '../../core/rng.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { FlatJsonParser } from './flat-json.ts';
 import { readJsonRecords } from './json-records.ts';
 import { parseJson } from '../json.ts';

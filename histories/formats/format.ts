@@ -1,4 +1,4 @@
-import type { HistoryEvent } from '../../core/event.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
 import type { ReadOptions } from '../events/read-options.ts';
 
 /** A history file format. It performs no I/O: the caller opens files and decodes bytes. */

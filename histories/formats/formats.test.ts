@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { HistoryEvent } from '../../core/event.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
 import { BadInput } from '../bad-input.ts';
 import { getFormat, formats } from './index.ts';
 import { maxLineLength } from './lines.ts';

@@ -1,4 +1,4 @@
-import type { OpEvent } from '../../core/event.ts';
+import type { OpEvent } from '../../core/history/event.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { ReadOptions } from '../events/read-options.ts';
 import { FieldAudit } from '../mapping/field-audit.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isFaultEvent } from '../../core/event.ts';
+import { isFaultEvent } from '../../core/history/event.ts';
 import { getFormat } from './index.ts';
 
 const read = (text: string) => [...getFormat('session-txt').read([text], { file: 'h.txt' })];

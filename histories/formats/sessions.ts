@@ -1,4 +1,4 @@
-import type { HistoryEvent } from '../../core/event.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 
 /** A read or a write of a register. The value is null for a read of the initial value. */

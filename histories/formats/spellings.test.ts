@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { HistoryEvent, OpEvent } from '../../core/event.ts';
+import type { HistoryEvent, OpEvent } from '../../core/history/event.ts';
 import { anyHistory } from '../../checkers/testing/any-history.ts';
 import type { ReadingOrder } from '../events/read-options.ts';
 import { guessFormat } from './guess.ts';

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { FaultEvent, HistoryEvent, OpEvent } from '../../core/event.ts';
+import type { FaultEvent, HistoryEvent, OpEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
-import { reasons } from '../../core/reason.ts';
+import { reasons } from '../../core/history/reason.ts';
 import { getFormat } from './index.ts';
 import { createKeySplitter } from '../events/keyed.ts';
 import { ednLine, jsonLine } from './write-jepsen.ts';

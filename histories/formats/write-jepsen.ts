@@ -3,7 +3,7 @@ import {
   type HistoryEvent,
   type OpEvent,
   isFaultEvent,
-} from '../../core/event.ts';
+} from '../../core/history/event.ts';
 import { toRawNumber } from '../../core/exact-json.ts';
 import type { Json } from '../../core/json.ts';
 import { formatEdn, formatKeyword } from './edn/print.ts';

@@ -1,5 +1,5 @@
 import type { CheckerOptions } from '../../checkers/index.ts';
-import type { OpEvent } from '../../core/event.ts';
+import type { OpEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { type Mapping, formatValue, mergeMappings } from './mapping.ts';
 

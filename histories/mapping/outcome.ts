@@ -35,7 +35,7 @@ import { formatValue } from './mapping.ts';
 import { type Ambiguity, type Reading, ifSo, translate } from './ambiguity.ts';
 import { ReadErrors, maxPatterns, toErrorPattern } from './read-errors.ts';
 import type { FileTotals } from './file-totals.ts';
-import { parseReason } from '../../core/reason.ts';
+import { parseReason } from '../../core/history/reason.ts';
 
 export interface DecodedOutcome {
   readonly phase: 'ok' | 'fail' | 'info';

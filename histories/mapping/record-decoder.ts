@@ -1,6 +1,6 @@
-import type { Key } from '../../core/event.ts';
+import type { Key } from '../../core/history/event.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import { sameData } from '../../core/same-data.ts';
+import { sameData } from '../../core/collections/same-data.ts';
 import { BadInput } from '../bad-input.ts';
 import { ifSo } from './ambiguity.ts';
 import { type OpNames, type OpNaming, createOpNames } from './op-names.ts';

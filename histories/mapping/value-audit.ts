@@ -1,6 +1,6 @@
 import { hasVersion } from '../../checkers/models/versioned-register.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import { sameData } from '../../core/same-data.ts';
+import { sameData } from '../../core/collections/same-data.ts';
 import {
   definiteRefusals,
   isAcknowledgement,

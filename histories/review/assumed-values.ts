@@ -1,7 +1,7 @@
 import type { CheckerOptions } from '../../checkers/index.ts';
 import { createModel } from '../../checkers/models/index.ts';
 import type { Json } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { checkerOptions, storedForbid } from '../check/checker-options.ts';
 import type { CheckerSelection, ChosenChecker } from '../check/choose-checker.ts';
 import type { OperationCounts } from '../check/witness.ts';

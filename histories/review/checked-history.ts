@@ -1,5 +1,5 @@
 import type { CheckerOptions } from '../../checkers/index.ts';
-import type { HistoryEvent } from '../../core/event.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
 import type { CheckOutcome } from '../check/check-request.ts';
 import type { ChosenChecker } from '../check/choose-checker.ts';
 import type { OpenedHistory } from '../check/opened-history.ts';

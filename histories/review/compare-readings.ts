@@ -1,5 +1,5 @@
 // The rule: a verdict must hold under every plausible reading of a history.
-import type { Validity } from '../../core/verdict.ts';
+import type { Validity } from '../../core/verdict/verdict.ts';
 import { type Ambiguity, type Answer, type Reading, mergeReadings } from '../mapping/ambiguity.ts';
 
 /** The result of checking one reading. */

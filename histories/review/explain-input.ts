@@ -3,7 +3,7 @@ import { type Field, type Layout, readPath } from '../mapping/layout.ts';
 import { type Role, roles } from '../mapping/mapping.ts';
 import { OutOfOrder } from '../events/order/order-watch.ts';
 import type { HistoryRecord } from '../record.ts';
-import { type OpEvent, isFaultEvent } from '../../core/event.ts';
+import { type OpEvent, isFaultEvent } from '../../core/history/event.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { messageOf } from '../../core/failure.ts';
 import { findAdvice } from './advice.ts';

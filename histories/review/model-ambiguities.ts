@@ -1,7 +1,7 @@
 // The names of operations rarely determine their model.
 import { hasVersion } from '../../checkers/models/versioned-register.ts';
 import { anyAccounts } from '../../checkers/bank.ts';
-import type { HistoryEvent, OpEvent } from '../../core/event.ts';
+import type { HistoryEvent, OpEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { someEvent } from '../check/accesses.ts';
 import { type Ambiguity, type Reading, ifSo } from '../mapping/ambiguity.ts';

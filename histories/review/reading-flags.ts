@@ -1,4 +1,4 @@
-import { shellQuote } from '../../core/shell-quote.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 import { checkerOptions } from '../check/checker-options.ts';
 import type { Reading } from '../mapping/ambiguity.ts';
 import { formatValue } from '../mapping/mapping.ts';

@@ -1,6 +1,6 @@
 // Checks a history under each of its plausible readings, and describes the result.
 import { models } from '../../checkers/models/index.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import type { Explanation } from '../../reports/explanation/explanation.ts';
 import { checkHistory } from '../check/check-history.ts';

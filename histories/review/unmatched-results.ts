@@ -1,6 +1,6 @@
 // If no result is a value that any operation wrote, a wrong guess is likelier than a violation.
 import { formatValue, sameValue, valueKey } from '../../checkers/models/value.ts';
-import { type OpEvent, isFaultEvent } from '../../core/event.ts';
+import { type OpEvent, isFaultEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { type Access, isEmpty, listReads, listWrites } from '../check/accesses.ts';
 import { type Ambiguity, type Reading, ifSo } from '../mapping/ambiguity.ts';

@@ -1,5 +1,5 @@
 import { formatValue, valueKey } from '../../checkers/models/value.ts';
-import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { isEmpty, listReads, listWrites } from '../check/accesses.ts';
 import type { CheckOutcome } from '../check/check-request.ts';

@@ -1,7 +1,7 @@
 // A value that was read but never written is a violation, unless it is an initial value, a placeholder, or a
 // written value in another form.
 import { formatValue, valueKey } from '../../checkers/models/value.ts';
-import type { OpEvent } from '../../core/event.ts';
+import type { OpEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { isRead, someEvent } from '../check/accesses.ts';
 import { inferFirstValues } from '../check/first-values.ts';

@@ -2,7 +2,7 @@
 import { parseJson } from '../json.ts';
 import { isMicroOperation } from '../events/transactions.ts';
 import { formatValue, valueKey } from '../../checkers/models/value.ts';
-import type { HistoryEvent, OpEvent } from '../../core/event.ts';
+import type { HistoryEvent, OpEvent } from '../../core/history/event.ts';
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
 import { hasMicroOperations, isRead, someEvent } from '../check/accesses.ts';
 import { type Ambiguity, ifSo } from '../mapping/ambiguity.ts';

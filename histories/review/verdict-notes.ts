@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { listLinearizations } from '../../reports/evidence/linearizations.ts';
 
 /** A verdict and how it was reached. */

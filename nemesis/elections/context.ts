@@ -1,8 +1,8 @@
-import { type Clock, withSleep } from '../../core/clock.ts';
-import type { FaultCluster } from '../../core/fault-cluster.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Rng } from '../../core/rng.ts';
-import type { RunControl } from '../../core/run-control.ts';
+import { type Clock, withSleep } from '../../core/time/clock.ts';
+import type { FaultCluster } from '../../core/faults/fault-cluster.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Rng } from '../../core/math/rng.ts';
+import type { RunControl } from '../../core/faults/run-control.ts';
 import type { Standings } from './standings.ts';
 
 /** The situations that ambushes create, as they are named in a fault's `effects`. */

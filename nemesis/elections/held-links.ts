@@ -1,6 +1,6 @@
-import type { Clock } from '../../core/clock.ts';
-import type { Link, Release, TrafficHold } from '../../core/cluster.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { Link, Release, TrafficHold } from '../../core/cluster/cluster.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 
 /** The pause between rounds if nothing can be delivered. */
 const idleMs = 4;

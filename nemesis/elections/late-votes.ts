@@ -1,5 +1,5 @@
-import type { Link } from '../../core/cluster.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import type { Link } from '../../core/cluster/cluster.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import { type AmbushContext, repeatFor, repeatUntil } from './context.ts';
 import type { HeldLinks } from './held-links.ts';
 

@@ -1,12 +1,12 @@
 // The ambushes on elections. Each is one script, for real nodes and for simulated ones.
-import type { TrafficHold } from '../../core/cluster.ts';
-import { type ElectionVariant, electionTriggers } from '../../core/election-triggers.ts';
-import type { FaultCluster } from '../../core/fault-cluster.ts';
+import type { TrafficHold } from '../../core/cluster/cluster.ts';
+import { type ElectionVariant, electionTriggers } from '../../core/faults/election-triggers.ts';
+import type { FaultCluster } from '../../core/faults/fault-cluster.ts';
 import type { JsonObject } from '../../core/json.ts';
-import type { Fault, FaultTime, Nemesis } from '../../core/nemesis.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Tally } from '../../core/real-node.ts';
-import { rngOf } from '../../core/rng.ts';
+import type { Fault, FaultTime, Nemesis } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Tally } from '../../core/cluster/real-node.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { startNodes } from '../targets.ts';
 import {
   type AmbushContext,
@@ -21,7 +21,7 @@ import { deliverAcksLate } from './late-acks.ts';
 import { deliverVotesLate } from './late-votes.ts';
 import { Standings } from './standings.ts';
 import { TriggeredAmbush } from './triggered.ts';
-import type { AmbushStep } from '../../core/ambush.ts';
+import type { AmbushStep } from '../../core/faults/ambush.ts';
 
 type Script = (context: AmbushContext) => Promise<void>;
 

@@ -1,7 +1,7 @@
-import type { Clock } from '../../core/clock.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { NodeStatus } from '../../core/node-status.ts';
-import type { RunControl } from '../../core/run-control.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { NodeStatus } from '../../core/cluster/node-status.ts';
+import type { RunControl } from '../../core/faults/run-control.ts';
 
 /** A node's part in the elections. Reports do not reliably tell a candidate from a voter. */
 export interface Standing {

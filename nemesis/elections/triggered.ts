@@ -1,6 +1,6 @@
-import type { ElectionContext, ElectionTrigger } from '../../core/election-triggers.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { settleAll } from '../../core/settle-all.ts';
+import type { ElectionContext, ElectionTrigger } from '../../core/faults/election-triggers.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { settleAll } from '../../core/concurrent/settle-all.ts';
 import { getNode } from '../targets.ts';
 import { type AmbushContext, repeatFor, repeatUntil } from './context.ts';
 import type { HeldLinks } from './held-links.ts';

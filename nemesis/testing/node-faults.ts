@@ -1,11 +1,11 @@
 import { globSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import { isLinux } from '../../core/platform.ts';
-import { assertFaultsWork } from '../../core/preflight.ts';
-import { hasStorage } from '../../core/real-node.ts';
+import { isLinux } from '../../core/host/platform.ts';
+import { assertFaultsWork } from '../../core/faults/preflight.ts';
+import { hasStorage } from '../../core/cluster/real-node.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import { isRoot, itAsRoot } from '../../core/testing/root.ts';
-import type { World } from '../../core/world.ts';
+import type { World } from '../../core/cluster/world.ts';
 import { canSetWallClocks } from '../../worlds/local/wall-clock.ts';
 import { nemeses } from '../index.ts';
 import { type WitnessCluster, startWitnessCluster } from './witness-cluster.ts';

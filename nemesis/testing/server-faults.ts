@@ -5,10 +5,10 @@ import { expect, it } from 'vitest';
 import { ownerMark } from '../../api/owner.ts';
 import { realClock } from '../../api/real-clock.ts';
 import { resolveSettings } from '../../api/plan/settings.ts';
-import { healthyDisk } from '../../core/cluster.ts';
-import { hasStorage } from '../../core/real-node.ts';
+import { healthyDisk } from '../../core/cluster/cluster.ts';
+import { hasStorage } from '../../core/cluster/real-node.ts';
 import { eventually } from '../../core/testing/eventually.ts';
-import type { World } from '../../core/world.ts';
+import type { World } from '../../core/cluster/world.ts';
 import { raft } from '../../systems/bundled/raft.ts';
 import { requireNode } from '../targets.ts';
 

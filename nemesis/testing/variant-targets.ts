@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Link } from '../../core/cluster.ts';
-import type { World } from '../../core/world.ts';
+import type { Link } from '../../core/cluster/cluster.ts';
+import type { World } from '../../core/cluster/world.ts';
 import { type WitnessCluster, startWitnessCluster } from './witness-cluster.ts';
 import { ask } from './witness.ts';
 

@@ -1,15 +1,15 @@
-import { assertFaultsWork } from '../../core/preflight.ts';
+import { assertFaultsWork } from '../../core/faults/preflight.ts';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { ownerMark } from '../../api/owner.ts';
 import { realClock } from '../../api/real-clock.ts';
-import type { Cluster, Node } from '../../core/cluster.ts';
+import type { Cluster, Node } from '../../core/cluster/cluster.ts';
 import type { JsonObject } from '../../core/json.ts';
-import type { Fault, FaultContext } from '../../core/nemesis.ts';
-import { rngOf } from '../../core/rng.ts';
+import type { Fault, FaultContext } from '../../core/faults/nemesis.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { eventually } from '../../core/testing/eventually.ts';
-import type { World, WorldOptions } from '../../core/world.ts';
+import type { World, WorldOptions } from '../../core/cluster/world.ts';
 import { nemeses } from '../index.ts';
 import { ask, witness } from './witness.ts';
 

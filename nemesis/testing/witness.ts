@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import type { Node } from '../../core/cluster.ts';
-import type { System } from '../../core/system.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { System } from '../../core/system/system.ts';
 
 /**
  * A program for `node -e` that is unaware of faults. It uses its disk, clock and memory on request,

@@ -1,6 +1,6 @@
 import { describe, expect, it, beforeAll } from 'vitest';
 import { compareBenches } from '../../benchmark/compare/compare-benches.ts';
-import type { Bench } from '../../core/bench.ts';
+import type { Bench } from '../../core/run/bench.ts';
 import type { Comparison } from '../comparison/comparison.ts';
 import { revealHiddenCharacters } from '../markup/visible.ts';
 import { hostileValues } from '../testing/hostile.ts';

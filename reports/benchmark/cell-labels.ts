@@ -1,5 +1,5 @@
-import type { Bench, BenchCell, Mix, ObjectiveFound } from '../../core/bench.ts';
-import { formatGeography } from '../../core/geography.ts';
+import type { Bench, BenchCell, Mix, ObjectiveFound } from '../../core/run/bench.ts';
+import { formatGeography } from '../../core/cluster/geography.ts';
 import { count, digits, plural, rate } from '../format.ts';
 
 /**

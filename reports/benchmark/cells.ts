@@ -1,7 +1,7 @@
-import { formatWorld } from '../../core/cluster.ts';
-import { countErrors } from '../../core/errors.ts';
-import type { Bench, BenchCell, BenchRound, Load } from '../../core/bench.ts';
-import { sameData } from '../../core/same-data.ts';
+import { formatWorld } from '../../core/cluster/cluster.ts';
+import { countErrors } from '../../core/history/errors.ts';
+import type { Bench, BenchCell, BenchRound, Load } from '../../core/run/bench.ts';
+import { sameData } from '../../core/collections/same-data.ts';
 import { type MarkName, type Series, getLineMark } from '../charts/definition.ts';
 import { count, plural, rate } from '../format.ts';
 import { shorten } from '../markup/visible.ts';

@@ -1,4 +1,4 @@
-import type { Bench } from '../../core/bench.ts';
+import type { Bench } from '../../core/run/bench.ts';
 import { roundLatency, listValues, buildLatencyAxis, needsLogScale } from '../charts/axes.ts';
 import { listNines, buildPercentileChart, describeSeries } from '../charts/overlays.ts';
 import { type ChartDefinition, type Series, roundValue } from '../charts/definition.ts';

@@ -1,5 +1,5 @@
 // Why systems differ: what each one spends on an operation.
-import type { BenchRound } from '../../core/bench.ts';
+import type { BenchRound } from '../../core/run/bench.ts';
 import { formatFactor } from '../comparison/format.ts';
 import { digits, duration, joinWithAnd } from '../format.ts';
 import { shorten } from '../markup/visible.ts';

@@ -1,6 +1,6 @@
 // Charts of a metric against one dimension: the load, the cluster size, the distance or the region.
-import type { BenchCell } from '../../core/bench.ts';
-import { formatGeography } from '../../core/geography.ts';
+import type { BenchCell } from '../../core/run/bench.ts';
+import { formatGeography } from '../../core/cluster/geography.ts';
 import { buildLatencyAxis, buildRateAxis, listValues, needsLogScale } from '../charts/axes.ts';
 import { type ChartDefinition, type Series, roundValue } from '../charts/definition.ts';
 import { describeSeries } from '../charts/overlays.ts';

@@ -1,6 +1,6 @@
 import { type Histogram, build, decodeFromCompressedBase64 } from 'hdr-histogram-js';
-import type { BenchRound } from '../../core/bench.ts';
-import { getPercentile } from '../../core/percentile.ts';
+import type { BenchRound } from '../../core/run/bench.ts';
+import { getPercentile } from '../../core/math/percentile.ts';
 
 /** Latencies of successful operations. All figures are 0 if there are none. */
 export interface Latencies {

@@ -1,4 +1,4 @@
-import { countErrors } from '../../core/errors.ts';
+import { countErrors } from '../../core/history/errors.ts';
 import { count, digits, duration } from '../format.ts';
 import { markup } from '../markup/markup.ts';
 import { shorten } from '../markup/visible.ts';

@@ -1,4 +1,4 @@
-import type { Bench, BenchRound, Pinning } from '../../core/bench.ts';
+import type { Bench, BenchRound, Pinning } from '../../core/run/bench.ts';
 import { plural } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
 import { describeCellById } from './cell-labels.ts';

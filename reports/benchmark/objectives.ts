@@ -1,4 +1,4 @@
-import type { Bench, ObjectiveFound } from '../../core/bench.ts';
+import type { Bench, ObjectiveFound } from '../../core/run/bench.ts';
 import type { Finding } from '../comparison/findings.ts';
 import { count, plural } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';

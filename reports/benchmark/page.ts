@@ -1,5 +1,5 @@
-import type { Bench } from '../../core/bench.ts';
-import { mergeValidity } from '../../core/verdict.ts';
+import type { Bench } from '../../core/run/bench.ts';
+import { mergeValidity } from '../../core/verdict/verdict.ts';
 import type { Comparison, MetricOutcome } from '../comparison/comparison.ts';
 import { listFindings } from '../comparison/findings.ts';
 import { renderChangeSection } from '../comparison/page.ts';

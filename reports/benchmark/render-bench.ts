@@ -1,5 +1,5 @@
-import type { Bench } from '../../core/bench.ts';
-import type { Artifact } from '../../core/reporter.ts';
+import type { Bench } from '../../core/run/bench.ts';
+import type { Artifact } from '../../core/run/reporter.ts';
 import { type PictureSize, canDraw, renderPng } from '../charts/png.ts';
 import { renderSvg } from '../charts/svg.ts';
 import { buildBenchCharts } from './charts.ts';

@@ -1,4 +1,4 @@
-import type { Bench, GeneratorHealth, ObjectiveFound } from '../../core/bench.ts';
+import type { Bench, GeneratorHealth, ObjectiveFound } from '../../core/run/bench.ts';
 import { count, digits, duration, rate } from '../format.ts';
 import type { Markup } from '../markup/markup.ts';
 import { clip } from '../markup/visible.ts';

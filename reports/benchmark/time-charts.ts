@@ -1,4 +1,4 @@
-import type { BenchRound, FaultCost } from '../../core/bench.ts';
+import type { BenchRound, FaultCost } from '../../core/run/bench.ts';
 import { type ChartDefinition, type Series, roundTime, roundValue } from '../charts/definition.ts';
 import { type FaultBand, type Band, assignLanes, createBand } from '../charts/fault-bands.ts';
 import { buildChartsOverTime } from '../charts/overlays.ts';

@@ -1,4 +1,4 @@
-import type { Validity } from '../../core/verdict.ts';
+import type { Validity } from '../../core/verdict/verdict.ts';
 
 /** The outcome of a campaign run: its verdict, or `crashed` if a node threw an exception. */
 export type Outcome = Validity | 'crashed';

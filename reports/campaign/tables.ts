@@ -1,7 +1,7 @@
-import { labelCoveragePoint } from '../../core/display-labels.ts';
+import { labelCoveragePoint } from '../../core/protocol/display-labels.ts';
 import { count, digits } from '../format.ts';
 import type { Table, Column, Cell } from '../table.ts';
-import { labelFailureKind } from '../../core/display-labels.ts';
+import { labelFailureKind } from '../../core/protocol/display-labels.ts';
 import {
   type CampaignSummary,
   type CombinationSummary,

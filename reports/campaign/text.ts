@@ -1,4 +1,4 @@
-import { labelCoveragePoint } from '../../core/display-labels.ts';
+import { labelCoveragePoint } from '../../core/protocol/display-labels.ts';
 import { count, duration, formatRoughDuration, joinWithAnd, plural, rate } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
 import { shorten } from '../markup/visible.ts';

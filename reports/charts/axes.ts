@@ -1,5 +1,5 @@
 // The axes that the charts of runs, benchmarks and comparisons share.
-import { findMax, findMin } from '../../core/arrays.ts';
+import { findMax, findMin } from '../../core/collections/arrays.ts';
 import { type ChartDefinition, type Series, roundValue } from './definition.ts';
 
 export type YAxis = Pick<ChartDefinition, 'yLabel' | 'yUnit' | 'yScale' | 'yMin' | 'yMax'>;

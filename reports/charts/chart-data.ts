@@ -1,6 +1,6 @@
-import { formatWorld } from '../../core/cluster.ts';
-import type { Periods, Plan, RunStats, TimeRange } from '../../core/run.ts';
-import { spanRanges } from '../../core/time-ranges.ts';
+import { formatWorld } from '../../core/cluster/cluster.ts';
+import type { Periods, Plan, RunStats, TimeRange } from '../../core/run/run.ts';
+import { spanRanges } from '../../core/time/time-ranges.ts';
 import { count, duration, plural, rate } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import type { ReportInput } from '../records.ts';

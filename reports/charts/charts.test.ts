@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { FaultEvent, OpEvent } from '../../core/event.ts';
-import { type Operation, historyOf, operationsOf } from '../../core/history.ts';
+import type { FaultEvent, OpEvent } from '../../core/history/event.ts';
+import { type Operation, historyOf, operationsOf } from '../../core/history/history.ts';
 import { sampleRun } from '../testing/sample-run.ts';
 import { buildRunCharts } from './all.ts';
 import { buildFaultBands, listLaneNames, placeLabel } from './fault-bands.ts';

@@ -1,6 +1,6 @@
-import { findMax, findMin } from '../../core/arrays.ts';
-import type { FaultEvent } from '../../core/event.ts';
-import { type FaultPhases, assembleFaults } from '../../core/fault-spans.ts';
+import { findMax, findMin } from '../../core/collections/arrays.ts';
+import type { FaultEvent } from '../../core/history/event.ts';
+import { type FaultPhases, assembleFaults } from '../../core/faults/fault-spans.ts';
 import { isObject } from '../../core/json.ts';
 import { shorten } from '../markup/visible.ts';
 

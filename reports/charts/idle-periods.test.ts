@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { historyOf } from '../../core/history.ts';
+import { historyOf } from '../../core/history/history.ts';
 import { findIdlePeriods } from './find-idle-periods.ts';
 import { type IdlePeriod, toAxisPosition, timeAt } from './idle-periods.ts';
 import { observe } from './observations.ts';

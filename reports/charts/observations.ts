@@ -1,6 +1,6 @@
-import { type FaultEvent, type Key, type OpEvent, isFaultEvent } from '../../core/event.ts';
-import type { History } from '../../core/history.ts';
-import { reasonOf } from '../../core/reason.ts';
+import { type FaultEvent, type Key, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { History } from '../../core/history/history.ts';
+import { reasonOf } from '../../core/history/reason.ts';
 
 /**
  * Operation outcomes. `open` never completed, and `mismatch` is a `fail` with a definite negative

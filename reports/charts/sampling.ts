@@ -1,4 +1,4 @@
-import { findPartitionPoint } from '../../core/binary-search.ts';
+import { findPartitionPoint } from '../../core/collections/binary-search.ts';
 
 /** The points of a scatter chart before downsampling. */
 export interface PointCloud {

@@ -1,4 +1,4 @@
-import type { Validity } from '../../core/verdict.ts';
+import type { Validity } from '../../core/verdict/verdict.ts';
 
 /** The result of `dtest compare`, as printed by `--json` (docs/schema/compare.json). */
 export interface Comparison {

@@ -1,5 +1,5 @@
-import { exitCodes } from '../../core/exit-codes.ts';
-import type { Validity } from '../../core/verdict.ts';
+import { exitCodes } from '../../core/verdict/exit-codes.ts';
+import type { Validity } from '../../core/verdict/verdict.ts';
 import { joinWithAnd, plural } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import type { ComparedMetric, Comparison, MetricOutcome } from './comparison.ts';

@@ -1,4 +1,4 @@
-import { exitCodes } from '../../core/exit-codes.ts';
+import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { digits, duration } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import type { Column } from '../table.ts';

@@ -1,5 +1,5 @@
-import type { Periods, Run } from '../../core/run.ts';
-import { findOverlap } from '../../core/time-ranges.ts';
+import type { Periods, Run } from '../../core/run/run.ts';
+import { findOverlap } from '../../core/time/time-ranges.ts';
 import type { BenchCharts } from '../benchmark/charts.ts';
 import { findQuantile } from '../charts/axes.ts';
 import {

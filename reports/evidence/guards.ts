@@ -1,14 +1,14 @@
 /** Guards for the evidence in a verdict's details. Malformed evidence is ignored, so that no diagram shows a guess. */
 
-import { anomalyNames } from '../../core/anomaly.ts';
-import type { RawExchange } from '../../core/event.ts';
+import { anomalyNames } from '../../core/verdict/anomaly.ts';
+import type { RawExchange } from '../../core/history/event.ts';
 import type {
   EvidenceOperation,
   EvidenceTransaction,
   LinearizabilityFailure,
   TransactionCycle,
-} from '../../core/evidence.ts';
-import type { InvariantViolation } from '../../core/invariant.ts';
+} from '../../core/verdict/evidence.ts';
+import type { InvariantViolation } from '../../core/protocol/invariant.ts';
 import { type Json, isObject } from '../../core/json.ts';
 import { isFiniteNumber, isString, listOf, nullable, objectOf, oneOf, optional } from './json.ts';
 

@@ -1,4 +1,4 @@
-import type { TransactionCycle } from '../../core/evidence.ts';
+import type { TransactionCycle } from '../../core/verdict/evidence.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { shorten } from '../markup/visible.ts';
 

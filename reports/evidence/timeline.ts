@@ -1,4 +1,4 @@
-import { formatInstant } from '../../core/format-instant.ts';
+import { formatInstant } from '../../core/time/format-instant.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip, shorten } from '../markup/visible.ts';
 import {

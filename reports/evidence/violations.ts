@@ -2,12 +2,12 @@ import type {
   EvidenceOperation,
   LinearizabilityFailure,
   TransactionCycle,
-} from '../../core/evidence.ts';
-import type { Operation } from '../../core/history.ts';
-import type { InvariantViolation } from '../../core/invariant.ts';
+} from '../../core/verdict/evidence.ts';
+import type { Operation } from '../../core/history/history.ts';
+import type { InvariantViolation } from '../../core/protocol/invariant.ts';
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict.ts';
-import { findQuotedExample } from '../../core/old-verdicts.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
+import { findQuotedExample } from '../../core/verdict/old-verdicts.ts';
 import { isCycle, isFailure, isInvariantViolation } from './guards.ts';
 import { filterItems, isFiniteNumber, isList, isString, parseName } from './json.ts';
 import type { Access } from './accesses.ts';

@@ -1,5 +1,5 @@
-import { type FaultSpan, describeFault } from '../../core/fault-spans.ts';
-import type { Witness, WitnessFault, WitnessOperation } from '../../core/witness.ts';
+import { type FaultSpan, describeFault } from '../../core/faults/fault-spans.ts';
+import type { Witness, WitnessFault, WitnessOperation } from '../../core/verdict/witness.ts';
 
 interface Damage extends Pick<Witness, 'operations' | 'atNs'> {
   /** The operations that contradict each other. The damage occurred between the first one and `atNs`. */

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { HistoryEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import type { Run } from '../../core/run.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Run } from '../../core/run/run.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { explain } from '../explanation/explain.ts';
 import { renderExplanationSection } from '../explanation/section.ts';
 import { formatExplanation } from '../explanation/text.ts';

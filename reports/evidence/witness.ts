@@ -1,10 +1,10 @@
-import { type FaultEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
-import type { History, Operation } from '../../core/history.ts';
-import { type FaultSpan, collectFaultSpans } from '../../core/fault-spans.ts';
+import { type FaultEvent, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { History, Operation } from '../../core/history/history.ts';
+import { type FaultSpan, collectFaultSpans } from '../../core/faults/fault-spans.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { type Json, isObject } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict.ts';
-import type { Witness, WitnessOperation } from '../../core/witness.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
+import type { Witness, WitnessOperation } from '../../core/verdict/witness.ts';
 import { shorten } from '../markup/visible.ts';
 import { isRead, isSameValue, listKeys } from './accesses.ts';
 import {

@@ -3,8 +3,8 @@ import {
   describeFault,
   listFaultTargets,
   readFaultField,
-} from '../../core/fault-spans.ts';
-import { type Operation, findRespondingNode } from '../../core/history.ts';
+} from '../../core/faults/fault-spans.ts';
+import { type Operation, findRespondingNode } from '../../core/history/history.ts';
 import { isObject } from '../../core/json.ts';
 import { isRead } from '../evidence/accesses.ts';
 import { filterItems, isFiniteNumber, isList, isString } from '../evidence/json.ts';

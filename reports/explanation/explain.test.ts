@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { HistoryEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
-import type { NodeStatus } from '../../core/node-status.ts';
+import type { NodeStatus } from '../../core/cluster/node-status.ts';
 import { explain } from './explain.ts';
 import type { Records } from './scene.ts';
 import { formatExplanation } from './text.ts';

@@ -1,5 +1,5 @@
-import { findMax } from '../../core/arrays.ts';
-import { formatInstant } from '../../core/format-instant.ts';
+import { findMax } from '../../core/collections/arrays.ts';
+import { formatInstant } from '../../core/time/format-instant.ts';
 import {
   listFaultSteps,
   listLeaderSteps,

@@ -1,5 +1,5 @@
-import type { RawExchange } from '../../core/event.ts';
-import type { StateSummary } from '../../core/state-summary.ts';
+import type { RawExchange } from '../../core/history/event.ts';
+import type { StateSummary } from '../../core/protocol/state-summary.ts';
 
 /** The contents of `explanation.json`: the events that led to the witness of an invalid verdict. */
 export interface Explanation {

@@ -1,4 +1,4 @@
-import type { Thrown } from '../../core/cluster.ts';
+import type { Thrown } from '../../core/cluster/cluster.ts';
 import { filterItems, isString, listOf, objectOf } from '../evidence/json.ts';
 import { shorten } from '../markup/visible.ts';
 import { type Candidate, decay, weights } from './explanation.ts';

@@ -1,5 +1,5 @@
 // The steps that a recording of simulated programs adds: what really ended each process, and what that did to its files.
-import type { TimelineEvent } from '../../core/timeline.ts';
+import type { TimelineEvent } from '../../core/run/timeline.ts';
 import { shorten } from '../markup/visible.ts';
 import { type Candidate, decay, weights } from './explanation.ts';
 import { type Scene, isStall } from './scene.ts';

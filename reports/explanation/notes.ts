@@ -1,5 +1,5 @@
-import { labelInvariant } from '../../core/display-labels.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import { labelInvariant } from '../../core/protocol/display-labels.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { Member } from '../evidence/dependencies.ts';
 import { filterItems, isString } from '../evidence/json.ts';
 import { jsonText } from '../format.ts';

@@ -1,4 +1,4 @@
-import { type Operation, findRespondingNode } from '../../core/history.ts';
+import { type Operation, findRespondingNode } from '../../core/history/history.ts';
 import { isObject } from '../../core/json.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { countOccurrences, isRead, listResults } from '../evidence/accesses.ts';

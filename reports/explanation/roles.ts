@@ -1,6 +1,6 @@
-import type { StatusSample } from '../../core/nemesis.ts';
-import type { NodeStatus } from '../../core/node-status.ts';
-import type { RoleInfo } from '../../core/protocol.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
+import type { NodeStatus } from '../../core/cluster/node-status.ts';
+import type { RoleInfo } from '../../core/protocol/protocol.ts';
 import { shorten } from '../markup/visible.ts';
 import { type Leadership, maxSteps } from './explanation.ts';
 import type { RunTrace } from './trace.ts';

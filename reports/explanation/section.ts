@@ -1,4 +1,4 @@
-import { labelInvariant } from '../../core/display-labels.ts';
+import { labelInvariant } from '../../core/protocol/display-labels.ts';
 import type { TimelineItem } from '../evidence/layout.ts';
 import { drawCycle } from '../evidence/ring.ts';
 import { drawTimeline } from '../evidence/timeline.ts';

@@ -1,5 +1,5 @@
-import { type Operation, findRespondingNode } from '../../core/history.ts';
-import type { StateSummary } from '../../core/state-summary.ts';
+import { type Operation, findRespondingNode } from '../../core/history/history.ts';
+import type { StateSummary } from '../../core/protocol/state-summary.ts';
 import { duration } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import { type Candidate, decay, formatNodes, formatSeconds, weights } from './explanation.ts';

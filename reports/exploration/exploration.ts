@@ -1,5 +1,5 @@
-import type { StatementAccess } from '../../core/statement.ts';
-import type { Validity } from '../../core/verdict.ts';
+import type { StatementAccess } from '../../core/system/statement.ts';
+import type { Validity } from '../../core/verdict/verdict.ts';
 
 /** The result of `explore`, which is also saved as `exploration.json`. */
 export interface Exploration {

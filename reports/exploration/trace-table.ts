@@ -1,5 +1,5 @@
 // The statements of a case, as the terminal and the HTML report show them.
-import { isConflicting } from '../../core/statement.ts';
+import { isConflicting } from '../../core/system/statement.ts';
 import { plural } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import type { Cell, Column, Table } from '../table.ts';

@@ -1,4 +1,4 @@
-import { findMax } from '../../core/arrays.ts';
+import { findMax } from '../../core/collections/arrays.ts';
 import { clip, revealHiddenCharacters } from './visible.ts';
 
 /** Joins cells, which must be escaped, into a Markdown table. Empty if there are no rows. */

@@ -1,5 +1,5 @@
-import type { Run } from '../../core/run.ts';
-import type { TimelineEvent } from '../../core/timeline.ts';
+import type { Run } from '../../core/run/run.ts';
+import type { TimelineEvent } from '../../core/run/timeline.ts';
 import { base64 } from '../base64.ts';
 import { getChartData } from '../charts/chart-data.ts';
 import type { FaultBand } from '../charts/fault-bands.ts';

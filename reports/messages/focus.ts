@@ -1,4 +1,4 @@
-import type { Results } from '../../core/run.ts';
+import type { Results } from '../../core/run/run.ts';
 import { findCounterexample, visitOperations } from '../evidence/witness.ts';
 import type { ReportInput } from '../records.ts';
 

@@ -1,5 +1,5 @@
 // The lines of `timeline.log`: time, node, kind, ID, text, and after ` | ` the system's own data.
-import { type TimelineEvent, timelineKinds } from '../../core/timeline.ts';
+import { type TimelineEvent, timelineKinds } from '../../core/run/timeline.ts';
 
 export function formatTimelineEvent({
   timeNs,

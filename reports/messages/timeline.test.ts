@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { rngOf } from '../../core/rng.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { addSecret, forgetSecrets } from '../../core/secrets/mask.ts';
 import { invalidRun } from '../testing/invalid-run.ts';
 import { excerptBytes, excerptText } from './excerpt.ts';

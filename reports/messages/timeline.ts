@@ -1,9 +1,9 @@
 // Merges all that is known about a failed run into one list, on the run's clock.
-import { type FaultEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
-import { describeFault } from '../../core/fault-spans.ts';
-import type { NodeStatus } from '../../core/node-status.ts';
-import type { Run } from '../../core/run.ts';
-import type { TimelineEvent } from '../../core/timeline.ts';
+import { type FaultEvent, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import { describeFault } from '../../core/faults/fault-spans.ts';
+import type { NodeStatus } from '../../core/cluster/node-status.ts';
+import type { Run } from '../../core/run/run.ts';
+import type { TimelineEvent } from '../../core/run/timeline.ts';
 import { findCounterexample } from '../evidence/witness.ts';
 import { readLogTime } from '../explanation/log-times.ts';
 import { describeRole } from '../explanation/roles.ts';

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { HistoryEvent } from '../../core/event.ts';
-import { historyOf, operationsOf } from '../../core/history.ts';
-import type { Run } from '../../core/run.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
+import { historyOf, operationsOf } from '../../core/history/history.ts';
+import type { Run } from '../../core/run/run.ts';
 import { operationsSource } from '../page/scripts/operations-source.ts';
 import { invalidRun } from '../testing/invalid-run.ts';
 import { sampleRun } from '../testing/sample-run.ts';

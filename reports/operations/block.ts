@@ -1,4 +1,4 @@
-import { isFaultEvent, type OpEvent } from '../../core/event.ts';
+import { isFaultEvent, type OpEvent } from '../../core/history/event.ts';
 import { base64 } from '../base64.ts';
 import { type FaultBand, assignLanes, mergeCrowdedBands } from '../charts/fault-bands.ts';
 import { columnAt, open as neverCompleted, outcomeOf } from '../charts/observations.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { HistoryEvent, OpEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
+import type { HistoryEvent, OpEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
 import { buildFaultBands } from '../charts/fault-bands.ts';
 import { type Observations, observe } from '../charts/observations.ts';
 import { selectOperations } from './choose.ts';

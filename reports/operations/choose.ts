@@ -1,4 +1,4 @@
-import { findPartitionPoint } from '../../core/binary-search.ts';
+import { findPartitionPoint } from '../../core/collections/binary-search.ts';
 import type { FaultBand } from '../charts/fault-bands.ts';
 import {
   type Observations,

@@ -1,6 +1,6 @@
-import { findMax } from '../../core/arrays.ts';
-import { isFaultEvent } from '../../core/event.ts';
-import type { History } from '../../core/history.ts';
+import { findMax } from '../../core/collections/arrays.ts';
+import { isFaultEvent } from '../../core/history/event.ts';
+import type { History } from '../../core/history/history.ts';
 
 /**
  * Infers the number of concurrent clients of a history without a plan. As in Jepsen, after an

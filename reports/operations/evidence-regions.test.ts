@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { invalidRun } from '../testing/invalid-run.ts';
 import { findEvidenceRegions } from './evidence-regions.ts';
 

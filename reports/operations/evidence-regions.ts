@@ -1,12 +1,12 @@
-import { findMax, findMin } from '../../core/arrays.ts';
-import { labelInvariant } from '../../core/display-labels.ts';
+import { findMax, findMin } from '../../core/collections/arrays.ts';
+import { labelInvariant } from '../../core/protocol/display-labels.ts';
 import type {
   EvidenceTransaction,
   LinearizabilityFailure,
   TransactionCycle,
-} from '../../core/evidence.ts';
-import type { InvariantViolation } from '../../core/invariant.ts';
-import { sameData } from '../../core/same-data.ts';
+} from '../../core/verdict/evidence.ts';
+import type { InvariantViolation } from '../../core/protocol/invariant.ts';
+import { sameData } from '../../core/collections/same-data.ts';
 import { type Violation, listViolations } from '../evidence/violations.ts';
 import { type Counterexample, findCounterexample } from '../evidence/witness.ts';
 import type { ReportInput } from '../records.ts';

@@ -1,5 +1,5 @@
-import type { Linearization } from '../../core/evidence.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Linearization } from '../../core/verdict/evidence.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { TimelineItem } from '../evidence/layout.ts';
 import { listLinearizations } from '../evidence/linearizations.ts';
 import { drawTimeline } from '../evidence/timeline.ts';

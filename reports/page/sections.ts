@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../core/json.ts';
-import { formatRoles } from '../../core/roles.ts';
-import type { Results, Run } from '../../core/run.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import { formatRoles } from '../../core/system/roles.ts';
+import type { Results, Run } from '../../core/run/run.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { listCaveats } from '../caveats.ts';
 import { formatStartTime } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';

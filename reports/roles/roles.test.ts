@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Run } from '../../core/run.ts';
+import type { Run } from '../../core/run/run.ts';
 import { buildRunCharts } from '../charts/all.ts';
 import { renderPng } from '../charts/png.ts';
 import type { WithStatusSamples } from '../records.ts';

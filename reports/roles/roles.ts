@@ -1,5 +1,5 @@
-import type { StatusSample } from '../../core/nemesis.ts';
-import type { NodeStatus } from '../../core/system.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
+import type { NodeStatus } from '../../core/system/system.ts';
 import {
   type ChartDefinition,
   type Series,

@@ -1,6 +1,6 @@
-import type { DependencyKind, TransactionCycle } from '../../core/evidence.ts';
+import type { DependencyKind, TransactionCycle } from '../../core/verdict/evidence.ts';
 import type { Json } from '../../core/json.ts';
-import type { Run } from '../../core/run.ts';
+import type { Run } from '../../core/run/run.ts';
 import { type SampleOptions, sampleRun } from './sample-run.ts';
 
 /** Write skew: two transactions that each missed the other's append. */

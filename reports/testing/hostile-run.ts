@@ -1,7 +1,7 @@
-import { type HistoryEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
+import { type HistoryEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import type { Run } from '../../core/run.ts';
+import type { Run } from '../../core/run/run.ts';
 import { invalidRun, staleRead } from './invalid-run.ts';
 
 /**

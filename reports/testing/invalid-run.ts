@@ -1,5 +1,5 @@
 import type { Json, JsonObject } from '../../core/json.ts';
-import type { Run } from '../../core/run.ts';
+import type { Run } from '../../core/run/run.ts';
 import { type SampleOptions, sampleRun } from './sample-run.ts';
 
 /** Builds a run with a stale read and the evidence that a checker would produce. */

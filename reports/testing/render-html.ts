@@ -1,4 +1,4 @@
-import type { Run } from '../../core/run.ts';
+import type { Run } from '../../core/run/run.ts';
 import { html } from '../html.ts';
 
 /** Returns the contents of a run's `report.html`. */

@@ -1,6 +1,6 @@
 import { build, encodeIntoCompressedBase64 } from 'hdr-histogram-js';
-import type { Bench, BenchCell, BenchRound, BenchWindow, FaultCost } from '../../core/bench.ts';
-import { type Rng, rngOf } from '../../core/rng.ts';
+import type { Bench, BenchCell, BenchRound, BenchWindow, FaultCost } from '../../core/run/bench.ts';
+import { type Rng, rngOf } from '../../core/math/rng.ts';
 
 export interface SampleBenchOptions {
   readonly subjects?: readonly string[];

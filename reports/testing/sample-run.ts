@@ -1,8 +1,8 @@
-import type { FaultEvent, HistoryEvent, OpEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
+import type { FaultEvent, HistoryEvent, OpEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
-import { type Rng, rngOf } from '../../core/rng.ts';
-import type { Plan, Results, Run, RunStats } from '../../core/run.ts';
+import { type Rng, rngOf } from '../../core/math/rng.ts';
+import type { Plan, Results, Run, RunStats } from '../../core/run/run.ts';
 import { computePeriods } from '../../runner/verdict/periods.ts';
 import { computeRunStats } from '../../runner/verdict/stats.ts';
 

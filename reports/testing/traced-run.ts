@@ -1,6 +1,6 @@
-import type { StatusSample } from '../../core/nemesis.ts';
-import type { Run } from '../../core/run.ts';
-import type { NodeStatus } from '../../core/system.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
+import type { Run } from '../../core/run/run.ts';
+import type { NodeStatus } from '../../core/system/system.ts';
 import type { RecordedMessage, MessageWindow } from '../messages/message-record.ts';
 import { findEvidenceRegions } from '../operations/evidence-regions.ts';
 import type { WithMessages, WithStatusSamples } from '../records.ts';

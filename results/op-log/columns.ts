@@ -1,5 +1,5 @@
-import type { OpName } from '../../core/event.ts';
-import { type Reason, isError } from '../../core/reason.ts';
+import type { OpName } from '../../core/history/event.ts';
+import { type Reason, isError } from '../../core/history/reason.ts';
 import { operationNames, partFlag, phaseCodes, phaseNames, preloadFlag } from './codes.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { OpEvent } from '../../core/event.ts';
+import type { OpEvent } from '../../core/history/event.ts';
 import { phaseCodes, phaseNames } from './codes.ts';
 import { type Columns, reasonAt } from './columns.ts';
 

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { FaultEvent, HistoryEvent } from '../../core/event.ts';
+import type { FaultEvent, HistoryEvent } from '../../core/history/event.ts';
 import { eventsAt } from './events.ts';
 import { allRows } from './rows.ts';
 import { type JournalHeader, journalFileName } from './codes.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { withSleep } from '../../core/clock.ts';
-import type { HistoryEvent, Op, OpEvent } from '../../core/event.ts';
+import { withSleep } from '../../core/time/clock.ts';
+import type { HistoryEvent, Op, OpEvent } from '../../core/history/event.ts';
 import { ClientGate } from './client-gate.ts';
 
 const clock = withSleep({

@@ -1,8 +1,8 @@
-import type { Clock } from '../../core/clock.ts';
-import { type Op, type OpEvent, isFaultEvent } from '../../core/event.ts';
-import type { Draw } from '../../core/generator.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { ClientControl } from '../../core/run-control.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import { type Op, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { Draw } from '../../core/workload/generator.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { ClientControl } from '../../core/faults/run-control.ts';
 import { isUpdate } from './operation-kinds.ts';
 import type { WorkSource } from './workers.ts';
 

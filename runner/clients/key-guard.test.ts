@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Op, Outcome } from '../../core/event.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
-import type { Client } from '../../core/system.ts';
+import type { Client } from '../../core/system/system.ts';
 import { createKeyGuard } from './key-guard.ts';
 
 function table(rows: Readonly<Record<number, Json>>) {

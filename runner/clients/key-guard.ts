@@ -1,6 +1,6 @@
-import type { Op, Outcome } from '../../core/event.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
-import type { Client } from '../../core/system.ts';
+import type { Client } from '../../core/system/system.ts';
 import { isEmpty } from './empty-value.ts';
 import { precheckedKeys } from './unused-keys.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Outcome } from '../../core/event.ts';
+import type { Outcome } from '../../core/history/event.ts';
 import { createManualClock } from '../../systems/custom/testing/manual-clock.ts';
 import { createLateResponses, mayCompleteLate, missedDeadline } from './late-responses.ts';
 

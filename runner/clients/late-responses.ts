@@ -3,10 +3,10 @@
  * its worker continues as a new process. The result is the history of a run with more clients and a
  * longer timeout, so no checker needs to know about it.
  */
-import type { Clock } from '../../core/clock.ts';
-import type { OpName, Outcome } from '../../core/event.ts';
-import type { Timeout } from '../../core/system.ts';
-import type { Workload } from '../../core/workload.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { OpName, Outcome } from '../../core/history/event.ts';
+import type { Timeout } from '../../core/system/system.ts';
+import type { Workload } from '../../core/workload/workload.ts';
 
 /** How long dtest listens after a timeout. */
 export const maxLateMs = 10_000;

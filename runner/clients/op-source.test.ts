@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Clock } from '../../core/clock.ts';
-import type { OpEvent } from '../../core/event.ts';
-import type { OpGenerator } from '../../core/generator.ts';
-import { rngOf } from '../../core/rng.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import type { OpGenerator } from '../../core/workload/generator.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { arrivals, endless, untilOk } from '../../workloads/generators/combinators.ts';
 import { type OpSource, createOpSource } from './op-source.ts';
 

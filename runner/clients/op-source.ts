@@ -1,7 +1,7 @@
-import type { Clock } from '../../core/clock.ts';
-import type { HistoryEvent } from '../../core/event.ts';
-import type { Draw, FaultCounts, OpGenerator } from '../../core/generator.ts';
-import type { Rng } from '../../core/rng.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
+import type { Draw, FaultCounts, OpGenerator } from '../../core/workload/generator.ts';
+import type { Rng } from '../../core/math/rng.ts';
 
 /** Hands a generator's operations to workers, one at a time, each when it is due. */
 export interface OpSource {

@@ -1,4 +1,4 @@
-import type { Draw } from '../../core/generator.ts';
+import type { Draw } from '../../core/workload/generator.ts';
 import { type OpSource, type OpSourceOptions, countOverdue, maxIdleNs } from './op-source.ts';
 import type { ServingWorkers } from './serving-workers.ts';
 

@@ -1,7 +1,7 @@
-import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { isError } from '../../core/reason.ts';
-import type { Rng } from '../../core/rng.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { isError } from '../../core/history/reason.ts';
+import type { Rng } from '../../core/math/rng.ts';
 
 /** The rest of the operations find out whether another node has begun to serve. */
 const preferredShare = 0.8;

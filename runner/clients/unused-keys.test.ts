@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { withSleep } from '../../core/clock.ts';
-import type { Cluster } from '../../core/cluster.ts';
+import { withSleep } from '../../core/time/clock.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
 import type { Json } from '../../core/json.ts';
-import type { System } from '../../core/system.ts';
+import type { System } from '../../core/system/system.ts';
 import { OutageError, findUnusedKeys } from './unused-keys.ts';
 
 let nowMs = 0;

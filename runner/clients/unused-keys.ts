@@ -1,9 +1,9 @@
-import type { Cluster, Node } from '../../core/cluster.ts';
+import type { Cluster, Node } from '../../core/cluster/cluster.ts';
 import type { Json } from '../../core/json.ts';
-import { listClientNodes } from '../../core/roles.ts';
-import type { Client, ConnectOptions, System } from '../../core/system.ts';
-import { sameData } from '../../core/same-data.ts';
-import type { Workload } from '../../core/workload.ts';
+import { listClientNodes } from '../../core/system/roles.ts';
+import type { Client, ConnectOptions, System } from '../../core/system/system.ts';
+import { sameData } from '../../core/collections/same-data.ts';
+import type { Workload } from '../../core/workload/workload.ts';
 import { isEmpty } from './empty-value.ts';
 
 /** The size of a run's key range, which is more than a run uses. */

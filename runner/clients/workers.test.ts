@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { type ServerResponse, createServer } from 'node:http';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { withSleep } from '../../core/clock.ts';
-import type { Cluster } from '../../core/cluster.ts';
-import type { OpEvent, OpStage } from '../../core/event.ts';
+import { withSleep } from '../../core/time/clock.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
+import type { OpEvent, OpStage } from '../../core/history/event.ts';
 import { http, program, shell } from '../../index.ts';
 import { withDerivedOperations } from '../../systems/bundled/derived.ts';
 import type { SystemDefinition } from '../../systems/custom/definition.ts';

@@ -1,12 +1,12 @@
-import type { Cluster, Node } from '../../core/cluster.ts';
-import type { Clock } from '../../core/clock.ts';
-import type { Op, OpStage, Outcome } from '../../core/event.ts';
-import type { Draw } from '../../core/generator.ts';
+import type { Cluster, Node } from '../../core/cluster/cluster.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { Op, OpStage, Outcome } from '../../core/history/event.ts';
+import type { Draw } from '../../core/workload/generator.ts';
 import { messageOf } from '../../core/message-of.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { listClientNodes } from '../../core/roles.ts';
-import type { Settings } from '../../core/settings.ts';
-import type { Client, System, Timeout } from '../../core/system.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { listClientNodes } from '../../core/system/roles.ts';
+import type { Settings } from '../../core/options/settings.ts';
+import type { Client, System, Timeout } from '../../core/system/system.ts';
 import type { GuardedSend } from './key-guard.ts';
 import {
   type LateResponses,

@@ -1,5 +1,5 @@
-import type { OpGenerator } from '../../core/generator.ts';
-import type { Plan, PlannedOperation } from '../../core/run.ts';
+import type { OpGenerator } from '../../core/workload/generator.ts';
+import type { Plan, PlannedOperation } from '../../core/run/run.ts';
 import { arrivals, pending, timeLimit } from '../../workloads/generators/combinators.ts';
 import { recorded } from '../../workloads/generators/recorded.ts';
 import type { FaultLoop } from '../faults/fault-loop.ts';

@@ -1,6 +1,6 @@
-import type { Administrable, Cluster, Node } from '../../core/cluster.ts';
-import type { Clock } from '../../core/clock.ts';
-import type { NodeStatus, System } from '../../core/system.ts';
+import type { Administrable, Cluster, Node } from '../../core/cluster/cluster.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { NodeStatus, System } from '../../core/system/system.ts';
 
 /**
  * The delay between attempts, and the timeout of each. A slower change continues, and a later

@@ -1,8 +1,8 @@
-import type { Cluster } from '../../core/cluster.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
 import { messageOf } from '../../core/message-of.ts';
-import type { Nemesis } from '../../core/nemesis.ts';
-import { assertFaultsWork } from '../../core/preflight.ts';
-import { listFaultableNodes } from '../../core/roles.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
+import { assertFaultsWork } from '../../core/faults/preflight.ts';
+import { listFaultableNodes } from '../../core/system/roles.ts';
 import { isOptionalKind } from './fault-plan.ts';
 import type { RunListener, Test } from '../test.ts';
 

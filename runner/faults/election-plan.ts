@@ -1,4 +1,4 @@
-import type { PlannedFault } from '../../core/run.ts';
+import type { PlannedFault } from '../../core/run/run.ts';
 import { type FaultPlanOptions, planFailoverFirst } from './fault-plan.ts';
 
 /** A shorter run needs its time for the forced failover and the random faults. */

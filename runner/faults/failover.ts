@@ -1,9 +1,9 @@
-import type { Clock } from '../../core/clock.ts';
-import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
-import type { StatusSample } from '../../core/nemesis.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Role } from '../../core/roles.ts';
-import type { SystemTraits } from '../../core/system.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Role } from '../../core/system/roles.ts';
+import type { SystemTraits } from '../../core/system/system.ts';
 import { isUpdate, listReads } from '../clients/operation-kinds.ts';
 import { type Observer, findLeader } from '../observer.ts';
 import type { Recorder } from '../recorder.ts';

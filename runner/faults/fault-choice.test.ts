@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Cluster } from '../../core/cluster.ts';
-import type { Nemesis } from '../../core/nemesis.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { Observer } from '../observer.ts';
 import { chooseFault } from './fault-choice.ts';
 

@@ -1,9 +1,9 @@
-import { hasPowerControl } from '../../core/cluster.ts';
-import { type Fault, type Nemesis, targetsLeader } from '../../core/nemesis.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { FaultAim, FaultOrigin } from '../../core/planned-fault.ts';
-import { rngOf } from '../../core/rng.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import { hasPowerControl } from '../../core/cluster/cluster.ts';
+import { type Fault, type Nemesis, targetsLeader } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { FaultAim, FaultOrigin } from '../../core/faults/planned-fault.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type Observer, findMembers } from '../observer.ts';
 import { type StandbyContext, observeStandbyRoles } from '../standbys.ts';
 import type { NodeMap } from './fault-nodes.ts';

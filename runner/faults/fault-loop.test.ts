@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Cluster, Node } from '../../core/cluster.ts';
-import type { Nemesis } from '../../core/nemesis.ts';
+import type { Cluster, Node } from '../../core/cluster/cluster.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
 import { createSimulation } from '../../worlds/simulator/virtual-time.ts';
 import { createFaultLoop } from './fault-loop.ts';
 import type { FaultLoopOptions } from './loop-options.ts';

@@ -1,7 +1,7 @@
-import type { Cluster } from '../../core/cluster.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
 import { messageOf } from '../../core/message-of.ts';
-import { isExact } from '../../core/planned-fault.ts';
-import type { PlannedFault } from '../../core/run.ts';
+import { isExact } from '../../core/faults/planned-fault.ts';
+import type { PlannedFault } from '../../core/run/run.ts';
 import { Injector } from './injector.ts';
 import type { FaultLoopOptions, NumberedFault } from './loop-options.ts';
 import { OpenFaults } from './open-faults.ts';

@@ -1,6 +1,6 @@
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
-import type { Fault } from '../../core/nemesis.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import type { Fault } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 
 export type NodeMap = (node: NodeId) => NodeId;
 

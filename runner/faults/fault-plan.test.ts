@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Nemesis } from '../../core/nemesis.ts';
-import { rngOf } from '../../core/rng.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { planFaults } from './fault-plan.ts';
 
 const nemesis = (

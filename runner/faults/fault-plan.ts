@@ -1,6 +1,6 @@
-import type { Nemesis } from '../../core/nemesis.ts';
-import type { Plan, PlannedFault } from '../../core/run.ts';
-import type { Rng } from '../../core/rng.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { Plan, PlannedFault } from '../../core/run/run.ts';
+import type { Rng } from '../../core/math/rng.ts';
 
 /** A kind of fault, the variants of it to use, and the roles or nodes at which it is aimed. */
 export interface NemesisChoice extends Pick<

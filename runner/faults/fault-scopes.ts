@@ -1,13 +1,13 @@
-import { type FaultContext, type Nemesis, targetsLeader } from '../../core/nemesis.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { rngOf } from '../../core/rng.ts';
+import { type FaultContext, type Nemesis, targetsLeader } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import {
   type Role,
   countMaxAffected,
   listFaultableNodes,
   listFaultableRoles,
-} from '../../core/roles.ts';
-import type { FaultAim } from '../../core/planned-fault.ts';
+} from '../../core/system/roles.ts';
+import type { FaultAim } from '../../core/faults/planned-fault.ts';
 import type { Observer } from '../observer.ts';
 
 /** The nodes among which a fault chooses its targets, and how many of them it may affect. */

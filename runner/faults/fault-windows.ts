@@ -1,15 +1,15 @@
-import type { ImpairmentCounts, Link } from '../../core/cluster.ts';
-import { type FaultEvent, isFaultEvent } from '../../core/event.ts';
+import type { ImpairmentCounts, Link } from '../../core/cluster/cluster.ts';
+import { type FaultEvent, isFaultEvent } from '../../core/history/event.ts';
 import {
   type FaultPhases,
   assembleFaults,
   listFaultTargets,
   readFaultField,
-} from '../../core/fault-spans.ts';
-import type { History } from '../../core/history.ts';
+} from '../../core/faults/fault-spans.ts';
+import type { History } from '../../core/history/history.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { type Tally, sumTallies } from '../../core/real-node.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { type Tally, sumTallies } from '../../core/cluster/real-node.ts';
 
 /** The period of one fault, from before its injection until shortly after it was healed. */
 export interface FaultWindow {

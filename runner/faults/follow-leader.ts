@@ -1,6 +1,6 @@
-import type { NodeId } from '../../core/node-id.ts';
-import { type Topology, listRoles } from '../../core/roles.ts';
-import type { Plan } from '../../core/run.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { type Topology, listRoles } from '../../core/system/roles.ts';
+import type { Plan } from '../../core/run/run.ts';
 
 /** Returns the leader with which a plan's clients move. Older plans have it only in their first fault. */
 export function findClientLeader({ clientLeader, faults: [first] }: Plan): NodeId | undefined {

@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../core/json.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { listFailoverRoles } from '../../core/roles.ts';
-import type { PlannedFault } from '../../core/run.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { listFailoverRoles } from '../../core/system/roles.ts';
+import type { PlannedFault } from '../../core/run/run.ts';
 import { observeStandbyRoles } from '../standbys.ts';
 import { type Takeover, areWritersHidden, findWriters, waitForTakeover } from './failover.ts';
 import type { ActiveFault } from './injector.ts';

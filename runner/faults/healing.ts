@@ -1,7 +1,12 @@
-import { type Cluster, canCutClients, healthyLinks, isImpairable } from '../../core/cluster.ts';
-import { collectFaultNeeds } from '../../core/fault-needs.ts';
+import {
+  type Cluster,
+  canCutClients,
+  healthyLinks,
+  isImpairable,
+} from '../../core/cluster/cluster.ts';
+import { collectFaultNeeds } from '../../core/faults/fault-needs.ts';
 import { messageOf } from '../../core/message-of.ts';
-import { hasStorage } from '../../core/real-node.ts';
+import { hasStorage } from '../../core/cluster/real-node.ts';
 import type { Test } from '../test.ts';
 
 /**

@@ -1,14 +1,14 @@
-import { isImpairable } from '../../core/cluster.ts';
+import { isImpairable } from '../../core/cluster/cluster.ts';
 import { mutex } from '../../core/concurrent/mutex.ts';
-import type { FaultEvent } from '../../core/event.ts';
+import type { FaultEvent } from '../../core/history/event.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { messageOf } from '../../core/message-of.ts';
-import { type Fault, steersElections } from '../../core/nemesis.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import { type Fault, steersElections } from '../../core/faults/nemesis.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type FaultLoopOptions, type NumberedFault, getNemesis } from './loop-options.ts';
 import { type ChosenFault, healBeside, injectBeside } from './overlap.ts';
 import { listFailedStarts, restartCrashedTargets, sustainFault } from './sustain.ts';
-import { isMonitored } from '../../core/incarnation.ts';
+import { isMonitored } from '../../core/cluster/incarnation.ts';
 
 /** A fault that is currently injected. */
 export interface ActiveFault extends ChosenFault {

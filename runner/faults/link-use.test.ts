@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Network } from '../../core/cluster.ts';
-import type { Plan } from '../../core/run.ts';
+import type { Network } from '../../core/cluster/cluster.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { createSimulation } from '../../worlds/simulator/virtual-time.ts';
 import { sampleLinks } from './link-use.ts';
 import { nemeses } from '../testing/finished-run.ts';

@@ -1,6 +1,11 @@
-import { type Link, type LinkTraffic, type Network, formatLink } from '../../core/cluster.ts';
+import {
+  type Link,
+  type LinkTraffic,
+  type Network,
+  formatLink,
+} from '../../core/cluster/cluster.ts';
 import { messageOf } from '../../core/message-of.ts';
-import { blocksPeers } from '../../core/fault-evidence.ts';
+import { blocksPeers } from '../../core/faults/fault-evidence.ts';
 import type { Test } from '../test.ts';
 
 export const idleLinks =

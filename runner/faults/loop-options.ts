@@ -1,7 +1,7 @@
-import type { Cluster, Node } from '../../core/cluster.ts';
-import type { Nemesis } from '../../core/nemesis.ts';
-import type { PlannedFault } from '../../core/run.ts';
-import type { RunControl } from '../../core/run-control.ts';
+import type { Cluster, Node } from '../../core/cluster/cluster.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { PlannedFault } from '../../core/run/run.ts';
+import type { RunControl } from '../../core/faults/run-control.ts';
 import type { FailoverContext } from './failover.ts';
 import type { Pace } from './pace.ts';
 import type { UpdatesInFlight } from './updates-in-flight.ts';

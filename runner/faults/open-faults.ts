@@ -1,6 +1,6 @@
-import type { NodeId } from '../../core/node-id.ts';
-import type { PlannedFault } from '../../core/run.ts';
-import { settleAll } from '../../core/settle-all.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { PlannedFault } from '../../core/run/run.ts';
+import { settleAll } from '../../core/concurrent/settle-all.ts';
 import { chooseFault } from './fault-choice.ts';
 import { forceFailover, pauseAfterFailoverMs } from './forced-failover.ts';
 import type { ActiveFault, Injector } from './injector.ts';

@@ -1,9 +1,9 @@
 // Decides which faults can be active together, and keeps one from undoing another.
 
-import type { Cluster } from '../../core/cluster.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
 import type { JsonObject } from '../../core/json.ts';
-import type { Fault, Nemesis } from '../../core/nemesis.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import type { Fault, Nemesis } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import { listNamedNodes } from './fault-nodes.ts';
 
 /** A fault, and the nemesis that injects it. */

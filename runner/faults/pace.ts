@@ -1,5 +1,5 @@
-import type { OpEvent } from '../../core/event.ts';
-import { isError } from '../../core/reason.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import { isError } from '../../core/history/reason.ts';
 import { isUpdate } from '../clients/operation-kinds.ts';
 
 export interface PaceOptions {

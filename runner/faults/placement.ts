@@ -1,7 +1,7 @@
-import type { Fault } from '../../core/nemesis.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { listRoles } from '../../core/roles.ts';
-import type { PlannedFault } from '../../core/run.ts';
+import type { Fault } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { listRoles } from '../../core/system/roles.ts';
+import type { PlannedFault } from '../../core/run/run.ts';
 import { listLeaders } from '../observer.ts';
 import { rankWriters } from './failover.ts';
 import { drawFault, listAffectedNodes } from './fault-choice.ts';

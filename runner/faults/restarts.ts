@@ -1,5 +1,5 @@
-import type { Node } from '../../core/cluster.ts';
-import { isMonitored } from '../../core/incarnation.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import { isMonitored } from '../../core/cluster/incarnation.ts';
 import { hasCrashed } from '../monitor.ts';
 import { waitForRecovery } from '../phases/readiness.ts';
 import type { RunContext } from '../run-context.ts';

@@ -1,7 +1,7 @@
-import type { Nemesis } from '../../core/nemesis.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { listStartStages } from '../../core/roles.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { listStartStages } from '../../core/system/roles.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import type { RunContext } from '../run-context.ts';
 import { sampleWithoutStandbys } from '../standbys.ts';
 

@@ -1,10 +1,10 @@
-import type { Clock } from '../../core/clock.ts';
-import type { Node } from '../../core/cluster.ts';
-import { isMonitored } from '../../core/incarnation.ts';
-import type { Fault, Nemesis } from '../../core/nemesis.ts';
-import type { Tally } from '../../core/real-node.ts';
-import type { RunControl } from '../../core/run-control.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import { isMonitored } from '../../core/cluster/incarnation.ts';
+import type { Fault, Nemesis } from '../../core/faults/nemesis.ts';
+import type { Tally } from '../../core/cluster/real-node.ts';
+import type { RunControl } from '../../core/faults/run-control.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type StandbyContext, sampleWithoutStandbys } from '../standbys.ts';
 import { minUptimeMs } from '../verdict/crashes.ts';
 

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../core/json.ts';
-import type { FaultTrigger } from '../../core/planned-fault.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import type { FaultTrigger } from '../../core/faults/planned-fault.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { hasRejoiningNode } from './fault-choice.ts';
 import type { ActiveFault, Injector } from './injector.ts';
 import { type FaultLoopOptions, type NumberedFault, getNemesis } from './loop-options.ts';

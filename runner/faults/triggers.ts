@@ -1,10 +1,10 @@
 // The conditions for which a fault waits before it begins or ends. None of them changes the cluster.
 
-import type { Nemesis } from '../../core/nemesis.ts';
-import type { FaultTrigger } from '../../core/planned-fault.ts';
-import { listRoles } from '../../core/roles.ts';
-import type { PlannedFault } from '../../core/run.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { FaultTrigger } from '../../core/faults/planned-fault.ts';
+import { listRoles } from '../../core/system/roles.ts';
+import type { PlannedFault } from '../../core/run/run.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { countElections, isSettled } from '../observer.ts';
 import { sampleWithoutStandbys } from '../standbys.ts';
 import type { HealedFault } from './injector.ts';

@@ -1,7 +1,7 @@
-import type { Clock } from '../../core/clock.ts';
-import type { OpEvent } from '../../core/event.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { isError } from '../../core/reason.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { isError } from '../../core/history/reason.ts';
 import { isUpdate } from '../clients/operation-kinds.ts';
 
 export interface UpdateOptions {

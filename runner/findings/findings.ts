@@ -1,6 +1,6 @@
-import { type Judgment, type RunFinding, formatFinding } from '../../core/finding.ts';
+import { type Judgment, type RunFinding, formatFinding } from '../../core/verdict/finding.ts';
 import type { JsonObject } from '../../core/json.ts';
-import type { Validity, Verdict } from '../../core/verdict.ts';
+import type { Validity, Verdict } from '../../core/verdict/verdict.ts';
 import { classifyFailure, classifyReason } from '../verdict/failure-kind.ts';
 import { judge } from './judge.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { rngOf } from '../../core/rng.ts';
-import type { SystemTraits } from '../../core/system.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import type { SystemTraits } from '../../core/system/system.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import { nemeses } from '../testing/finished-run.ts';
 import { judge } from './judge.ts';

@@ -1,7 +1,7 @@
 // Every excuse of every command is in this file. docs/reference/verdicts.md has the same rules.
 
-import type { Judgment } from '../../core/finding.ts';
-import type { Nemesis } from '../../core/nemesis.ts';
+import type { Judgment } from '../../core/verdict/finding.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import { findExpectedExit } from './expected-exits.ts';
 import type {

@@ -1,10 +1,10 @@
 // Whatever looks wrong in a run is an observation. The code that makes one only states facts, and
 // `judge.ts` alone decides what they mean. `findings.ts` then carries the result to the verdict.
 
-import type { Nemesis } from '../../core/nemesis.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Plan } from '../../core/run.ts';
-import type { System } from '../../core/system.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Plan } from '../../core/run/run.ts';
+import type { System } from '../../core/system/system.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 
 /** Where the user declares what is expected of the system. */

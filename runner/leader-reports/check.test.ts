@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { LeaderReports } from '../../core/node-status.ts';
-import { rngOf } from '../../core/rng.ts';
+import type { LeaderReports } from '../../core/cluster/node-status.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { judge } from '../findings/judge.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import { parseLeadership } from '../../systems/custom/leadership.ts';

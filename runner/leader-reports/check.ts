@@ -1,7 +1,7 @@
-import { hasDataDirectory } from '../../core/real-node.ts';
-import type { RunFinding } from '../../core/finding.ts';
-import { findRespondingNode, operationsOf } from '../../core/history.ts';
-import { getNodeTraits } from '../../core/world-traits.ts';
+import { hasDataDirectory } from '../../core/cluster/real-node.ts';
+import type { RunFinding } from '../../core/verdict/finding.ts';
+import { findRespondingNode, operationsOf } from '../../core/history/history.ts';
+import { getNodeTraits } from '../../core/cluster/world-traits.ts';
 import { isUpdate, listReads } from '../clients/operation-kinds.ts';
 import {
   type JudgedVerdict,
@@ -17,7 +17,7 @@ import { type RunContext, getCircumstances } from '../run-context.ts';
 import type { Test } from '../test.ts';
 import { type Conflict, type Update, listConflicts, mayHaveConflicts } from './conflicts.ts';
 import { ReportLog } from './report-log.ts';
-import type { StatusSample } from '../../core/nemesis.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
 
 const checker = 'leader-reports';
 

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../core/node-id.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { Divergence, TwoLeaders } from '../findings/observation.ts';
 import type { Lifetime } from '../verdict/crashes.ts';
 import type { Claim, ReportLog, ShardLog } from './report-log.ts';

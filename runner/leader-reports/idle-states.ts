@@ -1,4 +1,4 @@
-import type { StatusSample } from '../../core/nemesis.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
 import type { RunContext } from '../run-context.ts';
 import { splitByShard } from '../shards.ts';
 import type { AppliedState, StatePair } from './report-log.ts';

@@ -1,6 +1,6 @@
-import type { NodeId } from '../../core/node-id.ts';
-import type { NodeStart } from '../../core/node-start.ts';
-import type { LeaderReports, NodeStatus, ShardStatus } from '../../core/node-status.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { NodeStart } from '../../core/cluster/node-start.ts';
+import type { LeaderReports, NodeStatus, ShardStatus } from '../../core/cluster/node-status.ts';
 
 /** One status request, on the run's clock. */
 export interface Poll {

@@ -6,10 +6,10 @@ import {
   findLogPattern,
   logPatterns,
 } from '../../checkers/log-patterns.ts';
-import type { RunFinding } from '../../core/finding.ts';
-import { historyOf } from '../../core/history.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { RunWarning } from '../../core/run.ts';
+import type { RunFinding } from '../../core/verdict/finding.ts';
+import { historyOf } from '../../core/history/history.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { RunWarning } from '../../core/run/run.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { findExpectedExit } from '../findings/expected-exits.ts';
 import { type JudgedVerdict, reportGap, summarizeFindings } from '../findings/findings.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { listFaultWindows } from '../faults/fault-windows.ts';
-import { historyOf } from '../../core/history.ts';
+import { historyOf } from '../../core/history/history.ts';
 import { nemeses } from '../testing/finished-run.ts';
 import { checkExcerpts } from './analyze.ts';
 import { parseAssertion } from './assertions.ts';

@@ -1,9 +1,9 @@
-import type { Cluster, Node } from '../../core/cluster.ts';
-import { type LogCursor, isMonitored } from '../../core/incarnation.ts';
+import type { Cluster, Node } from '../../core/cluster/cluster.ts';
+import { type LogCursor, isMonitored } from '../../core/cluster/incarnation.ts';
 import { messageOf } from '../../core/message-of.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { RunListener } from '../test.ts';
-import type { System } from '../../core/system.ts';
+import type { System } from '../../core/system/system.ts';
 import type { Declarations } from '../findings/observation.ts';
 import { listDeclaredPatterns } from './analyze.ts';
 import { LogExcerpt } from './excerpt.ts';

@@ -3,7 +3,7 @@ import {
   groupStacks,
   listProgramFrames,
   parseGoStacks,
-} from '../../core/stacks.ts';
+} from '../../core/simulation/stacks.ts';
 
 const ofRuntime = /^(?:runtime[./]|sync\.|internal\/|log\.|panic$)/;
 

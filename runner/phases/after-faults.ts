@@ -1,6 +1,6 @@
-import type { Cluster } from '../../core/cluster.ts';
-import type { Verdict } from '../../core/verdict.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { verifyHealing } from '../faults/healing.ts';
 import { type Recovery, checkRecovery, readBack, shouldRestart } from './recovery.ts';
 import { detectSplitBrain } from './split-brain.ts';

@@ -1,10 +1,14 @@
-import type { Op, Outcome } from '../../core/event.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { sameData } from '../../core/same-data.ts';
-import { type SmokeProblem, readDeadlineMs, writeDeadlineMs } from '../../core/smoke-test.ts';
-import type { Verdict } from '../../core/verdict.ts';
-import type { Probe } from '../../core/workload.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { sameData } from '../../core/collections/same-data.ts';
+import {
+  type SmokeProblem,
+  readDeadlineMs,
+  writeDeadlineMs,
+} from '../../core/workload/smoke-test.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
+import type { Probe } from '../../core/workload/workload.ts';
 import type { Workers } from '../clients/workers.ts';
 
 const sharedAddressesAdvice =

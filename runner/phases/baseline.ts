@@ -1,12 +1,12 @@
-import type { Cluster } from '../../core/cluster.ts';
-import type { Op, OpEvent } from '../../core/event.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
+import type { Op, OpEvent } from '../../core/history/event.ts';
 import type { JsonObject } from '../../core/json.ts';
-import { rngOf } from '../../core/rng.ts';
-import { listClientNodes } from '../../core/roles.ts';
-import { type SmokeTest, readDeadlineMs, writeDeadlineMs } from '../../core/smoke-test.ts';
-import type { Verdict } from '../../core/verdict.ts';
-import type { Probe } from '../../core/workload.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import { listClientNodes } from '../../core/system/roles.ts';
+import { type SmokeTest, readDeadlineMs, writeDeadlineMs } from '../../core/workload/smoke-test.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
+import type { Probe } from '../../core/workload/workload.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { getSmokeTest } from '../../workloads/smoke-tests.ts';
 import {
   BaselineProbes,

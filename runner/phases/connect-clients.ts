@@ -1,5 +1,5 @@
-import type { LoadBalancer } from '../../core/load-balancer.ts';
-import { listClientNodes } from '../../core/roles.ts';
+import type { LoadBalancer } from '../../core/system/load-balancer.ts';
+import { listClientNodes } from '../../core/system/roles.ts';
 import { createKeyGuard } from '../clients/key-guard.ts';
 import { type Logs, readLogs } from '../logs/read.ts';
 import { unlessCrashed } from '../monitor.ts';

@@ -1,7 +1,7 @@
-import { type Key, isFaultEvent } from '../../core/event.ts';
-import type { History } from '../../core/history.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { KeyRead } from '../../core/workload.ts';
+import { type Key, isFaultEvent } from '../../core/history/event.ts';
+import type { History } from '../../core/history/history.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { KeyRead } from '../../core/workload/workload.ts';
 import { drainBacklog } from './drain-backlog.ts';
 import type { Recorder } from '../recorder.ts';
 import type { RunContext } from '../run-context.ts';

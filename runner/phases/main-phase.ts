@@ -1,7 +1,7 @@
-import { isFaultEvent } from '../../core/event.ts';
-import type { TimeRange } from '../../core/run.ts';
-import { settleAll } from '../../core/settle-all.ts';
-import { blocksPeers } from '../../core/fault-evidence.ts';
+import { isFaultEvent } from '../../core/history/event.ts';
+import type { TimeRange } from '../../core/run/run.ts';
+import { settleAll } from '../../core/concurrent/settle-all.ts';
+import { blocksPeers } from '../../core/faults/fault-evidence.ts';
 import { listReads } from '../clients/operation-kinds.ts';
 import type { WorkSource } from '../clients/workers.ts';
 import { type WorkloadDriver, createWorkloadDriver } from '../clients/workload-driver.ts';

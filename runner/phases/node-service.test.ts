@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { OpEvent } from '../../core/event.ts';
+import type { OpEvent } from '../../core/history/event.ts';
 import { NodeService } from './node-service.ts';
 
 it('waits for a node that begins to hang in a run without faults, until it serves again', () => {

@@ -1,6 +1,6 @@
-import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { isError } from '../../core/reason.ts';
+import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { isError } from '../../core/history/reason.ts';
 
 /** A node that served clients in the main phase, and has only failed since the last fault. */
 export interface FailingNode {

@@ -1,6 +1,6 @@
-import type { Clock } from '../../core/clock.ts';
-import type { Cluster, Node } from '../../core/cluster.ts';
-import { assertRunning, isMonitored } from '../../core/incarnation.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { Cluster, Node } from '../../core/cluster/cluster.ts';
+import { assertRunning, isMonitored } from '../../core/cluster/incarnation.ts';
 import type { RunListener, Test } from '../test.ts';
 import { type ReadinessListener, explainInterruption, waitForReadiness } from './readiness.ts';
 import { monitorStart } from './start-monitor.ts';

@@ -1,10 +1,10 @@
-import type { Cluster } from '../../core/cluster.ts';
-import { assertRunning } from '../../core/incarnation.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
+import { assertRunning } from '../../core/cluster/incarnation.ts';
 import { messageOf } from '../../core/message-of.ts';
-import type { StatusSample } from '../../core/nemesis.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { NodeStatus } from '../../core/node-status.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { NodeStatus } from '../../core/cluster/node-status.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { type Observer, isSettled, isSettledByMajority, observe } from '../observer.ts';
 import { judge } from '../findings/judge.ts';
 import { type RunContext, getCircumstances } from '../run-context.ts';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../core/node-id.ts';
-import type { RunStats } from '../../core/run.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { RunStats } from '../../core/run/run.ts';
 import type { JudgedVerdict } from '../findings/findings.ts';
 import { checkLeaderReports, createReportLog } from '../leader-reports/check.ts';
 import { sampleStates } from '../leader-reports/idle-states.ts';

@@ -1,5 +1,5 @@
-import type { Verdict } from '../../core/verdict.ts';
-import { getNodeTraits } from '../../core/world-traits.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
+import { getNodeTraits } from '../../core/cluster/world-traits.ts';
 import { judge } from '../findings/judge.ts';
 import { type RunContext, getCircumstances } from '../run-context.ts';
 import type { KeyReadResult } from './key-reads.ts';

@@ -1,7 +1,7 @@
-import { hasDataDirectory } from '../../core/real-node.ts';
-import { listFaultableRoles } from '../../core/roles.ts';
-import type { PlannedFault } from '../../core/run.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import { hasDataDirectory } from '../../core/cluster/real-node.ts';
+import { listFaultableRoles } from '../../core/system/roles.ts';
+import type { PlannedFault } from '../../core/run/run.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { type FaultLoop, createFaultLoop } from '../faults/fault-loop.ts';
 import { type KeyReadResult, readKeysOnEveryNode } from './key-reads.ts';
 import { type PhaseOutcomes, finishPhase, unfinished } from './outcomes.ts';
@@ -20,7 +20,7 @@ import {
 import type { RunContext } from '../run-context.ts';
 import type { WorkloadDriver } from '../clients/workload-driver.ts';
 import { sampleStates } from '../leader-reports/idle-states.ts';
-import { getNodeTraits } from '../../core/world-traits.ts';
+import { getNodeTraits } from '../../core/cluster/world-traits.ts';
 import { createRecoveryVerdict, describeOutage } from './recovery-verdict.ts';
 import { readAppliedTargets, waitForAppliedTargets } from './outages/applied-indexes.ts';
 import { findLastFault } from './outages/late-faults.ts';

@@ -1,5 +1,5 @@
-import { type Cluster, hasQuiescence } from '../../core/cluster.ts';
-import type { StatusSample } from '../../core/nemesis.ts';
+import { type Cluster, hasQuiescence } from '../../core/cluster/cluster.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
 import { findLeader } from '../observer.ts';
 import { mayLoseNodes } from './readiness.ts';
 import type { Test } from '../test.ts';

@@ -1,6 +1,11 @@
-import { type HistoryEvent, type OpEvent, type OpName, isFaultEvent } from '../../core/event.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { isError } from '../../core/reason.ts';
+import {
+  type HistoryEvent,
+  type OpEvent,
+  type OpName,
+  isFaultEvent,
+} from '../../core/history/event.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { isError } from '../../core/history/reason.ts';
 import { chooseActiveWorkers, drainBacklog } from './drain-backlog.ts';
 import type { RunContext } from '../run-context.ts';
 import type { WorkSource } from '../clients/workers.ts';
@@ -8,7 +13,7 @@ import type { ResumeStage, WorkloadDriver } from '../clients/workload-driver.ts'
 import { mayLoseNodes } from './readiness.ts';
 import { observeStandbyRoles } from '../standbys.ts';
 import { type FailingNode, NodeService } from './node-service.ts';
-import { getNodeTraits } from '../../core/world-traits.ts';
+import { getNodeTraits } from '../../core/cluster/world-traits.ts';
 
 export interface ResumeOptions {
   readonly stage: ResumeStage;

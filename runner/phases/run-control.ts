@@ -1,10 +1,10 @@
-import { historyOf } from '../../core/history.ts';
-import type { RunControl } from '../../core/run-control.ts';
+import { historyOf } from '../../core/history/history.ts';
+import type { RunControl } from '../../core/faults/run-control.ts';
 import { ClientGate } from '../clients/client-gate.ts';
 import { listReads } from '../clients/operation-kinds.ts';
 import type { RunContext } from '../run-context.ts';
 import { storesData } from './recovery.ts';
-import { steersElections } from '../../core/nemesis.ts';
+import { steersElections } from '../../core/faults/nemesis.ts';
 
 /** Creates the access to the run that ambushes on elections need, if the plan has any. */
 export function createRunControl(

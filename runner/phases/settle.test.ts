@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { Checker } from '../../core/checker.ts';
-import type { Op, Outcome } from '../../core/event.ts';
-import { operationsOf } from '../../core/history.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
+import { operationsOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { type Script, apply, runScript } from '../testing/scripted-cluster.ts';
-import { findDecidingPart } from '../../core/verdict.ts';
+import { findDecidingPart } from '../../core/verdict/verdict.ts';
 
 const quiet = { nemesis: 'none', time: '2s' };
 const weak = { ...quiet, staleReads: 'allow' } as const;

@@ -1,7 +1,7 @@
-import { type OpEvent, isFaultEvent } from '../../core/event.ts';
-import { type History, historyOf } from '../../core/history.ts';
+import { type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import { type History, historyOf } from '../../core/history/history.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import { findDecidingPart } from '../../core/verdict.ts';
+import { findDecidingPart } from '../../core/verdict/verdict.ts';
 import { defaultSettleMs } from '../../checkers/final-reads.ts';
 import type { OpSource } from '../clients/op-source.ts';
 import { maxStepsPerCheck } from '../live-check.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { Op, Outcome } from '../../core/event.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
-import type { Workload } from '../../core/workload.ts';
+import type { Workload } from '../../core/workload/workload.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { createExplicitPlan } from '../schedule/explicit-plan.ts';
 import { type Script, rejected, runScript } from '../testing/scripted-cluster.ts';

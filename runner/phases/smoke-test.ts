@@ -1,8 +1,8 @@
-import type { Key, Op, OpEvent, Outcome } from '../../core/event.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { isError } from '../../core/reason.ts';
-import { listClientNodes } from '../../core/roles.ts';
-import type { SmokeClient, SmokeSession, SmokeTest } from '../../core/smoke-test.ts';
+import type { Key, Op, OpEvent, Outcome } from '../../core/history/event.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { isError } from '../../core/history/reason.ts';
+import { listClientNodes } from '../../core/system/roles.ts';
+import type { SmokeClient, SmokeSession, SmokeTest } from '../../core/workload/smoke-test.ts';
 import { type WorkersOptions, createWorkers } from '../clients/workers.ts';
 import { createRecorder, noSink } from '../recorder.ts';
 import type { Exchange, Problem } from './baseline-probes.ts';

@@ -1,6 +1,6 @@
-import type { StatusSample } from '../../core/nemesis.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { listViolatedAssumptions } from '../faults/violated-assumptions.ts';
 import type { RunContext } from '../run-context.ts';
 import { splitByShard } from '../shards.ts';

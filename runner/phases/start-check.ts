@@ -1,10 +1,10 @@
-import type { Cluster } from '../../core/cluster.ts';
-import type { OpEvent } from '../../core/event.ts';
-import type { Verdict } from '../../core/verdict.ts';
-import { worldTraits } from '../../core/world-traits.ts';
-import { findExitAtStart } from '../../core/incarnation.ts';
-import { getSimulatorLimits } from '../../core/simulator-limits.ts';
-import { hasStorage } from '../../core/real-node.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
+import { findExitAtStart } from '../../core/cluster/incarnation.ts';
+import { getSimulatorLimits } from '../../core/simulation/simulator-limits.ts';
+import { hasStorage } from '../../core/cluster/real-node.ts';
 import type { ClusterContext, StartFindings } from '../run-context.ts';
 import { createNotReadyVerdict, runBaseline } from './baseline.ts';
 import { prepareCluster } from './prepare-cluster.ts';

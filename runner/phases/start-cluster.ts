@@ -1,6 +1,6 @@
-import type { Cluster } from '../../core/cluster.ts';
-import { nodeIds } from '../../core/node-id.ts';
-import { collectFaultNeeds, isStreamFault } from '../../core/fault-needs.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
+import { nodeIds } from '../../core/cluster/node-id.ts';
+import { collectFaultNeeds, isStreamFault } from '../../core/faults/fault-needs.ts';
 import { assertFaultsSupported } from '../faults/check-faults.ts';
 import { withAdministration } from '../faults/administrator.ts';
 import { createStopConditions } from '../stop-conditions.ts';

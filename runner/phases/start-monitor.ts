@@ -1,6 +1,6 @@
-import type { Clock } from '../../core/clock.ts';
-import type { Node } from '../../core/cluster.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 
 /** Tells the user what a slow start is waiting for. Dispose of it when the cluster is ready. */

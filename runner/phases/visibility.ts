@@ -1,7 +1,7 @@
 /* Checks through which nodes an acknowledged update can be observed, for any workload. */
-import type { NodeId } from '../../core/node-id.ts';
-import { type Topology, listRoles } from '../../core/roles.ts';
-import type { SentUpdate, Visibility, VisibilityTest } from '../../core/smoke-test.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { type Topology, listRoles } from '../../core/system/roles.ts';
+import type { SentUpdate, Visibility, VisibilityTest } from '../../core/workload/smoke-test.ts';
 import type { Exchange } from './baseline-probes.ts';
 import type { NodeClient, OpenSession } from './smoke-test.ts';
 

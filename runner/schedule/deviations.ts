@@ -1,14 +1,14 @@
 // Compares the faults that occurred with those that a schedule asked for.
 
-import { isFaultEvent } from '../../core/event.ts';
+import { isFaultEvent } from '../../core/history/event.ts';
 import {
   type FaultPhases,
   assembleFaults,
   listFaultTargets,
   readFaultField,
-} from '../../core/fault-spans.ts';
-import { isExact } from '../../core/planned-fault.ts';
-import type { PlannedFault, RunWarning } from '../../core/run.ts';
+} from '../../core/faults/fault-spans.ts';
+import { isExact } from '../../core/faults/planned-fault.ts';
+import type { PlannedFault, RunWarning } from '../../core/run/run.ts';
 import type { NumberedFault } from '../faults/loop-options.ts';
 import { listSteps } from '../faults/timeline.ts';
 import type { RecordedRun } from './run-faults.ts';

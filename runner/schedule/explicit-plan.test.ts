@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { simulate } from '../../api/plan/simulate.ts';
 import { planBundled } from '../../api/testing/plans.ts';
-import type { HistoryEvent } from '../../core/event.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
 import { createExplicitPlan } from './explicit-plan.ts';
 
 const plan = planBundled({

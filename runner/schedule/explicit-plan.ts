@@ -1,5 +1,5 @@
-import type { OpEvent } from '../../core/event.ts';
-import type { Plan, PlannedOperation } from '../../core/run.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import type { Plan, PlannedOperation } from '../../core/run/run.ts';
 import { findClientLeader } from '../faults/follow-leader.ts';
 import { type MovingFaults, type RecordedRun, readRunFaults } from './run-faults.ts';
 import { type LostFault, createSchedule } from './schedule.ts';

@@ -1,15 +1,15 @@
-import { isFaultEvent } from '../../core/event.ts';
+import { isFaultEvent } from '../../core/history/event.ts';
 import {
   type FaultSpan,
   collectFaultSpans,
   readFaultField,
   listFaultTargets,
-} from '../../core/fault-spans.ts';
-import type { History } from '../../core/history.ts';
+} from '../../core/faults/fault-spans.ts';
+import type { History } from '../../core/history/history.ts';
 import { type JsonObject, isObject } from '../../core/json.ts';
-import { type StatusSample, isRelativeToLeader } from '../../core/nemesis.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Plan } from '../../core/run.ts';
+import { type StatusSample, isRelativeToLeader } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { listLeaders } from '../observer.ts';
 import type { RecordedFault } from './schedule.ts';
 

@@ -1,8 +1,8 @@
 // The one way from a record to a schedule: for replays of runs and of histories, and for shrinking.
 
-import type { Fault } from '../../core/nemesis.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { PlannedFault } from '../../core/run.ts';
+import type { Fault } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { PlannedFault } from '../../core/run/run.ts';
 
 /** A fault as a run or a history recorded it. */
 export interface RecordedFault {

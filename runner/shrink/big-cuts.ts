@@ -1,5 +1,5 @@
-import type { Plan, PlannedOperation } from '../../core/run.ts';
-import { sameData } from '../../core/same-data.ts';
+import type { Plan, PlannedOperation } from '../../core/run/run.ts';
+import { sameData } from '../../core/collections/same-data.ts';
 import { getPlannedOperations, withFaults, withOperations } from './plan-parts.ts';
 import type { Pass, Search } from './search.ts';
 

@@ -1,6 +1,6 @@
-import type { Conditions } from '../../core/conditions.ts';
-import type { Plan } from '../../core/run.ts';
-import { sameData } from '../../core/same-data.ts';
+import type { Conditions } from '../../core/simulation/conditions.ts';
+import type { Plan } from '../../core/run/run.ts';
+import { sameData } from '../../core/collections/same-data.ts';
 import type { Pass, Search } from './search.ts';
 
 /**

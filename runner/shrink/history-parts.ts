@@ -1,5 +1,10 @@
-import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
-import { type History, type Operation, historyOf, operationsOf } from '../../core/history.ts';
+import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import {
+  type History,
+  type Operation,
+  historyOf,
+  operationsOf,
+} from '../../core/history/history.ts';
 import { type Json, isObject } from '../../core/json.ts';
 import { findVisibilityBounds, registerOps } from './last-seen.ts';
 import { findLockDependencies, lockOps } from './lock-parts.ts';

@@ -1,5 +1,5 @@
-import { findPartitionPoint } from '../../core/binary-search.ts';
-import type { Operation } from '../../core/history.ts';
+import { findPartitionPoint } from '../../core/collections/binary-search.ts';
+import type { Operation } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
 
 export const registerOps: ReadonlySet<string> = new Set(['read', 'write', 'cas']);

@@ -1,5 +1,5 @@
-import type { Key } from '../../core/event.ts';
-import type { Operation } from '../../core/history.ts';
+import type { Key } from '../../core/history/event.ts';
+import type { Operation } from '../../core/history/history.ts';
 
 const renewals = ['renew', 'renew-lease'];
 export const lockOps: ReadonlySet<string> = new Set([

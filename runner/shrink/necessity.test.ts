@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { rngOf } from '../../core/rng.ts';
-import type { Plan } from '../../core/run.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { calmPlan } from '../testing/finished-run.ts';
 import { type NecessityOptions, measureNecessity } from './necessity.ts';
 

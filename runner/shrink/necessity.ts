@@ -1,4 +1,4 @@
-import type { Plan } from '../../core/run.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { type Recurrence, countPassesNeeded } from '../verdict/rates.ts';
 import { withFaults } from './plan-parts.ts';
 import type { Rerun } from './rerun-search.ts';

@@ -1,4 +1,4 @@
-import type { Plan, PlannedOperation } from '../../core/run.ts';
+import type { Plan, PlannedOperation } from '../../core/run/run.ts';
 
 /** Returns a plan's explicit operations, if it has any. */
 export function getPlannedOperations({ operations = [] }: Plan): readonly PlannedOperation[] {

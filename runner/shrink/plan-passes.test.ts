@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Plan } from '../../core/run.ts';
-import { oneOf, integerSetting } from '../../core/setting-kinds.ts';
+import type { Plan } from '../../core/run/run.ts';
+import { oneOf, integerSetting } from '../../core/options/setting-kinds.ts';
 import { defaultConditions } from '../../worlds/simulator/conditions.ts';
 import { listPlanPasses } from './plan-passes.ts';
 import { type Test, shrink } from './search.ts';

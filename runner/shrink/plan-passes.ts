@@ -1,5 +1,5 @@
-import type { Plan } from '../../core/run.ts';
-import { type SettingSpec, defaultOf } from '../../core/settings.ts';
+import type { Plan } from '../../core/run/run.ts';
+import { type SettingSpec, defaultOf } from '../../core/options/settings.ts';
 import { releaseTargets } from '../schedule/schedule.ts';
 import {
   type Clue,

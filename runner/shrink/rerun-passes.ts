@@ -2,8 +2,8 @@
  * The passes for a real cluster, where a budget allows only a few dozen runs. The workload generates
  * the operations, and every cut leaves a margin for timing that differs from run to run.
  */
-import type { Plan } from '../../core/run.ts';
-import type { Witness } from '../../core/witness.ts';
+import type { Plan } from '../../core/run/run.ts';
+import type { Witness } from '../../core/verdict/witness.ts';
 import { getEndMs } from '../faults/timeline.ts';
 import { faultsPass } from './plan-passes.ts';
 import type { Pass } from './search.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { planBundled } from '../../api/testing/plans.ts';
-import type { Plan } from '../../core/run.ts';
-import type { Witness } from '../../core/witness.ts';
+import type { Plan } from '../../core/run/run.ts';
+import type { Witness } from '../../core/verdict/witness.ts';
 import { listRerunPasses } from './rerun-passes.ts';
 import { searchByRerunning } from './rerun-search.ts';
 

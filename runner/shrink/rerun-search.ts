@@ -1,4 +1,4 @@
-import type { Plan } from '../../core/run.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { type SearchOptions, type Test, shrink } from './search.ts';
 
 /** `inconclusive` is an unknown verdict, another failure, or an error of the harness. */

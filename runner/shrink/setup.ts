@@ -1,6 +1,6 @@
-import { type OpName, isFaultEvent } from '../../core/event.ts';
-import type { History } from '../../core/history.ts';
-import type { Plan } from '../../core/run.ts';
+import { type OpName, isFaultEvent } from '../../core/history/event.ts';
+import type { History } from '../../core/history/history.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { getPlannedOperations } from './plan-parts.ts';
 
 /** Keeps a workload's setup out of the search: a bank that was never opened has a wrong total on any system. */

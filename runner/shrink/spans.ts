@@ -1,4 +1,4 @@
-import { findPartitionPoint } from '../../core/binary-search.ts';
+import { findPartitionPoint } from '../../core/collections/binary-search.ts';
 
 /** A range of event indexes. */
 export interface Span {

@@ -1,4 +1,4 @@
-import type { Plan, PlannedFault } from '../../core/run.ts';
+import type { Plan, PlannedFault } from '../../core/run/run.ts';
 import type { Pass, Search } from './search.ts';
 
 /** Shortens the idle gaps between the plan's operations and faults. */

@@ -1,8 +1,8 @@
-import type { Op, Outcome } from '../../core/event.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Protocol } from '../../core/protocol.ts';
-import type { Settings } from '../../core/settings.ts';
-import type { ConnectOptions, Driver, System } from '../../core/system.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Protocol } from '../../core/protocol/protocol.ts';
+import type { Settings } from '../../core/options/settings.ts';
+import type { ConnectOptions, Driver, System } from '../../core/system/system.ts';
 
 export const timeout: Outcome = { phase: 'info', reason: 'timeout', error: 'no reply' };
 

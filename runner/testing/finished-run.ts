@@ -1,5 +1,5 @@
-import { historyOf } from '../../core/history.ts';
-import type { Plan } from '../../core/run.ts';
+import { historyOf } from '../../core/history/history.ts';
+import type { Plan } from '../../core/run/run.ts';
 import type { Execution } from '../execution.ts';
 import { type PhaseOutcomes, finishPhase } from '../phases/outcomes.ts';
 import { nemeses as bundledNemeses } from '../../nemesis/index.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { OpEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
 import { detectBlindReads } from './blind-reads.ts';
 

@@ -1,7 +1,7 @@
-import { type OpEvent, isFaultEvent } from '../../core/event.ts';
-import type { History } from '../../core/history.ts';
+import { type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { History } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
-import { isError } from '../../core/reason.ts';
+import { isError } from '../../core/history/reason.ts';
 import { isEmpty } from '../clients/empty-value.ts';
 import { isTransaction, isUpdate, listReads } from '../clients/operation-kinds.ts';
 

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import type { OpEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
-import { listRoles } from '../../core/roles.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
+import { listRoles } from '../../core/system/roles.ts';
 import { listDocumentedConditions } from '../../core/testing/documented-conditions.ts';
-import type { Validity } from '../../core/verdict.ts';
+import type { Validity } from '../../core/verdict/verdict.ts';
 import type { Execution } from '../execution.ts';
 import { finishPhase, unfinished } from '../phases/outcomes.ts';
 import { calmPlan, emptyExecution, everyPhasePassed, nemeses } from '../testing/finished-run.ts';

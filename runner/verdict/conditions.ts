@@ -4,12 +4,12 @@ import {
   adaptCondition,
   decide,
   requireEvidence,
-} from '../../core/decision.ts';
-import { labelInvariant } from '../../core/display-labels.ts';
-import type { Plan, Results } from '../../core/run.ts';
-import type { Verdict } from '../../core/verdict.ts';
-import { getNodeTraits, requiresProgress } from '../../core/world-traits.ts';
-import type { FaultKinds } from '../../core/fault-evidence.ts';
+} from '../../core/verdict/decision.ts';
+import { labelInvariant } from '../../core/protocol/display-labels.ts';
+import type { Plan, Results } from '../../core/run/run.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
+import { getNodeTraits, requiresProgress } from '../../core/cluster/world-traits.ts';
+import type { FaultKinds } from '../../core/faults/fault-evidence.ts';
 import { detectBlindReads } from './blind-reads.ts';
 import { findMostCommonError } from './most-common-error.ts';
 import type { Execution } from '../execution.ts';
@@ -30,7 +30,7 @@ import {
   noNodeCrashed,
   workFinished,
 } from './shared-conditions.ts';
-import type { RunFinding } from '../../core/finding.ts';
+import type { RunFinding } from '../../core/verdict/finding.ts';
 import {
   type JudgedVerdict,
   listFindings,

@@ -1,10 +1,10 @@
-import { type OpEvent, isFaultEvent } from '../../core/event.ts';
-import type { History } from '../../core/history.ts';
-import type { NodeExit } from '../../core/incarnation.ts';
-import { findFirstError } from '../../core/log-summary.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Judgment, RunFinding } from '../../core/finding.ts';
-import { type FaultKinds, getEvidence } from '../../core/fault-evidence.ts';
+import { type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { History } from '../../core/history/history.ts';
+import type { NodeExit } from '../../core/cluster/incarnation.ts';
+import { findFirstError } from '../../core/cluster/log-summary.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Judgment, RunFinding } from '../../core/verdict/finding.ts';
+import { type FaultKinds, getEvidence } from '../../core/faults/fault-evidence.ts';
 import { type FaultWindow, covers } from '../faults/fault-windows.ts';
 import {
   type UncaughtException,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { OpEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
 import { checkDataLoss } from './data-loss.ts';
 
 type Step = Pick<OpEvent, 'process' | 'phase' | 'op' | 'key' | 'reason'>;

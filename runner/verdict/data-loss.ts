@@ -1,6 +1,6 @@
-import { type Key, type OpEvent, isFaultEvent } from '../../core/event.ts';
-import type { History } from '../../core/history.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import { type Key, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { History } from '../../core/history/history.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { isUpdate, listReads } from '../clients/operation-kinds.ts';
 
 /** A client's report that data is gone, and the last write that had been acknowledged before it was invoked. */

@@ -1,6 +1,6 @@
 import { messageOf } from '../../core/failure.ts';
-import type { Results } from '../../core/run.ts';
-import { UnsupportedUse } from '../../core/unsupported-use.ts';
+import type { Results } from '../../core/run/run.ts';
+import { UnsupportedUse } from '../../core/simulation/unsupported-use.ts';
 import type { Execution } from '../execution.ts';
 
 /**

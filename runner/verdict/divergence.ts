@@ -1,7 +1,7 @@
 import { defaultSettleMs } from '../../checkers/final-reads.ts';
 import { formatValue, toCanonicalJson } from '../../checkers/models/value.ts';
-import { type OpEvent, isFaultEvent } from '../../core/event.ts';
-import type { History } from '../../core/history.ts';
+import { type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { History } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
 
 /**

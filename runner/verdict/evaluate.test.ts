@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Checker } from '../../core/checker.ts';
-import type { HistoryEvent, OpEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
-import type { Plan, Results } from '../../core/run.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import type { HistoryEvent, OpEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
+import type { Plan, Results } from '../../core/run/run.ts';
 import { type PhaseOutcomes, unfinished } from '../phases/outcomes.ts';
 import { calmPlan, emptyExecution, everyPhasePassed, nemeses } from '../testing/finished-run.ts';
 import { evaluateRun } from './evaluate.ts';

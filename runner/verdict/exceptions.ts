@@ -1,5 +1,5 @@
-import type { Thrown } from '../../core/cluster.ts';
-import type { RunFinding } from '../../core/finding.ts';
+import type { Thrown } from '../../core/cluster/cluster.ts';
+import type { RunFinding } from '../../core/verdict/finding.ts';
 import { type JudgedVerdict, summarizeFindings } from '../findings/findings.ts';
 import { judge } from '../findings/judge.ts';
 import type { Circumstances } from '../findings/observation.ts';

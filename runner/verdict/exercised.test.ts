@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { FaultEvent, HistoryEvent, OpEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
+import type { FaultEvent, HistoryEvent, OpEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
 import type { JsonObject } from '../../core/json.ts';
-import type { StatusSample } from '../../core/nemesis.ts';
-import type { Exercised, Plan } from '../../core/run.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
+import type { Exercised, Plan } from '../../core/run/run.ts';
 import { lock } from '../../workloads/lock.ts';
 import type { Execution } from '../execution.ts';
 import { calmPlan, emptyExecution, nemeses } from '../testing/finished-run.ts';

@@ -1,10 +1,10 @@
-import { isFaultEvent } from '../../core/event.ts';
-import type { History } from '../../core/history.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { listRoles } from '../../core/roles.ts';
-import type { Exercised, Plan } from '../../core/run.ts';
-import type { Workload } from '../../core/workload.ts';
-import { type FaultKinds, getEvidence } from '../../core/fault-evidence.ts';
+import { isFaultEvent } from '../../core/history/event.ts';
+import type { History } from '../../core/history/history.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { listRoles } from '../../core/system/roles.ts';
+import type { Exercised, Plan } from '../../core/run/run.ts';
+import type { Workload } from '../../core/workload/workload.ts';
+import { type FaultKinds, getEvidence } from '../../core/faults/fault-evidence.ts';
 import { listReads } from '../clients/operation-kinds.ts';
 import type { Execution } from '../execution.ts';
 import type { Lifetime } from './crashes.ts';

@@ -1,9 +1,9 @@
-import { type OpEvent, isFaultEvent } from '../../core/event.ts';
-import type { History } from '../../core/history.ts';
-import type { StatusSample } from '../../core/nemesis.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { isError } from '../../core/reason.ts';
-import type { Exercised } from '../../core/run.ts';
+import { type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { History } from '../../core/history/history.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { isError } from '../../core/history/reason.ts';
+import type { Exercised } from '../../core/run/run.ts';
 import { isUpdate, listReads } from '../clients/operation-kinds.ts';
 import { listFaultWindows } from '../faults/fault-windows.ts';
 import { findLeader } from '../observer.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { JsonObject } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { getFailureSignature } from './failure-kind.ts';
 
 const verdict = (checker: string, summary: string, details: JsonObject = {}): Verdict => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { FaultEvent, HistoryEvent, OpEvent } from '../../core/event.ts';
-import { type History, historyOf } from '../../core/history.ts';
-import type { StatusSample } from '../../core/nemesis.ts';
+import type { FaultEvent, HistoryEvent, OpEvent } from '../../core/history/event.ts';
+import { type History, historyOf } from '../../core/history/history.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
 import { assessFaults } from './fault-effects.ts';
 import { nemeses } from '../testing/finished-run.ts';
 

@@ -1,18 +1,18 @@
 // Decides whether each fault had an effect. A run whose faults changed nothing is vacuous: it says
 // nothing about how the system behaves under faults.
 
-import type { ImpairmentCounts } from '../../core/cluster.ts';
-import { type OpEvent, isFaultEvent, withoutLateResponse } from '../../core/event.ts';
-import type { History } from '../../core/history.ts';
+import type { ImpairmentCounts } from '../../core/cluster/cluster.ts';
+import { type OpEvent, isFaultEvent, withoutLateResponse } from '../../core/history/event.ts';
+import type { History } from '../../core/history/history.ts';
 import type { JsonObject } from '../../core/json.ts';
-import type { StatusSample } from '../../core/nemesis.ts';
-import { sumTallies } from '../../core/real-node.ts';
-import { isError } from '../../core/reason.ts';
-import type { FaultEffect } from '../../core/run.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
+import { sumTallies } from '../../core/cluster/real-node.ts';
+import { isError } from '../../core/history/reason.ts';
+import type { FaultEffect } from '../../core/run/run.ts';
 import { classifyBlockedTraffic } from './blocked-traffic.ts';
 import { type FaultWindow, covers, listFaultWindows } from '../faults/fault-windows.ts';
-import { createLatencies } from '../../core/latencies.ts';
-import { type FaultKinds, blocksPeers, getEvidence } from '../../core/fault-evidence.ts';
+import { createLatencies } from '../../core/math/latencies.ts';
+import { type FaultKinds, blocksPeers, getEvidence } from '../../core/faults/fault-evidence.ts';
 import type { Monitoring } from '../monitor.ts';
 import { findLeader, findMembers } from '../observer.ts';
 import { listShardSeries } from '../shards.ts';

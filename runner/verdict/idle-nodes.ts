@@ -1,8 +1,8 @@
-import { type OpEvent, isFaultEvent } from '../../core/event.ts';
-import { type History, historyOf } from '../../core/history.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { IdleNode } from '../../core/run.ts';
-import { isError } from '../../core/reason.ts';
+import { type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import { type History, historyOf } from '../../core/history/history.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { IdleNode } from '../../core/run/run.ts';
+import { isError } from '../../core/history/reason.ts';
 import { isUpdate } from '../clients/operation-kinds.ts';
 import { findMostCommonError } from './most-common-error.ts';
 

@@ -1,6 +1,6 @@
-import type { FaultEffect, Plan } from '../../core/run.ts';
-import { worldTraits } from '../../core/world-traits.ts';
-import { type FaultKinds, blocksPeers } from '../../core/fault-evidence.ts';
+import type { FaultEffect, Plan } from '../../core/run/run.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
+import { type FaultKinds, blocksPeers } from '../../core/faults/fault-evidence.ts';
 import type { Execution } from '../execution.ts';
 import { isOptionalKind } from '../faults/fault-plan.ts';
 import { idleLinks } from '../faults/link-use.ts';

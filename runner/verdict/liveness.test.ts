@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { HistoryEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
-import type { StatusSample } from '../../core/nemesis.ts';
-import type { Plan } from '../../core/run.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
+import type { Plan } from '../../core/run/run.ts';
 import type { Execution } from '../execution.ts';
 import { type RecoveryPhase, finishPhase } from '../phases/outcomes.ts';
 import { calmPlan, emptyExecution, everyPhasePassed, nemeses } from '../testing/finished-run.ts';

@@ -1,9 +1,9 @@
-import { type FaultEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
-import { describeFault, listFaultTargets } from '../../core/fault-spans.ts';
-import type { History } from '../../core/history.ts';
-import type { Plan } from '../../core/run.ts';
-import { requiresProgress } from '../../core/world-traits.ts';
-import { type FaultKinds, getEvidence } from '../../core/fault-evidence.ts';
+import { type FaultEvent, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import { describeFault, listFaultTargets } from '../../core/faults/fault-spans.ts';
+import type { History } from '../../core/history/history.ts';
+import type { Plan } from '../../core/run/run.ts';
+import { requiresProgress } from '../../core/cluster/world-traits.ts';
+import { type FaultKinds, getEvidence } from '../../core/faults/fault-evidence.ts';
 import type { Execution } from '../execution.ts';
 import { findLeader } from '../observer.ts';
 import { listFailure } from '../phases/outcomes.ts';

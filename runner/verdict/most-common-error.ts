@@ -1,5 +1,5 @@
-import { isFaultEvent } from '../../core/event.ts';
-import type { History } from '../../core/history.ts';
+import { isFaultEvent } from '../../core/history/event.ts';
+import type { History } from '../../core/history/history.ts';
 
 const maxLength = 300;
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { HistoryEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
-import type { TimeRange } from '../../core/run.ts';
+import type { HistoryEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
+import type { TimeRange } from '../../core/run/run.ts';
 import { computePeriods } from './periods.ts';
 
 interface Scenario {

@@ -1,6 +1,6 @@
-import { isFaultEvent } from '../../core/event.ts';
-import type { Periods, TimeRange } from '../../core/run.ts';
-import { clipRanges, subtractRanges } from '../../core/time-ranges.ts';
+import { isFaultEvent } from '../../core/history/event.ts';
+import type { Periods, TimeRange } from '../../core/run/run.ts';
+import { clipRanges, subtractRanges } from '../../core/time/time-ranges.ts';
 import { listFaultWindows } from '../faults/fault-windows.ts';
 import { type RecordedLoad, measurePeriods } from './stats.ts';
 

@@ -1,6 +1,6 @@
 // The test with which replay and shrinking tell a failure that is gone from one that was only missed.
 
-import { findPartitionPoint } from '../../core/binary-search.ts';
+import { findPartitionPoint } from '../../core/collections/binary-search.ts';
 
 /** How many of several replays failed. */
 export interface Recurrence {

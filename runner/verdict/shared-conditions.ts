@@ -5,7 +5,7 @@ import {
   notEstablished,
   requireEvidence,
   violated,
-} from '../../core/decision.ts';
+} from '../../core/verdict/decision.ts';
 import type { JudgedVerdict } from '../findings/findings.ts';
 
 // The conditions that several commands have. cli/lost-evidence.long.test.ts tests each of those

@@ -1,6 +1,6 @@
 // What the simulator lacks must neither be taken for a program's bug, nor hide one.
-import type { FindingKind, RunFinding } from '../../core/finding.ts';
-import { getSimulatorLimits } from '../../core/simulator-limits.ts';
+import type { FindingKind, RunFinding } from '../../core/verdict/finding.ts';
+import { getSimulatorLimits } from '../../core/simulation/simulator-limits.ts';
 import type { Execution } from '../execution.ts';
 import { type JudgedVerdict, reportGap, summarizeFindings } from '../findings/findings.ts';
 

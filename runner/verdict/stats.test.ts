@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { HistoryEvent, OpEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
+import type { HistoryEvent, OpEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
 import { computeRunStats } from './stats.ts';
 
 let index = 0;

@@ -1,10 +1,10 @@
-import { reasonCounts } from '../../core/errors.ts';
-import { type OpEvent, isFaultEvent, withoutLateResponse } from '../../core/event.ts';
-import type { History } from '../../core/history.ts';
-import { type Reason, isError, reasonOf } from '../../core/reason.ts';
-import type { OpStats, PeriodStats, RunStats, TimeRange } from '../../core/run.ts';
-import { clipRanges, findOverlap, spanRanges, sumLengthsMs } from '../../core/time-ranges.ts';
-import { type Latencies, createLatencies } from '../../core/latencies.ts';
+import { reasonCounts } from '../../core/history/errors.ts';
+import { type OpEvent, isFaultEvent, withoutLateResponse } from '../../core/history/event.ts';
+import type { History } from '../../core/history/history.ts';
+import { type Reason, isError, reasonOf } from '../../core/history/reason.ts';
+import type { OpStats, PeriodStats, RunStats, TimeRange } from '../../core/run/run.ts';
+import { clipRanges, findOverlap, spanRanges, sumLengthsMs } from '../../core/time/time-ranges.ts';
+import { type Latencies, createLatencies } from '../../core/math/latencies.ts';
 
 interface Tally {
   ok: number;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { OpEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
-import type { Reason } from '../../core/reason.ts';
-import type { RunStats } from '../../core/run.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
+import type { Reason } from '../../core/history/reason.ts';
+import type { RunStats } from '../../core/run/run.ts';
 import { computeRunStats } from './stats.ts';
 import { checkThreshold, parseThreshold } from './thresholds.ts';
 

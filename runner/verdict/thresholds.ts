@@ -1,6 +1,6 @@
-import { errorPercent } from '../../core/errors.ts';
+import { errorPercent } from '../../core/history/errors.ts';
 import { UsageError } from '../../core/failure.ts';
-import type { RunStats, ThresholdResult } from '../../core/run.ts';
+import type { RunStats, ThresholdResult } from '../../core/run/run.ts';
 
 /** A requirement on a run's metrics, such as `p99<50ms`, `throughput>1000` or `errors<1%`. */
 export interface Threshold {

@@ -1,6 +1,10 @@
-import { listFailoverRoles, listFaultableRoles, mapNodeReferences } from '../../core/roles.ts';
-import type { FaultEffect, Plan } from '../../core/run.ts';
-import type { Verdict } from '../../core/verdict.ts';
+import {
+  listFailoverRoles,
+  listFaultableRoles,
+  mapNodeReferences,
+} from '../../core/system/roles.ts';
+import type { FaultEffect, Plan } from '../../core/run/run.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { Failovers } from './failovers.ts';
 import { isOptionalKind } from '../faults/fault-plan.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';

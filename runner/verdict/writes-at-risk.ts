@@ -1,7 +1,7 @@
 /* A fault on storage tests durability only if there were acknowledged writes that it could destroy. */
-import { isFaultEvent } from '../../core/event.ts';
-import type { History } from '../../core/history.ts';
-import { type FaultKinds, getEvidence } from '../../core/fault-evidence.ts';
+import { isFaultEvent } from '../../core/history/event.ts';
+import type { History } from '../../core/history/history.ts';
+import { type FaultKinds, getEvidence } from '../../core/faults/fault-evidence.ts';
 import { isUpdate, listReads } from '../clients/operation-kinds.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 

@@ -1,6 +1,6 @@
-import type { Bug } from '../../core/bug.ts';
-import { labelInvariant } from '../../core/display-labels.ts';
-import type { Plan, Results } from '../../core/run.ts';
+import type { Bug } from '../../core/protocol/bug.ts';
+import { labelInvariant } from '../../core/protocol/display-labels.ts';
+import type { Plan, Results } from '../../core/run/run.ts';
 import { nemeses } from '../../nemesis/index.ts';
 import { classifyFailure } from '../../runner/verdict/failure-kind.ts';
 import { bundledSystems } from '../../systems/index.ts';

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { checkerOptions } from '../../histories/check/checker-options.ts';
 import { checkOptions } from '../../api/check/options.ts';
-import type { Options } from '../../core/option.ts';
+import type { Options } from '../../core/options/option.ts';
 import { replayOptions } from '../../api/replay/options.ts';
 import { runOptions } from '../../api/plan/options.ts';
 import { shrinkOptions } from '../../api/shrink/options.ts';
@@ -20,18 +20,15 @@ import type { ApiItem, Field } from './public-api.ts';
 const sections: readonly (readonly [title: string, paths: RegExp])[] = [
   [
     'Running tests',
-    /^(api\/(run|replay|shrink|try)\/|api\/plan\/(?!define-config)|api\/progress|runner\/|core\/run\.)/,
+    /^(api\/(run|replay|shrink|try)\/|api\/plan\/(?!define-config)|api\/progress|runner\/|core\/run\/run)/,
   ],
-  ['Checking histories', /^(api\/(check\/|record)|histories\/|core\/verdict)/],
+  ['Checking histories', /^(api\/(check\/|record)|histories\/|core\/verdict\/verdict)/],
   ['Exploring applications', /^(explore|reports\/exploration)\/|core\/.*statement/],
   ['Campaigns', /^(reports\/)?campaign\//],
   ['Benchmarks', /^(benchmark|reports\/comparison)\//],
   ['Defining faults', /nemesis|faults\/|cluster\.ts|real-node/],
   ['Defining a system', /^systems\/|definite-failure/],
-  [
-    'Defining workloads, checkers and models',
-    /workload|models\/|checker|core\/(generator|event|history|smoke-test)/,
-  ],
+  ['Defining workloads, checkers and models', /workload|models\/|checker|core\/history\//],
   ['Defining a protocol or an async node', /protocol|async-node/],
   ['Configuration and utilities', /./],
 ];

@@ -1,7 +1,7 @@
 // Derives the manual's tables of supported faults from the rules by which dtest refuses a fault.
-import { type WorldName, formatWorld } from '../../core/cluster.ts';
-import { type Nemesis, isAvailableIn } from '../../core/nemesis.ts';
-import type { System } from '../../core/system.ts';
+import { type WorldName, formatWorld } from '../../core/cluster/cluster.ts';
+import { type Nemesis, isAvailableIn } from '../../core/faults/nemesis.ts';
+import type { System } from '../../core/system/system.ts';
 import { raft } from '../../systems/bundled/raft.ts';
 import { whySimulatedFaultUnsupported } from '../../worlds/simulator/go/support.ts';
 

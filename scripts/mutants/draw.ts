@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { rngOf } from '../../core/rng.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { type Mutation, listMutations } from './operators.ts';
 
 /** The search may be improved with the tuning half. Only the held-out half gives a detection rate. */

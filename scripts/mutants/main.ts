@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { mapConcurrent } from '../../core/concurrent/for-each-concurrent.ts';
-import { assertKnown } from '../../core/nearest.ts';
+import { assertKnown } from '../../core/options/nearest.ts';
 import { openResultJournal } from '../perf/journal.ts';
 import { readScriptFlags } from '../perf/script-flags.ts';
 import { type Half, type Mutant, drawMutants, halves } from './draw.ts';

@@ -6,7 +6,7 @@ import {
 } from '../../checkers/testing/agreement.ts';
 import { compareLongHistories } from '../../checkers/testing/mutated-agreement.ts';
 import { transactionComparisons } from '../../checkers/transactions/testing/agreement.ts';
-import { assertKnown } from '../../core/nearest.ts';
+import { assertKnown } from '../../core/options/nearest.ts';
 import { print } from '../perf/print.ts';
 import { readScriptFlags } from '../perf/script-flags.ts';
 

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { exitCodes } from '../../core/exit-codes.ts';
+import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { messageOf } from '../../core/failure.ts';
 
 /** The default of each flag. A flag with a numeric default requires an integer. */

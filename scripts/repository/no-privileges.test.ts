@@ -75,15 +75,15 @@ interface Exception {
 const exceptions: readonly Exception[] = [
   {
     files: ['nemesis/ambush.ts', 'nemesis/event-ambush.ts', 'nemesis/simulated-machines.ts'],
-    imports: ['core/ambush.ts', 'core/cluster.ts'],
+    imports: ['core/faults/ambush.ts', 'core/cluster/cluster.ts'],
     reason: "They act on the simulator's internals: protocol states, power supplies and disks.",
   },
   {
     files: ['nemesis/elections/'],
     imports: [
-      'core/election-triggers.ts',
-      'core/run-control.ts',
-      'core/node-status.ts',
+      'core/faults/election-triggers.ts',
+      'core/faults/run-control.ts',
+      'core/cluster/node-status.ts',
       'AmbushStep',
       'Clock',
       'Release',
@@ -144,7 +144,7 @@ const exceptions: readonly Exception[] = [
   },
   {
     files: ['systems/databases/redlock-bugs.ts', 'systems/databases/zookeeper/bugs.ts'],
-    imports: ['core/bug.ts'],
+    imports: ['core/protocol/bug.ts'],
     reason: 'Planted bugs, which test dtest itself.',
   },
   {
@@ -221,12 +221,12 @@ describe('bundled parts', () => {
   });
 
   it.each([
-    ["import { rngOf as Rng } from '../core/rng.ts';", true],
-    ["import * as rng from '../core/rng.ts';", true],
-    ["export { rngOf } from '../core/rng.ts';", true],
+    ["import { rngOf as Rng } from '../core/math/rng.ts';", true],
+    ["import * as rng from '../core/math/rng.ts';", true],
+    ["export { rngOf } from '../core/math/rng.ts';", true],
     ["const { run } = await import('../api/run/run.ts');", true],
-    ["type Plan = import('../core/system.ts').System;", true],
-    ["import type { Rng } from '../core/rng.ts';", false],
+    ["type Plan = import('../core/system/system.ts').System;", true],
+    ["import type { Rng } from '../core/math/rng.ts';", false],
     ["import { getNode } from './targets.ts';", false],
   ])('would have a privilege with %s: %s', (text, expected) => {
     const references = listReferences('nemesis/example.ts', text);

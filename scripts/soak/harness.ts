@@ -9,7 +9,7 @@ import { createPlan } from '../../api/plan/plan.ts';
 import { checkRun } from '../../api/run/saved-run.ts';
 import { loadWorld } from '../../api/worlds/worlds.ts';
 import { messageOf } from '../../core/message-of.ts';
-import type { FaultEffect } from '../../core/run.ts';
+import type { FaultEffect } from '../../core/run/run.ts';
 import { createRunDirectory, historyFile } from '../../results/run-directory.ts';
 import { type Trial, chooseOptions, shortenPlan } from './schedule.ts';
 

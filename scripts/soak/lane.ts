@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Subprocess, execaNode } from 'execa';
-import { rngOf } from '../../core/rng.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import type { SoakRequest, SoakOutcome } from './harness.ts';
 import { findLeakedResources, watchDevices } from './leaks.ts';
 

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { exitCodes } from '../../core/exit-codes.ts';
+import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { readScriptFlags } from '../perf/script-flags.ts';
 import type { SoakRequest } from './harness.ts';
 import { runLane } from './lane.ts';

@@ -1,8 +1,8 @@
 import type { RunFlags } from '../../api/plan/options.ts';
-import type { WorldName } from '../../core/cluster.ts';
-import { isAvailableIn } from '../../core/nemesis.ts';
-import { rngOf } from '../../core/rng.ts';
-import type { Plan } from '../../core/run.ts';
+import type { WorldName } from '../../core/cluster/cluster.ts';
+import { isAvailableIn } from '../../core/faults/nemesis.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import type { Plan } from '../../core/run/run.ts';
 import { nemeses } from '../../nemesis/index.ts';
 
 export interface Trial {

@@ -1,4 +1,4 @@
-import type { Clock } from '../../core/clock.ts';
+import type { Clock } from '../../core/time/clock.ts';
 import type { RespResult, RespConnection } from '../../core/wire/resp-connection.ts';
 
 /** Longer than any run, so that the underlying connection never times out. */

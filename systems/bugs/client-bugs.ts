@@ -1,7 +1,7 @@
-import { type Bug, splitArguments } from '../../core/bug.ts';
-import type { Clock } from '../../core/clock.ts';
-import type { Op, Outcome } from '../../core/event.ts';
-import type { Client } from '../../core/system.ts';
+import { type Bug, splitArguments } from '../../core/protocol/bug.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
+import type { Client } from '../../core/system/system.ts';
 import type { RespConnection, RespCommand } from '../../core/wire/resp-connection.ts';
 import type { createRespClient } from '../resp/client.ts';
 import { carelessConnection } from './careless-connection.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { eventually } from '../../core/testing/eventually.ts';
-import type { Node } from '../../core/cluster.ts';
-import { healthyLinks } from '../../core/cluster.ts';
-import type { Op } from '../../core/event.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import { healthyLinks } from '../../core/cluster/cluster.ts';
+import type { Op } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { bundledSystems as systems } from '../index.ts';
 import { type LocalCluster, localCluster } from '../testing/local-cluster.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type Settings, withDefaults } from '../../core/settings.ts';
-import type { NodeConfig } from '../../core/system.ts';
+import { type Settings, withDefaults } from '../../core/options/settings.ts';
+import type { NodeConfig } from '../../core/system/system.ts';
 import { bundledSystems as systems } from '../index.ts';
 import { type Socket, createServer } from 'node:net';
 import { realClock } from '../../api/real-clock.ts';

@@ -6,10 +6,10 @@ import { storeBehaviorInvariants } from '../../bundled/protocols/behavior/index.
 import { storeInvariants } from '../../bundled/protocols/invariants.ts';
 import { storeCoveragePoints } from '../../bundled/protocols/coverage-points.ts';
 import { selectProtocol } from '../../bundled/protocols/store.ts';
-import { clientAddress } from '../../core/cluster.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { onOrOff } from '../../core/setting-kinds.ts';
-import type { Settings } from '../../core/settings.ts';
+import { clientAddress } from '../../core/cluster/cluster.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { onOrOff } from '../../core/options/setting-kinds.ts';
+import type { Settings } from '../../core/options/settings.ts';
 import type {
   CampaignHints,
   Constraints,
@@ -17,8 +17,8 @@ import type {
   NodeConfig,
   System,
   SystemTraits,
-} from '../../core/system.ts';
-import { transportSetting, defaultTransport } from '../../core/transport.ts';
+} from '../../core/system/system.ts';
+import { transportSetting, defaultTransport } from '../../core/system/transport.ts';
 import { messageOf } from '../../core/message-of.ts';
 import { clientStallSetting, createStallTimer } from '../client-stalls.ts';
 import { bugSetting } from '../bug-setting.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { messageOf } from '../../core/message-of.ts';
-import type { System } from '../../core/system.ts';
+import type { System } from '../../core/system/system.ts';
 import {
   type ProtocolDefinition,
   defineProtocol,

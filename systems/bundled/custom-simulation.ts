@@ -1,13 +1,13 @@
 // Gives the simulator what a user's definition states, in the form that the bundled stores use.
 import type { SimulatedSystemDefinition } from '../../bundled/protocols/custom/define-protocol.ts';
-import type { BehaviorInvariant, NodeMonitor } from '../../core/behavior-invariant.ts';
-import { defineCoveragePoints, defineKillPoints } from '../../core/coverage-point.ts';
-import { formatGiven } from '../../core/definitions.ts';
-import type { Invariant } from '../../core/invariant.ts';
-import { assertKnown } from '../../core/nearest.ts';
-import { type SettingSpec, parseSetting } from '../../core/settings.ts';
-import { summarizeFields } from '../../core/state-summary.ts';
-import type { SimulationSupport } from '../../core/system.ts';
+import type { BehaviorInvariant, NodeMonitor } from '../../core/protocol/behavior-invariant.ts';
+import { defineCoveragePoints, defineKillPoints } from '../../core/protocol/coverage-point.ts';
+import { formatGiven } from '../../core/options/definitions.ts';
+import type { Invariant } from '../../core/protocol/invariant.ts';
+import { assertKnown } from '../../core/options/nearest.ts';
+import { type SettingSpec, parseSetting } from '../../core/options/settings.ts';
+import { summarizeFields } from '../../core/protocol/state-summary.ts';
+import type { SimulationSupport } from '../../core/system/system.ts';
 import { createSettingSpecs } from '../custom/settings.ts';
 
 type Definition = SimulatedSystemDefinition<unknown, unknown>;

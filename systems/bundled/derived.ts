@@ -1,7 +1,7 @@
-import type { Op, OpName, Outcome } from '../../core/event.ts';
+import type { Op, OpName, Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
-import type { Client, System } from '../../core/system.ts';
-import { translateOperations } from '../../core/translate-operations.ts';
+import type { Client, System } from '../../core/system/system.ts';
+import { translateOperations } from '../../core/workload/translate-operations.ts';
 
 interface DerivedOperation {
   readonly needs: readonly OpName[];

@@ -1,4 +1,4 @@
-import type { SettingSpec, Settings } from '../../core/settings.ts';
+import type { SettingSpec, Settings } from '../../core/options/settings.ts';
 
 /** The longest round trip that the default timeouts suit. */
 const maxUnscaledRttMs = 50;

@@ -1,5 +1,5 @@
 import type { SimulatedSystemDefinition } from '../../bundled/protocols/custom/define-protocol.ts';
-import type { PortSpec, SimulationSupport, System } from '../../core/system.ts';
+import type { PortSpec, SimulationSupport, System } from '../../core/system/system.ts';
 import { hashSourceFile } from '../custom/source-file.ts';
 import { createRespClient } from '../resp/client.ts';
 import { toInvocation } from '../resp/invocations.ts';

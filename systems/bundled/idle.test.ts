@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { nodeIds } from '../../core/node-id.ts';
-import { withDefaults } from '../../core/settings.ts';
+import { nodeIds } from '../../core/cluster/node-id.ts';
+import { withDefaults } from '../../core/options/settings.ts';
 import { createSimulatedWorld } from '../../worlds/simulator/world.ts';
 import { bundledSystems } from '../index.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { healthyLinks } from '../../core/cluster.ts';
-import type { Op, Outcome } from '../../core/event.ts';
+import { healthyLinks } from '../../core/cluster/cluster.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import { quorum } from './quorum.ts';

@@ -5,7 +5,7 @@ import { singleServerChanges } from '../../bundled/protocols/raft/bugs/members.t
 import { mutateRaft } from '../../bundled/protocols/raft/bugs/mutate.ts';
 import { raft } from '../../bundled/protocols/raft/raft.ts';
 import { replicate } from '../../bundled/protocols/replica/index.ts';
-import type { Counters } from '../../core/protocol.ts';
+import type { Counters } from '../../core/protocol/protocol.ts';
 import {
   createChurningRing,
   createObservedPaxos,

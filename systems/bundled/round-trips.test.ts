@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { getDistanceDefaults, resolveSettings } from '../../api/plan/settings.ts';
-import { nodeIds } from '../../core/node-id.ts';
-import { rngOf } from '../../core/rng.ts';
-import type { Settings } from '../../core/settings.ts';
+import { nodeIds } from '../../core/cluster/node-id.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import type { Settings } from '../../core/options/settings.ts';
 import { defaultConditions } from '../../worlds/simulator/conditions.ts';
 import { createSimulatedWorld } from '../../worlds/simulator/world.ts';
 import { bundledSystems } from '../index.ts';

@@ -1,7 +1,7 @@
-import { type Node, clientAddress } from '../../core/cluster.ts';
+import { type Node, clientAddress } from '../../core/cluster/cluster.ts';
 import { entryPath } from '../../core/entry-point.ts';
-import type { HostConfig } from '../../core/host-config.ts';
-import { type NodeStatus, type PortSpec, isInspectable } from '../../core/system.ts';
+import type { HostConfig } from '../../core/protocol/host-config.ts';
+import { type NodeStatus, type PortSpec, isInspectable } from '../../core/system/system.ts';
 import { type RespConnection, isDialable } from '../../core/wire/resp-connection.ts';
 import { fetchStatus } from '../http-status.ts';
 import { openResp } from '../resp/connection.ts';

@@ -1,5 +1,5 @@
-import type { Node } from '../../core/cluster.ts';
-import type { NodeStart } from '../../core/node-start.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { NodeStart } from '../../core/cluster/node-start.ts';
 import { createDeadline } from './deadline.ts';
 import type { SystemDefinition } from './definition.ts';
 import { runHook } from './guarded.ts';

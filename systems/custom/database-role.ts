@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Address, formatAddress } from '../../core/cluster.ts';
-import type { Database } from '../../core/database.ts';
+import { type Address, formatAddress } from '../../core/cluster/cluster.ts';
+import type { Database } from '../../core/system/database.ts';
 import { messageOf } from '../../core/message-of.ts';
-import type { Role } from '../../core/roles.ts';
-import type { ImageSpec } from '../../core/system.ts';
+import type { Role } from '../../core/system/roles.ts';
+import type { ImageSpec } from '../../core/system/system.ts';
 import type { SystemDefinition } from './definition.ts';
 import type { RoleEndpoint, StartingNode } from './peer.ts';
 

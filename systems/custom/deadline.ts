@@ -1,5 +1,5 @@
-import type { Clock } from '../../core/clock.ts';
-import type { ConnectOptions, Timeout } from '../../core/system.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { ConnectOptions, Timeout } from '../../core/system/system.ts';
 
 /** A signal that aborts after a timeout. Dispose of it to cancel the timer. */
 export interface Deadline extends Disposable {

@@ -1,9 +1,9 @@
-import type { Address, Node } from '../../core/cluster.ts';
-import type { KnownNode } from '../../core/known-node.ts';
-import type { PodIdentity } from '../../core/kubernetes.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Role } from '../../core/roles.ts';
-import type { NodeConfig } from '../../core/system.ts';
+import type { Address, Node } from '../../core/cluster/cluster.ts';
+import type { KnownNode } from '../../core/cluster/known-node.ts';
+import type { PodIdentity } from '../../core/system/kubernetes.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Role } from '../../core/system/roles.ts';
+import type { NodeConfig } from '../../core/system/system.ts';
 import type { NodeNames } from './node-names.ts';
 import { toPeer } from './nodes.ts';
 import type { ClusterPeer, Endpoint, NamedNode, Peer } from './peer.ts';

@@ -1,5 +1,5 @@
-import type { Node } from '../../core/cluster.ts';
-import type { Driver } from '../../core/system.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { Driver } from '../../core/system/system.ts';
 import { createStartHooks } from './after-start.ts';
 import { toOperationNames } from './clients/client-call.ts';
 import type { ClientOptions } from './clients/client-options.ts';

@@ -1,7 +1,7 @@
 import { execa } from 'execa';
-import type { Node } from '../../core/cluster.ts';
-import { type NodeId, nodeIds } from '../../core/node-id.ts';
-import type { FaultActions, ExistingCluster } from '../../core/system.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import { type NodeId, nodeIds } from '../../core/cluster/node-id.ts';
+import type { FaultActions, ExistingCluster } from '../../core/system/system.ts';
 import { parseCommand } from './commands.ts';
 import type { NodeAction, SystemDefinition } from './definition.ts';
 import type { Directory } from './directory.ts';

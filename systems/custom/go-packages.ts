@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
-import type { Role } from '../../core/roles.ts';
-import type { GoPackage, Launch } from '../../core/system.ts';
+import type { Role } from '../../core/system/roles.ts';
+import type { GoPackage, Launch } from '../../core/system/system.ts';
 import { findGoCommand } from './clients/program.ts';
 import type { SystemDefinition } from './definition.ts';
 

@@ -1,4 +1,4 @@
-import type { Node } from '../../core/cluster.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
 import { stringify } from './outcomes.ts';
 import { runWithOwner } from './stray-errors.ts';
 import { runSimulatedHook } from './simulated/hooks.ts';

@@ -3,7 +3,7 @@ import { registerHooks } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { entryUrl } from '../../core/entry-point.ts';
 import { isObject } from '../../core/json.ts';
-import type { System } from '../../core/system.ts';
+import type { System } from '../../core/system/system.ts';
 
 const dtestUrl = entryUrl('index.ts').href;
 

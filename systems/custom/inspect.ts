@@ -1,7 +1,7 @@
-import type { Node } from '../../core/cluster.ts';
-import type { Outcome } from '../../core/event.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Client, NodeStatus } from '../../core/system.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { Outcome } from '../../core/history/event.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Client, NodeStatus } from '../../core/system/system.ts';
 import type { StartHooks } from './after-start.ts';
 import { needsCondition } from './clients/classify.ts';
 import { createDeadline } from './deadline.ts';

@@ -5,11 +5,11 @@ import type {
   KubernetesDeployment,
   ManifestValues,
   WorkloadReference,
-} from '../../core/kubernetes.ts';
+} from '../../core/system/kubernetes.ts';
 import { messageOf } from '../../core/message-of.ts';
-import { assertKnown } from '../../core/nearest.ts';
-import { nodeIds } from '../../core/node-id.ts';
-import type { Role } from '../../core/roles.ts';
+import { assertKnown } from '../../core/options/nearest.ts';
+import { nodeIds } from '../../core/cluster/node-id.ts';
+import type { Role } from '../../core/system/roles.ts';
 import { parseCommand } from './commands.ts';
 import type { KubernetesNodes, SystemDefinition } from './definition.ts';
 import type { Directory } from './directory.ts';

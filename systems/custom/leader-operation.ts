@@ -1,7 +1,7 @@
-import type { Node } from '../../core/cluster.ts';
-import type { Outcome } from '../../core/event.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
-import type { NodeStatus, System } from '../../core/system.ts';
+import type { NodeStatus, System } from '../../core/system/system.ts';
 import { failOutcome, formatError } from './outcomes.ts';
 
 /** Adds the operation `leader`, which returns the terms in which the client's node claims to lead. */

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../core/node-id.ts';
-import type { NodeStatus, ShardStatus } from '../../core/node-status.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { NodeStatus, ShardStatus } from '../../core/cluster/node-status.ts';
 import { stringify } from './outcomes.ts';
 
 interface Report {

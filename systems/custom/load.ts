@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import type { System } from '../../core/system.ts';
+import type { System } from '../../core/system/system.ts';
 import { type SystemDefinition, defineSystem } from './definition.ts';
 import { importFile } from './import-file.ts';
 import { discoverInCompose, discoverInDefinition } from './secrets.ts';

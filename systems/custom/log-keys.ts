@@ -1,7 +1,7 @@
-import type { Op, Outcome } from '../../core/event.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
 import { type Json, isObject } from '../../core/json.ts';
-import type { Client, System } from '../../core/system.ts';
-import { translateOperations } from '../../core/translate-operations.ts';
+import type { Client, System } from '../../core/system/system.ts';
+import { translateOperations } from '../../core/workload/translate-operations.ts';
 
 /** The operations of the workload `kafka` that name their logs in their values and results. */
 const multiLogOperations = ['poll', 'commit_offsets', 'list_committed_offsets'];

@@ -1,7 +1,7 @@
 /* `commands`: the command line of each node, run as the user would type it. */
 import type { SystemDefinition } from './definition.ts';
 import type { StartingNode } from './peer.ts';
-import { shellQuote } from '../../core/shell-quote.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
 
 type Definition = SystemDefinition<unknown>;
 

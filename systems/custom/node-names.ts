@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
-import { type Address, formatAddress } from '../../core/cluster.ts';
-import type { KnownNode } from '../../core/known-node.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import { type Address, formatAddress } from '../../core/cluster/cluster.ts';
+import type { KnownNode } from '../../core/cluster/known-node.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 
 /**
  * Resolves the IDs, addresses and URLs by which a service refers to its nodes. Peers may use

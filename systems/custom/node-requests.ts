@@ -1,4 +1,4 @@
-import type { Node } from '../../core/cluster.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
 import type { Json } from '../../core/json.ts';
 import { discoverInHeaders, discoverSecrets } from '../../core/secrets/discover.ts';
 import type { Directory } from './directory.ts';
@@ -9,7 +9,7 @@ import { type ParsedRequest, extractValues, parseRequest } from './clients/http-
 import type { GrpcClient } from './clients/grpc.ts';
 import type { Query } from './clients/query.ts';
 import { type TextClient, parseTextRequest } from './clients/text-requests.ts';
-import { UnsupportedUse } from '../../core/unsupported-use.ts';
+import { UnsupportedUse } from '../../core/simulation/unsupported-use.ts';
 import { formatError } from './outcomes.ts';
 import type { QueryTarget } from './peer.ts';
 import { excerpt } from './raw-exchange.ts';

@@ -1,7 +1,7 @@
-import { type Address, formatAddress } from '../../core/cluster.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Settings } from '../../core/settings.ts';
-import type { NodeConfig, PortSpec } from '../../core/system.ts';
+import { type Address, formatAddress } from '../../core/cluster/cluster.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Settings } from '../../core/options/settings.ts';
+import type { NodeConfig, PortSpec } from '../../core/system/system.ts';
 import { maskExternalText } from '../../core/secrets/mask.ts';
 import type { SystemDefinition } from './definition.ts';
 import type { Peer, StartingNode } from './peer.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
-import type { SourceFile } from '../../core/system.ts';
+import type { SourceFile } from '../../core/system/system.ts';
 
 /** A line of a system file in which `dtest init` left a placeholder. */
 export interface OpenItem {

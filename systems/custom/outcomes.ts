@@ -1,6 +1,6 @@
-import type { Op, Outcome } from '../../core/event.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
-import type { IndeterminateReason, Reason } from '../../core/reason.ts';
+import type { IndeterminateReason, Reason } from '../../core/history/reason.ts';
 
 /*
  * A wrong `fail` or `ok` reports a violation in a correct system. A change is therefore

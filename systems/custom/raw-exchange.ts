@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import type { Outcome, RawExchange } from '../../core/event.ts';
+import type { Outcome, RawExchange } from '../../core/history/event.ts';
 import { maskExternalText } from '../../core/secrets/mask.ts';
 import { abbreviate } from './abbreviate.ts';
 

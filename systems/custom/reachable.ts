@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { type ConnectionOptions, connect as connectWithTls } from 'node:tls';
-import type { Address, Node } from '../../core/cluster.ts';
+import type { Address, Node } from '../../core/cluster/cluster.ts';
 import { formatError } from './outcomes.ts';
 import { explainConnectionError } from './tls.ts';
 

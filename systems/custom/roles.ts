@@ -1,6 +1,6 @@
-import { assertKnown } from '../../core/nearest.ts';
-import { type NodeId, nodeIds } from '../../core/node-id.ts';
-import { type Role, type RoleKind, roleKinds } from '../../core/roles.ts';
+import { assertKnown } from '../../core/options/nearest.ts';
+import { type NodeId, nodeIds } from '../../core/cluster/node-id.ts';
+import { type Role, type RoleKind, roleKinds } from '../../core/system/roles.ts';
 import { listRoleEndpoints } from './database-role.ts';
 import type { RoleDefinition, SystemDefinition } from './definition.ts';
 import type { Directory } from './directory.ts';

@@ -1,6 +1,6 @@
 import { discoverInEnvironment, discoverSecrets } from '../../core/secrets/discover.ts';
 import { addPublicTexts } from '../../core/secrets/mask.ts';
-import type { Launch } from '../../core/system.ts';
+import type { Launch } from '../../core/system/system.ts';
 import type { ComposeProject } from './compose/project.ts';
 import type { SystemDefinition } from './definition.ts';
 

@@ -1,8 +1,8 @@
-import { fieldAliases, resolveAliases } from '../../core/aliases.ts';
-import { oneOf, integerSetting } from '../../core/setting-kinds.ts';
+import { fieldAliases, resolveAliases } from '../../core/options/aliases.ts';
+import { oneOf, integerSetting } from '../../core/options/setting-kinds.ts';
 import { addPublicTexts, mask } from '../../core/secrets/mask.ts';
 import { isSecretName } from '../../core/secrets/positions.ts';
-import { type SettingSpec, discoverInSettings, withDefaults } from '../../core/settings.ts';
+import { type SettingSpec, discoverInSettings, withDefaults } from '../../core/options/settings.ts';
 import type { Choice, DescribedChoice, SystemDefinition } from './definition.ts';
 import { isMarkedSecret } from './secret.ts';
 

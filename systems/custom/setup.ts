@@ -1,12 +1,12 @@
-import type { Clock } from '../../core/clock.ts';
-import type { Node } from '../../core/cluster.ts';
-import { ExitedAtStart, assertRunning } from '../../core/incarnation.ts';
-import type { SetupOptions } from '../../core/system.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import { ExitedAtStart, assertRunning } from '../../core/cluster/incarnation.ts';
+import type { SetupOptions } from '../../core/system/system.ts';
 import { createDeadline } from './deadline.ts';
 import type { SystemDefinition } from './definition.ts';
 import { isNotLeaderText } from './clients/failure-signals.ts';
 import { runHook } from './guarded.ts';
-import { isDefiniteFailure } from '../../core/definite-failure.ts';
+import { isDefiniteFailure } from '../../core/history/definite-failure.ts';
 import { formatError } from './outcomes.ts';
 import type { SetupTarget } from './peer.ts';
 import { probeNode } from './reachable.ts';

@@ -1,5 +1,5 @@
 /* Builds the shapes of a system file's values. Node.js runs the file without checking its types. */
-import { type Shape, formatGiven } from '../../core/definitions.ts';
+import { type Shape, formatGiven } from '../../core/options/definitions.ts';
 import { isObject } from '../../core/json.ts';
 import { maskExternalText } from '../../core/secrets/mask.ts';
 

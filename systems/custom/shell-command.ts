@@ -1,6 +1,6 @@
 import { addAbortListener } from 'node:events';
 import { execa } from 'execa';
-import { killAfterExit } from '../../core/watchdog.ts';
+import { killAfterExit } from '../../core/host/watchdog.ts';
 
 /** How a shell command ended. */
 export interface ShellResult {

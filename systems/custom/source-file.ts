@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, resolve } from 'node:path';
-import type { SourceFile } from '../../core/system.ts';
+import type { SourceFile } from '../../core/system/system.ts';
 
 /** Hashes the current contents of a file and of its relative imports. */
 export function hashSourceFile(path: string): SourceFile {

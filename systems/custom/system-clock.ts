@@ -1,5 +1,5 @@
-import { type Clock, withSleep } from '../../core/clock.ts';
-import type { Node } from '../../core/cluster.ts';
+import { type Clock, withSleep } from '../../core/time/clock.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
 
 /** Real time. */
 export const systemClock: Clock = withSleep({

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { resolve } from 'node:path';
 import { type ConnectionOptions, checkServerIdentity, createSecureContext } from 'node:tls';
-import { assertKnown } from '../../core/nearest.ts';
+import { assertKnown } from '../../core/options/nearest.ts';
 import { formatError } from './outcomes.ts';
 import type { Peer } from './peer.ts';
 import type { TlsOptions } from './tls-options.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Node } from '../../core/cluster.ts';
-import type { NodeConfig, System } from '../../core/system.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { NodeConfig, System } from '../../core/system/system.ts';
 import type { SystemDefinition } from './definition.ts';
 import { http } from './clients/http-requests.ts';
 import { createSystemFromDefinition } from './load.ts';

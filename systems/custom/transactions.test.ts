@@ -1,7 +1,7 @@
 import { afterAll, expect, it } from 'vitest';
-import type { Op } from '../../core/event.ts';
+import type { Op } from '../../core/history/event.ts';
 import { createFunctionClient } from './clients/function-client.ts';
-import { DefiniteFailure } from '../../core/definite-failure.ts';
+import { DefiniteFailure } from '../../core/history/definite-failure.ts';
 import type { Operations } from './operations.ts';
 import { createClientOptions } from './testing/loopback.ts';
 import { oddServer } from './testing/odd-server.ts';

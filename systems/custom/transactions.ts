@@ -1,5 +1,5 @@
 import { addExact, isLargeInteger } from '../../core/exact-json.ts';
-import type { Key, Op } from '../../core/event.ts';
+import type { Key, Op } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { ClientTarget, Operations } from './operations.ts';
 import { formatError } from './outcomes.ts';

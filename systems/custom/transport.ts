@@ -1,4 +1,4 @@
-import type { Address, Node } from '../../core/cluster.ts';
+import type { Address, Node } from '../../core/cluster/cluster.ts';
 import type { Peer } from './peer.ts';
 import type { Tls } from './tls.ts';
 

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { DefiniteFailure } from '../../core/definite-failure.ts';
+import { DefiniteFailure } from '../../core/history/definite-failure.ts';
 import { formatError } from '../custom/outcomes.ts';
 
 /**

@@ -1,7 +1,7 @@
 // cspell:ignore uselibpqcompat processlist RLIKE
 import type { Pool } from 'pg';
 import { mutex } from '../../core/concurrent/mutex.ts';
-import type { Database } from '../../core/database.ts';
+import type { Database } from '../../core/system/database.ts';
 import { parseCommand } from '../custom/commands.ts';
 import { type Redis, openRedis } from './redis-connection.ts';
 

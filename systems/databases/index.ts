@@ -1,5 +1,5 @@
-import type { Bug } from '../../core/bug.ts';
-import type { System } from '../../core/system.ts';
+import type { Bug } from '../../core/protocol/bug.ts';
+import type { System } from '../../core/system/system.ts';
 import { bugSetting } from '../bug-setting.ts';
 import { withLocks } from '../locks/with-locks.ts';
 import { createCustomSystem } from '../custom/create-system.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Nemesis } from '../../core/nemesis.ts';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { Peer } from '../custom/peer.ts';
 import { type Member, defineProcedure, signalAll, waitFor } from './procedure.ts';
 

@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
-import type { System } from '../../core/system.ts';
+import type { System } from '../../core/system/system.ts';
 
 /** Loads a client library from the user's project. Throws if it is not installed. */
 export function loadLibrary(name: string, purpose = 'connect to the database'): unknown {

@@ -1,6 +1,6 @@
 import type { QueryError, ResultSetHeader } from 'mysql2';
 import type { Connection } from 'mysql2/promise';
-import { DefiniteFailure } from '../../core/definite-failure.ts';
+import { DefiniteFailure } from '../../core/history/definite-failure.ts';
 import type { Target } from '../custom/peer.ts';
 import type { QueryResult } from './types.ts';
 

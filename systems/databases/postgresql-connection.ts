@@ -1,5 +1,5 @@
 import type { Client, ClientConfig, DatabaseError } from 'pg';
-import { DefiniteFailure } from '../../core/definite-failure.ts';
+import { DefiniteFailure } from '../../core/history/definite-failure.ts';
 import type { QueryResult, Address } from './types.ts';
 
 /** A connection to a PostgreSQL server that trusts its clients. */

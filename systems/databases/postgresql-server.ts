@@ -1,4 +1,4 @@
-import { isLinux } from '../../core/platform.ts';
+import { isLinux } from '../../core/host/platform.ts';
 import type { StartingNode } from '../custom/peer.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FaultCluster, FaultNode } from '../../core/fault-cluster.ts';
-import type { Fault, Nemesis } from '../../core/nemesis.ts';
+import type { FaultCluster, FaultNode } from '../../core/faults/fault-cluster.ts';
+import type { Fault, Nemesis } from '../../core/faults/nemesis.ts';
 import type { Peer } from '../custom/peer.ts';
 
 /** A node that a fault can both connect to and control. */

@@ -1,5 +1,5 @@
 import type { RespReply } from '../../core/wire/resp-reply.ts';
-import { DefiniteFailure } from '../../core/definite-failure.ts';
+import { DefiniteFailure } from '../../core/history/definite-failure.ts';
 import type { Target } from '../custom/peer.ts';
 import { openResp } from '../resp/connection.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { DefiniteFailure } from '../../core/definite-failure.ts';
+import { DefiniteFailure } from '../../core/history/definite-failure.ts';
 import type { ClientTarget } from '../custom/operations.ts';
 import { type Redis, classifyErrorReply } from './redis-connection.ts';
 import { sendWrite } from './redis-write.ts';

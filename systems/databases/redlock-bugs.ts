@@ -1,4 +1,4 @@
-import { type Bug, splitArguments } from '../../core/bug.ts';
+import { type Bug, splitArguments } from '../../core/protocol/bug.ts';
 
 export const redlockBugs: readonly Bug[] = [
   {

@@ -3,8 +3,8 @@
 import { globSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { delimiter, join, resolve } from 'node:path';
-import type { Address } from '../../core/cluster.ts';
-import { assertKnown } from '../../core/nearest.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
+import { assertKnown } from '../../core/options/nearest.ts';
 import type { DatabaseEngine, RoleDefinition } from '../custom/definition.ts';
 import { toRoleEndpoint } from '../custom/database-role.ts';
 import type { RoleEndpoint } from '../custom/peer.ts';

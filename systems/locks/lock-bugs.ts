@@ -1,4 +1,4 @@
-import { type Bug, splitArguments } from '../../core/bug.ts';
+import { type Bug, splitArguments } from '../../core/protocol/bug.ts';
 import { type LockRules, lockRules } from './lock-client.ts';
 
 /** A planted bug in the lock protocol. */

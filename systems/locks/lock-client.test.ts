@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Clock } from '../../core/clock.ts';
+import type { Clock } from '../../core/time/clock.ts';
 import type { Json } from '../../core/json.ts';
-import type { Outcome } from '../../core/event.ts';
-import type { Client } from '../../core/system.ts';
+import type { Outcome } from '../../core/history/event.ts';
+import type { Client } from '../../core/system/system.ts';
 import { lockBugs } from './lock-bugs.ts';
 import { createLockClient, lockRules } from './lock-client.ts';
 

@@ -1,7 +1,7 @@
-import type { Clock } from '../../core/clock.ts';
-import type { Key, Op, Outcome } from '../../core/event.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { Key, Op, Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
-import type { Client } from '../../core/system.ts';
+import type { Client } from '../../core/system/system.ts';
 import {
   type LockRecord,
   createHeldRecord,

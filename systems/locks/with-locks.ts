@@ -1,5 +1,5 @@
-import type { Settings } from '../../core/settings.ts';
-import type { System } from '../../core/system.ts';
+import type { Settings } from '../../core/options/settings.ts';
+import type { System } from '../../core/system/system.ts';
 import { bugSetting } from '../bug-setting.ts';
 import { createStallTimer } from '../client-stalls.ts';
 import { lockBugs } from './lock-bugs.ts';

@@ -1,6 +1,6 @@
-import type { Clock } from '../../core/clock.ts';
+import type { Clock } from '../../core/time/clock.ts';
 import type { JsonObject } from '../../core/json.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import { type WireMessage, encodeMessage } from './message.ts';
 import type { WireNames } from './node-names.ts';
 

@@ -1,8 +1,8 @@
-import type { Op, Outcome } from '../../core/event.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
 import { isLargeInteger } from '../../core/exact-json.ts';
 import type { JsonObject } from '../../core/json.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Client } from '../../core/system.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Client } from '../../core/system/system.ts';
 import { indeterminateOutcome, rejectedOutcome, failOutcome } from '../custom/outcomes.ts';
 import { attachExchange } from '../custom/raw-exchange.ts';
 import type { Caller, Reply } from './callers.ts';

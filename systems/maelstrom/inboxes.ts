@@ -1,4 +1,4 @@
-import type { Lines } from '../../core/exchange.ts';
+import type { Lines } from '../../core/system/exchange.ts';
 import { type WireMessage, addMessageId } from './message.ts';
 
 /** Delivers messages to the processes of the nodes, which it knows by Maelstrom's names. */

@@ -1,6 +1,6 @@
-import type { Node } from '../../core/cluster.ts';
-import { type Exchange, supportsExchange } from '../../core/exchange.ts';
-import type { System } from '../../core/system.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import { type Exchange, supportsExchange } from '../../core/system/exchange.ts';
+import type { System } from '../../core/system/system.ts';
 import { parseCommand } from '../custom/commands.ts';
 import { createMaelstromClient } from './client.ts';
 import { type Router, createRouter } from './router.ts';

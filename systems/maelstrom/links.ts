@@ -1,5 +1,5 @@
-import { type Link, type Network, formatLink } from '../../core/cluster.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import { type Link, type Network, formatLink } from '../../core/cluster/cluster.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 
 /** The links between nodes. The router checks every message against them. */
 export interface Links {

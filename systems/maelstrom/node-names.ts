@@ -1,4 +1,4 @@
-import type { NodeId } from '../../core/node-id.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 
 /**
  * Maelstrom names nodes from `n0`, and programs rely on that, for example to choose a leader.

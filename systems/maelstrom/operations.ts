@@ -1,4 +1,4 @@
-import type { Op, OpName } from '../../core/event.ts';
+import type { Op, OpName } from '../../core/history/event.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 
 /** The mapping of an operation to a Maelstrom request, and of the response to a result. */

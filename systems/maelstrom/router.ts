@@ -1,9 +1,14 @@
-import type { Exchange, ExchangeOptions, ExchangeMember, Lines } from '../../core/exchange.ts';
-import type { Clock } from '../../core/clock.ts';
+import type {
+  Exchange,
+  ExchangeOptions,
+  ExchangeMember,
+  Lines,
+} from '../../core/system/exchange.ts';
+import type { Clock } from '../../core/time/clock.ts';
 import type { JsonObject } from '../../core/json.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { rngOf } from '../../core/rng.ts';
-import { readSettings } from '../../core/settings.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import { readSettings } from '../../core/options/settings.ts';
 import { systemClock } from '../custom/system-clock.ts';
 import { type Caller, type Callers, createCallers } from './callers.ts';
 import { type Links, createLinks } from './links.ts';

@@ -1,4 +1,4 @@
-import { oneOf, integerSetting } from '../../core/setting-kinds.ts';
+import { oneOf, integerSetting } from '../../core/options/setting-kinds.ts';
 import { topologySetting } from './topology.ts';
 
 /** The textbook consistency models among those that the checkers support. */

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../core/node-id.ts';
-import { oneOf } from '../../core/setting-kinds.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { oneOf } from '../../core/options/setting-kinds.ts';
 
 /** For each topology, whether two node indices are neighbors. */
 const topologies = {

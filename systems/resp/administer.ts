@@ -1,5 +1,5 @@
-import type { Administration } from '../../core/protocol.ts';
-import type { AdministrationResult } from '../../core/system.ts';
+import type { Administration } from '../../core/protocol/protocol.ts';
+import type { AdministrationResult } from '../../core/system/system.ts';
 import type { RespConnection, RespCommand } from '../../core/wire/resp-connection.ts';
 
 /** Sends an administrative request to a node on a new connection. Never rejects. */

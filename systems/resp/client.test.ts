@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { realClock as clock } from '../../api/real-clock.ts';
-import type { Op, Outcome } from '../../core/event.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
-import type { Client } from '../../core/system.ts';
+import type { Client } from '../../core/system/system.ts';
 import { createRespClient } from './client.ts';
 import type { RespConnection } from '../../core/wire/resp-connection.ts';
 import { openResp } from './connection.ts';

@@ -1,6 +1,6 @@
-import type { Clock } from '../../core/clock.ts';
-import type { Op, Outcome } from '../../core/event.ts';
-import type { Client } from '../../core/system.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
+import type { Client } from '../../core/system/system.ts';
 import type { RespConnection } from '../../core/wire/resp-connection.ts';
 import { type Wire, attempt } from './attempt.ts';
 import { type RespOperation, toOutcome, respOperation } from './operations.ts';

@@ -1,6 +1,6 @@
 import { type Socket, connect } from 'node:net';
-import type { Address } from '../../core/cluster.ts';
-import type { IndeterminateReason } from '../../core/reason.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
+import type { IndeterminateReason } from '../../core/history/reason.ts';
 import type { RespResult, RespConnection, RespCommand } from '../../core/wire/resp-connection.ts';
 import { type RespReply, type ReplyParser, createReplyParser } from '../../core/wire/resp-reply.ts';
 

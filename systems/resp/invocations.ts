@@ -1,4 +1,4 @@
-import type { Op } from '../../core/event.ts';
+import type { Op } from '../../core/history/event.ts';
 import { encodeValue, decodeStoredValue } from '../json-bytes.ts';
 import { failOutcome, isRejection, okOutcome } from '../custom/outcomes.ts';
 import type { RespOperation } from './operations.ts';

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { LoadClient, OnEnd } from '../../core/load-client.ts';
+import type { LoadClient, OnEnd } from '../../core/system/load-client.ts';
 import { createRespLoadClient, createSharedRespClient } from './load-client.ts';
 import { type ScriptedServer, type Step, scriptedServer } from '../testing/scripted-server.ts';
 

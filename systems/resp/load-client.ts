@@ -1,6 +1,6 @@
-import type { Address } from '../../core/cluster.ts';
-import type { LoadClient, OnEnd } from '../../core/load-client.ts';
-import type { LoadClientOptions } from '../../core/system.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
+import type { LoadClient, OnEnd } from '../../core/system/load-client.ts';
+import type { LoadClientOptions } from '../../core/system/system.ts';
 import { type PendingRequest, type RespPipeline, createRespPipeline } from './pipeline.ts';
 
 type Options = Pick<LoadClientOptions, 'onEnd' | 'timeoutMs'>;

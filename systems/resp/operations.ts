@@ -1,6 +1,6 @@
-import type { Op, Outcome } from '../../core/event.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
-import type { IndeterminateReason, Reason } from '../../core/reason.ts';
+import type { IndeterminateReason, Reason } from '../../core/history/reason.ts';
 import type { RespCommand } from '../../core/wire/resp-connection.ts';
 import type { RespReply } from '../../core/wire/resp-reply.ts';
 import { encodeAppended, encodeValue, encodeKey, decodeStoredValue } from '../json-bytes.ts';

@@ -1,7 +1,7 @@
 import { type Socket, connect } from 'node:net';
-import type { Address } from '../../core/cluster.ts';
-import type { OnEnd } from '../../core/load-client.ts';
-import type { IndeterminateReason } from '../../core/reason.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
+import type { OnEnd } from '../../core/system/load-client.ts';
+import type { IndeterminateReason } from '../../core/history/reason.ts';
 import { type ReplyParser, type RespReply, createReplyParser } from '../../core/wire/resp-reply.ts';
 import { decode } from './connection.ts';
 import { type RespOperation, classifyReply, toOutcome } from './operations.ts';

@@ -1,6 +1,6 @@
-import type { Clock } from '../../core/clock.ts';
-import type { Outcome } from '../../core/event.ts';
-import type { IndeterminateReason } from '../../core/reason.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { Outcome } from '../../core/history/event.ts';
+import type { IndeterminateReason } from '../../core/history/reason.ts';
 import { type Wire, attempt } from './attempt.ts';
 import { type AttemptResult, type RespOperation, toOutcome } from './operations.ts';
 

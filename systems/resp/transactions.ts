@@ -1,4 +1,4 @@
-import type { Op, Outcome } from '../../core/event.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
 import { type Json, isObject } from '../../core/json.ts';
 import type { RespCommand } from '../../core/wire/resp-connection.ts';
 import type { RespReply } from '../../core/wire/resp-reply.ts';

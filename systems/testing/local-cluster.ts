@@ -1,11 +1,11 @@
 import { realClock } from '../../api/real-clock.ts';
 import { eventually } from '../../core/testing/eventually.ts';
-import type { Cluster, Node } from '../../core/cluster.ts';
-import type { Op, Outcome } from '../../core/event.ts';
-import { nodeIds } from '../../core/node-id.ts';
-import { type Settings, withDefaults } from '../../core/settings.ts';
-import type { Client, NodeStatus, System } from '../../core/system.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import type { Cluster, Node } from '../../core/cluster/cluster.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
+import { nodeIds } from '../../core/cluster/node-id.ts';
+import { type Settings, withDefaults } from '../../core/options/settings.ts';
+import type { Client, NodeStatus, System } from '../../core/system/system.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 import { startOnStage } from '../../worlds/local/testing/heartbeats.ts';
 
 /** A cluster of local processes, with clients for it. */

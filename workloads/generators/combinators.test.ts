@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Op } from '../../core/event.ts';
-import type { GeneratorContext, OpGenerator } from '../../core/generator.ts';
-import { rngOf } from '../../core/rng.ts';
+import type { Op } from '../../core/history/event.ts';
+import type { GeneratorContext, OpGenerator } from '../../core/workload/generator.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { arrivals, endless, limit, mix, none, phases, sequence, timeLimit } from './combinators.ts';
 
 const read = (key: number): Op => ({ op: 'read', key, value: null });

@@ -1,6 +1,6 @@
-import { type HistoryEvent, type Op, isFaultEvent } from '../../core/event.ts';
-import type { OpGenerator } from '../../core/generator.ts';
-import type { Rng } from '../../core/rng.ts';
+import { type HistoryEvent, type Op, isFaultEvent } from '../../core/history/event.ts';
+import type { OpGenerator } from '../../core/workload/generator.ts';
+import type { Rng } from '../../core/math/rng.ts';
 
 /** The empty generator. */
 export const none: OpGenerator = { next: () => ({ kind: 'done' }), update: () => none };

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Op, OpEvent } from '../../core/event.ts';
-import type { OpGenerator } from '../../core/generator.ts';
-import { rngOf } from '../../core/rng.ts';
+import type { Op, OpEvent } from '../../core/history/event.ts';
+import type { OpGenerator } from '../../core/workload/generator.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { generators } from './index.ts';
 
 const { eachWorker, endless, limit, mix, phases, sequence, sleep, stateful, timeLimit, untilOk } =

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { rngOf } from '../../core/rng.ts';
-import type { PlannedOperation } from '../../core/run.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import type { PlannedOperation } from '../../core/run/run.ts';
 import { recorded } from './recorded.ts';
 
 const operation = (value: number, worker: number, atNs: number): PlannedOperation => ({

@@ -1,6 +1,6 @@
 import { none, pending } from './combinators.ts';
-import type { Draw, GeneratorContext, Next, OpGenerator } from '../../core/generator.ts';
-import type { PlannedOperation } from '../../core/run.ts';
+import type { Draw, GeneratorContext, Next, OpGenerator } from '../../core/workload/generator.ts';
+import type { PlannedOperation } from '../../core/run/run.ts';
 
 /**
  * Replays planned operations, each on its worker and not before its time. Each worker has a

@@ -1,6 +1,6 @@
-import { type Op, type OpEvent, isFaultEvent } from '../../core/event.ts';
-import type { OpGenerator } from '../../core/generator.ts';
-import type { Rng } from '../../core/rng.ts';
+import { type Op, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { OpGenerator } from '../../core/workload/generator.ts';
+import type { Rng } from '../../core/math/rng.ts';
 
 /** A generator as a state machine. Its functions return new states, and never change the given one. */
 export interface StatefulDefinition<State> {

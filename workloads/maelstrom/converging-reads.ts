@@ -1,5 +1,5 @@
-import { type Op, isFaultEvent } from '../../core/event.ts';
-import type { OpGenerator } from '../../core/generator.ts';
+import { type Op, isFaultEvent } from '../../core/history/event.ts';
+import type { OpGenerator } from '../../core/workload/generator.ts';
 import type { Json } from '../../core/json.ts';
 
 /** The time that nodes have to converge after healing. */

@@ -1,5 +1,5 @@
 import { createEchoChecker } from '../../checkers/echo.ts';
-import type { Workload } from '../../core/workload.ts';
+import type { Workload } from '../../core/workload/workload.ts';
 import { endless } from '../generators/combinators.ts';
 
 /** The client has already selected the echoed value. Saved runs have these field names. */

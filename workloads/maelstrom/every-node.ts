@@ -1,7 +1,7 @@
-import type { Checker } from '../../core/checker.ts';
-import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
-import { type History, historyOf } from '../../core/history.ts';
-import { type Verdict, mergeValidity } from '../../core/verdict.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/history/event.ts';
+import { type History, historyOf } from '../../core/history/history.ts';
+import { type Verdict, mergeValidity } from '../../core/verdict/verdict.ts';
 
 /**
  * Applies a checker to the reads of each node separately. Every node must converge, so one node's

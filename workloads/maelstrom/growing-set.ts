@@ -1,9 +1,9 @@
-import type { Checker } from '../../core/checker.ts';
-import { isFaultEvent } from '../../core/event.ts';
-import type { OpGenerator } from '../../core/generator.ts';
-import { type History, historyOf } from '../../core/history.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import { isFaultEvent } from '../../core/history/event.ts';
+import type { OpGenerator } from '../../core/workload/generator.ts';
+import { type History, historyOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
-import type { Workload, WorkloadOptions } from '../../core/workload.ts';
+import type { Workload, WorkloadOptions } from '../../core/workload/workload.ts';
 import { createNamedChecker } from '../checked-by.ts';
 import { withDefaultRateLimit, unfold } from '../generators/combinators.ts';
 import { convergingReads } from './converging-reads.ts';

@@ -1,4 +1,4 @@
-import type { Workload } from '../../core/workload.ts';
+import type { Workload } from '../../core/workload/workload.ts';
 import { echo } from './echo.ts';
 import { broadcast, gSet } from './growing-set.ts';
 import { kafka } from './kafka.ts';

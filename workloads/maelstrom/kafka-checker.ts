@@ -6,9 +6,9 @@ import {
   createVerdict,
 } from '../../checkers/findings.ts';
 import { valueKey, formatValue } from '../../checkers/models/value.ts';
-import type { Checker } from '../../core/checker.ts';
-import type { OpEvent } from '../../core/event.ts';
-import { type Operation, operationsOf } from '../../core/history.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import type { OpEvent } from '../../core/history/event.ts';
+import { type Operation, operationsOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
 import { type Offsets, type Pair, listPolledMessages } from './kafka-values.ts';
 

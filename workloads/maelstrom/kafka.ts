@@ -1,8 +1,8 @@
-import { type HistoryEvent, isFaultEvent } from '../../core/event.ts';
-import type { OpGenerator } from '../../core/generator.ts';
+import { type HistoryEvent, isFaultEvent } from '../../core/history/event.ts';
+import type { OpGenerator } from '../../core/workload/generator.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
-import type { Rng } from '../../core/rng.ts';
-import type { Workload, WorkloadOptions } from '../../core/workload.ts';
+import type { Rng } from '../../core/math/rng.ts';
+import type { Workload, WorkloadOptions } from '../../core/workload/workload.ts';
 import { kafkaChecker } from './kafka-checker.ts';
 import { type Offsets, getNextOffsets, listPolledMessages } from './kafka-values.ts';
 

@@ -1,4 +1,4 @@
-import type { Workload } from '../../core/workload.ts';
+import type { Workload } from '../../core/workload/workload.ts';
 import { register, getValueAfter } from '../register.ts';
 import { rotatingKeys } from '../rotating-keys.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { Op, OpEvent } from '../../core/event.ts';
-import { historyOf } from '../../core/history.ts';
+import type { Op, OpEvent } from '../../core/history/event.ts';
+import { historyOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
-import type { Validity } from '../../core/verdict.ts';
+import type { Validity } from '../../core/verdict/verdict.ts';
 import { workloads } from '../index.ts';
 
 /** An operation on a node, with what it returned. */

@@ -1,7 +1,7 @@
-import type { Checker } from '../../core/checker.ts';
-import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/event.ts';
-import { type History, historyOf, operationsOf } from '../../core/history.ts';
-import type { Workload } from '../../core/workload.ts';
+import type { Checker } from '../../core/verdict/checker.ts';
+import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
+import { type History, historyOf, operationsOf } from '../../core/history/history.ts';
+import type { Workload } from '../../core/workload/workload.ts';
 import { createNamedChecker } from '../checked-by.ts';
 import { endless, withDefaultRateLimit } from '../generators/combinators.ts';
 import { convergingReads } from './converging-reads.ts';

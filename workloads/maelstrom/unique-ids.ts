@@ -1,4 +1,4 @@
-import type { Workload } from '../../core/workload.ts';
+import type { Workload } from '../../core/workload/workload.ts';
 import { createNamedChecker } from '../checked-by.ts';
 import { endless } from '../generators/combinators.ts';
 

@@ -1,5 +1,5 @@
 import { messageOf } from '../../core/message-of.ts';
-import type { CleanOptions } from '../../core/world.ts';
+import type { CleanOptions } from '../../core/cluster/world.ts';
 import { attachToCluster } from './cluster.ts';
 import {
   type FaultRecord,

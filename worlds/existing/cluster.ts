@@ -1,6 +1,6 @@
-import type { Cluster, Network, Node } from '../../core/cluster.ts';
-import type { FaultActions } from '../../core/system.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import type { Cluster, Network, Node } from '../../core/cluster/cluster.ts';
+import type { FaultActions } from '../../core/system/system.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 import { createExistingNode } from './node.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { FaultActions } from '../../core/system.ts';
+import type { FaultActions } from '../../core/system/system.ts';
 
 /** The hooks that each kind of fault needs for injection and healing. */
 const requiredHooks: Readonly<Record<string, readonly (keyof FaultActions)[]>> = {

@@ -1,8 +1,8 @@
-import { type Cluster, healthyLinks, isPausable } from '../../core/cluster.ts';
+import { type Cluster, healthyLinks, isPausable } from '../../core/cluster/cluster.ts';
 import { messageOf } from '../../core/message-of.ts';
-import type { Fault } from '../../core/nemesis.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { System } from '../../core/system.ts';
+import type { Fault } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { System } from '../../core/system/system.ts';
 import type { UnhealedFaults } from './unhealed-faults.ts';
 
 export interface HealResult {

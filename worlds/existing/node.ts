@@ -1,7 +1,7 @@
-import type { Address, Node, Pausable } from '../../core/cluster.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { NodeStart } from '../../core/node-start.ts';
-import type { FaultActions } from '../../core/system.ts';
+import type { Address, Node, Pausable } from '../../core/cluster/cluster.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { NodeStart } from '../../core/cluster/node-start.ts';
+import type { FaultActions } from '../../core/system/system.ts';
 import { accepts } from '../shared/sockets.ts';
 import { pollUntil } from '../shared/wait.ts';
 

@@ -1,7 +1,7 @@
-import { type Cluster, type Node, type Pausable, isPausable } from '../../core/cluster.ts';
+import { type Cluster, type Node, type Pausable, isPausable } from '../../core/cluster/cluster.ts';
 import { mutex } from '../../core/concurrent/mutex.ts';
-import type { FaultTracker } from '../../core/nemesis.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import type { FaultTracker } from '../../core/faults/nemesis.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 import {
   type UnhealedFaults,
   describeFaults,

@@ -1,7 +1,7 @@
 import { readFile, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Fault } from '../../core/nemesis.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import type { Fault } from '../../core/faults/nemesis.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import { ensureStateDirectory } from '../local/state-directory.ts';
 
 /** The faults that are active in an existing cluster. */

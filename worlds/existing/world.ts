@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Node } from '../../core/cluster.ts';
-import type { World, WorldOptions } from '../../core/world.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { World, WorldOptions } from '../../core/cluster/world.ts';
 import { defaultStateDir } from '../local/state-directory.ts';
 import { cleanExisting } from './clean.ts';
 import { attachToCluster } from './cluster.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { CleanOptions } from '../../core/world.ts';
+import type { CleanOptions } from '../../core/cluster/world.ts';
 import { isOrphaned } from '../shared/orphans.ts';
 import { createKubectl } from './kubectl.ts';
 import { type RunNamespace, deleteNamespace, listRunNamespaces } from './namespace.ts';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type Server, type Socket, createServer } from 'node:net';
-import type { Address } from '../../core/cluster.ts';
-import type { PortSpec } from '../../core/system.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
+import type { PortSpec } from '../../core/system/system.ts';
 import { loopback } from '../local/ports.ts';
 import { resetSocket } from '../shared/sockets.ts';
 import type { Relay } from './relay.ts';

@@ -1,12 +1,12 @@
 /* Deploys a system into a new namespace, and assembles its cluster. */
 import { mkdtempDisposableSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Address, type Cluster, type Node, healthyLinks } from '../../core/cluster.ts';
+import { type Address, type Cluster, type Node, healthyLinks } from '../../core/cluster/cluster.ts';
 import type { JsonObject } from '../../core/json.ts';
-import type { KubernetesDeployment } from '../../core/kubernetes.ts';
+import type { KubernetesDeployment } from '../../core/system/kubernetes.ts';
 import { messageOf } from '../../core/message-of.ts';
-import type { PortSpec } from '../../core/system.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import type { PortSpec } from '../../core/system/system.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 import { openClusters } from '../existing/open-clusters.ts';
 import { reservePorts } from '../local/ports.ts';
 import { saveLogsOfFailedStart } from '../shared/failed-start.ts';

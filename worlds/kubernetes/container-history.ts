@@ -2,10 +2,10 @@
 import { appendFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Incarnation, NodeExit } from '../../core/incarnation.ts';
-import { summarizeLog } from '../../core/log-summary.ts';
+import type { Incarnation, NodeExit } from '../../core/cluster/incarnation.ts';
+import { summarizeLog } from '../../core/cluster/log-summary.ts';
 import { messageOf } from '../../core/message-of.ts';
-import { NodeStart } from '../../core/node-start.ts';
+import { NodeStart } from '../../core/cluster/node-start.ts';
 import { collectLogEnd, readLogEnd, streamLogFile } from '../local/log-file.ts';
 import { sidecarName } from './instrument.ts';
 import type { Lifecycle } from './lifecycle.ts';

@@ -1,10 +1,10 @@
 /* Renders, checks and applies the manifest of a run, in one or two versions. */
 import { isDeepStrictEqual } from 'node:util';
 import { mutex } from '../../core/concurrent/mutex.ts';
-import type { KubernetesDeployment } from '../../core/kubernetes.ts';
+import type { KubernetesDeployment } from '../../core/system/kubernetes.ts';
 import { messageOf } from '../../core/message-of.ts';
-import type { Settings } from '../../core/settings.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import type { Settings } from '../../core/options/settings.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 import { assertSafeToDeploy } from './guards.ts';
 import {
   type HelperImage,

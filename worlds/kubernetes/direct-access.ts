@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import type { Address } from '../../core/cluster.ts';
-import { UnreachablePodsError } from '../../core/kubernetes.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
+import { UnreachablePodsError } from '../../core/system/kubernetes.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { Shell } from '../links/shell.ts';
 

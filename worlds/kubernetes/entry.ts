@@ -1,7 +1,7 @@
 /* Connects clients to a Service, so that Kubernetes chooses the pod and honors its readiness probe. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createBalancerNode } from '../../core/balancer-node.ts';
-import type { Node } from '../../core/cluster.ts';
+import { createBalancerNode } from '../../core/cluster/balancer-node.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
 import type { ClientPorts } from './client-ports.ts';
 import { relayName } from './instrument.ts';
 import type { Entry } from './manifest.ts';

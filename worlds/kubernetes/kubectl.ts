@@ -1,7 +1,7 @@
 import type { Readable, Writable } from 'node:stream';
 import { execa } from 'execa';
-import { getOs } from '../../core/platform.ts';
-import { killAfterExit } from '../../core/watchdog.ts';
+import { getOs } from '../../core/host/platform.ts';
+import { killAfterExit } from '../../core/host/watchdog.ts';
 
 /** The user's kubectl, bound to one context and one namespace. */
 export interface Kubectl {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Role } from '../../core/roles.ts';
+import type { Role } from '../../core/system/roles.ts';
 import { allowHelperTraffic } from './instrument.ts';
 import {
   type Expectations,

@@ -1,8 +1,8 @@
 /* Finds the nodes in a user's manifest, and refuses a manifest that does not match the system. */
-import type { KubernetesDeployment, WorkloadReference } from '../../core/kubernetes.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Role } from '../../core/roles.ts';
-import type { PortSpec } from '../../core/system.ts';
+import type { KubernetesDeployment, WorkloadReference } from '../../core/system/kubernetes.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Role } from '../../core/system/roles.ts';
+import type { PortSpec } from '../../core/system/system.ts';
 import { type KubernetesObject, formatObject, parseManifest } from './objects.ts';
 import type { Container, Service, WorkloadObject } from './resources.ts';
 import {

@@ -1,9 +1,9 @@
 /* The faults of one node, as operations on its current pod. */
-import type { Node, Pausable } from '../../core/cluster.ts';
-import type { FaultNode } from '../../core/fault-cluster.ts';
-import type { Monitored } from '../../core/incarnation.ts';
-import type { PodControl, PodRemoval } from '../../core/kubernetes.ts';
-import type { DataDirectory, Stoppable, Upgradable } from '../../core/real-node.ts';
+import type { Node, Pausable } from '../../core/cluster/cluster.ts';
+import type { FaultNode } from '../../core/faults/fault-cluster.ts';
+import type { Monitored } from '../../core/cluster/incarnation.ts';
+import type { PodControl, PodRemoval } from '../../core/system/kubernetes.ts';
+import type { DataDirectory, Stoppable, Upgradable } from '../../core/cluster/real-node.ts';
 import { type ContainerHistory, type ContainerRun, wasKilled } from './container-history.ts';
 import { KubectlError } from './kubectl.ts';
 import { losesDataWithPod } from './manifest.ts';

@@ -5,7 +5,7 @@
  */
 import { isIPv4 } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeId } from '../../core/node-id.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { ClientPorts } from './client-ports.ts';
 import type { Deployment } from './deployment.ts';
 import { type Version, getVersion, sidecarName } from './instrument.ts';

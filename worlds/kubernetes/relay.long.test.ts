@@ -4,7 +4,7 @@ import { type AddressInfo, type Socket, connect, createServer } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { isLinux } from '../../core/platform.ts';
+import { isLinux } from '../../core/host/platform.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import { loopback, reservePorts } from '../local/ports.ts';
 import { createClientPorts } from './client-ports.ts';

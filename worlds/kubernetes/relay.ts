@@ -10,7 +10,7 @@ import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
-import type { Address } from '../../core/cluster.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
 import { resetSocket } from '../shared/sockets.ts';
 
 export interface Relay {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { ownerMark } from '../../api/owner.ts';
 import { loadWorld } from '../../api/worlds/worlds.ts';
-import type { Node } from '../../core/cluster.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import { http } from '../../systems/custom/clients/http-requests.ts';
 import { createSystemFromDefinition } from '../../systems/custom/load.ts';

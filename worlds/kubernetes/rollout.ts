@@ -1,6 +1,6 @@
 /* The first start of the nodes. */
-import { ExitedAtStart } from '../../core/incarnation.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import { ExitedAtStart } from '../../core/cluster/incarnation.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 import { startsInOrder } from './deployment.ts';
 import type { Workload } from './manifest.ts';
 import type { NamespaceState, WatchedNode } from './namespace-state.ts';

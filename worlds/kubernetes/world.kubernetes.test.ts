@@ -4,14 +4,19 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ownerMark } from '../../api/owner.ts';
 import { realClock } from '../../api/real-clock.ts';
 import { loadWorld } from '../../api/worlds/worlds.ts';
-import { type Cluster, type Node, type Pausable, healthyLinks } from '../../core/cluster.ts';
-import type { FaultNode } from '../../core/fault-cluster.ts';
-import type { Monitored } from '../../core/incarnation.ts';
-import type { PodControl } from '../../core/kubernetes.ts';
-import type { Stoppable, Upgradable } from '../../core/real-node.ts';
-import type { System } from '../../core/system.ts';
+import {
+  type Cluster,
+  type Node,
+  type Pausable,
+  healthyLinks,
+} from '../../core/cluster/cluster.ts';
+import type { FaultNode } from '../../core/faults/fault-cluster.ts';
+import type { Monitored } from '../../core/cluster/incarnation.ts';
+import type { PodControl } from '../../core/system/kubernetes.ts';
+import type { Stoppable, Upgradable } from '../../core/cluster/real-node.ts';
+import type { System } from '../../core/system/system.ts';
 import { eventually } from '../../core/testing/eventually.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 import { http } from '../../systems/custom/clients/http-requests.ts';
 import { createSystemFromDefinition } from '../../systems/custom/load.ts';
 import { createKubectl } from './kubectl.ts';

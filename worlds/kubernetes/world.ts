@@ -1,5 +1,5 @@
-import type { KubernetesOptions } from '../../core/kubernetes.ts';
-import type { World } from '../../core/world.ts';
+import type { KubernetesOptions } from '../../core/system/kubernetes.ts';
+import type { World } from '../../core/cluster/world.ts';
 import { cleanNamespaces, waitForDeletions } from './clean.ts';
 import { startCluster } from './cluster.ts';
 import type { HelperImage } from './instrument.ts';

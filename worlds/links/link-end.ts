@@ -1,5 +1,5 @@
-import type { Address } from '../../core/cluster.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { Shell } from './shell.ts';
 
 /** A node as an endpoint of links: its address, and a shell in its network namespace. */

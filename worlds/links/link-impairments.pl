@@ -4,11 +4,11 @@
 # peers (NFQUEUE), and this program says when each packet may go on, as what, or never.
 #
 # Commands on standard input, one a line, each answered by a line:
-#   impair ADDRESS loss=0.1 delayMs=50 … as LinkImpairments in core/cluster.ts; what is not named is 0
+#   impair ADDRESS loss=0.1 delayMs=50 … as LinkImpairments in core/cluster/cluster.ts; what is not named is 0
 #   clear                                no more impairments; delayed packets are sent at once
 #   counts                               name=number … since then; `met:ADDRESS` are probes to that peer
 #   hold on|off                          delivers what is held; `on` holds the data from the hook INPUT
-#   advance ADDRESS,ROUND,IS_LOST …      as TrafficHold in core/cluster.ts; answers with addresses
+#   advance ADDRESS,ROUND,IS_LOST …      as TrafficHold in core/cluster/cluster.ts; answers with addresses
 #
 # Perl is part of every Debian image, so nothing has to be compiled or installed.
 use strict;

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ImpairmentCounts, LinkImpairments } from '../../core/cluster.ts';
+import type { ImpairmentCounts, LinkImpairments } from '../../core/cluster/cluster.ts';
 import { probePort } from './link-rules.ts';
 
 /** The impairments of the packets that a node sends to one peer. */

@@ -1,5 +1,5 @@
-import type { Link, LinkTraffic } from '../../core/cluster.ts';
-import { settleAll } from '../../core/settle-all.ts';
+import type { Link, LinkTraffic } from '../../core/cluster/cluster.ts';
+import { settleAll } from '../../core/concurrent/settle-all.ts';
 import type { LinkEnd } from './link-end.ts';
 import type { Mechanism } from './link-rules.ts';
 

@@ -1,8 +1,8 @@
-import type { ImpairmentCounts, ImpairedLink } from '../../core/cluster.ts';
-import { assertSupportedImpairments } from '../../core/cluster.ts';
+import type { ImpairmentCounts, ImpairedLink } from '../../core/cluster/cluster.ts';
+import { assertSupportedImpairments } from '../../core/cluster/cluster.ts';
 import { messageOf } from '../../core/message-of.ts';
-import { type Tally, sumTallies } from '../../core/real-node.ts';
-import { settleAll } from '../../core/settle-all.ts';
+import { type Tally, sumTallies } from '../../core/cluster/real-node.ts';
+import { settleAll } from '../../core/concurrent/settle-all.ts';
 import type { ImpairmentMechanism, OutboundCounts, PeerImpairments } from './link-impairments.ts';
 import type { LinkEnd } from './link-end.ts';
 

@@ -8,12 +8,12 @@ import type {
   LinkState,
   Network,
   RoundTrip,
-} from '../../core/cluster.ts';
-import { healthyLinks } from '../../core/cluster.ts';
+} from '../../core/cluster/cluster.ts';
+import { healthyLinks } from '../../core/cluster/cluster.ts';
 import { mutex } from '../../core/concurrent/mutex.ts';
 import { messageOf } from '../../core/message-of.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { settleAll } from '../../core/settle-all.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { settleAll } from '../../core/concurrent/settle-all.ts';
 import { probePortState } from './port-probe.ts';
 import type { LinkEnd } from './link-end.ts';
 import { type ImpairmentMechanism, impairmentMechanisms } from './link-impairments.ts';

@@ -1,5 +1,5 @@
-import type { Link, Release, TrafficHold } from '../../core/cluster.ts';
-import { settleAll } from '../../core/settle-all.ts';
+import type { Link, Release, TrafficHold } from '../../core/cluster/cluster.ts';
+import { settleAll } from '../../core/concurrent/settle-all.ts';
 import type { LinkEnd } from './link-end.ts';
 import { queue, ruleFor } from './link-impairments.ts';
 

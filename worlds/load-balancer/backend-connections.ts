@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type Socket, connect } from 'node:net';
-import type { Address, Node } from '../../core/cluster.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import type { Address, Node } from '../../core/cluster/cluster.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import { type Backend, type Pool, chooseBackend } from '../../bundled/protocols/balancer/pool.ts';
 
 /** Connections from the load balancer to the nodes. */

@@ -1,8 +1,8 @@
-import type { Node } from '../../core/cluster.ts';
-import type { System } from '../../core/system.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { System } from '../../core/system/system.ts';
 import { policies } from '../../bundled/protocols/balancer/pool.ts';
-import type { OpenLoadBalancer } from '../../core/load-balancer.ts';
-import { lookUp } from '../../core/lookup.ts';
+import type { OpenLoadBalancer } from '../../core/system/load-balancer.ts';
+import { lookUp } from '../../core/collections/lookup.ts';
 import { openLoadBalancer } from './load-balancer.ts';
 import { balancerPrograms } from './programs.ts';
 

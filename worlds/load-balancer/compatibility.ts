@@ -1,7 +1,7 @@
-import type { WorldName } from '../../core/cluster.ts';
-import type { System } from '../../core/system.ts';
+import type { WorldName } from '../../core/cluster/cluster.ts';
+import type { System } from '../../core/system/system.ts';
 import { UsageError } from '../../core/failure.ts';
-import { worldTraits } from '../../core/world-traits.ts';
+import { worldTraits } from '../../core/cluster/world-traits.ts';
 
 /**
  * Returns the reason, as a clause, why a load balancer cannot be used with this system and world

@@ -2,9 +2,9 @@ import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { createBalancerNode } from '../../core/balancer-node.ts';
-import type { Node } from '../../core/cluster.ts';
-import type { LoadBalancer } from '../../core/load-balancer.ts';
+import { createBalancerNode } from '../../core/cluster/balancer-node.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { LoadBalancer } from '../../core/system/load-balancer.ts';
 import { loopback, reservePorts, waitUntilListening } from '../local/ports.ts';
 import { type BalancerProgram, formatAddress } from './programs.ts';
 

@@ -1,4 +1,4 @@
-import type { Node } from '../../core/cluster.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
 import { updateHealth } from '../../bundled/protocols/balancer/health.ts';
 import type { Backend, Pool } from '../../bundled/protocols/balancer/pool.ts';
 

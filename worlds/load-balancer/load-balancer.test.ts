@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer as createHttp } from 'node:http';
 import { type Server, type Socket, connect, createServer } from 'node:net';
 import { describe, expect, it } from 'vitest';
-import type { Address, Node } from '../../core/cluster.ts';
+import type { Address, Node } from '../../core/cluster/cluster.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import { openLoadBalancer } from './load-balancer.ts';
 import { openExternalBalancer } from './external-balancer.ts';

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { type Server, type Socket, createServer } from 'node:net';
-import { createBalancerNode } from '../../core/balancer-node.ts';
-import type { Address, Node } from '../../core/cluster.ts';
+import { createBalancerNode } from '../../core/cluster/balancer-node.ts';
+import type { Address, Node } from '../../core/cluster/cluster.ts';
 import { type Policy, createPool } from '../../bundled/protocols/balancer/pool.ts';
-import type { LoadBalancer } from '../../core/load-balancer.ts';
+import type { LoadBalancer } from '../../core/system/load-balancer.ts';
 import { listen } from '../local/proxy/forwarder.ts';
 import { type BackendConnections, createBackendConnections } from './backend-connections.ts';
 import { startHealthChecks } from './health-checks.ts';

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import type { Address } from '../../core/cluster.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
 
 /** One port of a load balancer and its backends. */
 export interface Route {

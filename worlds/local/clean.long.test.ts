@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { eventually } from '../../core/testing/eventually.ts';
-import type { Address } from '../../core/cluster.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
 import { type Stage, ask, linksBetween, findLiveLinks, openStage } from './testing/heartbeats.ts';
 import { detectNamespaces } from './namespaces/support.ts';
 import { processTable } from './process-table.ts';

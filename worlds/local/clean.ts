@@ -1,6 +1,6 @@
 import { rmdir } from 'node:fs/promises';
 import { messageOf } from '../../core/message-of.ts';
-import type { CleanOptions } from '../../core/world.ts';
+import type { CleanOptions } from '../../core/cluster/world.ts';
 import { isOrphaned } from '../shared/orphans.ts';
 import { killProcessTree } from './process-tree.ts';
 import { type ProcessEntry, processTable } from './process-table.ts';

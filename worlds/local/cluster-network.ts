@@ -1,6 +1,6 @@
-import type { Cluster, Network, Node } from '../../core/cluster.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import type { Cluster, Network, Node } from '../../core/cluster/cluster.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 import type { Ports, PortsByNode } from './node-config.ts';
 import type { Route } from './proxy/messages.ts';
 import type { RunFile } from './run-record.ts';

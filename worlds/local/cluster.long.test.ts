@@ -1,6 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Cluster, type Link, healthyLinks, canCutClients } from '../../core/cluster.ts';
-import { nodeIds } from '../../core/node-id.ts';
+import {
+  type Cluster,
+  type Link,
+  healthyLinks,
+  canCutClients,
+} from '../../core/cluster/cluster.ts';
+import { nodeIds } from '../../core/cluster/node-id.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import {
   ask,

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Cluster } from '../../core/cluster.ts';
-import { startDatabases } from '../../core/database.ts';
-import { getOs } from '../../core/platform.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
+import { startDatabases } from '../../core/system/database.ts';
+import { getOs } from '../../core/host/platform.ts';
 import { messageOf } from '../../core/message-of.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 import { saveLogsOfFailedStart } from '../shared/failed-start.ts';
 import { killProcesses } from './clean.ts';
 import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';

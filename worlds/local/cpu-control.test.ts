@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { isLinux } from '../../core/platform.ts';
+import { isLinux } from '../../core/host/platform.ts';
 import { createCpuControl, readAllowedCpus } from './cpu-control.ts';
 import { killProcessTree, listProcessTree } from './process-tree.ts';
 

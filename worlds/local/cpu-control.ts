@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { execa } from 'execa';
-import type { CpuControl } from '../../core/cpu-control.ts';
-import { procPath } from '../../core/platform.ts';
+import type { CpuControl } from '../../core/cluster/cpu-control.ts';
+import { procPath } from '../../core/host/platform.ts';
 import type { LocalNode } from './node.ts';
 import { ignoreIfExited } from './process-tree.ts';
 

@@ -1,7 +1,7 @@
 import { copyFile, mkdir, readdir, rename, stat } from 'node:fs/promises';
 import { dirname, join, matchesGlob, relative } from 'node:path';
-import type { NodeConfig, System } from '../../core/system.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import type { NodeConfig, System } from '../../core/system/system.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 
 const bookkeeping = /(?:^|[/.])(?:pid|lock)$/i;
 

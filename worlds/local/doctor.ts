@@ -3,7 +3,7 @@ import { globSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { isLinux } from '../../core/platform.ts';
+import { isLinux } from '../../core/host/platform.ts';
 import { faketimeLibrary } from './faketime.ts';
 import type { NamespaceProblem } from './namespaces/support.ts';
 import { findNamespaceSupport } from './network-mode.ts';

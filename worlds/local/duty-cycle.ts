@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Pausable, CpuLimit } from '../../core/cluster.ts';
+import type { Pausable, CpuLimit } from '../../core/cluster/cluster.ts';
 
 /** Longer than the kernel's CFS period, because each pause scans the process table. */
 const periodMs = 300;

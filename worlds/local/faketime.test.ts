@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Cluster } from '../../core/cluster.ts';
-import { tryMechanism } from '../../core/preflight.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
+import { tryMechanism } from '../../core/faults/preflight.ts';
 import { assertNoFaketimeClash } from './faketime.ts';
 
 it('a node that hangs in libfaketime is recognized by its log', () => {

@@ -1,6 +1,6 @@
-import type { WallClockControl } from '../../core/cluster.ts';
+import type { WallClockControl } from '../../core/cluster/cluster.ts';
 import { messageOf } from '../../core/message-of.ts';
-import { PreparationError } from '../../core/preflight.ts';
+import { PreparationError } from '../../core/faults/preflight.ts';
 
 export const faketimeFile = 'dtest-faketime';
 

@@ -1,9 +1,9 @@
-import type { Node, WallClockControl } from '../../core/cluster.ts';
-import { hostFaultsVariable } from '../../core/host-faults.ts';
+import type { Node, WallClockControl } from '../../core/cluster/cluster.ts';
+import { hostFaultsVariable } from '../../core/faults/host-faults.ts';
 import { messageOf } from '../../core/message-of.ts';
-import { getTrials } from '../../core/preflight.ts';
-import type { NodeConfig } from '../../core/system.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import { getTrials } from '../../core/faults/preflight.ts';
+import type { NodeConfig } from '../../core/system/system.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 import { includesData } from './data-files.ts';
 import {
   type FaketimeAccess,

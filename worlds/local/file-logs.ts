@@ -1,6 +1,6 @@
 import { glob, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import type { LogChunk, LogCursor } from '../../core/incarnation.ts';
+import type { LogChunk, LogCursor } from '../../core/cluster/incarnation.ts';
 import { collectLogEnd, streamLogFile } from './log-file.ts';
 
 /** Yields a node's log files, each under a header as `tail` prints it. */

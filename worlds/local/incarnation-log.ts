@@ -1,5 +1,5 @@
-import type { Incarnation, NodeExit } from '../../core/incarnation.ts';
-import { NodeStart, type StartKind } from '../../core/node-start.ts';
+import type { Incarnation, NodeExit } from '../../core/cluster/incarnation.ts';
+import { NodeStart, type StartKind } from '../../core/cluster/node-start.ts';
 
 /** Records when the processes of one node start and end. Times are those of `performance.now()`. */
 export interface IncarnationLog {

@@ -1,8 +1,8 @@
 import { readFile, readdir } from 'node:fs/promises';
 import { execa } from 'execa';
 import { messageOf } from '../../core/message-of.ts';
-import { procPath } from '../../core/platform.ts';
-import type { Limited, Resource } from '../../core/real-node.ts';
+import { procPath } from '../../core/host/platform.ts';
+import type { Limited, Resource } from '../../core/cluster/real-node.ts';
 import { ignoreIfExited } from './process-tree.ts';
 
 const flags = { memory: '--data', 'open-files': '--nofile' };

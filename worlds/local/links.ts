@@ -8,10 +8,10 @@ import {
   type TrafficHold,
   healthyLinks,
   assertSupportedImpairments,
-} from '../../core/cluster.ts';
+} from '../../core/cluster/cluster.ts';
 import { mutex } from '../../core/concurrent/mutex.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { System } from '../../core/system.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { System } from '../../core/system/system.ts';
 import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';
 import type { NamespaceProblem } from './namespaces/support.ts';
 import { adviseOnProblem } from './network-mode.ts';

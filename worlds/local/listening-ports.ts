@@ -1,7 +1,7 @@
 import { readFile, readdir, readlink } from 'node:fs/promises';
 import { execa } from 'execa';
-import type { Address } from '../../core/cluster.ts';
-import { isLinux, procPath } from '../../core/platform.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
+import { isLinux, procPath } from '../../core/host/platform.ts';
 import { pollUntil } from '../shared/wait.ts';
 import { createToolEnvironment } from './namespaces/support.ts';
 import { listProcessTree } from './process-tree.ts';

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import type { LogChunk, LogCursor } from '../../core/incarnation.ts';
-import { openFile } from '../../core/open-file.ts';
+import type { LogChunk, LogCursor } from '../../core/cluster/incarnation.ts';
+import { openFile } from '../../core/host/open-file.ts';
 
 /** The size of a log's tail. */
 export const logLimitBytes = 1024 * 1024;

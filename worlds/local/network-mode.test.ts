@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import type { Launch } from '../../core/system.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import type { Launch } from '../../core/system/system.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 import { detectNamespaces } from './namespaces/support.ts';
 import { chooseNetworkMode } from './network-mode.ts';
 import { assignPorts } from './node-config.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import type { Launch, System } from '../../core/system.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import type { Launch, System } from '../../core/system/system.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 import { findLauncher } from './launchers.ts';
 import type { Addressing } from './namespaces/layout.ts';
 import {

@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
-import type { Address, Link } from '../../core/cluster.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { NodeConfig, PortSpec } from '../../core/system.ts';
+import type { Address, Link } from '../../core/cluster/cluster.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { NodeConfig, PortSpec } from '../../core/system/system.ts';
 import { loopback } from './ports.ts';
 import type { Route } from './proxy/messages.ts';
 

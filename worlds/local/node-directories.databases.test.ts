@@ -2,7 +2,7 @@ import { existsSync, mkdtempDisposableSync, readdirSync, realpathSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { containsPath } from '../../core/contains-path.ts';
+import { containsPath } from '../../core/host/contains-path.ts';
 import { mysql, postgres } from '../../systems/databases/roles.ts';
 import { startProxiedCluster } from '../statements/testing/cluster.ts';
 

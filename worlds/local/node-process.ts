@@ -1,7 +1,7 @@
 import { closeSync, openSync } from 'node:fs';
 import { type Result, execa } from 'execa';
-import type { Lines } from '../../core/exchange.ts';
-import type { NodeExit } from '../../core/incarnation.ts';
+import type { Lines } from '../../core/system/exchange.ts';
+import type { NodeExit } from '../../core/cluster/incarnation.ts';
 import { withDeadline } from '../shared/wait.ts';
 import { killProcessTree } from './process-tree.ts';
 import { signalGroup, terminateGroup } from './process-group.ts';

@@ -1,12 +1,12 @@
 import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Address } from '../../core/cluster.ts';
-import type { Exchange, ExchangeMember } from '../../core/exchange.ts';
-import { ExitedAtStart } from '../../core/incarnation.ts';
-import { summarizeLog } from '../../core/log-summary.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { StartKind } from '../../core/node-start.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
+import type { Exchange, ExchangeMember } from '../../core/system/exchange.ts';
+import { ExitedAtStart } from '../../core/cluster/incarnation.ts';
+import { summarizeLog } from '../../core/cluster/log-summary.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { StartKind } from '../../core/cluster/node-start.ts';
 import { type NodeProcess, spawnNodeProcess } from './node-process.ts';
 import { readFileLogs } from './file-logs.ts';
 import type { IncarnationLog } from './incarnation-log.ts';

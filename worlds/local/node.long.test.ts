@@ -8,8 +8,8 @@ import {
   type Pausable,
   healthyLinks,
   isPausable,
-} from '../../core/cluster.ts';
-import { nodeIds } from '../../core/node-id.ts';
+} from '../../core/cluster/cluster.ts';
+import { nodeIds } from '../../core/cluster/node-id.ts';
 import {
   ask,
   heardBy,

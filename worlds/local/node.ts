@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import type { Node, Pausable } from '../../core/cluster.ts';
-import type { Monitored } from '../../core/incarnation.ts';
-import type { Stoppable } from '../../core/real-node.ts';
+import type { Node, Pausable } from '../../core/cluster/cluster.ts';
+import type { Monitored } from '../../core/cluster/incarnation.ts';
+import type { Stoppable } from '../../core/cluster/real-node.ts';
 import { readFileLogs, streamFileLogs } from './file-logs.ts';
 import { createIncarnationLog } from './incarnation-log.ts';
 import { hasSockets } from './listening-ports.ts';

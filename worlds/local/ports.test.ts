@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { Server, createServer } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { isLinux } from '../../core/platform.ts';
+import { isLinux } from '../../core/host/platform.ts';
 import { isPortFree, reservePorts } from './ports.ts';
 
 describe('reserved ports', () => {

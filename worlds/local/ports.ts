@@ -2,10 +2,10 @@ import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { type Server, createServer } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Address } from '../../core/cluster.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { isLinux, readSysctl } from '../../core/platform.ts';
-import type { Launch } from '../../core/system.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { isLinux, readSysctl } from '../../core/host/platform.ts';
+import type { Launch } from '../../core/system/system.ts';
 import { accepts } from '../shared/sockets.ts';
 import { pollUntil } from '../shared/wait.ts';
 

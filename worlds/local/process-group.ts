@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { stopGraceMs } from '../../core/real-node.ts';
+import { stopGraceMs } from '../../core/cluster/real-node.ts';
 import { pollUntil } from '../shared/wait.ts';
 import { type ProcessEntry, processTable } from './process-table.ts';
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { readFile, readdir } from 'node:fs/promises';
 import { execa } from 'execa';
-import { isLinux, procPath } from '../../core/platform.ts';
+import { isLinux, procPath } from '../../core/host/platform.ts';
 
 /** The current state of a live process. Zombies are excluded. */
 export interface ProcessEntry {

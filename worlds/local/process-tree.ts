@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { procPath } from '../../core/platform.ts';
+import { procPath } from '../../core/host/platform.ts';
 import { sendToGroup, signalGroup } from './process-group.ts';
 import { type ProcessEntry, processTable } from './process-table.ts';
 

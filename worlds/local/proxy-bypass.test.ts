@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { expect, it } from 'vitest';
-import type { Network } from '../../core/cluster.ts';
+import type { Network } from '../../core/cluster/cluster.ts';
 import { askLsofForRemotePorts, detectBypasses } from './proxy-bypass.ts';
 
 /** Opens a server, and connects this process to it. */

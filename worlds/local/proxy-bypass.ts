@@ -1,5 +1,5 @@
-import type { Link, Network } from '../../core/cluster.ts';
-import { isLinux } from '../../core/platform.ts';
+import type { Link, Network } from '../../core/cluster/cluster.ts';
+import { isLinux } from '../../core/host/platform.ts';
 import { askLsofForSockets, readSocketPorts } from './listening-ports.ts';
 import type { LocalNode } from './node.ts';
 import type { PortsByNode } from './node-config.ts';

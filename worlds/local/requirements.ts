@@ -1,6 +1,6 @@
 import { delimiter } from 'node:path';
-import type { System } from '../../core/system.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import type { System } from '../../core/system/system.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 import { findProgram } from '../shared/find-program.ts';
 
 /** Throws, with the remedy, if the system cannot run in this world with these options. */

@@ -1,7 +1,7 @@
 import { lstat, mkdir, readFile, readlink, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { isLinux, procPath } from '../../core/platform.ts';
+import { isLinux, procPath } from '../../core/host/platform.ts';
 import { type ProcessEntry, processTable } from './process-table.ts';
 
 const variable = 'DTEST_RUN';

@@ -1,12 +1,12 @@
-import type { ClockControl, DiskFault, Node } from '../../core/cluster.ts';
+import type { ClockControl, DiskFault, Node } from '../../core/cluster/cluster.ts';
 import {
   type HostFaults,
   formatFaultHitLine,
   formatFaultActiveLine,
   noHostFaults,
-} from '../../core/host-faults.ts';
-import type { Tally } from '../../core/real-node.ts';
-import { rngOf } from '../../core/rng.ts';
+} from '../../core/faults/host-faults.ts';
+import type { Tally } from '../../core/cluster/real-node.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { pollUntil } from '../shared/wait.ts';
 
 /**

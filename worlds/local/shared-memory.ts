@@ -3,7 +3,7 @@
 // macOS allows only 32 on the whole machine.
 import { readFile } from 'node:fs/promises';
 import { execa } from 'execa';
-import { isLinux, procPath } from '../../core/platform.ts';
+import { isLinux, procPath } from '../../core/host/platform.ts';
 import { listProcessTree } from './process-tree.ts';
 
 interface Segment {

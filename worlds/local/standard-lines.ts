@@ -1,5 +1,5 @@
 import type { Readable, Writable } from 'node:stream';
-import type { Lines } from '../../core/exchange.ts';
+import type { Lines } from '../../core/system/exchange.ts';
 
 /** Wraps a process's standard streams for line-based I/O. Only a line feed ends a line. */
 export function createLineStreams(input: Writable, output: Readable): Lines {

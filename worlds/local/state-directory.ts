@@ -1,7 +1,7 @@
 import { lstat, mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { getUserId } from '../../core/platform.ts';
+import { getUserId } from '../../core/host/platform.ts';
 
 /** The directory in which dtest records what it must clean up. Tests may use another. */
 export function defaultStateDir(): string {

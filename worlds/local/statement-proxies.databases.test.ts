@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { type Address, healthyLinks } from '../../core/cluster.ts';
+import { type Address, healthyLinks } from '../../core/cluster/cluster.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import type { RoleDefinition } from '../../systems/custom/definition.ts';
 import { redis } from '../../systems/databases/roles.ts';

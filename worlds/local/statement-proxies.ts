@@ -3,14 +3,14 @@
  * would have used, from the caller's network namespace. Link faults therefore apply behind it.
  */
 import type { AddressInfo, Server } from 'node:net';
-import type { Address } from '../../core/cluster.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { mapNodeNames } from '../../core/roles.ts';
-import { settleAll } from '../../core/settle-all.ts';
-import { type StatementRoute, clientCaller } from '../../core/statement.ts';
-import { listStatementRoutes } from '../../core/statement-routes.ts';
-import type { NodeConfig } from '../../core/system.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { mapNodeNames } from '../../core/system/roles.ts';
+import { settleAll } from '../../core/concurrent/settle-all.ts';
+import { type StatementRoute, clientCaller } from '../../core/system/statement.ts';
+import { listStatementRoutes } from '../../core/system/statement-routes.ts';
+import type { NodeConfig } from '../../core/system/system.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 import { type ProxySet, createProxySet, listenOn } from '../statements/proxies.ts';
 import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';
 import type { HelperProcess } from './helper-process.ts';

@@ -1,6 +1,6 @@
 import { type FileHandle, readFile } from 'node:fs/promises';
-import { openFile } from '../../core/open-file.ts';
-import { getArch, isLinux, procPath } from '../../core/platform.ts';
+import { openFile } from '../../core/host/open-file.ts';
+import { getArch, isLinux, procPath } from '../../core/host/platform.ts';
 import { assembleClockCode, dataLength } from './wall-clock-code.ts';
 import { ignoreIfExited } from './process-tree.ts';
 

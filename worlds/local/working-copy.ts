@@ -3,7 +3,7 @@
 import { constants, existsSync } from 'node:fs';
 import { copyFile, mkdir, readdir, stat, symlink, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
-import { containsPath } from '../../core/contains-path.ts';
+import { containsPath } from '../../core/host/contains-path.ts';
 import { listFiles } from './data-files.ts';
 
 const maxBytes = 500_000_000;

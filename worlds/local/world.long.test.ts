@@ -5,8 +5,8 @@ import { mkdir, readdir } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { type Cluster, healthyLinks, isPausable } from '../../core/cluster.ts';
-import type { System } from '../../core/system.ts';
+import { type Cluster, healthyLinks, isPausable } from '../../core/cluster/cluster.ts';
+import type { System } from '../../core/system/system.ts';
 import {
   ask,
   heartbeats,

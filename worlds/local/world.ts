@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
-import { getOs } from '../../core/platform.ts';
-import type { World } from '../../core/world.ts';
+import { getOs } from '../../core/host/platform.ts';
+import type { World } from '../../core/cluster/world.ts';
 import { cleanRuns } from './clean.ts';
 import { startCluster } from './cluster.ts';
 import { defaultStateDir } from './state-directory.ts';

@@ -1,5 +1,5 @@
-import type { Node } from '../../core/cluster.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import type { Node } from '../../core/cluster/cluster.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 
 /** Passes on the logs of a cluster that did not start. Never rejects, so that the cause is reported. */
 export async function saveLogsOfFailedStart(

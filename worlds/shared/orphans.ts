@@ -1,4 +1,4 @@
-import type { CleanOptions, WorldOptions } from '../../core/world.ts';
+import type { CleanOptions, WorldOptions } from '../../core/cluster/world.ts';
 
 /** Whether `clean` removes a run: its dtest process has exited, and it is not spared as kept. */
 export function isOrphaned(

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type Socket, connect } from 'node:net';
-import type { Address } from '../../core/cluster.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
 
 /**
  * Whether a connection to the address succeeds before the signal aborts. A paused process also

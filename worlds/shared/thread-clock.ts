@@ -1,4 +1,4 @@
-import { type Clock, withSleep } from '../../core/clock.ts';
+import { type Clock, withSleep } from '../../core/time/clock.ts';
 import { startTimer } from './timer.ts';
 
 /** The number of paired clock readings. The tightest pair is used. */

@@ -1,5 +1,5 @@
-import type { Settings } from '../../core/settings.ts';
-import type { Launch, NodeConfig } from '../../core/system.ts';
+import type { Settings } from '../../core/options/settings.ts';
+import type { Launch, NodeConfig } from '../../core/system/system.ts';
 
 /** Whether a node's command, environment or files have any of its ports. */
 export function isToldItsPort(launch: Launch, config: NodeConfig, settings: Settings): boolean {

@@ -1,5 +1,5 @@
 import type { SimulatedMachine } from '../../bundled/async-node/simulated/machine.ts';
-import type { Rng } from '../../core/rng.ts';
+import type { Rng } from '../../core/math/rng.ts';
 import { sampleMs } from './conditions.ts';
 import { createFileSystem } from './file-system.ts';
 import { type MachineState, unlessHung, whileUp } from './machine-state.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { storeBehaviorInvariants } from '../../bundled/protocols/behavior/index.ts';
 import { type StoreName, stores } from '../../bundled/protocols/index.ts';
-import type { Effect, Input } from '../../core/protocol.ts';
+import type { Effect, Input } from '../../core/protocol/protocol.ts';
 import { watchBehavior } from './behavior-watch.ts';
 
 type Event = Effect<unknown> | Input<unknown>;

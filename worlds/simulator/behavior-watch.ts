@@ -1,7 +1,11 @@
-import type { BehaviorInvariant, DiskWrite, NodeMonitor } from '../../core/behavior-invariant.ts';
-import type { ReportedViolation } from '../../core/invariant.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Effect, Input, Protocol } from '../../core/protocol.ts';
+import type {
+  BehaviorInvariant,
+  DiskWrite,
+  NodeMonitor,
+} from '../../core/protocol/behavior-invariant.ts';
+import type { ReportedViolation } from '../../core/protocol/invariant.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Effect, Input, Protocol } from '../../core/protocol/protocol.ts';
 
 type AnyProtocol = Protocol<unknown, unknown>;
 

@@ -1,6 +1,6 @@
-import type { NodeId } from '../../core/node-id.ts';
-import type { IndeterminateReason } from '../../core/reason.ts';
-import type { Rng } from '../../core/rng.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { IndeterminateReason } from '../../core/history/reason.ts';
+import type { Rng } from '../../core/math/rng.ts';
 import { type Client, newClient } from '../../bundled/server/resp/command.ts';
 import { planCommand } from '../../bundled/server/resp/commands.ts';
 import type { RespResult, RespConnection, RespCommand } from '../../core/wire/resp-connection.ts';

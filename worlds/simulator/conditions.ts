@@ -1,6 +1,6 @@
-import type { Conditions, RangeMs } from '../../core/conditions.ts';
-import { type Rng, rngOf } from '../../core/rng.ts';
-import type { Cluster } from '../../core/cluster.ts';
+import type { Conditions, RangeMs } from '../../core/simulation/conditions.ts';
+import { type Rng, rngOf } from '../../core/math/rng.ts';
+import type { Cluster } from '../../core/cluster/cluster.ts';
 
 /** The default conditions: a fast, reliable network and disk. */
 export const defaultConditions: Conditions = {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { defineKillPoints, defineCoveragePoints } from '../../core/coverage-point.ts';
+import { defineKillPoints, defineCoveragePoints } from '../../core/protocol/coverage-point.ts';
 import { createCoverageRecorder } from './coverage-recorder.ts';
 
 it('coverage records the states that incarnations reached, and those in which they were killed', () => {

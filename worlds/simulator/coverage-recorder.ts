@@ -1,4 +1,4 @@
-import { type CoveragePoint, formatCoveragePoint } from '../../core/coverage-point.ts';
+import { type CoveragePoint, formatCoveragePoint } from '../../core/protocol/coverage-point.ts';
 
 /** Records which coverage points the nodes of one cluster reach. */
 export interface CoverageRecorder {

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { rngOf } from '../../core/rng.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { openWal } from '../../bundled/server/wal/wal.ts';
 import { type Drive, createDrive } from './drive.ts';
 import { mountDisk } from './mounted-disk.ts';
-import { healthyDisk } from '../../core/cluster.ts';
+import { healthyDisk } from '../../core/cluster/cluster.ts';
 
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values);
 

@@ -1,4 +1,4 @@
-import type { Rng } from '../../core/rng.ts';
+import type { Rng } from '../../core/math/rng.ts';
 
 /**
  * A machine's simulated storage, which outlives its processes: the page cache and the durable

@@ -7,7 +7,7 @@ import type {
   OpenMode,
   SystemCalls,
 } from '../../bundled/async-node/simulated/machine.ts';
-import type { Rng } from '../../core/rng.ts';
+import type { Rng } from '../../core/math/rng.ts';
 import type { Drive } from './drive.ts';
 import { type DiskHealth, type FileChange, syncFile } from './mounted-disk.ts';
 

@@ -1,6 +1,6 @@
 // Chooses the guest of each program of a system. Go has its own, unless it needs cgo.
-import { rngOf } from '../../core/rng.ts';
-import type { WorldOptions } from '../../core/world.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 import { buildForSimulator } from './go/build.ts';
 import type { CoverageCollector } from './go/coverage.ts';
 import { createGoGuest } from './go/guest.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Invariant, ReportedViolation } from '../../core/invariant.ts';
+import type { Invariant, ReportedViolation } from '../../core/protocol/invariant.ts';
 import { watchInvariants } from './invariant-watch.ts';
 
 it('watchInvariants reports only the first violation of each invariant', () => {

@@ -1,5 +1,5 @@
-import type { Invariant, ReportedViolation } from '../../core/invariant.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import type { Invariant, ReportedViolation } from '../../core/protocol/invariant.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 
 /** Checks all invariants of a system on one cluster. */
 export interface InvariantWatch {

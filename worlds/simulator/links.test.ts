@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { NetworkConditions } from '../../core/conditions.ts';
-import { rngOf } from '../../core/rng.ts';
+import type { NetworkConditions } from '../../core/simulation/conditions.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { defaultConditions } from './conditions.ts';
 import { type Links, createLinks } from './links.ts';
 import { type Simulation, createSimulation } from './virtual-time.ts';

@@ -1,7 +1,7 @@
-import type { Link, LinkImpairments } from '../../core/cluster.ts';
-import type { NetworkConditions } from '../../core/conditions.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Rng } from '../../core/rng.ts';
+import type { Link, LinkImpairments } from '../../core/cluster/cluster.ts';
+import type { NetworkConditions } from '../../core/simulation/conditions.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Rng } from '../../core/math/rng.ts';
 import { sampleMs } from './conditions.ts';
 import type { Simulation } from './virtual-time.ts';
 

@@ -1,5 +1,5 @@
-import type { ClockConditions } from '../../core/conditions.ts';
-import type { Rng } from '../../core/rng.ts';
+import type { ClockConditions } from '../../core/simulation/conditions.ts';
+import type { Rng } from '../../core/math/rng.ts';
 import type { Simulation } from './virtual-time.ts';
 
 /**

@@ -1,10 +1,10 @@
-import type { PowerMoment, Thrown } from '../../core/cluster.ts';
-import type { Conditions } from '../../core/conditions.ts';
-import type { CoveragePoint } from '../../core/coverage-point.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Protocol } from '../../core/protocol.ts';
-import type { Rng } from '../../core/rng.ts';
-import type { Settings } from '../../core/settings.ts';
+import type { PowerMoment, Thrown } from '../../core/cluster/cluster.ts';
+import type { Conditions } from '../../core/simulation/conditions.ts';
+import type { CoveragePoint } from '../../core/protocol/coverage-point.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Protocol } from '../../core/protocol/protocol.ts';
+import type { Rng } from '../../core/math/rng.ts';
+import type { Settings } from '../../core/options/settings.ts';
 import type { Codec } from '../../bundled/server/loop.ts';
 import type { Drive } from './drive.ts';
 import type { LocalClock } from './local-clock.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { defineKillPoints } from '../../core/coverage-point.ts';
-import { rngOf } from '../../core/rng.ts';
+import { defineKillPoints } from '../../core/protocol/coverage-point.ts';
+import { rngOf } from '../../core/math/rng.ts';
 import { type SingleState, single } from '../../bundled/server/testing/single.ts';
 import type { RespConnection } from '../../core/wire/resp-connection.ts';
 import { defaultConditions } from './conditions.ts';

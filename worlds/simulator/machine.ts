@@ -6,10 +6,10 @@ import {
   type PowerMoment,
   type PowerControl,
   healthyDisk,
-} from '../../core/cluster.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Rng } from '../../core/rng.ts';
-import type { Inspectable, NodeStatus } from '../../core/system.ts';
+} from '../../core/cluster/cluster.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Rng } from '../../core/math/rng.ts';
+import type { Inspectable, NodeStatus } from '../../core/system/system.ts';
 import { messageOf } from '../../core/message-of.ts';
 import type { Dialable } from '../../core/wire/resp-connection.ts';
 import { createAsyncMachine } from './async-machine.ts';

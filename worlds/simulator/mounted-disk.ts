@@ -1,6 +1,6 @@
-import type { DiskFault } from '../../core/cluster.ts';
-import type { DiskConditions } from '../../core/conditions.ts';
-import type { Rng } from '../../core/rng.ts';
+import type { DiskFault } from '../../core/cluster/cluster.ts';
+import type { DiskConditions } from '../../core/simulation/conditions.ts';
+import type { Rng } from '../../core/math/rng.ts';
 import type { Disk, DiskFile } from '../../bundled/server/wal/disk.ts';
 import { sampleMs } from './conditions.ts';
 import type { Drive, FileId } from './drive.ts';

@@ -2,7 +2,7 @@ import {
   type ImpairableNetwork,
   type Network,
   assertSupportedImpairments,
-} from '../../core/cluster.ts';
+} from '../../core/cluster/cluster.ts';
 import type { Ambushes } from './ambush/ambushes.ts';
 import { type Links, endings } from './links.ts';
 

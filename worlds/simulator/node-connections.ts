@@ -1,8 +1,8 @@
 // TCP between async nodes: the kernel's part. Segments travel over the links like messages, and are sent
 // again until they arrive. The simulator sees both ends, so it needs no acknowledgments.
 import type { Frame, Socket, SocketEvents, Sockets } from '../../bundled/async-node/platform.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import type { Rng } from '../../core/rng.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Rng } from '../../core/math/rng.ts';
 import type { Simulation } from './virtual-time.ts';
 
 /** The connections of all machines. */

@@ -1,7 +1,7 @@
-import type { Thrown } from '../../core/cluster.ts';
-import type { NodeId } from '../../core/node-id.ts';
-import { type Protocol, getRoleInfo } from '../../core/protocol.ts';
-import type { Settings } from '../../core/settings.ts';
+import type { Thrown } from '../../core/cluster/cluster.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { type Protocol, getRoleInfo } from '../../core/protocol/protocol.ts';
+import type { Settings } from '../../core/options/settings.ts';
 import { DiskErrorExit } from '../../bundled/async-node/simulated/disk-errors.ts';
 import type { SimulatedMachine } from '../../bundled/async-node/simulated/machine.ts';
 import { type AsyncNodeState, isAsyncProtocol } from '../../bundled/async-node/to-protocol.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { nodeIds } from '../../core/node-id.ts';
-import { rngOf } from '../../core/rng.ts';
-import type { Protocol } from '../../core/protocol.ts';
-import { withDefaults } from '../../core/settings.ts';
-import type { System } from '../../core/system.ts';
+import { nodeIds } from '../../core/cluster/node-id.ts';
+import { rngOf } from '../../core/math/rng.ts';
+import type { Protocol } from '../../core/protocol/protocol.ts';
+import { withDefaults } from '../../core/options/settings.ts';
+import type { System } from '../../core/system/system.ts';
 import { bundledSystems as systems } from '../../systems/index.ts';
 import type { Trace } from './trace.ts';
 import { type DeterminismResult, formatDifference, runTwice } from './run-twice.ts';

@@ -1,4 +1,4 @@
-import { listenToDraws } from '../../core/rng.ts';
+import { listenToDraws } from '../../core/math/rng.ts';
 import type { Trace } from './trace.ts';
 import {
   type Difference,

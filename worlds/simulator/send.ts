@@ -1,5 +1,5 @@
 import type { Frame } from '../../bundled/async-node/platform.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import { encodePayload } from '../../core/wire/frame-payload.ts';
 import type { Ambushes } from './ambush/ambushes.ts';
 import type { Deliver, Links } from './links.ts';

@@ -1,6 +1,6 @@
-import type { NodeId } from '../../core/node-id.ts';
-import type { Counters } from '../../core/protocol.ts';
-import type { NodeStatus } from '../../core/system.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { Counters } from '../../core/protocol/protocol.ts';
+import type { NodeStatus } from '../../core/system/system.ts';
 import type { Process } from './process.ts';
 
 /** Returns a node's status. Counters are computed lazily, because most callers do not read them. */

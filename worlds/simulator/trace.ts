@@ -1,5 +1,5 @@
-import type { Link } from '../../core/cluster.ts';
-import type { MachineEventKind } from '../../core/timeline.ts';
+import type { Link } from '../../core/cluster/cluster.ts';
+import type { MachineEventKind } from '../../core/run/timeline.ts';
 
 /**
  * Observes everything that happens in a simulation, in order. Two runs of one seed must produce the

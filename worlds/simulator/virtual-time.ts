@@ -1,5 +1,5 @@
-import { withSleep } from '../../core/clock.ts';
-import type { VirtualTime } from '../../core/world.ts';
+import { withSleep } from '../../core/time/clock.ts';
+import type { VirtualTime } from '../../core/cluster/world.ts';
 import { createEventQueue } from './event-queue.ts';
 import type { Trace } from './trace.ts';
 

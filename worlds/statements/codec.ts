@@ -4,7 +4,7 @@ import type {
   StatementMoment,
   StatementReply,
   TransactionState,
-} from '../../core/statement.ts';
+} from '../../core/system/statement.ts';
 
 /**
  * - `partial`: the caller sends more without waiting for the server.

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { crc32 } from 'node:zlib';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Address } from '../../core/cluster.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
 import type {
   Statement,
   StatementConnection,
@@ -11,7 +11,7 @@ import type {
   StatementMoment,
   StatementRoute,
   TransactionState,
-} from '../../core/statement.ts';
+} from '../../core/system/statement.ts';
 import { resetSocket } from '../shared/sockets.ts';
 import type { Codec, Failures, RequestDescription, Substitution } from './codec.ts';
 import { sendCopy } from './duplicate.ts';

@@ -1,5 +1,5 @@
 import { connect } from 'node:net';
-import type { Address } from '../../core/cluster.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
 import { HttpCodec } from './http/codec.ts';
 
 /**

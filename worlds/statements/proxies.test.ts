@@ -6,7 +6,11 @@ import { text } from 'node:stream/consumers';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { addSecret } from '../../core/secrets/mask.ts';
-import type { Statement, StatementDecision, StatementProtocol } from '../../core/statement.ts';
+import type {
+  Statement,
+  StatementDecision,
+  StatementProtocol,
+} from '../../core/system/statement.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { encodePacket } from './mysql/packets.ts';

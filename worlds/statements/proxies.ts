@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, type Server, createServer } from 'node:net';
-import type { Address } from '../../core/cluster.ts';
+import type { Address } from '../../core/cluster/cluster.ts';
 import { mutex } from '../../core/concurrent/mutex.ts';
-import type { NodeId } from '../../core/node-id.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import {
   type OpaqueConnections,
   type StatementInterceptor,
@@ -10,7 +10,7 @@ import {
   type StatementProxies,
   type StatementRoute,
   clientCaller,
-} from '../../core/statement.ts';
+} from '../../core/system/statement.ts';
 import type { Codec } from './codec.ts';
 import { Connection, type ConnectionHost, type ProxyTarget } from './connection.ts';
 import { HttpCodec } from './http/codec.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import { type HistoryEvent, isFaultEvent } from '../../../core/event.ts';
-import { describeFault } from '../../../core/fault-spans.ts';
+import { type HistoryEvent, isFaultEvent } from '../../../core/history/event.ts';
+import { describeFault } from '../../../core/faults/fault-spans.ts';
 import type { Json } from '../../../core/json.ts';
 import {
   type ExplainedStep,

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Run } from '../../../core/run.ts';
+import type { Run } from '../../../core/run/run.ts';
 import { type CompareOptions, compare } from '../../../index.ts';
 import { buildComparisonCharts } from './compare.ts';
 import { saveBench, saveRun } from './testing/saved-samples.ts';

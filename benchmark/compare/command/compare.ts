@@ -7,7 +7,7 @@ import type { Comparison } from '../../../reports/comparison/comparison.ts';
 import { runCharts } from '../../../reports/comparison/run-charts.ts';
 import { UsageError, messageOf } from '../../../core/failure.ts';
 import { validateOptions } from '../../../api/options/accept.ts';
-import type { Given } from '../../../core/option.ts';
+import type { Given } from '../../../core/options/option.ts';
 import type { ProgressOptions } from '../../../api/progress-options.ts';
 import { parseCriteria, parseMetrics } from './criteria.ts';
 import { compareOptions } from './options.ts';

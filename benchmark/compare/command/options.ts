@@ -1,4 +1,4 @@
-import type { Options } from '../../../core/option.ts';
+import type { Options } from '../../../core/options/option.ts';
 import { storeOption } from '../../../api/options/store.ts';
 
 /** Options that `bench` and `compare` share. */

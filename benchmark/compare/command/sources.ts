@@ -3,8 +3,8 @@ import { basename, dirname, join } from 'node:path';
 import type { SavedBench } from '../compare-benches.ts';
 import type { RunGroup } from '../compare-runs.ts';
 import { listPlanDifferences } from '../warnings.ts';
-import type { Bench } from '../../../core/bench.ts';
-import type { Results, Run, RunStats } from '../../../core/run.ts';
+import type { Bench } from '../../../core/run/bench.ts';
+import type { Results, Run, RunStats } from '../../../core/run/run.ts';
 import {
   type SavedLocation,
   detectKind,
@@ -16,7 +16,7 @@ import type { SavedTest } from '../../../api/run/saved-run.ts';
 import { UsageError, messageOf } from '../../../core/failure.ts';
 import { isFinished, toRun, openRun } from '../../../api/run/open-run.ts';
 import { quoteSavedCommand } from '../../../api/saved-data/saved-command.ts';
-import { shellQuote } from '../../../core/shell-quote.ts';
+import { shellQuote } from '../../../core/host/shell-quote.ts';
 
 /** The loaded results that the arguments refer to. */
 export type Sources =

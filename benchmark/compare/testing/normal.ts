@@ -1,4 +1,4 @@
-import type { Rng } from '../../../core/rng.ts';
+import type { Rng } from '../../../core/math/rng.ts';
 
 /**
  * Samples an approximately standard normal value (Irwin–Hall). It uses only addition, so results

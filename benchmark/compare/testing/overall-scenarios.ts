@@ -1,4 +1,4 @@
-import { rngOf } from '../../../core/rng.ts';
+import { rngOf } from '../../../core/math/rng.ts';
 import { compareOverall } from '../compare-sides.ts';
 import { falseAlarmRate, stages } from '../stages.ts';
 import { sampleNormal } from './normal.ts';

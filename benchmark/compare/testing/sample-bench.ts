@@ -1,6 +1,6 @@
 import { build, encodeIntoCompressedBase64 } from 'hdr-histogram-js';
-import type { Bench, BenchCell, BenchRound } from '../../../core/bench.ts';
-import { type Rng, rngOf } from '../../../core/rng.ts';
+import type { Bench, BenchCell, BenchRound } from '../../../core/run/bench.ts';
+import { type Rng, rngOf } from '../../../core/math/rng.ts';
 import { sampleNormal } from './normal.ts';
 
 /** The performance and noise of a synthetic benchmark. */

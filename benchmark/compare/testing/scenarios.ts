@@ -1,4 +1,4 @@
-import { type Rng, rngOf } from '../../../core/rng.ts';
+import { type Rng, rngOf } from '../../../core/math/rng.ts';
 import { buildComparison } from '../build-comparison.ts';
 import type { Basis } from '../compare-sides.ts';
 import type { Side } from '../sides.ts';

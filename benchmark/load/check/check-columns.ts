@@ -1,6 +1,6 @@
-import type { BenchRound } from '../../../core/bench.ts';
-import { historyOf } from '../../../core/history.ts';
-import type { Verdict } from '../../../core/verdict.ts';
+import type { BenchRound } from '../../../core/run/bench.ts';
+import { historyOf } from '../../../core/history/history.ts';
+import type { Verdict } from '../../../core/verdict/verdict.ts';
 import { linearizable } from '../../../checkers/linearizability/index.ts';
 import { operationsFrom } from '../../../checkers/linearizability/operations.ts';
 import { createUniqueRegister } from '../../../checkers/linearizability/monitors/unique-register.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { rngOf } from '../../../core/rng.ts';
+import { rngOf } from '../../../core/math/rng.ts';
 import {
   type Distribution,
   exponential,

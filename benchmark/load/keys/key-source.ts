@@ -1,6 +1,6 @@
-import type { KeyChoice } from '../../../core/bench.ts';
-import { findPartitionPoint } from '../../../core/binary-search.ts';
-import { type Rng, rngOf } from '../../../core/rng.ts';
+import type { KeyChoice } from '../../../core/run/bench.ts';
+import { findPartitionPoint } from '../../../core/collections/binary-search.ts';
+import { type Rng, rngOf } from '../../../core/math/rng.ts';
 
 /** Chooses the key of the next operation. */
 export type KeySource = () => number;

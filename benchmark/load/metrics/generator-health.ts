@@ -1,4 +1,4 @@
-import type { GeneratorHealth } from '../../../core/bench.ts';
+import type { GeneratorHealth } from '../../../core/run/bench.ts';
 import type { ThreadSummary, ThreadHealth } from '../job.ts';
 
 /** A thread that is busy for this fraction of the time may be the bottleneck. */

@@ -1,5 +1,5 @@
 import { build, encodeIntoCompressedBase64 } from 'hdr-histogram-js';
-import { getPercentile } from '../../../core/percentile.ts';
+import { getPercentile } from '../../../core/math/percentile.ts';
 
 /** Records latencies, with three significant digits from a microsecond up. */
 export interface Latencies {

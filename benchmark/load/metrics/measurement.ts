@@ -1,5 +1,5 @@
-import { type Reasons, reasonCounts } from '../../../core/errors.ts';
-import type { Reason } from '../../../core/reason.ts';
+import { type Reasons, reasonCounts } from '../../../core/history/errors.ts';
+import type { Reason } from '../../../core/history/reason.ts';
 import {
   type Columns,
   isCounted,

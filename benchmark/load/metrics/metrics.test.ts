@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Reason } from '../../../core/reason.ts';
+import type { Reason } from '../../../core/history/reason.ts';
 import { decodeLatencies } from '../../../reports/benchmark/latencies.ts';
 import type { ThreadSummary } from '../job.ts';
 import { partFlag, preloadFlag, encodeTag } from '../../../results/op-log/codes.ts';

@@ -1,4 +1,4 @@
-import type { BenchWindow } from '../../../core/bench.ts';
+import type { BenchWindow } from '../../../core/run/bench.ts';
 import { sortByWindow } from '../../../reports/charts/windows.ts';
 import { type Columns, isCounted, isErrorAt, isOk } from '../../../results/op-log/columns.ts';
 

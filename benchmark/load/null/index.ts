@@ -1,4 +1,4 @@
-import type { System } from '../../../core/system.ts';
+import type { System } from '../../../core/system/system.ts';
 import { loopbackSystem } from './loopback-system.ts';
 import { nullSystem } from './null-system.ts';
 

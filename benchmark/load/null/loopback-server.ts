@@ -1,5 +1,5 @@
 import { createServer } from 'node:net';
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 import { createRequestParser } from '../../../core/wire/resp-request.ts';
 
 /** The server of the `loopback` system: GET and SET on a map, over RESP. */

@@ -1,6 +1,6 @@
-import { clientAddress } from '../../../core/cluster.ts';
+import { clientAddress } from '../../../core/cluster/cluster.ts';
 import { entryPath } from '../../../core/entry-point.ts';
-import type { System } from '../../../core/system.ts';
+import type { System } from '../../../core/system/system.ts';
 import { probeConnection } from '../../../systems/custom/reachable.ts';
 import { createRespLoadClient } from '../../../systems/resp/load-client.ts';
 import { nullSystem } from './null-system.ts';

@@ -1,6 +1,6 @@
-import type { Outcome } from '../../../core/event.ts';
-import type { LoadClient } from '../../../core/load-client.ts';
-import type { NodeStatus, System, LoadClientOptions } from '../../../core/system.ts';
+import type { Outcome } from '../../../core/history/event.ts';
+import type { LoadClient } from '../../../core/system/load-client.ts';
+import type { NodeStatus, System, LoadClientOptions } from '../../../core/system/system.ts';
 
 /**
  * A system that responds immediately from a map in the generator's thread. It measures the

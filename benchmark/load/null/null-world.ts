@@ -1,5 +1,10 @@
-import { type Cluster, type LinkEvidence, type Node, healthyLinks } from '../../../core/cluster.ts';
-import type { World } from '../../../core/world.ts';
+import {
+  type Cluster,
+  type LinkEvidence,
+  type Node,
+  healthyLinks,
+} from '../../../core/cluster/cluster.ts';
+import type { World } from '../../../core/cluster/world.ts';
 
 /** The world of the `null` system. It starts no processes and needs no cleanup. */
 export const nullWorld: World = {

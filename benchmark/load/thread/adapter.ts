@@ -1,9 +1,9 @@
-import type { Node } from '../../../core/cluster.ts';
-import type { Outcome } from '../../../core/event.ts';
-import type { LoadClient, LoadTarget } from '../../../core/load-client.ts';
-import type { Client, System, LoadClientOptions } from '../../../core/system.ts';
+import type { Node } from '../../../core/cluster/cluster.ts';
+import type { Outcome } from '../../../core/history/event.ts';
+import type { LoadClient, LoadTarget } from '../../../core/system/load-client.ts';
+import type { Client, System, LoadClientOptions } from '../../../core/system/system.ts';
 import { maskExternalText } from '../../../core/secrets/mask.ts';
-import { discoverInSettings } from '../../../core/settings.ts';
+import { discoverInSettings } from '../../../core/options/settings.ts';
 import type { LoadJob } from '../job.ts';
 import { keyOperationsOf } from '../key-operations.ts';
 

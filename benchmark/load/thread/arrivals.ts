@@ -1,4 +1,4 @@
-import type { Rng } from '../../../core/rng.ts';
+import type { Rng } from '../../../core/math/rng.ts';
 
 /** The due times of an open loop's operations. They are independent of the responses. */
 export interface Arrivals {

@@ -1,7 +1,7 @@
-import type { Clock } from '../../../core/clock.ts';
-import type { LoadClient, LoadTarget, OnEnd } from '../../../core/load-client.ts';
-import { type Rng, rngOf } from '../../../core/rng.ts';
-import type { System } from '../../../core/system.ts';
+import type { Clock } from '../../../core/time/clock.ts';
+import type { LoadClient, LoadTarget, OnEnd } from '../../../core/system/load-client.ts';
+import { type Rng, rngOf } from '../../../core/math/rng.ts';
+import type { System } from '../../../core/system/system.ts';
 import { type ClientPlace, findNearestNode } from '../client-places.ts';
 import type { ThreadJob } from '../job.ts';
 import type { JournalEncoder, UnsuccessfulCompletion } from '../../../results/op-log/encoder.ts';

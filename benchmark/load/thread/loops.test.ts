@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { rngOf } from '../../../core/rng.ts';
+import { rngOf } from '../../../core/math/rng.ts';
 import { createArrivals } from './arrivals.ts';
 import { createClosedLoop, createOpenLoop } from './loops.ts';
 import type { Wake } from './wake.ts';

@@ -2,7 +2,7 @@ import { readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
 import { parentPort } from 'node:worker_threads';
 import { execa } from 'execa';
-import { procPath } from '../../../core/platform.ts';
+import { procPath } from '../../../core/host/platform.ts';
 import type { ThreadCommand, ThreadReport, ThreadJob } from '../job.ts';
 import { loadJobSystem } from '../look-up-system.ts';
 import { type PreparedRound, prepareRound } from './round.ts';

@@ -1,4 +1,4 @@
-import type { Rng } from '../../../core/rng.ts';
+import type { Rng } from '../../../core/math/rng.ts';
 import type { OperationName } from '../../../results/op-log/codes.ts';
 
 /** The operation types that a mix can contain. */

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import type { Clock } from '../../../core/clock.ts';
-import { rngOf } from '../../../core/rng.ts';
-import type { System } from '../../../core/system.ts';
+import type { Clock } from '../../../core/time/clock.ts';
+import { rngOf } from '../../../core/math/rng.ts';
+import type { System } from '../../../core/system/system.ts';
 import { minWarmUpFraction } from '../../analysis/warm-up.ts';
 import type { NodeAddresses, ThreadJob, ThreadSummary } from '../job.ts';
 import { journalFileName } from '../../../results/op-log/codes.ts';

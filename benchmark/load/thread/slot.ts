@@ -1,4 +1,4 @@
-import type { LoadClient } from '../../../core/load-client.ts';
+import type { LoadClient } from '../../../core/system/load-client.ts';
 import { partFlag, preloadFlag, encodeTag } from '../../../results/op-log/codes.ts';
 
 /** A client and its current operation. */

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { NodeConnection, NodeEnv } from '../env.ts';
 import type { Frame, Socket, SocketEvents, Sockets } from '../platform.ts';
 

@@ -1,5 +1,5 @@
 // The modules that a bundle requires at run time, in every world.
-import { DefiniteFailure } from '../../../core/definite-failure.ts';
+import { DefiniteFailure } from '../../../core/history/definite-failure.ts';
 import { type Platform, missingPrefix, refusedPrefix } from '../platform.ts';
 import { createRefused, refuseOtherMembers } from './refusals.ts';
 import type { WebSocketContext } from './web-socket.ts';

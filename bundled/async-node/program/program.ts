@@ -1,9 +1,9 @@
 // Starts a user's async node. This directory uses only the globals of Node.js, so the same code runs in a
 // real process and in a simulated context.
-import { isDefiniteFailure } from '../../../core/definite-failure.ts';
+import { isDefiniteFailure } from '../../../core/history/definite-failure.ts';
 import { messageOf } from '../../../core/message-of.ts';
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Invocation, Reply } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Invocation, Reply } from '../../../core/protocol/protocol.ts';
 import type { NodeDefinition } from '../define-node.ts';
 import type { NodeEnv } from '../env.ts';
 import type { Bundle, Platform, Program, Start } from '../platform.ts';

@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { createRequire, setSourceMapsSupport } from 'node:module';
 import { join } from 'node:path';
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 import { parseConfig } from '../../server/parse-config.ts';
 import { runProgram } from '../../server/program.ts';
 import { type Bundle, connectionsPort } from '../platform.ts';

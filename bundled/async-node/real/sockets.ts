@@ -1,8 +1,8 @@
 // Connections between async nodes over TCP. A frame is its length, a byte that tells text from bytes,
 // and its content. A client first names itself and a service, and the server confirms with an empty frame.
 import { type Socket as TcpSocket, connect, createServer } from 'node:net';
-import type { Address } from '../../../core/cluster.ts';
-import type { NodeId } from '../../../core/node-id.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { listen } from '../../server/listen.ts';
 import type { Frame, Socket, SocketEvents, Sockets } from '../platform.ts';
 

@@ -1,7 +1,7 @@
 // The event loop of a simulated node. It keeps the order of Node.js, because any other order would
 // produce failures that cannot happen: timers, I/O, immediates, and after each callback its ticks and
 // microtasks until both queues are empty.
-import type { Rng } from '../../../core/rng.ts';
+import type { Rng } from '../../../core/math/rng.ts';
 
 type Callback = () => void;
 

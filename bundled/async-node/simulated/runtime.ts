@@ -2,9 +2,9 @@
 // only when that queue is drained, so the node is a step function, and a kill simply drops the context.
 import { inspect } from 'node:util';
 import { Script, constants, createContext } from 'node:vm';
-import { UnsupportedUse } from '../../../core/unsupported-use.ts';
-import type { ProtocolOptions } from '../../../core/protocol.ts';
-import { rngOf } from '../../../core/rng.ts';
+import { UnsupportedUse } from '../../../core/simulation/unsupported-use.ts';
+import type { ProtocolOptions } from '../../../core/protocol/protocol.ts';
+import { rngOf } from '../../../core/math/rng.ts';
 import type { Bundle, Outputs, Program, Socket, SocketEvents, Sockets } from '../platform.ts';
 import {
   type AsyncProtocol,

@@ -1,4 +1,4 @@
-import type { Durable } from '../../../core/protocol.ts';
+import type { Durable } from '../../../core/protocol/protocol.ts';
 import { isDrain } from './is-message.ts';
 import type { AddRequest, Drain } from './messages.ts';
 

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { adoptDrain } from './drain.ts';
 import type { AddRequest, BackendRequest } from './messages.ts';
 import { sendResponse } from './send.ts';

@@ -1,7 +1,7 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Input, Protocol, ProtocolOptions, Request } from '../../../core/protocol.ts';
-import { rngOf } from '../../../core/rng.ts';
-import { readSettings } from '../../../core/settings.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Input, Protocol, ProtocolOptions, Request } from '../../../core/protocol/protocol.ts';
+import { rngOf } from '../../../core/math/rng.ts';
+import { readSettings } from '../../../core/options/settings.ts';
 import { handleBackendRequest, persistRecord } from './backend.ts';
 import { checkBackends, handleCheckResponse } from './health-checks.ts';
 import { setActiveBackends, adoptDrain } from './drain.ts';

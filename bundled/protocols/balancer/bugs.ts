@@ -1,4 +1,4 @@
-import { type Bug, splitArguments } from '../../../core/bug.ts';
+import { type Bug, splitArguments } from '../../../core/protocol/bug.ts';
 import type { Balancer } from './balancer.ts';
 import { healthy } from './health.ts';
 import type { BalancerState } from './state.ts';

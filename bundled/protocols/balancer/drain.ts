@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { isValidMembership } from '../members.ts';
 import type { Drain } from './messages.ts';
 import type { BalancerState } from './state.ts';

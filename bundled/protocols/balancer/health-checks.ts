@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { updateHealth } from './health.ts';
 import { sendRequest } from './send.ts';
 import type { BalancerState, StepContext } from './state.ts';

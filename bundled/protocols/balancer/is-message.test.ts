@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, it } from 'vitest';
-import type { Request } from '../../../core/protocol.ts';
+import type { Request } from '../../../core/protocol/protocol.ts';
 import { balancer } from './balancer.ts';
 import type { BalancerMessage } from './messages.ts';
 import { expectFieldsChecked, expectSingleReplies } from '../testing/messages.ts';

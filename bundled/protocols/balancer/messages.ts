@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 
 /**
  * Identifies a request by the balancer's incarnation (`life`) and its sequence number. The response

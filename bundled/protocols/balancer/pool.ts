@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { hashOf } from '../placement/hash.ts';
 import { rendezvousOrder } from '../placement/rendezvous.ts';
 import { type Health, healthy } from './health.ts';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Reply } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Reply } from '../../../core/protocol/protocol.ts';
 import { rendezvousOrder } from '../placement/rendezvous.ts';
 import type { AddResponse, ReadResponse } from './messages.ts';
 import { getBackend, chooseBackend, usableBackends } from './pool.ts';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Reply } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Reply } from '../../../core/protocol/protocol.ts';
 import type { BackendResponse, BackendRequest } from './messages.ts';
 import type { StepContext } from './state.ts';
 

@@ -1,5 +1,5 @@
-import { oneOf, integerSetting } from '../../../core/setting-kinds.ts';
-import type { ValuesOf } from '../../../core/settings.ts';
+import { oneOf, integerSetting } from '../../../core/options/setting-kinds.ts';
+import type { ValuesOf } from '../../../core/options/settings.ts';
 import { resendSettings, storeSettings } from '../settings.ts';
 import { policies } from './pool.ts';
 

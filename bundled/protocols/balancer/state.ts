@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Effect } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Effect } from '../../../core/protocol/protocol.ts';
 import type { BackendResponse, BalancerMessage, Drain } from './messages.ts';
 import type { Pool } from './pool.ts';
 import type { BalancerSettings } from './settings.ts';

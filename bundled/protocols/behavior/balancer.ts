@@ -1,6 +1,6 @@
-import type { BehaviorInvariant } from '../../../core/behavior-invariant.ts';
-import type { NodeId } from '../../../core/node-id.ts';
-import { readSettings } from '../../../core/settings.ts';
+import type { BehaviorInvariant } from '../../../core/protocol/behavior-invariant.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import { readSettings } from '../../../core/options/settings.ts';
 import type { BackendRecord } from '../balancer/backend-data.ts';
 import type { BalancerMessage } from '../balancer/messages.ts';
 import { balancerSettings } from '../balancer/settings.ts';

@@ -1,4 +1,4 @@
-import type { BehaviorInvariant } from '../../../core/behavior-invariant.ts';
+import type { BehaviorInvariant } from '../../../core/protocol/behavior-invariant.ts';
 import type { ChordMessage } from '../chord/messages.ts';
 import { isBetween } from '../chord/ring.ts';
 import type { DhtMessage, StoreRequest } from '../dht/messages.ts';

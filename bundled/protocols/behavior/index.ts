@@ -1,4 +1,4 @@
-import type { BehaviorInvariant } from '../../../core/behavior-invariant.ts';
+import type { BehaviorInvariant } from '../../../core/protocol/behavior-invariant.ts';
 import type { StoreName } from '../index.ts';
 import type { ReplicaMessage } from '../replica/message.ts';
 import { balancerBehavior } from './balancer.ts';

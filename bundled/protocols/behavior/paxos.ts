@@ -1,5 +1,5 @@
-import type { BehaviorInvariant, DiskWrite } from '../../../core/behavior-invariant.ts';
-import type { NodeId } from '../../../core/node-id.ts';
+import type { BehaviorInvariant, DiskWrite } from '../../../core/protocol/behavior-invariant.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { ConsensusSnapshot } from '../consensus.ts';
 import { type Ballot, compareBallots, higherBallot, noBallot } from '../paxos/ballot.ts';
 import type { PaxosMessage } from '../paxos/messages.ts';

@@ -1,6 +1,6 @@
-import type { BehaviorInvariant } from '../../../core/behavior-invariant.ts';
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Request } from '../../../core/protocol.ts';
+import type { BehaviorInvariant } from '../../../core/protocol/behavior-invariant.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Request } from '../../../core/protocol/protocol.ts';
 import { type Cell, isLater } from '../cell.ts';
 import type { QuorumMessage, StoreRequest } from '../quorum/messages.ts';
 import { readQuorumSettings } from '../quorum/settings.ts';

@@ -1,5 +1,5 @@
-import type { BehaviorInvariant, DiskWrite } from '../../../core/behavior-invariant.ts';
-import type { NodeId } from '../../../core/node-id.ts';
+import type { BehaviorInvariant, DiskWrite } from '../../../core/protocol/behavior-invariant.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { ConsensusSnapshot } from '../consensus.ts';
 import { initialMembers } from '../members.ts';
 import type { RaftMessage, Vote } from '../raft/messages.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Reply } from '../../../core/protocol.ts';
+import type { Reply } from '../../../core/protocol/protocol.ts';
 import { ringBehavior } from './ring.ts';
 
 /** Returns the violation, if any, of a reply to a change of version 3 with `onDisk` stored. */

@@ -1,5 +1,5 @@
-import type { BehaviorInvariant, DiskWrite } from '../../../core/behavior-invariant.ts';
-import type { NodeId } from '../../../core/node-id.ts';
+import type { BehaviorInvariant, DiskWrite } from '../../../core/protocol/behavior-invariant.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { BatchItem, RingMessage } from '../ring/messages.ts';
 import { slotOf } from '../ring/slots.ts';
 import type { RingRecord } from '../ring/state.ts';

@@ -2,9 +2,9 @@ import type {
   BehaviorInvariant,
   DiskWrite,
   NodeMonitor,
-} from '../../../core/behavior-invariant.ts';
-import type { Durable } from '../../../core/protocol.ts';
-import { readSettings } from '../../../core/settings.ts';
+} from '../../../core/protocol/behavior-invariant.ts';
+import type { Durable } from '../../../core/protocol/protocol.ts';
+import { readSettings } from '../../../core/options/settings.ts';
 import type { Entry } from '../raft/log.ts';
 import type { RaftRecord } from '../raft/records.ts';
 import type { NamedCommand } from '../replica/command.ts';

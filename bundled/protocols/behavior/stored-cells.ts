@@ -1,4 +1,4 @@
-import type { DiskWrite } from '../../../core/behavior-invariant.ts';
+import type { DiskWrite } from '../../../core/protocol/behavior-invariant.ts';
 import { type Cell, emptyCell, isLater } from '../cell.ts';
 
 /** A record of a quorum register or a hash table. A key alone removes that key. */

@@ -1,4 +1,4 @@
-import type { BehaviorInvariant } from '../../../core/behavior-invariant.ts';
+import type { BehaviorInvariant } from '../../../core/protocol/behavior-invariant.ts';
 import type { ConsensusSnapshot } from '../consensus.ts';
 import type { ViewMessage } from '../views/messages.ts';
 import type { ViewRecord } from '../views/records.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { Topology } from '../views/topology.ts';
 import { createViewLog } from '../views/view-log.ts';
 import type { View } from '../views/view.ts';

@@ -1,4 +1,4 @@
-import { type CoveragePoint, defineCoveragePoints } from '../../../core/coverage-point.ts';
+import { type CoveragePoint, defineCoveragePoints } from '../../../core/protocol/coverage-point.ts';
 import { viewCoveragePoints } from '../views/coverage-points.ts';
 import type { ViewState } from '../views/state.ts';
 

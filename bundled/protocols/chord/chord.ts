@@ -1,6 +1,6 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import { rngOf } from '../../../core/rng.ts';
-import { readSettings } from '../../../core/settings.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import { rngOf } from '../../../core/math/rng.ts';
+import { readSettings } from '../../../core/options/settings.ts';
 import type { Overlay, OverlayInput, OverlayOptions } from '../dht/overlay.ts';
 import { type ChordMessage, isChordMessage } from './messages.ts';
 import { recordChange, recordPredecessorQuery, settle, settlesAtMs } from './neighbors.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { pickRandomPeer } from '../dht/random-peer.ts';
 import type { FindRequest, FindResponse as Answer } from './messages.ts';
 import { clockwise, pointOf } from './ring.ts';

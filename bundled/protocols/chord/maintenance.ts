@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { pickRandomPeer } from '../dht/random-peer.ts';
 import { setPredecessor, setSuccessors } from './neighbors.ts';
 import { sortByRingOrder, clockwise, isBetween, pointAfter, pointOf } from './ring.ts';

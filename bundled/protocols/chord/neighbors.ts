@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { isBetween } from './ring.ts';
 import type { StepContext } from './state.ts';
 

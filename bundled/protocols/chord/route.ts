@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { Point } from '../dht/overlay.ts';
 import type { FindResponse } from './messages.ts';
 import { clockwise, isUpTo, pointOf } from './ring.ts';

@@ -1,5 +1,5 @@
-import { onOrOff, integerSetting } from '../../../core/setting-kinds.ts';
-import type { SettingSpec, ValuesOf } from '../../../core/settings.ts';
+import { onOrOff, integerSetting } from '../../../core/options/setting-kinds.ts';
+import type { SettingSpec, ValuesOf } from '../../../core/options/settings.ts';
 import { dhtSettings } from '../dht/settings.ts';
 
 const successors: SettingSpec<'successors', number | 'auto'> = {

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { NeighborsResponse } from './messages.ts';
 import { recordChange, setPredecessor, setSuccessors } from './neighbors.ts';
 import { isBetween } from './ring.ts';

@@ -1,6 +1,6 @@
-import type { BehaviorInvariant } from '../../../core/behavior-invariant.ts';
-import { type Shape, assertShape, shapes } from '../../../core/definitions.ts';
-import type { Invariant } from '../../../core/invariant.ts';
+import type { BehaviorInvariant } from '../../../core/protocol/behavior-invariant.ts';
+import { type Shape, assertShape, shapes } from '../../../core/options/definitions.ts';
+import type { Invariant } from '../../../core/protocol/invariant.ts';
 import { isObject } from '../../../core/json.ts';
 import type {
   Input,
@@ -8,9 +8,9 @@ import type {
   Protocol,
   ProtocolEffect,
   ProtocolStatus,
-} from '../../../core/protocol.ts';
-import type { SummarizeState } from '../../../core/state-summary.ts';
-import type { WorkloadDefinition } from '../../../core/workload.ts';
+} from '../../../core/protocol/protocol.ts';
+import type { SummarizeState } from '../../../core/protocol/state-summary.ts';
+import type { WorkloadDefinition } from '../../../core/workload/workload.ts';
 
 /**
  * A custom protocol. Only `name`, `init` and `step` are required. It responds to each request with a

@@ -1,6 +1,11 @@
-import { formatGiven } from '../../../core/definitions.ts';
+import { formatGiven } from '../../../core/options/definitions.ts';
 import { isObject } from '../../../core/json.ts';
-import type { Effect, Invocation, Protocol, ProtocolEffect } from '../../../core/protocol.ts';
+import type {
+  Effect,
+  Invocation,
+  Protocol,
+  ProtocolEffect,
+} from '../../../core/protocol/protocol.ts';
 import type { ProtocolDefinition } from './define-protocol.ts';
 
 /** Converts a definition to a `Protocol`, with defaults for the optional members. */

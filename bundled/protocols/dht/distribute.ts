@@ -1,6 +1,6 @@
-import type { Input, Protocol, ProtocolOptions, Request } from '../../../core/protocol.ts';
-import { rngOf } from '../../../core/rng.ts';
-import { readSettings } from '../../../core/settings.ts';
+import type { Input, Protocol, ProtocolOptions, Request } from '../../../core/protocol/protocol.ts';
+import { rngOf } from '../../../core/math/rng.ts';
+import { readSettings } from '../../../core/options/settings.ts';
 import { sizeOf } from '../cell.ts';
 import { hashOf } from '../placement/hash.ts';
 import {

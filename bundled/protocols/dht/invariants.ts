@@ -1,4 +1,4 @@
-import type { Invariant } from '../../../core/invariant.ts';
+import type { Invariant } from '../../../core/protocol/invariant.ts';
 import { hashOf } from '../placement/hash.ts';
 import type { Overlay } from './overlay.ts';
 import type { DhtState } from './state.ts';

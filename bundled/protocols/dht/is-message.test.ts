@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Request } from '../../../core/protocol.ts';
+import type { Request } from '../../../core/protocol/protocol.ts';
 import type { ChordMessage } from '../chord/messages.ts';
 import { chord } from '../chord/chord.ts';
 import { kademlia } from '../kademlia/kademlia.ts';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Reply } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Reply } from '../../../core/protocol/protocol.ts';
 import { type Cell, isLater, emptyCell } from '../cell.ts';
 import { hashOf } from '../placement/hash.ts';
 import type { OverlayEffect } from './overlay.ts';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Counters } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Counters } from '../../../core/protocol/protocol.ts';
 
 /** A position in the identifier space of nodes and keys: an integer from 0 to 2^53 − 1. */
 export type Point = number;

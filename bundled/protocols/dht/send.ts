@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { StoreMessage } from './messages.ts';
 import type { StepContext } from './state.ts';
 

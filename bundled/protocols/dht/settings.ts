@@ -1,4 +1,4 @@
-import { integerSetting } from '../../../core/setting-kinds.ts';
+import { integerSetting } from '../../../core/options/setting-kinds.ts';
 import { storeSettings } from '../settings.ts';
 
 /** Settings shared by all distributed hash tables. */

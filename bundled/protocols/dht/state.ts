@@ -1,6 +1,6 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Effect } from '../../../core/protocol.ts';
-import type { ValuesOf } from '../../../core/settings.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Effect } from '../../../core/protocol/protocol.ts';
+import type { ValuesOf } from '../../../core/options/settings.ts';
 import type { Cell } from '../cell.ts';
 import type { DhtMessage } from './messages.ts';
 import type { Overlay } from './overlay.ts';

@@ -1,4 +1,4 @@
-import type { Reply } from '../../../core/protocol.ts';
+import type { Reply } from '../../../core/protocol/protocol.ts';
 import { hashOf } from '../placement/hash.ts';
 import { stepOverlay } from './step-overlay.ts';
 import {

@@ -1,4 +1,4 @@
-import type { Invariant } from '../../../core/invariant.ts';
+import type { Invariant } from '../../../core/protocol/invariant.ts';
 import { createOwnerInvariant } from '../dht/invariants.ts';
 import type { DhtState } from '../dht/state.ts';
 import { xorDistance, bucketIndex } from './distance.ts';

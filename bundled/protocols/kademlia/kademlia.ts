@@ -1,5 +1,5 @@
-import { rngOf } from '../../../core/rng.ts';
-import { readSettings } from '../../../core/settings.ts';
+import { rngOf } from '../../../core/math/rng.ts';
+import { readSettings } from '../../../core/options/settings.ts';
 import type { Overlay, OverlayInput, OverlayOptions } from '../dht/overlay.ts';
 import { idBits, xorDistance, pointOf } from './distance.ts';
 import {

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { pickRandomPeer } from '../dht/random-peer.ts';
 import { xorDistance, pointOf } from './distance.ts';
 import type { FindNodeRequest, FindNodeResponse } from './messages.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { type Fields, hasFields, isBoolean, isStringArray, isNatural } from '../fields.ts';
 import type { Point } from '../dht/overlay.ts';
 

@@ -1,4 +1,4 @@
-import { integerSetting } from '../../../core/setting-kinds.ts';
+import { integerSetting } from '../../../core/options/setting-kinds.ts';
 import { dhtSettings } from '../dht/settings.ts';
 
 /** User-configurable settings of Kademlia, named as in the paper. */

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { ValuesOf } from '../../../core/settings.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { ValuesOf } from '../../../core/options/settings.ts';
 import type { OverlayEffect, Point } from '../dht/overlay.ts';
 import type { KademliaMessage } from './messages.ts';
 import type { kademliaSettings } from './settings.ts';

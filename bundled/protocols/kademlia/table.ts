@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { Point } from '../dht/overlay.ts';
 import { xorDistance, bucketIndex, pointOf } from './distance.ts';
 import type { Contact, KademliaState, StepContext } from './state.ts';

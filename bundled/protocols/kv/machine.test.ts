@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Reply, Step } from '../../../core/protocol.ts';
+import type { Reply, Step } from '../../../core/protocol/protocol.ts';
 import { type KvCommand, applyCommand, emptyMachine, maxSizeBytes, readKey } from './machine.ts';
 import { maxSessions } from './sessions.ts';
 import { restoreSnapshot, takeSnapshot } from './snapshot.ts';

@@ -7,7 +7,7 @@ import type {
   Transaction,
   Value,
   Write,
-} from '../../../core/protocol.ts';
+} from '../../../core/protocol/protocol.ts';
 import { type Sessions, emptySessions, applyOnce, openSession } from './sessions.ts';
 
 /**

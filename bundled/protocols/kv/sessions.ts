@@ -1,4 +1,4 @@
-import type { Reply } from '../../../core/protocol.ts';
+import type { Reply } from '../../../core/protocol/protocol.ts';
 
 /**
  * Client sessions (Ongaro, dissertation §6.3): each client's last sequence number and reply, so

@@ -1,4 +1,4 @@
-import type { Reply } from '../../../core/protocol.ts';
+import type { Reply } from '../../../core/protocol/protocol.ts';
 import { type KvMachine, emptyMachine, sizeOf } from './machine.ts';
 import type { Session } from './sessions.ts';
 import { isNatural } from '../fields.ts';

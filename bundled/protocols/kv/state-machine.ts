@@ -1,4 +1,4 @@
-import type { Reply } from '../../../core/protocol.ts';
+import type { Reply } from '../../../core/protocol/protocol.ts';
 import { type KvCommand, type KvMachine, applyCommand, emptyMachine, readKey } from './machine.ts';
 import { restoreSnapshot, takeSnapshot } from './snapshot.ts';
 

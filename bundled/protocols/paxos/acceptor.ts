@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { type Ballot, compareBallots, isSameBallot } from './ballot.ts';
 import { advanceChosenPrefix, learnChosenPrefix } from './learner.ts';
 import type { MessageOf, SlotReport } from './messages.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 
 /**
  * A proposal number (Paxos Made Simple §2.2), ordered by round and then by node name. No two nodes

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { accept } from './acceptor.ts';
 import { isSameBallot } from './ballot.ts';
 import type { Batch, Leading } from './leading.ts';

@@ -2,7 +2,7 @@ import {
   type CoveragePoint,
   defineKillPoints,
   defineCoveragePoints,
-} from '../../../core/coverage-point.ts';
+} from '../../../core/protocol/coverage-point.ts';
 import { latestConfiguration } from './membership.ts';
 import type { PaxosState } from './state.ts';
 

@@ -1,4 +1,4 @@
-import { rngOf } from '../../../core/rng.ts';
+import { rngOf } from '../../../core/math/rng.ts';
 import type { PaxosState } from './state.ts';
 
 /**

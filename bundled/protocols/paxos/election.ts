@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { promise } from './acceptor.ts';
 import { type Ballot, compareBallots, isSameBallot, noBallot } from './ballot.ts';
 import { sendBatches } from './batches.ts';

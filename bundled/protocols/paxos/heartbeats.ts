@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { isSameBallot } from './ballot.ts';
 import type { Leading } from './leading.ts';
 import { activeConfiguration, isQuorum } from './membership.ts';

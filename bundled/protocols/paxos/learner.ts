@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { AppliedEntry } from '../consensus.ts';
 import { type Ballot, compareBallots, isSameBallot } from './ballot.ts';
 import { isReconfiguration, noteChosen } from './membership.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { isSameSet, isValidMembership } from '../members.ts';
 import { isKnownActive } from './leadership-transfer.ts';
 import { activeConfiguration, isReconfiguration, latestConfiguration } from './membership.ts';

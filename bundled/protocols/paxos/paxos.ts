@@ -1,4 +1,4 @@
-import type { Administration, ProtocolStatus, RoleInfo } from '../../../core/protocol.ts';
+import type { Administration, ProtocolStatus, RoleInfo } from '../../../core/protocol/protocol.ts';
 import type { Consensus, ConsensusInput } from '../consensus.ts';
 import { onAcceptPersisted } from './batches.ts';
 import { advanceChange, abortOverdueChange, onMembers } from './member-change.ts';

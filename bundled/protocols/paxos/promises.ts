@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { Page } from './page.ts';
 import type { SlotLog } from './slot-log.ts';
 

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { onAccept, onHeartbeat, onPrepare, onProbe } from './acceptor.ts';
 import { onCatchUp } from './serve-catch-up.ts';
 import { onAccepted } from './batches.ts';

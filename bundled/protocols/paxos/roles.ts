@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { Ballot } from './ballot.ts';
 import { resetElectionTimer, randomizeElectionTimeout } from './election-timeout.ts';
 import { rejectReads } from './reads.ts';

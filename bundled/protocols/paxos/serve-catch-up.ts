@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { MessageOf } from './messages.ts';
 import { paginate } from './page.ts';
 import { chosenValues } from './records.ts';

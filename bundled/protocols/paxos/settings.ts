@@ -1,5 +1,5 @@
-import { integerSetting } from '../../../core/setting-kinds.ts';
-import { type Settings, type ValuesOf, readSettings } from '../../../core/settings.ts';
+import { integerSetting } from '../../../core/options/setting-kinds.ts';
+import { type Settings, type ValuesOf, readSettings } from '../../../core/options/settings.ts';
 import { consensusSettings, maxReadsOptions } from '../settings.ts';
 
 /** The maximum number of slots per message that `isMessage` accepts, regardless of `maxBatch`. */

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { advanceChosenPrefix, continueCatchUp } from './learner.ts';
 import { listSnapshotConfigurations, configuration, forgetConfigurations } from './membership.ts';
 import type { MessageOf } from './messages.ts';

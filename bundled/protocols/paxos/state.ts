@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { ConsensusOptions, ConsensusSnapshot } from '../consensus.ts';
 import { initialMembers } from '../members.ts';
 import { type Ballot, noBallot } from './ballot.ts';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Reply } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Reply } from '../../../core/protocol/protocol.ts';
 import type { ConsensusEffect } from '../consensus.ts';
 import type { PaxosMessage } from './messages.ts';
 import type { PaxosRecord } from './records.ts';

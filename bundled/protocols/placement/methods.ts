@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { findNodeWithCapacity } from './bounded-load.ts';
 import { hashOf } from './hash.ts';
 import { jumpHash } from './jump.ts';

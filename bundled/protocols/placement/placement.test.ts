@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { findNodeWithCapacity } from './bounded-load.ts';
 import { type Hash, hashOf } from './hash.ts';
 import { jumpHash } from './jump.ts';

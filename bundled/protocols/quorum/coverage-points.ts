@@ -2,7 +2,7 @@ import {
   type CoveragePoint,
   defineKillPoints,
   defineCoveragePoints,
-} from '../../../core/coverage-point.ts';
+} from '../../../core/protocol/coverage-point.ts';
 import type { QuorumState } from './state.ts';
 
 /** Coverage points: rare states in which quorum registers have had bugs. */

@@ -1,5 +1,5 @@
-import type { Invariant } from '../../../core/invariant.ts';
-import type { NodeId } from '../../../core/node-id.ts';
+import type { Invariant } from '../../../core/protocol/invariant.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { type Cell, isLater } from '../cell.ts';
 import type { StoredEntry, QuorumState } from './state.ts';
 

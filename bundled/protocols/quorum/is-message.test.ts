@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Request } from '../../../core/protocol.ts';
+import type { Request } from '../../../core/protocol/protocol.ts';
 import { isQuorumMessage } from './is-message.ts';
 import type { BatchItem } from './messages.ts';
 import { quorum } from './quorum.ts';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Reply, Request } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Reply, Request } from '../../../core/protocol/protocol.ts';
 import { isLater, isSameWrite, emptyCell } from '../cell.ts';
 import { getEntry, isDurable, storeIfNewer, markSettled } from './replica.ts';
 import type { QueryResponse } from './messages.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { splitIntoBundles } from '../bundles.ts';
 import type { BatchItem } from './messages.ts';
 import { createSnapshot } from '../cell-records.ts';

@@ -1,6 +1,6 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Input, Protocol, ProtocolOptions } from '../../../core/protocol.ts';
-import { rngOf } from '../../../core/rng.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Input, Protocol, ProtocolOptions } from '../../../core/protocol/protocol.ts';
+import { rngOf } from '../../../core/math/rng.ts';
 import { handleTimeouts } from './timeouts.ts';
 import { isQuorumMessage } from './is-message.ts';
 import { handleStore, handleQuery } from './replica.ts';

@@ -1,4 +1,4 @@
-import type { Durable } from '../../../core/protocol.ts';
+import type { Durable } from '../../../core/protocol/protocol.ts';
 import { sizeOf } from '../cell.ts';
 import { recoverCells } from '../cell-records.ts';
 import type { StoredEntry, QuorumState } from './state.ts';

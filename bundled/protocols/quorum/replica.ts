@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { type Cell, isLater, isSameWrite, emptyCell, sizeOf } from '../cell.ts';
 import type { QueryRequest, StoreRequest } from './messages.ts';
 import { enqueue, enqueueAfterSync } from './outbox.ts';

@@ -1,4 +1,4 @@
-import { type SettingSpec, type Settings, readSettings } from '../../../core/settings.ts';
+import { type SettingSpec, type Settings, readSettings } from '../../../core/options/settings.ts';
 import { resendSettings, storeSettings } from '../settings.ts';
 
 /** Defines a setting for the size of a quorum. */

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Effect } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Effect } from '../../../core/protocol/protocol.ts';
 import type { Cell } from '../cell.ts';
 import type { QuorumMessage, BatchItem } from './messages.ts';
 import type { QuorumSettings } from './settings.ts';

@@ -1,4 +1,4 @@
-import type { Reply } from '../../../core/protocol.ts';
+import type { Reply } from '../../../core/protocol/protocol.ts';
 import { sendToPending, reply } from './operations.ts';
 import type { Operation, QuorumState, StepContext } from './state.ts';
 

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { isVoter, jointQuorumValue, votersOf } from './membership.ts';
 import { activeConfiguration, lastIndexOf, lastTermOf } from './log.ts';
 import type { PreVote, PreVoteReply, Vote, VoteReply } from './messages.ts';

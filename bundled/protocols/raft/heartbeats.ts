@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { jointQuorumValue } from './membership.ts';
 import { advanceCommitIndex } from './follower.ts';
 import { activeConfiguration } from './log.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { ConsensusSnapshot } from '../consensus.ts';
 import { configurationAt, compactThrough, lastIndexOf, resetToSnapshot, termAt } from './log.ts';
 import type { SnapshotChunk } from './messages.ts';

@@ -1,6 +1,6 @@
-import type { Invariant } from '../../../core/invariant.ts';
-import type { NodeId } from '../../../core/node-id.ts';
-import { sameData } from '../../../core/same-data.ts';
+import type { Invariant } from '../../../core/protocol/invariant.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import { sameData } from '../../../core/collections/same-data.ts';
 import { type Entry, type RaftLog, entryAt, lastIndexOf, termAt } from './log.ts';
 import { quorumIntersection, commitBeforeChange } from './member-invariants.ts';
 import type { RaftState } from './state.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { activeConfiguration, lastIndexOf } from './log.ts';
 import { isVoter } from './membership.ts';
 import type { Handover, Leadership } from './state.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { isSameSet, isValidMembership } from '../members.ts';
 import { type IndexedConfiguration, isVoter, votersOf } from './membership.ts';
 import { transferToBestFollower } from './leadership-transfer.ts';

@@ -1,4 +1,4 @@
-import type { Invariant } from '../../../core/invariant.ts';
+import type { Invariant } from '../../../core/protocol/invariant.ts';
 import {
   type Configuration,
   type IndexedConfiguration,

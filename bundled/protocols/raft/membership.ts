@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 
 /** The voters named by a log entry. A configuration takes effect as soon as it is appended (§6). */
 export interface Configuration {

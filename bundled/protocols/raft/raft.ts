@@ -1,4 +1,4 @@
-import type { Administration, ProtocolStatus } from '../../../core/protocol.ts';
+import type { Administration, ProtocolStatus } from '../../../core/protocol/protocol.ts';
 import type { Consensus, ConsensusInput, ConsensusOptions } from '../consensus.ts';
 import { initialMembers } from '../members.ts';
 import { onMembers } from './member-change.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { onPreVote, onPreVoteReply, onTimeoutNow, onVote, onVoteReply } from './election.ts';
 import { advanceCommitIndex, onAppend } from './follower.ts';
 import { onSnapshotChunk } from './install-snapshot.ts';

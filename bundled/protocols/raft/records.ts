@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { ConsensusOptions, ConsensusSnapshot } from '../consensus.ts';
 import type { Configuration } from './membership.ts';
 import {

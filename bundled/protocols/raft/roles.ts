@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { resetElectionTimer, randomizeElectionTimeout } from './election-timeout.ts';
 import { type StepContext, completeAdminRequest, reject } from './step-context.ts';
 

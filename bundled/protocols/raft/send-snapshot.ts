@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { ConsensusSnapshot } from '../consensus.ts';
 import { parseSnapshotMeta } from './records.ts';
 import type { SnapshotReply } from './messages.ts';

@@ -1,5 +1,5 @@
-import { fraction, onOrOff, integerSetting } from '../../../core/setting-kinds.ts';
-import { type Settings, type ValuesOf, readSettings } from '../../../core/settings.ts';
+import { fraction, onOrOff, integerSetting } from '../../../core/options/setting-kinds.ts';
+import { type Settings, type ValuesOf, readSettings } from '../../../core/options/settings.ts';
 import { consensusSettings, logLimitSettings } from '../settings.ts';
 
 /** The user-visible settings of Raft, including those shared by all consensus protocols. */

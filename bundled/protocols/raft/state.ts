@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { ConsensusSnapshot } from '../consensus.ts';
 import type { RaftSettings } from './settings.ts';
 import type { Counters } from './counters.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { type ReplicaRequest, isIdempotent } from './command.ts';
 import { dispatch } from './dispatch.ts';
 import { emptyWindow, isFirstCopy } from './forward-window.ts';

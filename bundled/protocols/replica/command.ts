@@ -1,4 +1,4 @@
-import type { Administration, Lookup, Request, Step } from '../../../core/protocol.ts';
+import type { Administration, Lookup, Request, Step } from '../../../core/protocol/protocol.ts';
 import type { KvCommand } from '../kv/index.ts';
 import { isNatural, isStringArray } from '../fields.ts';
 

@@ -2,7 +2,7 @@ import {
   type CoveragePoint,
   defineKillPoints,
   defineCoveragePoints,
-} from '../../../core/coverage-point.ts';
+} from '../../../core/protocol/coverage-point.ts';
 import type { ReplicaState } from './state.ts';
 
 /** Rare states of the replica layer in which bugs tend to hide. */

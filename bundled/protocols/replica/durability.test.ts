@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Effect, Input, Protocol } from '../../../core/protocol.ts';
+import type { Effect, Input, Protocol } from '../../../core/protocol/protocol.ts';
 import { paxos } from '../paxos/paxos.ts';
 import { raft } from '../raft/raft.ts';
 import { replicate } from './index.ts';

@@ -1,4 +1,4 @@
-import type { Reply } from '../../../core/protocol.ts';
+import type { Reply } from '../../../core/protocol/protocol.ts';
 import { notLeader, completeRequest } from './complete-request.ts';
 import type { PendingRequest, ReplicaState, StepContext } from './state.ts';
 

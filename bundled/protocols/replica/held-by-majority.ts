@@ -1,6 +1,6 @@
-import type { Invariant } from '../../../core/invariant.ts';
-import type { NodeId } from '../../../core/node-id.ts';
-import { sameData } from '../../../core/same-data.ts';
+import type { Invariant } from '../../../core/protocol/invariant.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import { sameData } from '../../../core/collections/same-data.ts';
 import type { Command } from '../consensus.ts';
 import type { ReplicaState } from './state.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Reply, Request } from '../../../core/protocol.ts';
+import type { Reply, Request } from '../../../core/protocol/protocol.ts';
 import { fakeReplica } from './testing/lone-replica.ts';
 
 const set: Request = { op: 'set', key: 'k', value: 'v' };

@@ -1,4 +1,4 @@
-import type { Reply } from '../../../core/protocol.ts';
+import type { Reply } from '../../../core/protocol/protocol.ts';
 import { isNatural, isObject } from '../fields.ts';
 import { isReplyValue } from '../kv/index.ts';
 import { type ReplicaRequest, isRequest } from './command.ts';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Value } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Value } from '../../../core/protocol/protocol.ts';
 import { splitIntoBundles } from '../bundles.ts';
 import { sizeOfRequest } from './command.ts';
 import type { ForwardingMessage } from './message.ts';

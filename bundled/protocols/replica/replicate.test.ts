@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Reply } from '../../../core/protocol.ts';
+import type { Reply } from '../../../core/protocol/protocol.ts';
 import { takeSnapshot } from '../kv/index.ts';
 import type { ReplicaRequest } from './command.ts';
 import { retryMs } from './state.ts';

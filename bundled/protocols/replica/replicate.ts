@@ -1,4 +1,4 @@
-import { isMapRenewalDue } from '../../../core/map-renewal.ts';
+import { isMapRenewalDue } from '../../../core/collections/map-renewal.ts';
 import {
   type Counters,
   type Input,
@@ -6,9 +6,9 @@ import {
   type ProtocolOptions,
   type RoleInfo,
   getRoleInfo,
-} from '../../../core/protocol.ts';
-import { rngOf } from '../../../core/rng.ts';
-import { readSettings } from '../../../core/settings.ts';
+} from '../../../core/protocol/protocol.ts';
+import { rngOf } from '../../../core/math/rng.ts';
+import { readSettings } from '../../../core/options/settings.ts';
 import type { Consensus, ConsensusSnapshot } from '../consensus.ts';
 import { type StateMachine, kvStateMachine } from '../kv/index.ts';
 import { onForward, admit, cancel, onForwardReply } from './admit.ts';

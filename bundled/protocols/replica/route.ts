@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Reply } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Reply } from '../../../core/protocol/protocol.ts';
 import { isIdempotent } from './command.ts';
 import { addToOutbox } from './outbox.ts';
 import { enqueue, leaveStage, notLeader, overloaded, completeRequest } from './complete-request.ts';

@@ -1,5 +1,5 @@
-import { onOrOff, integerSetting } from '../../../core/setting-kinds.ts';
-import type { ValuesOf } from '../../../core/settings.ts';
+import { onOrOff, integerSetting } from '../../../core/options/setting-kinds.ts';
+import type { ValuesOf } from '../../../core/options/settings.ts';
 import { storeSettings } from '../settings.ts';
 
 /** Also available as the flag `--forward`. */

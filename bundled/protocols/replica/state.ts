@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Effect, ProtocolStatus } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Effect, ProtocolStatus } from '../../../core/protocol/protocol.ts';
 import type { Consensus } from '../consensus.ts';
 import type { KvMachine, StateMachine } from '../kv/index.ts';
 import type { CommandName, ReplicaRequest } from './command.ts';

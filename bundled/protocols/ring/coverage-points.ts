@@ -2,7 +2,7 @@ import {
   type CoveragePoint,
   defineKillPoints,
   defineCoveragePoints,
-} from '../../../core/coverage-point.ts';
+} from '../../../core/protocol/coverage-point.ts';
 import type { RingState } from './state.ts';
 
 /** Coverage points: rare states during rebalancing. */

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { takeSnapshot } from '../kv/index.ts';
 import { isValidMembership } from '../members.ts';
 import type { Handover, Membership, HandoverAck } from './messages.ts';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Reply, Request, Step } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Reply, Request, Step } from '../../../core/protocol/protocol.ts';
 import { type Fields, hasFields, isStringArray, isNatural, isObject, isString } from '../fields.ts';
 import { isRequest } from '../replica/command.ts';
 import { isReply } from '../replica/message.ts';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Effect } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Effect } from '../../../core/protocol/protocol.ts';
 import { splitIntoBundles } from '../bundles.ts';
 import { maxSizeBytes } from '../kv/index.ts';
 import { sizeOfRequest } from '../replica/command.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Request } from '../../../core/protocol.ts';
+import type { Request } from '../../../core/protocol/protocol.ts';
 import { ring } from './ring.ts';
 import { maxSlotBytes } from './slots.ts';
 

@@ -1,6 +1,6 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Protocol, ProtocolOptions, Reply, Request } from '../../../core/protocol.ts';
-import { readSettings } from '../../../core/settings.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Protocol, ProtocolOptions, Reply, Request } from '../../../core/protocol/protocol.ts';
+import { readSettings } from '../../../core/options/settings.ts';
 import { emptyMachine } from '../kv/index.ts';
 import { isValidMembership, initialMembers } from '../members.ts';
 import { adoptMembership, dropCopy, handOverSlots, acceptHandover } from './handover.ts';

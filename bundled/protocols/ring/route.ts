@@ -1,4 +1,4 @@
-import type { Reply } from '../../../core/protocol.ts';
+import type { Reply } from '../../../core/protocol/protocol.ts';
 import type { ForwardResponse } from './messages.ts';
 import { enqueue } from './outbox.ts';
 import { serve } from './serve.ts';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Reply, Step } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Reply, Step } from '../../../core/protocol/protocol.ts';
 import { applyCommand, readKey } from '../kv/index.ts';
 import type { Forward } from './messages.ts';
 import { enqueue } from './outbox.ts';

@@ -1,5 +1,5 @@
-import { oneOf, integerSetting } from '../../../core/setting-kinds.ts';
-import type { ValuesOf } from '../../../core/settings.ts';
+import { oneOf, integerSetting } from '../../../core/options/setting-kinds.ts';
+import type { ValuesOf } from '../../../core/options/settings.ts';
 import { membersSetting } from '../members.ts';
 import { replicaSettings } from '../replica/settings.ts';
 import { storeSettings } from '../settings.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { type KvMachine, maxSizeBytes } from '../kv/index.ts';
 import { hashOf } from '../placement/hash.ts';
 

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Reply, Step, Write } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Reply, Step, Write } from '../../../core/protocol/protocol.ts';
 import type { Membership, BatchItem } from './messages.ts';
 import type { RingSettings } from './settings.ts';
 import type { Slot } from './slots.ts';

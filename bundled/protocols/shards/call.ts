@@ -1,4 +1,4 @@
-import type { Reply, Request } from '../../../core/protocol.ts';
+import type { Reply, Request } from '../../../core/protocol/protocol.ts';
 import type { PendingCall, Call, StepContext } from './state.ts';
 
 /**

@@ -8,8 +8,8 @@ import {
   type Reply,
   type RoleInfo,
   getRoleInfo,
-} from '../../../core/protocol.ts';
-import { rngOf } from '../../../core/rng.ts';
+} from '../../../core/protocol/protocol.ts';
+import { rngOf } from '../../../core/math/rng.ts';
 import { raft } from '../raft/raft.ts';
 import type { RaftMessage } from '../raft/messages.ts';
 import type { RaftState } from '../raft/state.ts';

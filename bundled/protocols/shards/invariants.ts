@@ -1,5 +1,5 @@
-import type { Invariant } from '../../../core/invariant.ts';
-import type { NodeId } from '../../../core/node-id.ts';
+import type { Invariant } from '../../../core/protocol/invariant.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { RaftState } from '../raft/state.ts';
 import type { ReplicaState } from '../replica/index.ts';
 import type { Group } from './groups.ts';

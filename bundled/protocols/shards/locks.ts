@@ -1,4 +1,4 @@
-import type { Step } from '../../../core/protocol.ts';
+import type { Step } from '../../../core/protocol/protocol.ts';
 
 /** The lock of each key: shared by readers, or exclusive to one writer. */
 export type Locks = Map<string, Lock>;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { Reply, Step } from '../../../core/protocol.ts';
+import type { Reply, Step } from '../../../core/protocol/protocol.ts';
 import { applyCommand, emptyMachine } from '../kv/index.ts';
 import { shardMachine } from './machine.ts';
 import {

@@ -1,4 +1,4 @@
-import type { Reply, Step, Value } from '../../../core/protocol.ts';
+import type { Reply, Step, Value } from '../../../core/protocol/protocol.ts';
 import {
   type KvCommand,
   type StateMachine,

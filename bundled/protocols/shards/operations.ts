@@ -1,4 +1,4 @@
-import type { Reply, Request, Step, Value } from '../../../core/protocol.ts';
+import type { Reply, Request, Step, Value } from '../../../core/protocol/protocol.ts';
 import { hashOf } from '../placement/hash.ts';
 import { expectedVersions, startPrepare } from './two-phase-commit.ts';
 import { callShard, scheduleTickBy } from './call.ts';

@@ -1,4 +1,4 @@
-import type { Step, Transaction } from '../../../core/protocol.ts';
+import type { Step, Transaction } from '../../../core/protocol/protocol.ts';
 import { isNatural } from '../fields.ts';
 
 /** A command in a shard's log: that shard's steps of a transaction, and what to do with them. */

@@ -1,4 +1,4 @@
-import type { Reply, Value } from '../../../core/protocol.ts';
+import type { Reply, Value } from '../../../core/protocol/protocol.ts';
 import { callShard, scheduleTickBy } from './call.ts';
 import { type TransactionOutcome, createPart } from './part.ts';
 import type { Resolution, StepContext } from './state.ts';

@@ -1,4 +1,4 @@
-import type { Reply, Value } from '../../../core/protocol.ts';
+import type { Reply, Value } from '../../../core/protocol/protocol.ts';
 import {
   propagateCommit,
   requestCommit,

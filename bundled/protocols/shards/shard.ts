@@ -1,4 +1,4 @@
-import type { Step } from '../../../core/protocol.ts';
+import type { Step } from '../../../core/protocol/protocol.ts';
 import { type KvMachine, emptyMachine } from '../kv/index.ts';
 import { type Locks, lock, unlock } from './locks.ts';
 import type { PrepareAction } from './part.ts';

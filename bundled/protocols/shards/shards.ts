@@ -5,9 +5,9 @@ import type {
   ProtocolOptions,
   ProtocolStatus,
   RoleInfo,
-} from '../../../core/protocol.ts';
-import { rngOf } from '../../../core/rng.ts';
-import { readSettings } from '../../../core/settings.ts';
+} from '../../../core/protocol/protocol.ts';
+import { rngOf } from '../../../core/math/rng.ts';
+import { readSettings } from '../../../core/options/settings.ts';
 import { handleTimeouts } from './timeouts.ts';
 import { type Groups, type GroupsMessage, createGroups, advancePersisted } from './groups.ts';
 import { handleShardResponse } from './responses.ts';

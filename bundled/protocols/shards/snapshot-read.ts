@@ -1,4 +1,4 @@
-import type { Value } from '../../../core/protocol.ts';
+import type { Value } from '../../../core/protocol/protocol.ts';
 import { callShard } from './call.ts';
 import { shardOf } from './shard-of.ts';
 import type { SnapshotRead, Operation, StepContext } from './state.ts';

@@ -1,4 +1,4 @@
-import type { Step } from '../../../core/protocol.ts';
+import type { Step } from '../../../core/protocol/protocol.ts';
 import { shardOf } from './shard-of.ts';
 import type { ShardPart } from './state.ts';
 

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Effect, Request, Step, Value } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Effect, Request, Step, Value } from '../../../core/protocol/protocol.ts';
 import type { ShardResponse, SharedDisk, Group, Groups, GroupsMessage } from './groups.ts';
 import type { TransactionOutcome } from './part.ts';
 import type { CoordinatorSettings } from './settings.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Input, Reply, Step } from '../../../core/protocol.ts';
+import type { Input, Reply, Step } from '../../../core/protocol/protocol.ts';
 import type { GroupsMessage } from './groups.ts';
 import { shardOf } from './shard-of.ts';
 import { shards } from './shards.ts';

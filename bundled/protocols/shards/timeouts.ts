@@ -1,4 +1,4 @@
-import type { Reply } from '../../../core/protocol.ts';
+import type { Reply } from '../../../core/protocol/protocol.ts';
 import { abandonAttempt } from './two-phase-commit.ts';
 import { scheduleTickBy } from './call.ts';
 import { sendOutcomes } from './resolution.ts';

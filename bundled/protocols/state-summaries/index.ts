@@ -1,9 +1,9 @@
-import { takeFirst } from '../../../core/first-of.ts';
+import { takeFirst } from '../../../core/collections/first-of.ts';
 import {
   type StateSummary,
   type SummarizeState,
   formatBriefly,
-} from '../../../core/state-summary.ts';
+} from '../../../core/protocol/state-summary.ts';
 import type { BalancerState } from '../balancer/state.ts';
 import type { Cell } from '../cell.ts';
 import type { ChordState } from '../chord/state.ts';

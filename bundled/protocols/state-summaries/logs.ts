@@ -1,4 +1,4 @@
-import { type StateSummary, formatBriefly } from '../../../core/state-summary.ts';
+import { type StateSummary, formatBriefly } from '../../../core/protocol/state-summary.ts';
 import type { PaxosState } from '../paxos/state.ts';
 import type { RaftState } from '../raft/state.ts';
 import type { ViewState } from '../views/state.ts';

@@ -1,4 +1,4 @@
-import type { KeyContent, ReadKey } from '../../../core/state-summary.ts';
+import type { KeyContent, ReadKey } from '../../../core/protocol/state-summary.ts';
 import type { BalancerState } from '../balancer/state.ts';
 import type { Cell } from '../cell.ts';
 import type { StoreName } from '../index.ts';

@@ -1,6 +1,6 @@
-import { type NodeId, nodeIds } from '../../../core/node-id.ts';
-import type { Administration } from '../../../core/protocol.ts';
-import { type Rng, rngOf } from '../../../core/rng.ts';
+import { type NodeId, nodeIds } from '../../../core/cluster/node-id.ts';
+import type { Administration } from '../../../core/protocol/protocol.ts';
+import { type Rng, rngOf } from '../../../core/math/rng.ts';
 import type { Command } from '../consensus.ts';
 import { Ledger, type Proposal, type ReadRequest } from './ledger.ts';
 import { type NodeOptions, type RangeMs, type SentMessage, TestNode } from './node.ts';
@@ -20,7 +20,7 @@ export interface ClusterOptions<State, Message> extends NodeOptions<State, Messa
 }
 
 /**
- * A property that must hold after every step. The invariants of `core/invariant.ts` fit this
+ * A property that must hold after every step. The invariants of `core/protocol/invariant.ts` fit this
  * interface.
  */
 interface StepInvariant<State> {

@@ -1,5 +1,5 @@
 import { pack, unpack } from 'msgpackr';
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type {
   AppliedEntry,
   Consensus,
@@ -39,7 +39,7 @@ interface HostOptions<State, Message> extends Omit<ConsensusOptions, 'durable' |
 
 /**
  * One incarnation of a node. It recovers from its disk, feeds inputs to the protocol and executes
- * the effects by the rules of `core/protocol.ts`. Effects run in order, and those after a persist,
+ * the effects by the rules of `core/protocol/protocol.ts`. Effects run in order, and those after a persist,
  * even in later steps, wait until it is durable; only `early` sends may overtake.
  */
 export class Host<State, Message> {

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { AppliedEntry, Command } from '../consensus.ts';
 import type { ConsensusResponse } from './host.ts';
 import { formatCommand } from './machine.ts';

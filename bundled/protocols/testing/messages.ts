@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import { isObject } from '../../../core/json.ts';
-import type { Input, Protocol } from '../../../core/protocol.ts';
+import type { Input, Protocol } from '../../../core/protocol/protocol.ts';
 
 /** The options of a new node n1 in a cluster of three. */
 export const firstOfThree = {

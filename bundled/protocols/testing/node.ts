@@ -1,6 +1,6 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Counters, ProtocolStatus } from '../../../core/protocol.ts';
-import type { Rng } from '../../../core/rng.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Counters, ProtocolStatus } from '../../../core/protocol/protocol.ts';
+import type { Rng } from '../../../core/math/rng.ts';
 import type { Consensus, ConsensusInput } from '../consensus.ts';
 import { Disk } from './disk.ts';
 import { Host } from './host.ts';

@@ -1,5 +1,5 @@
-import { type NodeId, nodeIds } from '../../../core/node-id.ts';
-import type { Administration } from '../../../core/protocol.ts';
+import { type NodeId, nodeIds } from '../../../core/cluster/node-id.ts';
+import type { Administration } from '../../../core/protocol/protocol.ts';
 import type { Consensus, ConsensusInput } from '../consensus.ts';
 import { Disk, type DiskWrite } from './disk.ts';
 import { type ConsensusResponse, Host } from './host.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { Command, Consensus, ConsensusEffect, ConsensusInput } from '../consensus.ts';
 
 /** The command at an index, or the last index that a node has. */

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { RegisteredView, ViewCommand } from './view.ts';
 
 /** The status that each node periodically sends to the view manager. */

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { CommitNotice } from './messages.ts';
 import type { ViewState } from './state.ts';
 import { type StepContext, sendEarly } from './step-context.ts';

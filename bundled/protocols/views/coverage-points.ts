@@ -2,7 +2,7 @@ import {
   type CoveragePoint,
   defineKillPoints,
   defineCoveragePoints,
-} from '../../../core/coverage-point.ts';
+} from '../../../core/protocol/coverage-point.ts';
 import type { ViewState } from './state.ts';
 
 /** Coverage points: rare states in which view-based replication has had bugs. */

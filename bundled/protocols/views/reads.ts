@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { mayAffectKey } from '../replica/command.ts';
 import { isCaughtUp } from './commit.ts';
 import { entriesBetween, lastIndexOf } from './log.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { batchAt } from '../raft/batch.ts';
 import type { Topology } from './topology.ts';
 import { lastIndexOf, lastIndexUpToView, viewAt } from './log.ts';

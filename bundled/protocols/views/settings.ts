@@ -1,5 +1,5 @@
-import { oneOf, integerSetting } from '../../../core/setting-kinds.ts';
-import type { ValuesOf } from '../../../core/settings.ts';
+import { oneOf, integerSetting } from '../../../core/options/setting-kinds.ts';
+import type { ValuesOf } from '../../../core/options/settings.ts';
 import { logLimitSettings } from '../settings.ts';
 
 /** User-configurable settings of stores on the view-based log. */

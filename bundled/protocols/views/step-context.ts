@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { ConsensusEffect, ConsensusSnapshot } from '../consensus.ts';
 import type { Topology } from './topology.ts';
 import { entryAt, lastIndexOf } from './log.ts';

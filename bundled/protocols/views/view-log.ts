@@ -1,7 +1,7 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { ProtocolStatus, RoleInfo } from '../../../core/protocol.ts';
-import { rngOf } from '../../../core/rng.ts';
-import { readSettings } from '../../../core/settings.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { ProtocolStatus, RoleInfo } from '../../../core/protocol/protocol.ts';
+import { rngOf } from '../../../core/math/rng.ts';
+import { readSettings } from '../../../core/options/settings.ts';
 import type { Command, Consensus, ConsensusInput, ConsensusOptions } from '../consensus.ts';
 import { onPersisted, raft } from '../raft/raft.ts';
 import type { Topology } from './topology.ts';

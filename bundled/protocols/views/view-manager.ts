@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { type NodeReport, nextCommand } from './choose-view.ts';
 import { isCaughtUp, isCutOffFromDecider, isPrimary } from './commit.ts';
 import { caughtUpDownstream, unresponsiveDownstream } from './send-log.ts';

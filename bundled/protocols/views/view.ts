@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 
 /** A numbered set of replicas. An entry commits in a view only when all its members have it. */
 export interface View {

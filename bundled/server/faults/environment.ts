@@ -5,7 +5,7 @@ import {
   hostFaultsVariable,
   formatFaultActiveLine,
   noHostFaults,
-} from '../../../core/host-faults.ts';
+} from '../../../core/faults/host-faults.ts';
 import type { Log } from '../log.ts';
 import { monotonicMs } from '../monotonic.ts';
 import { eventLoopSchedule } from '../schedule.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { HostFaults } from '../../../core/host-faults.ts';
+import type { HostFaults } from '../../../core/faults/host-faults.ts';
 import type { Disk, DiskFile } from '../wal/disk.ts';
 
 export interface DiskFaults {

@@ -1,4 +1,4 @@
-import type { HostFaults } from '../../../core/host-faults.ts';
+import type { HostFaults } from '../../../core/faults/host-faults.ts';
 import type { Schedule } from '../schedule.ts';
 
 export interface HostTime {

@@ -1,4 +1,4 @@
-import type { FullStatus } from '../../../core/system.ts';
+import type { FullStatus } from '../../../core/system/system.ts';
 import { type Metric, formatMetricName, metricsContentType, formatMetrics } from './metrics.ts';
 import { type Page, type Pages, createTextPage } from './server.ts';
 

@@ -1,4 +1,4 @@
-import type { Rng } from '../../../core/rng.ts';
+import type { Rng } from '../../../core/math/rng.ts';
 
 /**
  * Exponential backoff from `firstMs` to `capMs`. Each delay is randomized to 50–100% of its value,

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 import type { Codec } from '../loop-state.ts';
 import type { UnverifiedHello, Hello } from './hello.ts';
 

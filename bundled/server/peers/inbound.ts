@@ -1,7 +1,7 @@
 import { type Socket, createServer } from 'node:net';
-import type { Address } from '../../../core/cluster.ts';
-import type { NodeId } from '../../../core/node-id.ts';
-import type { TransportName } from '../../../core/transport.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { TransportName } from '../../../core/system/transport.ts';
 import { listen } from '../listen.ts';
 import type { Log } from '../log.ts';
 import type { InboundPeer, Acceptor } from './carrier.ts';

@@ -1,4 +1,4 @@
-import type { TransportName } from '../../../core/transport.ts';
+import type { TransportName } from '../../../core/system/transport.ts';
 import type { Carrier } from './carrier.ts';
 import { tcpCarrier } from './tcp/carrier.ts';
 

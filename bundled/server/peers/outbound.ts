@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Address } from '../../../core/cluster.ts';
-import type { Rng } from '../../../core/rng.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
+import type { Rng } from '../../../core/math/rng.ts';
 import { messageOf } from '../../../core/message-of.ts';
 import type { Log } from '../log.ts';
 import { type Backoff, createBackoff } from './backoff.ts';

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { type Socket, connect } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { Address } from '../../../core/cluster.ts';
-import { rngOf } from '../../../core/rng.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
+import { rngOf } from '../../../core/math/rng.ts';
 import { eventually } from '../../../core/testing/eventually.ts';
-import { type TransportName, transportSetting } from '../../../core/transport.ts';
+import { type TransportName, transportSetting } from '../../../core/system/transport.ts';
 import { encodePayload } from '../../../core/wire/frame-payload.ts';
 import { encodeFrame } from '../../../core/wire/frame.ts';
 import { allocateAddresses } from '../testing/ports.ts';

@@ -1,7 +1,7 @@
-import type { Address } from '../../../core/cluster.ts';
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Rng } from '../../../core/rng.ts';
-import type { TransportName } from '../../../core/transport.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Rng } from '../../../core/math/rng.ts';
+import type { TransportName } from '../../../core/system/transport.ts';
 import type { Log } from '../log.ts';
 import type { Carrier } from './carrier.ts';
 import { type InboundLimits, createInbound } from './inbound.ts';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Request, Step } from '../../../core/protocol.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Request, Step } from '../../../core/protocol/protocol.ts';
 import type { Render } from './reply-text.ts';
 
 /** The action to take for a command. */

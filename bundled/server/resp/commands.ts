@@ -1,4 +1,4 @@
-import type { Request, Write } from '../../../core/protocol.ts';
+import type { Request, Write } from '../../../core/protocol/protocol.ts';
 import { clusterCommands } from './cluster-commands.ts';
 import type { Client, Command, CommandSpec, CommandAction, ServerInfo } from './command.ts';
 import {

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Reply, Request } from '../../../core/protocol.ts';
+import type { Reply, Request } from '../../../core/protocol/protocol.ts';
 import type { RequestLimits } from '../../../core/wire/resp-request.ts';
 import type { ServerInfo } from './command.ts';
 import type { MemoryBudget } from './memory-budget.ts';

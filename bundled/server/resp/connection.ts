@@ -1,4 +1,4 @@
-import type { Request } from '../../../core/protocol.ts';
+import type { Request } from '../../../core/protocol/protocol.ts';
 import {
   type RequestParser,
   RequestSyntaxError,

@@ -1,4 +1,4 @@
-import type { Reply, Value } from '../../../core/protocol.ts';
+import type { Reply, Value } from '../../../core/protocol/protocol.ts';
 
 /** Encodes a RESP2 bulk string, or the null reply. RESP3 differs only in nulls and maps. */
 export function bulk(value: string | null): string {

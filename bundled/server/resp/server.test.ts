@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { eventually } from '../../../core/testing/eventually.ts';
 import { allocateAddresses } from '../testing/ports.ts';
-import type { Reply, Request } from '../../../core/protocol.ts';
+import type { Reply, Request } from '../../../core/protocol/protocol.ts';
 import { type RawClient, command, rawClient } from '../testing/raw-client.ts';
 import type { Service } from './connection-options.ts';
 import { type RespLimits, type RespServer, defaultRespLimits, createRespServer } from './server.ts';

@@ -1,5 +1,5 @@
 import { type Socket, createServer } from 'node:net';
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 import { defaultRequestLimits } from '../../../core/wire/resp-request.ts';
 import { listen } from '../listen.ts';
 import type { ConnectionLimits, Service } from './connection-options.ts';

@@ -1,4 +1,4 @@
-import type { Request, Step } from '../../../core/protocol.ts';
+import type { Request, Step } from '../../../core/protocol/protocol.ts';
 import { defaultRequestLimits } from '../../../core/wire/resp-request.ts';
 import {
   type Client,

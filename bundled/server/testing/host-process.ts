@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from '../../../core/testing/eventually.ts';
-import type { HostConfig } from '../../../core/host-config.ts';
-import { nodeIds } from '../../../core/node-id.ts';
-import type { FullStatus } from '../../../core/system.ts';
+import type { HostConfig } from '../../../core/protocol/host-config.ts';
+import { nodeIds } from '../../../core/cluster/node-id.ts';
+import type { FullStatus } from '../../../core/system/system.ts';
 import { allocateAddresses } from './ports.ts';
 
 /** A server running as a child process, for tests. */

@@ -1,4 +1,4 @@
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 import { type PortBlock, loopback, reservePorts } from '../../../worlds/local/ports.ts';
 
 /**

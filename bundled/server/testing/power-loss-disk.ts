@@ -1,4 +1,4 @@
-import type { Rng } from '../../../core/rng.ts';
+import type { Rng } from '../../../core/math/rng.ts';
 import type { Disk, DiskFile } from '../wal/disk.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { type Socket, connect, createServer } from 'node:net';
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 
 /** A TCP proxy to a node that can stall its existing connections in either direction. */
 export interface Relay {

@@ -5,7 +5,7 @@ import type {
   ProtocolOptions,
   Reply,
   Request,
-} from '../../../core/protocol.ts';
+} from '../../../core/protocol/protocol.ts';
 
 /**
  * A durable single-node store without consensus, so that server tests depend on no other protocol.

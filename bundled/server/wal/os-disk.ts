@@ -1,8 +1,8 @@
 import { constants, writeSync } from 'node:fs';
 import { type FileHandle, mkdir, readdir, rename, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { openFile } from '../../../core/open-file.ts';
-import { getOs } from '../../../core/platform.ts';
+import { openFile } from '../../../core/host/open-file.ts';
+import { getOs } from '../../../core/host/platform.ts';
 import type { Disk, DiskFile } from './disk.ts';
 import { type WritePolicy, createWritePolicy } from './write-policy.ts';
 

@@ -1,4 +1,4 @@
-import type { Durable } from '../../../core/protocol.ts';
+import type { Durable } from '../../../core/protocol/protocol.ts';
 import { messageOf } from '../../../core/message-of.ts';
 import { type Disk, StorageCorruption } from './disk.ts';
 import { type LogFile, parseLogFileName, segmentName } from './files.ts';

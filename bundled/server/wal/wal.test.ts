@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tries } from '../../../core/testing/tries.ts';
-import { rngOf } from '../../../core/rng.ts';
+import { rngOf } from '../../../core/math/rng.ts';
 import { type PowerLossDisk, createPowerLossDisk } from '../testing/power-loss-disk.ts';
 import { type Disk, StorageCorruption, type StorageFailure } from './disk.ts';
 import { type OpenedWal, openWal } from './wal.ts';

@@ -1,4 +1,4 @@
-import type { Durable } from '../../../core/protocol.ts';
+import type { Durable } from '../../../core/protocol/protocol.ts';
 import { messageOf } from '../../../core/message-of.ts';
 import { encodePayload } from '../../../core/wire/frame-payload.ts';
 import { type Disk, StorageFailure } from './disk.ts';

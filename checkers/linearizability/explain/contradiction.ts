@@ -1,5 +1,5 @@
-import type { AnomalyName } from '../../../core/anomaly.ts';
-import type { Operation } from '../../../core/history.ts';
+import type { AnomalyName } from '../../../core/verdict/anomaly.ts';
+import type { Operation } from '../../../core/history/history.ts';
 import type { Json } from '../../../core/json.ts';
 import type { Model } from '../../models/model.ts';
 import { describeEarlierCompletion } from '../format.ts';

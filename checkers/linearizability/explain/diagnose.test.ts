@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { HistoryEvent, OpEvent } from '../../../core/event.ts';
-import { historyOf } from '../../../core/history.ts';
+import type { HistoryEvent, OpEvent } from '../../../core/history/event.ts';
+import { historyOf } from '../../../core/history/history.ts';
 import type { Json } from '../../../core/json.ts';
 import { createBundledModel } from '../../models/index.ts';
 import type { LinearizabilityEvidence } from '../evidence.ts';

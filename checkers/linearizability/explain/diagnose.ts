@@ -1,7 +1,7 @@
-import type { AnomalyName } from '../../../core/anomaly.ts';
-import { describeFault, overlapsSpan } from '../../../core/fault-spans.ts';
+import type { AnomalyName } from '../../../core/verdict/anomaly.ts';
+import { describeFault, overlapsSpan } from '../../../core/faults/fault-spans.ts';
 import type { Json } from '../../../core/json.ts';
-import type { Operation } from '../../../core/history.ts';
+import type { Operation } from '../../../core/history/history.ts';
 import { hasUsableTimes } from '../../event-times.ts';
 import { defaultSettleMs, isPastDeadline } from '../../final-reads.ts';
 import type { Model } from '../../models/model.ts';

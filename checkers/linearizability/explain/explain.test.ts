@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tries } from '../../../core/testing/tries.ts';
-import { historyOf } from '../../../core/history.ts';
+import { historyOf } from '../../../core/history/history.ts';
 import { createBundledModel } from '../../models/index.ts';
 import { brief } from '../../testing/brief.ts';
 import { randomParts } from '../../testing/compare-monitors.ts';

@@ -1,5 +1,5 @@
-import type { AnomalyName } from '../../../core/anomaly.ts';
-import { findRespondingNode } from '../../../core/history.ts';
+import type { AnomalyName } from '../../../core/verdict/anomaly.ts';
+import { findRespondingNode } from '../../../core/history/history.ts';
 import type { Model } from '../../models/model.ts';
 import { valueKey } from '../../models/value.ts';
 import type { ObjectName } from '../../models/view.ts';

@@ -1,6 +1,11 @@
-import { type FaultEvent, type OpEvent, isFaultEvent } from '../../../core/event.ts';
-import { type FaultSpan, collectFaultSpans } from '../../../core/fault-spans.ts';
-import { type History, type Operation, historyOf, operationsOf } from '../../../core/history.ts';
+import { type FaultEvent, type OpEvent, isFaultEvent } from '../../../core/history/event.ts';
+import { type FaultSpan, collectFaultSpans } from '../../../core/faults/fault-spans.ts';
+import {
+  type History,
+  type Operation,
+  historyOf,
+  operationsOf,
+} from '../../../core/history/history.ts';
 import { outcomeOf } from '../../findings.ts';
 import type { Model, ModelOperation } from '../../models/model.ts';
 import type { ObjectView } from '../../models/view.ts';

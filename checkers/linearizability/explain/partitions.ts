@@ -1,6 +1,6 @@
-import type { Link } from '../../../core/cluster.ts';
-import { type FaultSpan, readFaultField } from '../../../core/fault-spans.ts';
-import { findRespondingNode } from '../../../core/history.ts';
+import type { Link } from '../../../core/cluster/cluster.ts';
+import { type FaultSpan, readFaultField } from '../../../core/faults/fault-spans.ts';
+import { findRespondingNode } from '../../../core/history/history.ts';
 import type { KeyHistory, KeyOperation } from './key-history.ts';
 
 /**

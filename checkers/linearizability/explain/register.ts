@@ -1,5 +1,5 @@
-import { findMax } from '../../../core/arrays.ts';
-import type { Operation } from '../../../core/history.ts';
+import { findMax } from '../../../core/collections/arrays.ts';
+import type { Operation } from '../../../core/history/history.ts';
 import type { Json } from '../../../core/json.ts';
 import { formatValue, sameValue, valueKey } from '../../models/value.ts';
 import { viewsAs } from '../../models/view-as.ts';

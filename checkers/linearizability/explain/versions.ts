@@ -1,4 +1,4 @@
-import type { Operation } from '../../../core/history.ts';
+import type { Operation } from '../../../core/history/history.ts';
 import { formatValue } from '../../models/value.ts';
 import { describePlace, formatOperationAt } from '../format.ts';
 import { findVersionConflict } from '../versions/conflicts.ts';

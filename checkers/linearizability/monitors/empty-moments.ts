@@ -1,5 +1,5 @@
 import type { Lifetimes } from './collection.ts';
-import { sortIndexes } from '../../../core/sort-indexes.ts';
+import { sortIndexes } from '../../../core/collections/sort-indexes.ts';
 import { upperBound } from './points.ts';
 import { type NextEmpty, countPresent, createNextEmptyLookup } from './presence.ts';
 

@@ -10,7 +10,7 @@ import {
   moveOne,
 } from '../../testing/compare-monitors.ts';
 import type { OperationGenerator } from '../../testing/generated-operation.ts';
-import { historyOf } from '../../../core/history.ts';
+import { historyOf } from '../../../core/history/history.ts';
 import { createBundledModel } from '../../models/index.ts';
 import { brief } from '../../testing/brief.ts';
 import { linearizable } from '../linearizable.ts';

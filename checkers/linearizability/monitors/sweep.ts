@@ -1,5 +1,5 @@
 import type { Operations } from '../operations.ts';
-import { sortIndexes } from '../../../core/sort-indexes.ts';
+import { sortIndexes } from '../../../core/collections/sort-indexes.ts';
 
 /** Visits the calls and returns of a history. */
 export interface Visitor {

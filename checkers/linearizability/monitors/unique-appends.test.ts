@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { historyOf } from '../../../core/history.ts';
-import { rngOf } from '../../../core/rng.ts';
+import { historyOf } from '../../../core/history/history.ts';
+import { rngOf } from '../../../core/math/rng.ts';
 import { createBundledModel } from '../../models/index.ts';
 import { brief } from '../../testing/brief.ts';
 import { mutations } from '../../testing/mutations.ts';

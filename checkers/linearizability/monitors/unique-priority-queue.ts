@@ -4,7 +4,7 @@ import { viewAs } from '../../models/view-as.ts';
 import type { Decider } from '../decider.ts';
 import type { Operations } from '../operations.ts';
 import type { Collection, Lifetimes } from './collection.ts';
-import { sortIndexes } from '../../../core/sort-indexes.ts';
+import { sortIndexes } from '../../../core/collections/sort-indexes.ts';
 import { sortCallTimes, upperBound, lowerBound } from './points.ts';
 import { countPresent, createNextEmptyLookup, findInvalidEmpties } from './presence.ts';
 import { createCollectionMonitor } from './takers.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { historyOf } from '../../../core/history.ts';
+import { historyOf } from '../../../core/history/history.ts';
 import { createBundledModel } from '../../models/index.ts';
 import { brief } from '../../testing/brief.ts';
 import { type MonitorResult, assertAgreement } from '../../testing/compare-monitors.ts';

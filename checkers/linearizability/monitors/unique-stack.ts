@@ -5,7 +5,7 @@ import type { Operations } from '../operations.ts';
 import type { Collection, Lifetimes } from './collection.ts';
 import { createCoverTree } from './cover-tree.ts';
 import { createRangeMax } from './range-max.ts';
-import { sortIndexes } from '../../../core/sort-indexes.ts';
+import { sortIndexes } from '../../../core/collections/sort-indexes.ts';
 import { sortCallTimes, upperBound, lowerBound } from './points.ts';
 import { countPresent, createNextEmptyLookup, findInvalidEmpties } from './presence.ts';
 import { createCollectionMonitor } from './takers.ts';

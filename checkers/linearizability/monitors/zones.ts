@@ -1,5 +1,5 @@
 import type { Operations } from '../operations.ts';
-import { sortIndexes } from '../../../core/sort-indexes.ts';
+import { sortIndexes } from '../../../core/collections/sort-indexes.ts';
 import { lowerBound } from './points.ts';
 
 /** The zones of the chains of a register (see `unique-register.ts`), built one after the other. */

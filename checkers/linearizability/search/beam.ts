@@ -1,4 +1,4 @@
-import { sortIndexes } from '../../../core/sort-indexes.ts';
+import { sortIndexes } from '../../../core/collections/sort-indexes.ts';
 import { createConfigurationSet } from './configuration-set.ts';
 import { createConfigurationStack } from './configuration-stack.ts';
 import { doneField, getRowStride, usedField } from './configuration.ts';

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { tries } from '../../../core/testing/tries.ts';
-import type { OpEvent } from '../../../core/event.ts';
-import { historyOf } from '../../../core/history.ts';
+import type { OpEvent } from '../../../core/history/event.ts';
+import { historyOf } from '../../../core/history/history.ts';
 import type { Model } from '../../models/model.ts';
 import { createBundledModel, models } from '../../models/index.ts';
 import { brief } from '../../testing/brief.ts';

@@ -1,5 +1,5 @@
 import { encodeExchange } from '../exchanges.ts';
-import { sortIndexes } from '../../../core/sort-indexes.ts';
+import { sortIndexes } from '../../../core/collections/sort-indexes.ts';
 import type { Operations } from '../operations.ts';
 import type { OperationClasses } from './operation-classes.ts';
 

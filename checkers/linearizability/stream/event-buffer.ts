@@ -1,4 +1,4 @@
-import type { OpEvent } from '../../../core/event.ts';
+import type { OpEvent } from '../../../core/history/event.ts';
 
 /** An invoked operation, with its completion once that is known. */
 export interface PendingOperation {

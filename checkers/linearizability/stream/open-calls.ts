@@ -1,4 +1,4 @@
-import type { OpEvent } from '../../../core/event.ts';
+import type { OpEvent } from '../../../core/history/event.ts';
 import type { Model, ModelOperation } from '../../models/model.ts';
 import type { PendingOperation } from './event-buffer.ts';
 import type { LivePartition } from './live-partition.ts';

@@ -1,7 +1,7 @@
-import type { LinearizabilityFailure } from '../../../core/evidence.ts';
+import type { LinearizabilityFailure } from '../../../core/verdict/evidence.ts';
 import { hasUsableTimes, getEventTime } from '../../event-times.ts';
 import { toEvidenceOperation } from '../../evidence-operation.ts';
-import type { Operation } from '../../../core/history.ts';
+import type { Operation } from '../../../core/history/history.ts';
 import type { Model } from '../../models/model.ts';
 import { prefixWithKey, maxShownOperations } from '../evidence.ts';
 import { operationsFrom } from '../operations.ts';

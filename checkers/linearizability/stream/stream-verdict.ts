@@ -1,6 +1,6 @@
-import type { LinearizabilityFailure } from '../../../core/evidence.ts';
+import type { LinearizabilityFailure } from '../../../core/verdict/evidence.ts';
 import type { JsonObject } from '../../../core/json.ts';
-import type { Verdict } from '../../../core/verdict.ts';
+import type { Verdict } from '../../../core/verdict/verdict.ts';
 import type { Model } from '../../models/model.ts';
 import { type LinearizabilityEvidence, describeUnexplained, validSummary } from '../evidence.ts';
 import type { LivePartitions } from './live-partitions.ts';

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isThorough, tries } from '../../../core/testing/tries.ts';
-import type { CheckContext } from '../../../core/checker.ts';
-import type { HistoryEvent, OpEvent } from '../../../core/event.ts';
-import { historyOf } from '../../../core/history.ts';
+import type { CheckContext } from '../../../core/verdict/checker.ts';
+import type { HistoryEvent, OpEvent } from '../../../core/history/event.ts';
+import { historyOf } from '../../../core/history/history.ts';
 import { createBundledModel, models } from '../../models/index.ts';
 import { brief } from '../../testing/brief.ts';
 import { generateHistory } from '../../testing/generators.ts';

@@ -1,6 +1,6 @@
-import type { CheckContext, CheckStream } from '../../../core/checker.ts';
-import { type OpEvent, isFaultEvent } from '../../../core/event.ts';
-import type { Verdict } from '../../../core/verdict.ts';
+import type { CheckContext, CheckStream } from '../../../core/verdict/checker.ts';
+import { type OpEvent, isFaultEvent } from '../../../core/history/event.ts';
+import type { Verdict } from '../../../core/verdict/verdict.ts';
 import { messageOf } from '../../../core/message-of.ts';
 import { attempt } from '../../attempt.ts';
 import type { Model } from '../../models/model.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { historyOf } from '../../../core/history.ts';
-import { type Rng, rngOf } from '../../../core/rng.ts';
+import { historyOf } from '../../../core/history/history.ts';
+import { type Rng, rngOf } from '../../../core/math/rng.ts';
 import { tries } from '../../../core/testing/tries.ts';
 import { defineModel } from '../../models/define-model.ts';
 import { createBundledModel } from '../../models/index.ts';

@@ -1,7 +1,7 @@
-import type { OpEvent } from '../../../core/event.ts';
-import { historyOf } from '../../../core/history.ts';
-import { rngOf } from '../../../core/rng.ts';
-import type { Verdict } from '../../../core/verdict.ts';
+import type { OpEvent } from '../../../core/history/event.ts';
+import { historyOf } from '../../../core/history/history.ts';
+import { rngOf } from '../../../core/math/rng.ts';
+import type { Verdict } from '../../../core/verdict/verdict.ts';
 import { isolation } from '../isolation.ts';
 import { longFork } from '../long-fork.ts';
 import { rwRegister } from '../rw-register.ts';

@@ -1,4 +1,4 @@
-import { type History, operationsOf } from '../../../core/history.ts';
+import { type History, operationsOf } from '../../../core/history/history.ts';
 import type { Json } from '../../../core/json.ts';
 
 /**

@@ -1,5 +1,5 @@
-import type { OpEvent } from '../../../core/event.ts';
-import { type Rng, rngOf } from '../../../core/rng.ts';
+import type { OpEvent } from '../../../core/history/event.ts';
+import { type Rng, rngOf } from '../../../core/math/rng.ts';
 
 /** A run of clients against a simulated store. */
 export interface ListRun {

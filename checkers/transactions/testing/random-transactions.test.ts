@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { historyOf } from '../../../core/history.ts';
+import { historyOf } from '../../../core/history/history.ts';
 import { type ReferenceLevel, levelsByBruteForce } from './brute-force.ts';
 import { type Store, randomTransactions } from './random-transactions.ts';
 

@@ -1,6 +1,6 @@
-import type { OpEvent } from '../../../core/event.ts';
+import type { OpEvent } from '../../../core/history/event.ts';
 import type { Json } from '../../../core/json.ts';
-import { type Rng, rngOf } from '../../../core/rng.ts';
+import { type Rng, rngOf } from '../../../core/math/rng.ts';
 
 /** Parameters of a random history: a few transactions on a few keys, with unique written values. */
 export interface TransactionsShape {

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { formatRoles } from '../../../core/roles.ts';
+import { formatRoles } from '../../../core/system/roles.ts';
 import { init } from './init.ts';
 import { fence, initProject } from './testing/init-project.ts';
 

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { parseCommand } from '../../../systems/custom/commands.ts';
 import type { SystemDefinition } from '../../../systems/custom/definition.ts';
 import { toStartingNode } from '../../../systems/custom/nodes.ts';
-import type { NodeConfig } from '../../../core/system.ts';
-import { nodeIds } from '../../../core/node-id.ts';
+import type { NodeConfig } from '../../../core/system/system.ts';
+import { nodeIds } from '../../../core/cluster/node-id.ts';
 import { type InitProject, fence, initProject } from './testing/init-project.ts';
 
 const programs = Object.fromEntries(

@@ -1,9 +1,9 @@
 /* Generates `commands`: the start commands as they are, except for the paths of data. */
 import { statSync } from 'node:fs';
 import { basename, extname, relative, resolve } from 'node:path';
-import { getHomeDirectory } from '../../../core/platform.ts';
+import { getHomeDirectory } from '../../../core/host/platform.ts';
 import { escapeRegExp } from '../../../core/secrets/mask.ts';
-import { shellQuote } from '../../../core/shell-quote.ts';
+import { shellQuote } from '../../../core/host/shell-quote.ts';
 import { makeCurlStrict } from '../sources/curl.ts';
 import { findDirectory } from '../sources/directory.ts';
 import { type StartSteps, isGiven } from '../sources/given-commands.ts';

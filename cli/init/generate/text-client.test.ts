@@ -1,7 +1,7 @@
 // cspell:ignore grpcurl
 import { createServer } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { Client } from '../../../core/system.ts';
+import type { Client } from '../../../core/system/system.ts';
 import { realClock } from '../../../api/real-clock.ts';
 import { listen } from '../../../systems/custom/testing/loopback.ts';
 import { nodeAt } from '../../../systems/custom/testing/odd-server.ts';

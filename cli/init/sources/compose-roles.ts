@@ -1,5 +1,5 @@
 /* Derives the roles of an application from the dependencies, ports and volumes in its Compose file. */
-import type { RoleKind } from '../../../core/roles.ts';
+import type { RoleKind } from '../../../core/system/roles.ts';
 import type { Service } from '../../../systems/custom/compose/compose-file.ts';
 import { type InferredRole, inferKind, listReachableTiers } from './roles.ts';
 

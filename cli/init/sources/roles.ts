@@ -1,5 +1,5 @@
 /* The rules by which the services of a Compose file and the workloads of a manifest become roles. */
-import type { RoleKind } from '../../../core/roles.ts';
+import type { RoleKind } from '../../../core/system/roles.ts';
 
 export interface InferredRole {
   readonly name: string;

@@ -1,4 +1,4 @@
-import { type ShellDialect, tokenizeShell } from '../../../core/shell-tokens.ts';
+import { type ShellDialect, tokenizeShell } from '../../../core/host/shell-tokens.ts';
 import { type CodeLine, expandLines } from './expand.ts';
 import type { SourceFile } from './project.ts';
 

@@ -1,6 +1,6 @@
 /* Finds calls that are not HTTP in commands and transcripts: redis-cli, nc, or a service's own client. */
 // cspell:ignore ncat netcat keydb socat
-import { shellQuote } from '../../../core/shell-quote.ts';
+import { shellQuote } from '../../../core/host/shell-quote.ts';
 import { type ShellCommand, removePrompt } from './shell.ts';
 
 /** A request as an example shows it. */

@@ -5,7 +5,7 @@ import { bodyLimit } from 'hono/body-limit';
 import { HTTPException } from 'hono/http-exception';
 import { streamSSE } from 'hono/streaming';
 import { entryUrl } from '../../../core/entry-point.ts';
-import { shellQuote } from '../../../core/shell-quote.ts';
+import { shellQuote } from '../../../core/host/shell-quote.ts';
 import { messageOf } from '../../../core/message-of.ts';
 import {
   buildComparisonCharts,

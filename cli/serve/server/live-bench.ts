@@ -1,8 +1,8 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Bench } from '../../../core/bench.ts';
+import type { Bench } from '../../../core/run/bench.ts';
 import { isObject } from '../../../core/json.ts';
-import type { Validity } from '../../../core/verdict.ts';
+import type { Validity } from '../../../core/verdict/verdict.ts';
 import { benchFile, readJson } from '../../../results/run-directory.ts';
 import { type CellTable, buildCellTable } from './bench-metrics.ts';
 import type { BenchProgressFile } from '../../../results/bench-progress.ts';

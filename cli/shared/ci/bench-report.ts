@@ -1,6 +1,6 @@
 import { benchToSide } from '../../../benchmark/compare/bench-side.ts';
 import type { Side } from '../../../benchmark/compare/sides.ts';
-import type { Bench } from '../../../core/bench.ts';
+import type { Bench } from '../../../core/run/bench.ts';
 import { describeCellById } from '../../../reports/benchmark/cell-labels.ts';
 import { summarizeCells } from '../../../reports/benchmark/cells.ts';
 import { buildCostTable } from '../../../reports/benchmark/costs.ts';

@@ -1,6 +1,6 @@
 import { join, relative } from 'node:path';
-import type { Run } from '../../../core/run.ts';
-import type { Verdict } from '../../../core/verdict.ts';
+import type { Run } from '../../../core/run/run.ts';
+import type { Verdict } from '../../../core/verdict/verdict.ts';
 import type { CampaignSummary } from '../../../reports/campaign/campaign-summary.ts';
 import type { Comparison } from '../../../reports/comparison/comparison.ts';
 import { isFailedGate, markGate } from '../../../reports/comparison/format.ts';

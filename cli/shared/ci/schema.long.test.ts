@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { compareBenches } from '../../../benchmark/compare/compare-benches.ts';
 import { parseGates } from '../../../benchmark/compare/gate.ts';
 import { sampleBench } from '../../../benchmark/compare/testing/sample-bench.ts';
-import type { Bench } from '../../../core/bench.ts';
+import type { Bench } from '../../../core/run/bench.ts';
 import { createWorkspace } from '../../testing/workspace.ts';
 import { expectFits, validator } from './testing/schemas.ts';
 

@@ -1,4 +1,4 @@
-import { pushAll } from '../../../core/arrays.ts';
+import { pushAll } from '../../../core/collections/arrays.ts';
 import type { LooseItem } from '../loose-event.ts';
 
 /**

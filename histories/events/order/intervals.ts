@@ -1,5 +1,5 @@
 import { freeArray } from '../free-array.ts';
-import { listIndexes, sortIndexes } from '../../../core/sort-indexes.ts';
+import { listIndexes, sortIndexes } from '../../../core/collections/sort-indexes.ts';
 
 /** Undefined if the file does not name clients. */
 export type Client = string | number | boolean | undefined;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { rngOf } from '../../../core/rng.ts';
+import { rngOf } from '../../../core/math/rng.ts';
 import { splitFlatMap } from './flat-map.ts';
 import { createEdnParser } from './parse.ts';
 

@@ -1,4 +1,4 @@
-import { type TimelineEvent, fileKinds } from '../../../core/timeline.ts';
+import { type TimelineEvent, fileKinds } from '../../../core/run/timeline.ts';
 import type { MessageBlock } from '../../messages/block.ts';
 import { createValuePattern, formatTimelineEvent } from '../../messages/timeline-log.ts';
 import type { Item, Scene, SceneSource } from './scene.ts';

@@ -1,4 +1,4 @@
-import type { TimelineEvent } from '../../../core/timeline.ts';
+import type { TimelineEvent } from '../../../core/run/timeline.ts';
 import type { MessageBlock } from '../../messages/block.ts';
 import { formatTimelineEvent, parseTimelineEvent } from '../../messages/timeline-log.ts';
 import { addOptions } from './choices.ts';

@@ -1,6 +1,6 @@
-import type { StatusSample } from '../../../core/nemesis.ts';
-import type { Administration } from '../../../core/protocol.ts';
-import type { AdministrationResult } from '../../../core/system.ts';
+import type { StatusSample } from '../../../core/faults/nemesis.ts';
+import type { Administration } from '../../../core/protocol/protocol.ts';
+import type { AdministrationResult } from '../../../core/system/system.ts';
 import { findLeader } from '../../observer.ts';
 import { type CheckContext, pollIntervalMs, pollStatuses } from './check-context.ts';
 import { minTimeoutMs, minTimeoutRatio, probeTimeoutMs } from './probes.ts';

@@ -1,5 +1,5 @@
-import type { Node } from '../../../core/cluster.ts';
-import type { StatusSample } from '../../../core/nemesis.ts';
+import type { Node } from '../../../core/cluster/cluster.ts';
+import type { StatusSample } from '../../../core/faults/nemesis.ts';
 import { findLeader } from '../../observer.ts';
 import { waitForRecovery } from '../readiness.ts';
 import {

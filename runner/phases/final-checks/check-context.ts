@@ -1,6 +1,6 @@
-import type { Node } from '../../../core/cluster.ts';
-import type { StatusSample } from '../../../core/nemesis.ts';
-import type { Rng } from '../../../core/rng.ts';
+import type { Node } from '../../../core/cluster/cluster.ts';
+import type { StatusSample } from '../../../core/faults/nemesis.ts';
+import type { Rng } from '../../../core/math/rng.ts';
 import { findMembers } from '../../observer.ts';
 import type { RunContext } from '../../run-context.ts';
 import type { Prober } from './probes.ts';

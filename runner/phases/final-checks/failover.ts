@@ -1,5 +1,5 @@
-import type { Link, Node } from '../../../core/cluster.ts';
-import type { StatusSample } from '../../../core/nemesis.ts';
+import type { Link, Node } from '../../../core/cluster/cluster.ts';
+import type { StatusSample } from '../../../core/faults/nemesis.ts';
 import { listLeaders } from '../../observer.ts';
 import { type CheckContext, chooseProbedNodes, pollStatuses } from './check-context.ts';
 import { findServiceFailure } from './serving.ts';

@@ -3,9 +3,9 @@ import { simulate } from '../../../api/plan/simulate.ts';
 import { type PlanChoices, planCommand, simulateChanged } from '../../../api/testing/plans.ts';
 import type { BalancerState } from '../../../bundled/protocols/balancer/state.ts';
 import type { QuorumState } from '../../../bundled/protocols/quorum/state.ts';
-import type { Op, Outcome } from '../../../core/event.ts';
-import type { Results } from '../../../core/run.ts';
-import type { Driver, System } from '../../../core/system.ts';
+import type { Op, Outcome } from '../../../core/history/event.ts';
+import type { Results } from '../../../core/run/run.ts';
+import type { Driver, System } from '../../../core/system/system.ts';
 import { interceptRequests, overrideProtocol, timeout } from '../../testing/changed-systems.ts';
 
 interface Scenario extends PlanChoices {

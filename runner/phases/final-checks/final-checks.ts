@@ -1,6 +1,6 @@
-import { hasQuiescence } from '../../../core/cluster.ts';
-import { rngOf } from '../../../core/rng.ts';
-import type { Verdict } from '../../../core/verdict.ts';
+import { hasQuiescence } from '../../../core/cluster/cluster.ts';
+import { rngOf } from '../../../core/math/rng.ts';
+import type { Verdict } from '../../../core/verdict/verdict.ts';
 import { observe } from '../../observer.ts';
 import type { RunContext } from '../../run-context.ts';
 import { findMembershipFailure, findTransferFailure } from './administration.ts';

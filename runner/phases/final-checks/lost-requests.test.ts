@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { simulateChanged } from '../../../api/testing/plans.ts';
-import type { Results } from '../../../core/run.ts';
+import type { Results } from '../../../core/run/run.ts';
 import { interceptRequests, timeout } from '../../testing/changed-systems.ts';
 
 interface Behavior {

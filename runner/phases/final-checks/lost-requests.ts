@@ -1,8 +1,8 @@
-import { hasQuiescence } from '../../../core/cluster.ts';
-import { type Op, isFaultEvent } from '../../../core/event.ts';
-import type { History } from '../../../core/history.ts';
-import { isError } from '../../../core/reason.ts';
-import type { Verdict } from '../../../core/verdict.ts';
+import { hasQuiescence } from '../../../core/cluster/cluster.ts';
+import { type Op, isFaultEvent } from '../../../core/history/event.ts';
+import type { History } from '../../../core/history/history.ts';
+import { isError } from '../../../core/history/reason.ts';
+import type { Verdict } from '../../../core/verdict/verdict.ts';
 import type { RunContext } from '../../run-context.ts';
 import { minTimeoutMs, minTimeoutRatio } from './probes.ts';
 

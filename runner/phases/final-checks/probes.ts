@@ -1,5 +1,5 @@
-import type { Node } from '../../../core/cluster.ts';
-import type { Op, Outcome } from '../../../core/event.ts';
+import type { Node } from '../../../core/cluster/cluster.ts';
+import type { Op, Outcome } from '../../../core/history/event.ts';
 import { messageOf } from '../../../core/message-of.ts';
 import type { RunContext } from '../../run-context.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { simulateChanged } from '../../../api/testing/plans.ts';
-import type { Op } from '../../../core/event.ts';
-import type { Results } from '../../../core/run.ts';
+import type { Op } from '../../../core/history/event.ts';
+import type { Results } from '../../../core/run/run.ts';
 import { interceptRequests, timeout } from '../../testing/changed-systems.ts';
 
 /** Simulates Raft with clients whose selected operations time out. */

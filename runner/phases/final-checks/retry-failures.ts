@@ -1,7 +1,7 @@
-import { type Op, isFaultEvent } from '../../../core/event.ts';
-import type { History } from '../../../core/history.ts';
-import { isError } from '../../../core/reason.ts';
-import type { Verdict } from '../../../core/verdict.ts';
+import { type Op, isFaultEvent } from '../../../core/history/event.ts';
+import type { History } from '../../../core/history/history.ts';
+import { isError } from '../../../core/history/reason.ts';
+import type { Verdict } from '../../../core/verdict/verdict.ts';
 import type { RunContext } from '../../run-context.ts';
 
 const deadlineMs = 30_000;

@@ -1,4 +1,4 @@
-import type { Node } from '../../../core/cluster.ts';
+import type { Node } from '../../../core/cluster/cluster.ts';
 import type { RunContext } from '../../run-context.ts';
 import type { ProbeKind, ProbeResult, Prober } from './probes.ts';
 

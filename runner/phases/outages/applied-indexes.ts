@@ -1,9 +1,9 @@
-import type { StatusSample } from '../../../core/nemesis.ts';
+import type { StatusSample } from '../../../core/faults/nemesis.ts';
 import { findLeader } from '../../observer.ts';
 import { type RunContext, getCircumstances } from '../../run-context.ts';
 import { splitByShard } from '../../shards.ts';
 import { getRecoveryTimeoutMs, mayLoseNodes } from '../readiness.ts';
-import type { RunFinding } from '../../../core/finding.ts';
+import type { RunFinding } from '../../../core/verdict/finding.ts';
 import { judge } from '../../findings/judge.ts';
 
 /** By shard, the index that its leader had applied at some moment. */

@@ -1,5 +1,5 @@
-import type { Node } from '../../../core/cluster.ts';
-import { type FaultEvent, isFaultEvent } from '../../../core/event.ts';
+import type { Node } from '../../../core/cluster/cluster.ts';
+import { type FaultEvent, isFaultEvent } from '../../../core/history/event.ts';
 import type { RunContext } from '../../run-context.ts';
 
 /** Returns the time of the last fault event, and the highest ID of a fault. */

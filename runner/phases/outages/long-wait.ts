@@ -1,4 +1,4 @@
-import type { RunFinding } from '../../../core/finding.ts';
+import type { RunFinding } from '../../../core/verdict/finding.ts';
 import { judge } from '../../findings/judge.ts';
 import { type LongWait, type RunContext, getCircumstances } from '../../run-context.ts';
 import { findLastFault, whileStopped } from './late-faults.ts';

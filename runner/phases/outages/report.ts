@@ -1,5 +1,5 @@
-import type { RunFinding } from '../../../core/finding.ts';
-import { getNodeTraits } from '../../../core/world-traits.ts';
+import type { RunFinding } from '../../../core/verdict/finding.ts';
+import { getNodeTraits } from '../../../core/cluster/world-traits.ts';
 import { type JudgedVerdict, summarizeFindings } from '../../findings/findings.ts';
 import { judge } from '../../findings/judge.ts';
 import type { Outage } from '../../findings/observation.ts';
@@ -9,7 +9,7 @@ import { type RunContext, getCircumstances } from '../../run-context.ts';
 import { sampleWithoutStandbys } from '../../standbys.ts';
 import { isViolation } from '../../verdict/crashes.ts';
 import { mayLoseNodes } from '../readiness.ts';
-import type { ThreadStack } from '../../../core/stacks.ts';
+import type { ThreadStack } from '../../../core/simulation/stacks.ts';
 
 /** How a healed cluster failed to serve. */
 export interface OutageReport extends Pick<Outage, 'scope'> {

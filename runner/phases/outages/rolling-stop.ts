@@ -1,5 +1,5 @@
-import type { Node } from '../../../core/cluster.ts';
-import { countMinority, listFailoverRoles } from '../../../core/roles.ts';
+import type { Node } from '../../../core/cluster/cluster.ts';
+import { countMinority, listFailoverRoles } from '../../../core/system/roles.ts';
 import { recoverWithRestarts } from '../../faults/restarts.ts';
 import { findLeader, isSettledByMajority } from '../../observer.ts';
 import type { RunContext } from '../../run-context.ts';

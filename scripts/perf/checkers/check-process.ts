@@ -1,7 +1,7 @@
 // The process that `measure.ts` starts. It generates the history that its argument describes, checks
 // it, and prints a `Measurement`.
 import { getFormat } from '../../../histories/formats/index.ts';
-import { type History, historyOf } from '../../../core/history.ts';
+import { type History, historyOf } from '../../../core/history/history.ts';
 import { createChecker } from '../histories/checker.ts';
 import { generateLines } from '../histories/generate.ts';
 import type { HistoryOptions } from '../histories/history-options.ts';

@@ -1,6 +1,6 @@
 import { execa } from 'execa';
 import { join } from 'node:path';
-import type { Validity } from '../../../core/verdict.ts';
+import type { Validity } from '../../../core/verdict/verdict.ts';
 import type { HistoryOptions } from '../histories/history-options.ts';
 
 export interface Measurement {

@@ -1,6 +1,6 @@
 import { createWriteStream, statSync } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
-import { type OpEvent, isFaultEvent } from '../../../core/event.ts';
+import { type OpEvent, isFaultEvent } from '../../../core/history/event.ts';
 import { generateEvents, generateLines } from '../histories/generate.ts';
 import type { HistoryOptions } from '../histories/history-options.ts';
 

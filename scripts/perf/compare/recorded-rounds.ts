@@ -4,7 +4,7 @@ import { benchToSide, listSubjects } from '../../../benchmark/compare/bench-side
 import { readBench } from '../../../benchmark/compare/command/sources.ts';
 import { computeMean, computeVariance } from '../../../benchmark/compare/intervals.ts';
 import { measureRecordedRate } from '../../../benchmark/compare/testing/scenarios.ts';
-import type { Bench } from '../../../core/bench.ts';
+import type { Bench } from '../../../core/run/bench.ts';
 
 const trials = 10_000;
 const ratios = [1, 0.85, 0.5];

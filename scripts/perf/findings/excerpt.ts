@@ -1,7 +1,10 @@
-import type { EvidenceTransaction, LinearizabilityFailure } from '../../../core/evidence.ts';
-import { type History, type Operation, operationsOf } from '../../../core/history.ts';
+import type {
+  EvidenceTransaction,
+  LinearizabilityFailure,
+} from '../../../core/verdict/evidence.ts';
+import { type History, type Operation, operationsOf } from '../../../core/history/history.ts';
 import type { Json, JsonObject } from '../../../core/json.ts';
-import type { Verdict } from '../../../core/verdict.ts';
+import type { Verdict } from '../../../core/verdict/verdict.ts';
 
 type ExcerptOperation = Omit<EvidenceTransaction, 'name'>;
 

@@ -9,7 +9,7 @@ import { createPlan } from '../../../api/plan/plan.ts';
 import { checkRun } from '../../../api/run/saved-run.ts';
 import { chooseWorld } from '../../../api/worlds/worlds.ts';
 import { messageOf } from '../../../core/message-of.ts';
-import type { Validity } from '../../../core/verdict.ts';
+import type { Validity } from '../../../core/verdict/verdict.ts';
 import { createRunDirectory } from '../../../results/run-directory.ts';
 import { formatExcerpt } from './excerpt.ts';
 

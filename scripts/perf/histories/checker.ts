@@ -1,7 +1,7 @@
 import { linearizable } from '../../../checkers/linearizability/index.ts';
 import { createBundledModel } from '../../../checkers/models/index.ts';
 import { listAppend } from '../../../checkers/transactions/list-append.ts';
-import type { Checker } from '../../../core/checker.ts';
+import type { Checker } from '../../../core/verdict/checker.ts';
 import type { HistoryKind } from './history-options.ts';
 
 const modelNames: Readonly<Partial<Record<HistoryKind, string>>> = {

@@ -1,4 +1,4 @@
-import { findPartitionPoint } from '../../../core/binary-search.ts';
+import { findPartitionPoint } from '../../../core/collections/binary-search.ts';
 
 /** A priority queue ordered by time, and by insertion for equal times. */
 export interface EventQueue<Item> {

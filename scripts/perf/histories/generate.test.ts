@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { historyOf } from '../../../core/history.ts';
+import { historyOf } from '../../../core/history/history.ts';
 import { createChecker } from './checker.ts';
 import { generateEvents, generateLines } from './generate.ts';
 import { type HistoryOptions, type Mutation, kinds } from './history-options.ts';

@@ -1,4 +1,4 @@
-import type { HistoryEvent } from '../../../core/event.ts';
+import type { HistoryEvent } from '../../../core/history/event.ts';
 import type { HistoryOptions } from './history-options.ts';
 import { createAlternatingReads, mutate } from './mutations.ts';
 import { type SimulatedEvent, simulate } from './simulate.ts';

@@ -1,4 +1,4 @@
-import { findMax } from '../../../core/arrays.ts';
+import { findMax } from '../../../core/collections/arrays.ts';
 import type { Json } from '../../../core/json.ts';
 import type { Mutation } from './history-options.ts';
 import type { SimulatedOperation } from './simulated.ts';

@@ -1,4 +1,4 @@
-import { sfc32 } from '../../../core/rng.ts';
+import { sfc32 } from '../../../core/math/rng.ts';
 
 /**
  * Creates a uniform generator on [0, 1) using sfc32 (Chris Doty-Humphrey, PractRand) with the raw

@@ -5,7 +5,7 @@ import { measurePeriod } from '../../../benchmark/load/metrics/measurement.ts';
 import { type LoadGenerator, createLoadGenerator } from '../../../benchmark/load/generator.ts';
 import type { LoadJob } from '../../../benchmark/load/job.ts';
 import { allocateAddresses } from '../../../bundled/server/testing/ports.ts';
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 
 const keys = 1000;
 const valueBytes = 16;

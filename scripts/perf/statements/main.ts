@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { execa } from 'execa';
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 import { postgres, redis } from '../../../systems/databases/roles.ts';
 import { startProxiedCluster } from '../../../worlds/statements/testing/cluster.ts';
 import { describeMachine } from '../machine.ts';

@@ -8,9 +8,9 @@ import {
 } from '../../../bundled/async-node/simulated/runtime.ts';
 import type { AsyncNodeState } from '../../../bundled/async-node/to-protocol.ts';
 import { entryUrl } from '../../../core/entry-point.ts';
-import type { Invariant } from '../../../core/invariant.ts';
-import { summarizeFields } from '../../../core/state-summary.ts';
-import type { SimulationSupport, System } from '../../../core/system.ts';
+import type { Invariant } from '../../../core/protocol/invariant.ts';
+import { summarizeFields } from '../../../core/protocol/state-summary.ts';
+import type { SimulationSupport, System } from '../../../core/system/system.ts';
 import { bundleNode } from '../bundler.ts';
 import { describeSimulation } from '../custom-simulation.ts';
 import { createHostedSystem } from '../hosted-system.ts';

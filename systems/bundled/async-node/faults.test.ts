@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { healthyDisk } from '../../../core/cluster.ts';
+import { healthyDisk } from '../../../core/cluster/cluster.ts';
 import { defaultConditions, randomConditions } from '../../../worlds/simulator/conditions.ts';
 import { type ProbedNode, runNatively, runSimulated, simulateProbes } from './testing/cluster.ts';
 import type { Probe } from './testing/probe.ts';

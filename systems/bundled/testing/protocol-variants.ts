@@ -6,7 +6,7 @@ import { primaryBackup } from '../../../bundled/protocols/primary-backup/primary
 import { replicate } from '../../../bundled/protocols/replica/index.ts';
 import { type RingProtocol, ring } from '../../../bundled/protocols/ring/ring.ts';
 import type { AnyProtocol } from '../../../bundled/protocols/store.ts';
-import { rngOf } from '../../../core/rng.ts';
+import { rngOf } from '../../../core/math/rng.ts';
 
 /** Creates a store on this Paxos that throws if the safety oracle sees a violation. */
 export function createObservedPaxos(consensus: Paxos): AnyProtocol {

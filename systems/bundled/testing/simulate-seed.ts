@@ -4,9 +4,9 @@ import { runOptions } from '../../../api/plan/options.ts';
 import { createPlan } from '../../../api/plan/plan.ts';
 import { type SimulationResult, simulate } from '../../../api/plan/simulate.ts';
 import type { AnyProtocol } from '../../../bundled/protocols/store.ts';
-import { splitArguments } from '../../../core/bug.ts';
-import type { Counters } from '../../../core/protocol.ts';
-import type { Plan } from '../../../core/run.ts';
+import { splitArguments } from '../../../core/protocol/bug.ts';
+import type { Counters } from '../../../core/protocol/protocol.ts';
+import type { Plan } from '../../../core/run/run.ts';
 
 export interface Simulation {
   readonly system: string;

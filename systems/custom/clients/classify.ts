@@ -1,7 +1,7 @@
 /* Decides the outcome of an operation from its HTTP or gRPC response. `ok` and `fail` need certainty. */
-import type { Op, Outcome } from '../../../core/event.ts';
+import type { Op, Outcome } from '../../../core/history/event.ts';
 import type { Json } from '../../../core/json.ts';
-import type { IndeterminateReason } from '../../../core/reason.ts';
+import type { IndeterminateReason } from '../../../core/history/reason.ts';
 import {
   type Conditions,
   type ServiceResponse,

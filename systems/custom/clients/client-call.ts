@@ -1,4 +1,4 @@
-import type { Op, OpName } from '../../../core/event.ts';
+import type { Op, OpName } from '../../../core/history/event.ts';
 import type { Json } from '../../../core/json.ts';
 
 /** The user-facing names of operations that workloads name differently. */

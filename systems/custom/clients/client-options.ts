@@ -1,6 +1,6 @@
-import type { Clock } from '../../../core/clock.ts';
-import type { Settings } from '../../../core/settings.ts';
-import type { ConnectOptions } from '../../../core/system.ts';
+import type { Clock } from '../../../core/time/clock.ts';
+import type { Settings } from '../../../core/options/settings.ts';
+import type { ConnectOptions } from '../../../core/system/system.ts';
 import type { ClusterPeer, Peer } from '../peer.ts';
 import type { Transport } from '../transport.ts';
 

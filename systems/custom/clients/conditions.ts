@@ -1,5 +1,5 @@
 import type { Json, JsonObject } from '../../../core/json.ts';
-import { assertKnown } from '../../../core/nearest.ts';
+import { assertKnown } from '../../../core/options/nearest.ts';
 
 /** An HTTP status such as `503`, or the name of a gRPC status code such as `'ABORTED'`. */
 type AnyStatus = number | string;

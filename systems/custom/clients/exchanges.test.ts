@@ -1,6 +1,6 @@
 import { createServer } from 'node:http';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Op } from '../../../core/event.ts';
+import type { Op } from '../../../core/history/event.ts';
 import type { SystemDefinition } from '../definition.ts';
 import { http } from './http-requests.ts';
 import { DataLoss } from '../operations.ts';

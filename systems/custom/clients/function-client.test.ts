@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Op, Outcome } from '../../../core/event.ts';
-import type { Client } from '../../../core/system.ts';
+import type { Op, Outcome } from '../../../core/history/event.ts';
+import type { Client } from '../../../core/system/system.ts';
 import { createFunctionClient } from './function-client.ts';
 import type { Target } from '../peer.ts';
-import { DefiniteFailure } from '../../../core/definite-failure.ts';
+import { DefiniteFailure } from '../../../core/history/definite-failure.ts';
 import type { Operations } from '../operations.ts';
 import { createClientOptions } from '../testing/loopback.ts';
 import { oddServer } from '../testing/odd-server.ts';

@@ -1,12 +1,12 @@
-import type { Op, Outcome } from '../../../core/event.ts';
-import type { Client } from '../../../core/system.ts';
+import type { Op, Outcome } from '../../../core/history/event.ts';
+import type { Client } from '../../../core/system/system.ts';
 import { maskExternalText } from '../../../core/secrets/mask.ts';
 import { decodeArguments, encodeResult } from './bigint-values.ts';
 import type { ClientOptions } from './client-options.ts';
 import { createDeadline, createOperationDeadline } from '../deadline.ts';
 import { type GuardedCall, runGuarded } from '../guarded.ts';
 import { KeyUse } from './key-use.ts';
-import { isDefiniteFailure } from '../../../core/definite-failure.ts';
+import { isDefiniteFailure } from '../../../core/history/definite-failure.ts';
 import { type ClientTarget, type OpenTarget, type Operations, isDataLoss } from '../operations.ts';
 import {
   okOutcome,

@@ -1,4 +1,4 @@
-import { assertKnown } from '../../../core/nearest.ts';
+import { assertKnown } from '../../../core/options/nearest.ts';
 import { type GrpcService, type Message, findMethod } from './grpc-service.ts';
 import type { GrpcClient } from './grpc.ts';
 import { type ParsedRequest, renderRequest } from './http-requests.ts';

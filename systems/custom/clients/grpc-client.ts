@@ -1,7 +1,7 @@
-import type { Op, Outcome } from '../../../core/event.ts';
+import type { Op, Outcome } from '../../../core/history/event.ts';
 import { encodeInteger } from '../../../core/exact-json.ts';
 import type { Json, JsonObject } from '../../../core/json.ts';
-import type { Client } from '../../../core/system.ts';
+import type { Client } from '../../../core/system/system.ts';
 import { discoverInHeaders } from '../../../core/secrets/discover.ts';
 import { classifyResponse } from './classify.ts';
 import type { ClientOptions } from './client-options.ts';

@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path';
-import { assertKnown } from '../../../core/nearest.ts';
+import { assertKnown } from '../../../core/options/nearest.ts';
 import { type Libraries, loadLibraries } from './grpc-libraries.ts';
 import type { GrpcOptions } from './grpc.ts';
 import { formatError } from '../outcomes.ts';

@@ -1,4 +1,4 @@
-import { assertKnown } from '../../../core/nearest.ts';
+import { assertKnown } from '../../../core/options/nearest.ts';
 import { type Conditions, conditionNames, validateConditions } from './conditions.ts';
 import { grpcStatusNames } from './grpc-status.ts';
 import { type ParsedRequest, parseOperations, parseRequest } from './http-requests.ts';

@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Clock } from '../../../core/clock.ts';
-import type { Op, Outcome } from '../../../core/event.ts';
+import type { Clock } from '../../../core/time/clock.ts';
+import type { Op, Outcome } from '../../../core/history/event.ts';
 import { eventually } from '../../../core/testing/eventually.ts';
 import { createHttpClient } from './http-client.ts';
 import { type HttpOptions, type HttpRequest, http } from './http-requests.ts';

@@ -1,8 +1,8 @@
 import { unescape } from 'node:querystring';
-import { formatAddress } from '../../../core/cluster.ts';
-import type { Op, Outcome } from '../../../core/event.ts';
+import { formatAddress } from '../../../core/cluster/cluster.ts';
+import type { Op, Outcome } from '../../../core/history/event.ts';
 import { type JsonObject, isObject } from '../../../core/json.ts';
-import type { Client } from '../../../core/system.ts';
+import type { Client } from '../../../core/system/system.ts';
 import { type Classification, type StatusMeaning, classifyResponse } from './classify.ts';
 import type { ClientOptions } from './client-options.ts';
 import { createOperationDeadline } from '../deadline.ts';

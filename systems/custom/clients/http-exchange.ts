@@ -1,7 +1,7 @@
 import { Agent, request } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import type { ConnectionOptions } from 'node:tls';
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 import type { Transport } from '../transport.ts';
 import { VirtualAgent } from '../simulated/http1.ts';
 import type { Reply } from './http-reply.ts';

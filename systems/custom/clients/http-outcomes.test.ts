@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Address } from '../../../core/cluster.ts';
-import type { Op, Outcome } from '../../../core/event.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
+import type { Op, Outcome } from '../../../core/history/event.ts';
 import type { Json } from '../../../core/json.ts';
 import { createHttpClient } from './http-client.ts';
 import { type HttpOperation, type HttpOptions, type HttpRequest, http } from './http-requests.ts';

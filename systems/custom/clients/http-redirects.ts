@@ -1,4 +1,4 @@
-import { type Address, formatAddress } from '../../../core/cluster.ts';
+import { type Address, formatAddress } from '../../../core/cluster/cluster.ts';
 import { maskExternalText } from '../../../core/secrets/mask.ts';
 import { type Exchange, sendRequest } from './http-exchange.ts';
 import { toAddress } from '../nodes.ts';

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { isLargeInteger, toRawNumber } from '../../../core/exact-json.ts';
 import type { Json } from '../../../core/json.ts';
-import { assertKnown } from '../../../core/nearest.ts';
+import { assertKnown } from '../../../core/options/nearest.ts';
 import { discoverInHeaders, discoverSecrets } from '../../../core/secrets/discover.ts';
 import {
   type Conditions,
@@ -11,7 +11,7 @@ import {
 } from './conditions.ts';
 import type { HttpHeaders } from './http-headers.ts';
 import { type JsonCodec, createJsonCodec } from './json-codec.ts';
-import type { Node } from '../../../core/cluster.ts';
+import type { Node } from '../../../core/cluster/cluster.ts';
 
 type Method = 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE';
 

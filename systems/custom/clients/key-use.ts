@@ -1,4 +1,4 @@
-import type { OpName } from '../../../core/event.ts';
+import type { OpName } from '../../../core/history/event.ts';
 import { toOperationNames } from './client-call.ts';
 import type { ParsedRequest } from './http-requests.ts';
 

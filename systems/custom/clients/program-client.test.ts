@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Op } from '../../../core/event.ts';
+import type { Op } from '../../../core/history/event.ts';
 import { program } from './program.ts';
 import { createProgramPool } from './program-client.ts';
 import { createClientOptions } from '../testing/loopback.ts';

@@ -1,5 +1,5 @@
-import type { Op, Outcome } from '../../../core/event.ts';
-import type { Client } from '../../../core/system.ts';
+import type { Op, Outcome } from '../../../core/history/event.ts';
+import type { Client } from '../../../core/system/system.ts';
 import { maskExternalText } from '../../../core/secrets/mask.ts';
 import type { ClientOptions } from './client-options.ts';
 import { createDeadline, createOperationDeadline } from '../deadline.ts';

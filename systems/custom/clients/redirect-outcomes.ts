@@ -2,7 +2,7 @@
  * A redirect does not prove that an update had no effect: a standby may redirect after it has
  * forwarded the request, and a deposed leader after it has appended it to its log.
  */
-import type { Op, Outcome } from '../../../core/event.ts';
+import type { Op, Outcome } from '../../../core/history/event.ts';
 import { type Classification, findCondition } from './classify.ts';
 import { retrievingStatuses } from './http-redirects.ts';
 

@@ -3,7 +3,7 @@ import { execa } from 'execa';
 import type { JsonObject } from '../../../core/json.ts';
 import type { JsonCodec } from './json-codec.ts';
 import { formatError } from '../outcomes.ts';
-import { killAfterExit } from '../../../core/watchdog.ts';
+import { killAfterExit } from '../../../core/host/watchdog.ts';
 
 /**
  * A subprocess that reads requests as JSON lines on standard input, and replies on standard output.

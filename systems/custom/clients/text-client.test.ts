@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, type Socket, createServer } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { isAcknowledgment } from './failure-signals.ts';
-import type { Op, Outcome } from '../../../core/event.ts';
+import type { Op, Outcome } from '../../../core/history/event.ts';
 import { toPeer } from '../nodes.ts';
 import type { Peer } from '../peer.ts';
 import { systemClock } from '../system-clock.ts';

@@ -1,8 +1,8 @@
 import { stripVTControlCharacters } from 'node:util';
-import type { Address } from '../../../core/cluster.ts';
-import type { Op, Outcome, RawExchange } from '../../../core/event.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
+import type { Op, Outcome, RawExchange } from '../../../core/history/event.ts';
 import { type Json, isObject } from '../../../core/json.ts';
-import type { Client } from '../../../core/system.ts';
+import type { Client } from '../../../core/system/system.ts';
 import { type Classification, classifyResponse } from './classify.ts';
 import { toClientCall } from './client-call.ts';
 import type { ClientOptions } from './client-options.ts';

@@ -1,5 +1,5 @@
 /* Declarative clients for services that are not called over HTTP or gRPC. */
-import { assertKnown } from '../../../core/nearest.ts';
+import { assertKnown } from '../../../core/options/nearest.ts';
 import { type Conditions, conditionNames, validateConditions } from './conditions.ts';
 import {
   type ParsedRequest,

@@ -1,8 +1,8 @@
 /* Sends one request of a `tcp`, `resp` or `shell` client, without retries. */
 import { once } from 'node:events';
 import { type Socket, connect } from 'node:net';
-import type { Clock } from '../../../core/clock.ts';
-import type { Address } from '../../../core/cluster.ts';
+import type { Clock } from '../../../core/time/clock.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 import { type RespReply, createReplyParser } from '../../../core/wire/resp-reply.ts';
 import type { Reply } from './http-reply.ts';
 import { runShellCommand } from '../shell-command.ts';

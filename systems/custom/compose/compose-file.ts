@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { Container } from '../../../core/container.ts';
+import type { Container } from '../../../core/system/container.ts';
 import { runComposeConfig } from './compose-cli.ts';
 import { ComposeError } from './compose-error.ts';
 import { type ProjectContext, createContainer } from './containers.ts';

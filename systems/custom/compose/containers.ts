@@ -1,7 +1,13 @@
 import { existsSync } from 'node:fs';
 import { posix } from 'node:path';
-import type { Build, Container, Dependency, HealthCheck, Mount } from '../../../core/container.ts';
-import { containsPath } from '../../../core/contains-path.ts';
+import type {
+  Build,
+  Container,
+  Dependency,
+  HealthCheck,
+  Mount,
+} from '../../../core/system/container.ts';
+import { containsPath } from '../../../core/host/contains-path.ts';
 import { isConfinedCapability, isEngineSocket } from './host-access.ts';
 import type { Variables } from './interpolate.ts';
 import {

@@ -1,5 +1,5 @@
 import { posix, resolve } from 'node:path';
-import { getHomeDirectory } from '../../../core/platform.ts';
+import { getHomeDirectory } from '../../../core/host/platform.ts';
 import {
   type Mapping,
   type PortModel,

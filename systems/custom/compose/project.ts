@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
-import type { Companion } from '../../../core/container.ts';
-import { nodeIds } from '../../../core/node-id.ts';
+import type { Companion } from '../../../core/system/container.ts';
+import { nodeIds } from '../../../core/cluster/node-id.ts';
 import type { ComposeNodes } from '../definition.ts';
 import { type Service, readCompose } from './compose-file.ts';
 

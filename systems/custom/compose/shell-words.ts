@@ -1,4 +1,4 @@
-import { type ShellDialect, tokenizeShell } from '../../../core/shell-tokens.ts';
+import { type ShellDialect, tokenizeShell } from '../../../core/host/shell-tokens.ts';
 
 const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t' };
 

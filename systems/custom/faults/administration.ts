@@ -1,5 +1,5 @@
-import { assertShape, formatGiven, shapes } from '../../../core/definitions.ts';
-import type { Nemesis } from '../../../core/nemesis.ts';
+import { assertShape, formatGiven, shapes } from '../../../core/options/definitions.ts';
+import type { Nemesis } from '../../../core/faults/nemesis.ts';
 import { defineNemesis } from './define-nemesis.ts';
 import type { FaultAbility, NemesisContext, NemesisNode } from './nemesis-context.ts';
 

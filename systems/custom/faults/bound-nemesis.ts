@@ -1,7 +1,7 @@
-import type { Node } from '../../../core/cluster.ts';
-import type { FaultCluster } from '../../../core/fault-cluster.ts';
-import type { Nemesis } from '../../../core/nemesis.ts';
-import type { NodeStatus } from '../../../core/node-status.ts';
+import type { Node } from '../../../core/cluster/cluster.ts';
+import type { FaultCluster } from '../../../core/faults/fault-cluster.ts';
+import type { Nemesis } from '../../../core/faults/nemesis.ts';
+import type { NodeStatus } from '../../../core/cluster/node-status.ts';
 import type { SetupTarget } from '../peer.ts';
 
 /** What a system file says about its nodes: their names, roles and URLs, and how to query them. */

@@ -1,8 +1,8 @@
-import type { ImpairedLink, Link } from '../../../core/cluster.ts';
-import type { FaultCluster, FaultNode } from '../../../core/fault-cluster.ts';
+import type { ImpairedLink, Link } from '../../../core/cluster/cluster.ts';
+import type { FaultCluster, FaultNode } from '../../../core/faults/fault-cluster.ts';
 import type { JsonObject } from '../../../core/json.ts';
-import type { NodeId } from '../../../core/node-id.ts';
-import { settleAll } from '../../../core/settle-all.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import { settleAll } from '../../../core/concurrent/settle-all.ts';
 import type { NodeWith } from '../../../nemesis/targets.ts';
 
 type Network = FaultCluster['network'];

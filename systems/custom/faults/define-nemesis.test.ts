@@ -1,7 +1,7 @@
 // cspell:ignore leadr kil
 import { describe, expect, it } from 'vitest';
-import type { FaultCluster } from '../../../core/fault-cluster.ts';
-import { rngOf } from '../../../core/rng.ts';
+import type { FaultCluster } from '../../../core/faults/fault-cluster.ts';
+import { rngOf } from '../../../core/math/rng.ts';
 import { createSystemFromDefinition } from '../load.ts';
 import type { SystemDefinition } from '../definition.ts';
 import { type NemesisDefinition, defineNemesis } from './define-nemesis.ts';

@@ -1,10 +1,10 @@
-import { fieldAliases, resolveAliases } from '../../../core/aliases.ts';
-import type { WorldName } from '../../../core/cluster.ts';
-import { type Shape, assertShape, shapes } from '../../../core/definitions.ts';
-import type { FaultCluster } from '../../../core/fault-cluster.ts';
+import { fieldAliases, resolveAliases } from '../../../core/options/aliases.ts';
+import type { WorldName } from '../../../core/cluster/cluster.ts';
+import { type Shape, assertShape, shapes } from '../../../core/options/definitions.ts';
+import type { FaultCluster } from '../../../core/faults/fault-cluster.ts';
 import { type JsonObject, isObject } from '../../../core/json.ts';
 import { messageOf } from '../../../core/message-of.ts';
-import { assertKnown } from '../../../core/nearest.ts';
+import { assertKnown } from '../../../core/options/nearest.ts';
 import {
   type Fault,
   type FaultContext,
@@ -12,7 +12,7 @@ import {
   type FaultRequirements,
   type Nemesis,
   isFaultTracker,
-} from '../../../core/nemesis.ts';
+} from '../../../core/faults/nemesis.ts';
 import {
   chooseProcessFault,
   formatNodes,

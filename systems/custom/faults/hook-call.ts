@@ -3,22 +3,22 @@ import {
   type LinkImpairments,
   formatLink,
   hasDiskControl,
-} from '../../../core/cluster.ts';
-import { formatGiven } from '../../../core/definitions.ts';
-import type { FaultNode } from '../../../core/fault-cluster.ts';
+} from '../../../core/cluster/cluster.ts';
+import { formatGiven } from '../../../core/options/definitions.ts';
+import type { FaultNode } from '../../../core/faults/fault-cluster.ts';
 import { type JsonObject, isObject } from '../../../core/json.ts';
 import { messageOf } from '../../../core/message-of.ts';
-import { assertKnown } from '../../../core/nearest.ts';
-import type { Fault } from '../../../core/nemesis.ts';
-import type { DataFiles } from '../../../core/real-node.ts';
-import { type Rng, rngOf } from '../../../core/rng.ts';
+import { assertKnown } from '../../../core/options/nearest.ts';
+import type { Fault } from '../../../core/faults/nemesis.ts';
+import type { DataFiles } from '../../../core/cluster/real-node.ts';
+import { type Rng, rngOf } from '../../../core/math/rng.ts';
 import { requireNode } from '../../../nemesis/targets.ts';
 import { parseCommand } from '../commands.ts';
 import { runFaultHook, runGuarded } from '../guarded.ts';
 import { Changes } from './changes.ts';
 import type { DescribedCluster } from './bound-nemesis.ts';
 import type { FaultAbility, NemesisContext, NemesisNode, NodePair } from './nemesis-context.ts';
-import type { Clock } from '../../../core/clock.ts';
+import type { Clock } from '../../../core/time/clock.ts';
 import { createDeadline } from '../deadline.ts';
 import { trackRequest } from '../simulated/hooks.ts';
 import { getClock } from '../system-clock.ts';

@@ -1,6 +1,6 @@
-import type { LinkImpairments } from '../../../core/cluster.ts';
-import type { DataFiles } from '../../../core/real-node.ts';
-import type { Rng } from '../../../core/rng.ts';
+import type { LinkImpairments } from '../../../core/cluster/cluster.ts';
+import type { DataFiles } from '../../../core/cluster/real-node.ts';
+import type { Rng } from '../../../core/math/rng.ts';
 import type { NamedNode, SetupTarget } from '../peer.ts';
 
 export const faultAbilities = ['kill', 'pause', 'wipe', 'files', 'exec', 'cut', 'impair'] as const;

@@ -3,8 +3,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { subscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
-import { UnsupportedUse } from '../../../core/unsupported-use.ts';
-import type { VirtualNetwork } from '../../../core/virtual-network.ts';
+import { UnsupportedUse } from '../../../core/simulation/unsupported-use.ts';
+import type { VirtualNetwork } from '../../../core/simulation/virtual-network.ts';
 
 interface HookCall {
   readonly network: VirtualNetwork;

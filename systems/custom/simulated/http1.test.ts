@@ -1,9 +1,9 @@
 import { Agent } from 'node:http';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import type { Address } from '../../../core/cluster.ts';
-import { type Rng, rngOf } from '../../../core/rng.ts';
-import type { ConnectionEvents, VirtualNetwork } from '../../../core/virtual-network.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
+import { type Rng, rngOf } from '../../../core/math/rng.ts';
+import type { ConnectionEvents, VirtualNetwork } from '../../../core/simulation/virtual-network.ts';
 import { type Exchange, sendRequest } from '../clients/http-exchange.ts';
 import { VirtualAgent } from './http1.ts';
 import { connectVirtually } from './socket.ts';

@@ -1,11 +1,11 @@
 // An HTTP/1.1 client on the simulated network, without the overhead of the streams of `node:http`.
 import { validateHeaderName, validateHeaderValue } from 'node:http';
-import { type Address, formatAddress } from '../../../core/cluster.ts';
+import { type Address, formatAddress } from '../../../core/cluster/cluster.ts';
 import type {
   ConnectionEvents,
   VirtualConnection,
   VirtualNetwork,
-} from '../../../core/virtual-network.ts';
+} from '../../../core/simulation/virtual-network.ts';
 import type { Reply } from '../clients/http-reply.ts';
 import { ResponseReader } from './http1-response.ts';
 import { createSocketError, resolveHost } from './socket.ts';

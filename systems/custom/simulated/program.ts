@@ -1,5 +1,5 @@
 import { StringDecoder } from 'node:string_decoder';
-import type { VirtualNetwork } from '../../../core/virtual-network.ts';
+import type { VirtualNetwork } from '../../../core/simulation/virtual-network.ts';
 import { type ProgramClient, findGoCommand } from '../clients/program.ts';
 import type { ProcessEvents, ProcessHandle } from '../clients/subprocess.ts';
 

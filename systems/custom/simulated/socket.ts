@@ -1,7 +1,10 @@
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import { type Address, formatAddress } from '../../../core/cluster.ts';
-import type { VirtualConnection, VirtualNetwork } from '../../../core/virtual-network.ts';
+import { type Address, formatAddress } from '../../../core/cluster/cluster.ts';
+import type {
+  VirtualConnection,
+  VirtualNetwork,
+} from '../../../core/simulation/virtual-network.ts';
 
 /** Like `net.connect`, with the members that `node:http` and dtest's clients use. */
 export function connectVirtually(network: VirtualNetwork, to: Address): Socket {

@@ -1,8 +1,8 @@
 import { realClock } from '../../../api/real-clock.ts';
-import type { Node } from '../../../core/cluster.ts';
-import type { Op, Outcome } from '../../../core/event.ts';
-import { nodeIds } from '../../../core/node-id.ts';
-import type { System } from '../../../core/system.ts';
+import type { Node } from '../../../core/cluster/cluster.ts';
+import type { Op, Outcome } from '../../../core/history/event.ts';
+import { nodeIds } from '../../../core/cluster/node-id.ts';
+import type { System } from '../../../core/system/system.ts';
 import { attachToCluster } from '../../../worlds/existing/cluster.ts';
 import type { SystemDefinition } from '../definition.ts';
 import { createSystemFromDefinition } from '../load.ts';

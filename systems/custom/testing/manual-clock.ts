@@ -1,4 +1,4 @@
-import type { Clock } from '../../../core/clock.ts';
+import type { Clock } from '../../../core/time/clock.ts';
 
 /** A clock whose timers fire only when the test says so. */
 export interface ManualClock extends Pick<Clock, 'after'> {

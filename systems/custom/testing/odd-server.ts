@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type ServerResponse, createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
-import type { Node } from '../../../core/cluster.ts';
+import type { Node } from '../../../core/cluster/cluster.ts';
 import { listen } from './loopback.ts';
 
 /** An HTTP server whose behavior is selected by the request's path. */

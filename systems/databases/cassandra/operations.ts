@@ -1,4 +1,4 @@
-import { DefiniteFailure } from '../../../core/definite-failure.ts';
+import { DefiniteFailure } from '../../../core/history/definite-failure.ts';
 import type { Json } from '../../../core/json.ts';
 import type { ClientTarget, Operations } from '../../custom/operations.ts';
 import { formatError } from '../../custom/outcomes.ts';

@@ -1,4 +1,4 @@
-import { DefiniteFailure } from '../../../core/definite-failure.ts';
+import { DefiniteFailure } from '../../../core/history/definite-failure.ts';
 import type { Peer } from '../../custom/peer.ts';
 import { loadLibrary } from '../library.ts';
 

@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Json } from '../../../core/json.ts';
-import { DefiniteFailure } from '../../../core/definite-failure.ts';
+import { DefiniteFailure } from '../../../core/history/definite-failure.ts';
 import type { Operations } from '../../custom/operations.ts';
 import { formatError } from '../../custom/outcomes.ts';
 import type { Target } from '../../custom/peer.ts';

@@ -1,6 +1,6 @@
-import type { Clock } from '../../../core/clock.ts';
-import type { Op, Outcome } from '../../../core/event.ts';
-import type { Client } from '../../../core/system.ts';
+import type { Clock } from '../../../core/time/clock.ts';
+import type { Op, Outcome } from '../../../core/history/event.ts';
+import type { Client } from '../../../core/system/system.ts';
 import type { GrpcSession } from './grpc-session.ts';
 import { etcdOperation, classifyResult } from './operations.ts';
 

@@ -1,5 +1,5 @@
-import type { Address } from '../../../core/cluster.ts';
-import type { IndeterminateReason } from '../../../core/reason.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
+import type { IndeterminateReason } from '../../../core/history/reason.ts';
 
 /** The headers of a call, with one string or number per name. */
 export type Headers = Readonly<Record<string, unknown>>;

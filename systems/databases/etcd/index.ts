@@ -1,7 +1,7 @@
-import { type Address, clientAddress } from '../../../core/cluster.ts';
-import { oneOf, integerSetting } from '../../../core/setting-kinds.ts';
-import { type Settings, readSettings } from '../../../core/settings.ts';
-import type { NodeConfig, System } from '../../../core/system.ts';
+import { type Address, clientAddress } from '../../../core/cluster/cluster.ts';
+import { oneOf, integerSetting } from '../../../core/options/setting-kinds.ts';
+import { type Settings, readSettings } from '../../../core/options/settings.ts';
+import type { NodeConfig, System } from '../../../core/system/system.ts';
 import { createEtcdClient } from './client.ts';
 import { formatAuthority } from './grpc-call.ts';
 import { openGrpc } from './grpc-session.ts';

@@ -1,6 +1,6 @@
-import { type Address, type Node, clientAddress } from '../../../core/cluster.ts';
-import type { NodeId } from '../../../core/node-id.ts';
-import type { NodeStatus } from '../../../core/system.ts';
+import { type Address, type Node, clientAddress } from '../../../core/cluster/cluster.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { NodeStatus } from '../../../core/system/system.ts';
 import { type GrpcSession, openGrpc } from './grpc-session.ts';
 import {
   type Call,

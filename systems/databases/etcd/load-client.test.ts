@@ -1,7 +1,7 @@
 import { type Http2Session, type ServerHttp2Stream, createServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { OnEnd } from '../../../core/load-client.ts';
+import type { OnEnd } from '../../../core/system/load-client.ts';
 import { eventually } from '../../../core/testing/eventually.ts';
 import { createEtcdLoadClient } from './load-client.ts';
 import { bytesField, message } from './protobuf.ts';

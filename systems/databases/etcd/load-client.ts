@@ -1,8 +1,8 @@
-import type { Address } from '../../../core/cluster.ts';
-import type { LoadClient, OnEnd } from '../../../core/load-client.ts';
-import type { LoadClientOptions } from '../../../core/system.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
+import type { LoadClient, OnEnd } from '../../../core/system/load-client.ts';
+import type { LoadClientOptions } from '../../../core/system/system.ts';
 import type { CallResult } from './grpc-call.ts';
-import type { Reason } from '../../../core/reason.ts';
+import type { Reason } from '../../../core/history/reason.ts';
 import { messageOf } from '../../../core/message-of.ts';
 import { type Call, putCall, rangeCall, readRange } from './messages.ts';
 import { classifyStatus } from './operations.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Op, Outcome } from '../../../core/event.ts';
+import type { Op, Outcome } from '../../../core/history/event.ts';
 import type { Json } from '../../../core/json.ts';
 import type { CallResult } from './grpc-call.ts';
 import { etcdOperation, classifyResult } from './operations.ts';

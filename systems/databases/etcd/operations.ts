@@ -1,6 +1,6 @@
-import type { Op, Outcome } from '../../../core/event.ts';
+import type { Op, Outcome } from '../../../core/history/event.ts';
 import type { Json } from '../../../core/json.ts';
-import type { IndeterminateReason } from '../../../core/reason.ts';
+import type { IndeterminateReason } from '../../../core/history/reason.ts';
 import { encodeValue, encodeKey, decodeStoredValue } from '../../json-bytes.ts';
 import type { CallResult } from './grpc-call.ts';
 import {

@@ -1,6 +1,6 @@
-import type { OpName } from '../../../core/event.ts';
-import { oneOf, integerSetting } from '../../../core/setting-kinds.ts';
-import type { System } from '../../../core/system.ts';
+import type { OpName } from '../../../core/history/event.ts';
+import { oneOf, integerSetting } from '../../../core/options/setting-kinds.ts';
+import type { System } from '../../../core/system/system.ts';
 import { lockOperations } from '../../locks/lock-client.ts';
 import { createFunctionClient } from '../../custom/clients/function-client.ts';
 import { toPeer } from '../../custom/nodes.ts';

@@ -1,4 +1,4 @@
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 import type { GrpcSession } from './grpc-session.ts';
 import { openLoadSession } from './http2/load-session.ts';
 

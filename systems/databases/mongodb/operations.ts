@@ -1,5 +1,5 @@
 import type { Json } from '../../../core/json.ts';
-import { DefiniteFailure } from '../../../core/definite-failure.ts';
+import { DefiniteFailure } from '../../../core/history/definite-failure.ts';
 import type { ClientTarget, Operations } from '../../custom/operations.ts';
 import { type Mongodb, type UpdateResult, openMongodb } from './connection.ts';
 

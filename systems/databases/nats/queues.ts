@@ -1,4 +1,4 @@
-import { DefiniteFailure } from '../../../core/definite-failure.ts';
+import { DefiniteFailure } from '../../../core/history/definite-failure.ts';
 import type { Operations } from '../../custom/operations.ts';
 import { awaitDelivery } from '../await-delivery.ts';
 import { type JetStream, type Message, noMessageStatus } from './jetstream.ts';

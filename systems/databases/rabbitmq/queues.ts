@@ -1,5 +1,5 @@
 import type { EventEmitter } from 'node:events';
-import { DefiniteFailure } from '../../../core/definite-failure.ts';
+import { DefiniteFailure } from '../../../core/history/definite-failure.ts';
 import type { ClientTarget, Operations } from '../../custom/operations.ts';
 import { formatError } from '../../custom/outcomes.ts';
 import { awaitDelivery } from '../await-delivery.ts';

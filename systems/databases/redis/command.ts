@@ -1,4 +1,4 @@
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 
 /** Returns the command that starts a Redis server with an append-only file. */
 export function createRedisCommand(

@@ -1,7 +1,7 @@
-import { clientAddress } from '../../../core/cluster.ts';
-import { oneOf } from '../../../core/setting-kinds.ts';
-import { readSettings } from '../../../core/settings.ts';
-import type { System } from '../../../core/system.ts';
+import { clientAddress } from '../../../core/cluster/cluster.ts';
+import { oneOf } from '../../../core/options/setting-kinds.ts';
+import { readSettings } from '../../../core/options/settings.ts';
+import type { System } from '../../../core/system/system.ts';
 import { createRespClient } from '../../resp/client.ts';
 import { openResp } from '../../resp/connection.ts';
 import { createRespLoadClient } from '../../resp/load-client.ts';

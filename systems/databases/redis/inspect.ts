@@ -1,6 +1,6 @@
-import type { Address } from '../../../core/cluster.ts';
-import type { NodeId } from '../../../core/node-id.ts';
-import type { NodeStatus } from '../../../core/system.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { NodeStatus } from '../../../core/system/system.ts';
 import { openResp } from '../../resp/connection.ts';
 import { parseInfoFields } from '../redis-connection.ts';
 

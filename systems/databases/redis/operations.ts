@@ -1,4 +1,4 @@
-import type { Op } from '../../../core/event.ts';
+import type { Op } from '../../../core/history/event.ts';
 import { encodeKey } from '../../json-bytes.ts';
 import { type RespOperation, respOperation } from '../../resp/operations.ts';
 import { isTransfer, transactionOperation } from '../../resp/transactions.ts';

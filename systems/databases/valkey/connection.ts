@@ -1,4 +1,4 @@
-import { DefiniteFailure } from '../../../core/definite-failure.ts';
+import { DefiniteFailure } from '../../../core/history/definite-failure.ts';
 import { formatError } from '../../custom/outcomes.ts';
 import { loadLibrary } from '../library.ts';
 import { type Redis, type RedisReply, classifyErrorReply } from '../redis-connection.ts';

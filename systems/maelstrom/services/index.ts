@@ -1,4 +1,4 @@
-import type { Rng } from '../../../core/rng.ts';
+import type { Rng } from '../../../core/math/rng.ts';
 import { lastWriteWinsStore } from './last-write-wins.ts';
 import { linearizableStore, timestampOracle } from './linearizable.ts';
 import { sequentialStore } from './sequential.ts';

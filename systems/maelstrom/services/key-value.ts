@@ -1,5 +1,5 @@
 import type { Json, JsonObject } from '../../../core/json.ts';
-import { sameData } from '../../../core/same-data.ts';
+import { sameData } from '../../../core/collections/same-data.ts';
 import { failure, missingKey } from './service.ts';
 
 /** A reply, and the key's new value if the request changes it. */

@@ -1,5 +1,5 @@
 import type { Json } from '../../../core/json.ts';
-import type { Rng } from '../../../core/rng.ts';
+import type { Rng } from '../../../core/math/rng.ts';
 import { evaluateRequest } from './key-value.ts';
 import { type Service, canonicalJson } from './service.ts';
 

@@ -1,6 +1,6 @@
 import type { Json } from '../../../core/json.ts';
-import type { Rng } from '../../../core/rng.ts';
-import { sameData } from '../../../core/same-data.ts';
+import type { Rng } from '../../../core/math/rng.ts';
+import { sameData } from '../../../core/collections/same-data.ts';
 import { evaluateRequest } from './key-value.ts';
 import { type Service, canonicalJson } from './service.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import fc from 'fast-check';
 import type { Json, JsonObject } from '../../../core/json.ts';
-import { rngOf } from '../../../core/rng.ts';
+import { rngOf } from '../../../core/math/rng.ts';
 import { evaluateRequest } from './key-value.ts';
 import { startServices } from './index.ts';
 import { sequentialStore, statesKept } from './sequential.ts';

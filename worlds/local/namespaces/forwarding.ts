@@ -1,4 +1,4 @@
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 import { probePort } from '../../links/link-rules.ts';
 import { loopback } from '../ports.ts';
 import type { Addressing } from './layout.ts';

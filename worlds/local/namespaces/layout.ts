@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 
 /**
  * - `loopback`: every node believes that the whole cluster is on 127.0.0.1, with unique ports.

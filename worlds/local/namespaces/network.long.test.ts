@@ -10,9 +10,9 @@ import {
   canCutClients,
   healthyLinks,
   isImpairable,
-} from '../../../core/cluster.ts';
-import { listRoundTrips } from '../../../core/geography.ts';
-import type { Launch, System } from '../../../core/system.ts';
+} from '../../../core/cluster/cluster.ts';
+import { listRoundTrips } from '../../../core/cluster/geography.ts';
+import type { Launch, System } from '../../../core/system/system.ts';
 import { eventually } from '../../../core/testing/eventually.ts';
 import { reservePorts } from '../ports.ts';
 import { ask, heartbeats, openStage, split, startOnStage } from '../testing/heartbeats.ts';

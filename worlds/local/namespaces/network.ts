@@ -1,9 +1,9 @@
 import { getServers } from 'node:dns';
 import { isIPv4 } from 'node:net';
-import { type Network, type Node, healthyLinks } from '../../../core/cluster.ts';
-import type { NodeId } from '../../../core/node-id.ts';
-import { settleAll } from '../../../core/settle-all.ts';
-import type { WorldOptions } from '../../../core/world.ts';
+import { type Network, type Node, healthyLinks } from '../../../core/cluster/cluster.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import { settleAll } from '../../../core/concurrent/settle-all.ts';
+import type { WorldOptions } from '../../../core/cluster/world.ts';
 import type { LinkEnd } from '../../links/link-end.ts';
 import { probePort } from '../../links/link-rules.ts';
 import { type PacketNetwork, createPacketNetwork } from '../../links/packet-network.ts';

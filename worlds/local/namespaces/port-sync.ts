@@ -1,8 +1,8 @@
 import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { mutex } from '../../../core/concurrent/mutex.ts';
-import type { NodeId } from '../../../core/node-id.ts';
-import { settleAll } from '../../../core/settle-all.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import { settleAll } from '../../../core/concurrent/settle-all.ts';
 import type { Shell } from '../../links/shell.ts';
 import { type NodeSockets, type PublishedPort, planForwarding } from './forwarding.ts';
 import { type Addressing, restartUdpFlows, restoreNat } from './layout.ts';

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { loopback } from '../ports.ts';
 import { type NodeSockets, isClientSocket } from './forwarding.ts';
 import { type Listener, isSamePort } from './listeners.ts';

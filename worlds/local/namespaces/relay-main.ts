@@ -4,7 +4,7 @@ import { type Socket as UdpSocket, createSocket } from 'node:dgram';
 import { flushCompileCache } from 'node:module';
 import { Server, type Socket, type TcpNetConnectOpts, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 import { messageOf } from '../../../core/message-of.ts';
 import { resetSocket } from '../../shared/sockets.ts';
 import type { RelayRequest, RelayTarget } from './relay-messages.ts';

@@ -1,4 +1,4 @@
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 import type { Port } from './listeners.ts';
 
 /**

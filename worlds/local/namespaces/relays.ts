@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 import { entryUrl } from '../../../core/entry-point.ts';
 import { type HelperOptions, type HelperProcess, startHelperProcess } from '../helper-process.ts';
 import type { RunFile } from '../run-record.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { isLinux } from '../../../core/platform.ts';
+import { isLinux } from '../../../core/host/platform.ts';
 import { detectNamespaces } from './support.ts';
 
 const module = JSON.stringify(join(import.meta.dirname, 'support.ts'));

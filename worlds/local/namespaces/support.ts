@@ -8,7 +8,7 @@ import {
   isRootUser,
   procPath,
   readSysctl,
-} from '../../../core/platform.ts';
+} from '../../../core/host/platform.ts';
 import { findProgram } from '../../shared/find-program.ts';
 
 /** How this machine creates and enters network namespaces. */

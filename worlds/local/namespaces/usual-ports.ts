@@ -1,5 +1,5 @@
-import type { Address } from '../../../core/cluster.ts';
-import type { PortSpec } from '../../../core/system.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
+import type { PortSpec } from '../../../core/system/system.ts';
 import type { Ports, PortsByNode } from '../node-config.ts';
 import type { Subnet } from './layout.ts';
 import { openServerSocket } from './server-socket.ts';

@@ -1,5 +1,5 @@
 import { type Socket, connect } from 'node:net';
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 import { type Pending, createFlow } from './flow.ts';
 import { type ProxyLink, holdLimitBytes } from './gate.ts';
 

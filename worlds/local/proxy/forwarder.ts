@@ -1,6 +1,6 @@
 import { type AddressInfo, type Server, createServer } from 'node:net';
 import { once } from 'node:events';
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 import { type Connection, type LinkPair, forwardConnection } from './connection.ts';
 
 const loopback = '127.0.0.1';

@@ -1,4 +1,4 @@
-import { type Link, type Release, formatLink } from '../../../core/cluster.ts';
+import { type Link, type Release, formatLink } from '../../../core/cluster/cluster.ts';
 import { type Sink, segmentLength } from './stage.ts';
 
 /** Delivers or discards one held segment. */

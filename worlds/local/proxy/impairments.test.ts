@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { LinkImpairments } from '../../../core/cluster.ts';
+import type { LinkImpairments } from '../../../core/cluster/cluster.ts';
 import { eventually } from '../../../core/testing/eventually.ts';
 import { type Pair, back, closePairs, connected, openPair, forward } from './testing/pair.ts';
 

@@ -1,4 +1,4 @@
-import { type ImpairedLink, formatLink } from '../../../core/cluster.ts';
+import { type ImpairedLink, formatLink } from '../../../core/cluster/cluster.ts';
 import { type Lane, createLane } from './lane.ts';
 
 /** The current impairments, by link name. */

@@ -1,4 +1,4 @@
-import type { LinkImpairments } from '../../../core/cluster.ts';
+import type { LinkImpairments } from '../../../core/cluster/cluster.ts';
 
 export type Ending = 'rst' | 'fin';
 

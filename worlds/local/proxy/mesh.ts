@@ -6,7 +6,7 @@ import {
   type LinkEvidence,
   type LinkTraffic,
   formatLink,
-} from '../../../core/cluster.ts';
+} from '../../../core/cluster/cluster.ts';
 import { withDeadline } from '../../shared/wait.ts';
 import type { LinkPair } from './connection.ts';
 import { type Forwarder, openForwarder } from './forwarder.ts';

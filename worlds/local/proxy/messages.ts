@@ -6,7 +6,7 @@ import type {
   LinkTraffic,
   Release,
   RoundTrip,
-} from '../../../core/cluster.ts';
+} from '../../../core/cluster/cluster.ts';
 
 /** A directed link, with the ports of its destination by name. */
 export interface Route {

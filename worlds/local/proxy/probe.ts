@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type Socket, connect, createServer } from 'node:net';
-import type { Link } from '../../../core/cluster.ts';
+import type { Link } from '../../../core/cluster/cluster.ts';
 import type { Connection, LinkPair } from './connection.ts';
 import type { Pending } from './flow.ts';
 import type { ProxyLink } from './gate.ts';

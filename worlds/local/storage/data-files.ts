@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { DataFiles } from '../../../core/real-node.ts';
+import type { DataFiles } from '../../../core/cluster/real-node.ts';
 import type { DiskTool } from './disk-tool.ts';
 
 /** Bytes travel as hexadecimal text. Linux limits one argument to 128 KiB, and macOS all to 1 MiB. */

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { WorldOptions } from '../../../core/world.ts';
+import type { WorldOptions } from '../../../core/cluster/world.ts';
 
 /** Runs a command of `disk-tool.pl` on the data of one node, and resolves with its output. */
 export type DiskTool = (command: string, ...args: readonly (string | number)[]) => Promise<string>;

@@ -1,5 +1,5 @@
-import { type DiskFault, type Node, healthyDisk } from '../../../core/cluster.ts';
-import type { Storage, Tally } from '../../../core/real-node.ts';
+import { type DiskFault, type Node, healthyDisk } from '../../../core/cluster/cluster.ts';
+import type { Storage, Tally } from '../../../core/cluster/real-node.ts';
 import type { ServerControl } from '../server-control.ts';
 import { createDataFiles } from './data-files.ts';
 import type { DataAccess } from './disk-tool.ts';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, readdir, rmdir, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { messageOf } from '../../../core/message-of.ts';
-import { procPath, sysPath } from '../../../core/platform.ts';
+import { procPath, sysPath } from '../../../core/host/platform.ts';
 import { ignoreIfExited } from '../process-tree.ts';
 
 /** Limits a node's writes per second to a device. Null lifts the limit. */

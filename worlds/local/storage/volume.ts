@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { execa, execaSync } from 'execa';
 import { messageOf } from '../../../core/message-of.ts';
-import { isLinux, isRootUser, procPath } from '../../../core/platform.ts';
+import { isLinux, isRootUser, procPath } from '../../../core/host/platform.ts';
 import { dataDirOf } from '../node-config.ts';
 import { markedEnvironment } from '../run-mark.ts';
 import { type DataAccess, type DiskTool, diskToolPath } from './disk-tool.ts';

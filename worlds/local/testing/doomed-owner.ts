@@ -1,7 +1,7 @@
-import type { NodeId } from '../../../core/node-id.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { localWorld } from '../world.ts';
 import { heartbeats } from './heartbeats.ts';
-import { isPausable } from '../../../core/cluster.ts';
+import { isPausable } from '../../../core/cluster/cluster.ts';
 
 /**
  * A dtest process for tests to kill: `doomed-owner.ts STATE_DIR WORK_DIR [keep|dispose]`. It starts

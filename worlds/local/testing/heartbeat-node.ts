@@ -3,10 +3,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { type Socket, connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { Address } from '../../../core/cluster.ts';
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Settings } from '../../../core/settings.ts';
-import type { NodeConfig as Place } from '../../../core/system.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Settings } from '../../../core/options/settings.ts';
+import type { NodeConfig as Place } from '../../../core/system/system.ts';
 
 /**
  * A test node: `heartbeat-node.ts '{"place":…,"settings":…}'`. It sends numbered heartbeats to

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { eventually } from '../../../core/testing/eventually.ts';
-import type { Cluster, Link, Node } from '../../../core/cluster.ts';
-import { type NodeId, nodeIds } from '../../../core/node-id.ts';
-import type { System } from '../../../core/system.ts';
-import type { WorldOptions } from '../../../core/world.ts';
+import type { Cluster, Link, Node } from '../../../core/cluster/cluster.ts';
+import { type NodeId, nodeIds } from '../../../core/cluster/node-id.ts';
+import type { System } from '../../../core/system/system.ts';
+import type { WorldOptions } from '../../../core/cluster/world.ts';
 import { localWorld } from '../world.ts';
 import type { Heard, NodeConfig } from './heartbeat-node.ts';
 

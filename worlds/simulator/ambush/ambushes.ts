@@ -1,6 +1,6 @@
-import type { Ambush, Ambushable } from '../../../core/ambush.ts';
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Rng } from '../../../core/rng.ts';
+import type { Ambush, Ambushable } from '../../../core/faults/ambush.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Rng } from '../../../core/math/rng.ts';
 import type { Machine } from '../machine.ts';
 import type { Simulation } from '../virtual-time.ts';
 import { type Cut, type Isolation, createIsolation } from './isolation.ts';

@@ -1,5 +1,5 @@
-import type { Ambush } from '../../../core/ambush.ts';
-import type { NodeId } from '../../../core/node-id.ts';
+import type { Ambush } from '../../../core/faults/ambush.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { Simulation } from '../virtual-time.ts';
 
 export interface Cut extends Pick<Ambush, 'cutMs' | 'holds'> {

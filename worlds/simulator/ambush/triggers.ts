@@ -1,7 +1,7 @@
-import type { AmbushVariant } from '../../../core/ambush.ts';
-import type { CoveragePoint } from '../../../core/coverage-point.ts';
-import { type ElectionContext, electionTriggers } from '../../../core/election-triggers.ts';
-import type { NodeId } from '../../../core/node-id.ts';
+import type { AmbushVariant } from '../../../core/faults/ambush.ts';
+import type { CoveragePoint } from '../../../core/protocol/coverage-point.ts';
+import { type ElectionContext, electionTriggers } from '../../../core/faults/election-triggers.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { FileChange } from '../mounted-disk.ts';
 
 /** Observes node events and decides when to inject a fault. */

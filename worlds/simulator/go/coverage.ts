@@ -1,6 +1,6 @@
 // Reads what `go build -cover` puts into a program. Go's internal/coverage/defs.go has both formats.
 import { hash } from 'node:crypto';
-import type { CodeCoverage, CodeFunction } from '../../../core/code-coverage.ts';
+import type { CodeCoverage, CodeFunction } from '../../../core/simulation/code-coverage.ts';
 import { createBlockSet } from './block-set.ts';
 
 /** The memory of a process that has ended. */

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runGo } from '../../../core/go-command.ts';
-import type { GoPackage } from '../../../core/system.ts';
+import { runGo } from '../../../core/host/go-command.ts';
+import type { GoPackage } from '../../../core/system/system.ts';
 import type { Debugger } from '../trace.ts';
 
 /** Where the source of a program is. */

@@ -1,8 +1,8 @@
 // Go as a guest of the simulated Linux.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseGoStacks } from '../../../core/stacks.ts';
-import { UnsupportedUse } from '../../../core/unsupported-use.ts';
+import { parseGoStacks } from '../../../core/simulation/stacks.ts';
+import { UnsupportedUse } from '../../../core/simulation/unsupported-use.ts';
 import { installFiles, virtualPaths } from '../linux/files/initial-files.ts';
 import type { Guest } from '../linux/guest.ts';
 import { GuestProcess, type Runtime } from '../linux/process.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { GoroutineConditions } from '../../../core/conditions.ts';
-import type { Rng } from '../../../core/rng.ts';
+import type { GoroutineConditions } from '../../../core/simulation/conditions.ts';
+import type { Rng } from '../../../core/math/rng.ts';
 
 /**
  * Returns the longest time in microseconds for which a goroutine stalls before a call of `Lock`. It

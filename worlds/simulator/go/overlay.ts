@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { UsageError } from '../../../core/failure.ts';
-import type { GoToolchain } from '../../../core/go-build.ts';
+import type { GoToolchain } from '../../../core/host/go-build.ts';
 import { virtualPaths } from '../linux/files/initial-files.ts';
 
 export const guestDirectory = join(import.meta.dirname, 'guest');

@@ -1,7 +1,7 @@
-import type { GoToolchain } from '../../../core/go-build.ts';
-import { getOs } from '../../../core/platform.ts';
-import type { System } from '../../../core/system.ts';
-import { ambushStages, isScripted } from '../../../core/ambush.ts';
+import type { GoToolchain } from '../../../core/host/go-build.ts';
+import { getOs } from '../../../core/host/platform.ts';
+import type { System } from '../../../core/system/system.ts';
+import { ambushStages, isScripted } from '../../../core/faults/ambush.ts';
 
 const minMinor = 24;
 

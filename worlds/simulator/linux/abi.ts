@@ -1,5 +1,5 @@
 // The constants and layouts of Linux that several parts of the machine need.
-import { getArch } from '../../../core/platform.ts';
+import { getArch } from '../../../core/host/platform.ts';
 
 export const isArm64 = getArch() === 'arm64';
 

@@ -1,4 +1,4 @@
-import type { VirtualNetwork } from '../../../core/virtual-network.ts';
+import type { VirtualNetwork } from '../../../core/simulation/virtual-network.ts';
 import { createMachineClock } from '../local-clock.ts';
 import { Disk } from './disk/disk.ts';
 import { FileSystem } from './files/file-system.ts';

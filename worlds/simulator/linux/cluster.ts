@@ -1,7 +1,7 @@
-import type { Ambushable } from '../../../core/ambush.ts';
-import type { Cluster, Quiescence } from '../../../core/cluster.ts';
-import { rngOf } from '../../../core/rng.ts';
-import type { WorldOptions } from '../../../core/world.ts';
+import type { Ambushable } from '../../../core/faults/ambush.ts';
+import type { Cluster, Quiescence } from '../../../core/cluster/cluster.ts';
+import { rngOf } from '../../../core/math/rng.ts';
+import type { WorldOptions } from '../../../core/cluster/world.ts';
 import { defaultConditions, defaultElectionMs, describeConditions } from '../conditions.ts';
 import { createLinks } from '../links.ts';
 import { createNetworkControl } from '../network-control.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { procPath } from '../../../core/platform.ts';
+import { procPath } from '../../../core/host/platform.ts';
 
 export interface CoreClaim extends Disposable {
   readonly core: number;

@@ -1,5 +1,5 @@
-import type { Cluster } from '../../../core/cluster.ts';
-import type { NodeId } from '../../../core/node-id.ts';
+import type { Cluster } from '../../../core/cluster/cluster.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { LocalClock } from '../local-clock.ts';
 import type { Simulation } from '../virtual-time.ts';
 import type { MachineContext } from './calls/context.ts';
@@ -7,7 +7,7 @@ import type { Descriptor } from './descriptor.ts';
 import type { FileSystem } from './files/file-system.ts';
 import type { Installation } from './files/initial-files.ts';
 import type { Launcher } from './launcher.ts';
-import type { ThreadStack } from '../../../core/stacks.ts';
+import type { ThreadStack } from '../../../core/simulation/stacks.ts';
 import type { Debugger } from '../trace.ts';
 
 /** A way to run programs on one machine, so that they speak `protocol.ts`. */

@@ -15,7 +15,7 @@ import {
 } from 'node:fs';
 import type { Writable } from 'node:stream';
 import { join } from 'node:path';
-import { shellQuote } from '../../../core/shell-quote.ts';
+import { shellQuote } from '../../../core/host/shell-quote.ts';
 import { claimCore } from './core-claim.ts';
 import { type Request, decodeRequest, requestHeaderBytes } from './protocol.ts';
 

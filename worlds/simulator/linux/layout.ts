@@ -1,8 +1,8 @@
 // The addresses of a simulated cluster. They follow the local world, so that one file suits both.
-import type { Address } from '../../../core/cluster.ts';
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Settings } from '../../../core/settings.ts';
-import type { Launch, NodeConfig, PortSpec } from '../../../core/system.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Settings } from '../../../core/options/settings.ts';
+import type { Launch, NodeConfig, PortSpec } from '../../../core/system/system.ts';
 import { isToldItsPort } from '../../shared/told-port.ts';
 import { virtualPaths } from './files/initial-files.ts';
 import { loopback } from './network/socket-address.ts';

@@ -7,14 +7,23 @@ import type {
   PowerControl,
   PowerMoment,
   WallClockControl,
-} from '../../../core/cluster.ts';
-import type { Conditions, FileSystemRules } from '../../../core/conditions.ts';
-import type { Incarnation, LogChunk, Monitored, NodeExit } from '../../../core/incarnation.ts';
-import type { NodeId } from '../../../core/node-id.ts';
-import { NodeStart, type StartKind } from '../../../core/node-start.ts';
-import { type DataDirectory, type Stoppable, stopGraceMs } from '../../../core/real-node.ts';
-import type { Rng } from '../../../core/rng.ts';
-import type { VirtualNetwork } from '../../../core/virtual-network.ts';
+} from '../../../core/cluster/cluster.ts';
+import type { Conditions, FileSystemRules } from '../../../core/simulation/conditions.ts';
+import type {
+  Incarnation,
+  LogChunk,
+  Monitored,
+  NodeExit,
+} from '../../../core/cluster/incarnation.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import { NodeStart, type StartKind } from '../../../core/cluster/node-start.ts';
+import {
+  type DataDirectory,
+  type Stoppable,
+  stopGraceMs,
+} from '../../../core/cluster/real-node.ts';
+import type { Rng } from '../../../core/math/rng.ts';
+import type { VirtualNetwork } from '../../../core/simulation/virtual-network.ts';
 import { sampleMs } from '../conditions.ts';
 import { type LocalClock, createMachineClock } from '../local-clock.ts';
 import type { Simulation } from '../virtual-time.ts';
@@ -34,8 +43,8 @@ import { createStalls } from './stalls.ts';
 import { SlowParts } from './slow-parts.ts';
 import type { RegularFile } from './files/inodes.ts';
 import { clearMemoryFiles, flipBit, wipeFiles } from './disk/damage.ts';
-import { type ThreadStack, groupStacks } from '../../../core/stacks.ts';
-import type { MachineEventKind } from '../../../core/timeline.ts';
+import { type ThreadStack, groupStacks } from '../../../core/simulation/stacks.ts';
+import type { MachineEventKind } from '../../../core/run/timeline.ts';
 import type { Debugger, RecordEvent } from '../trace.ts';
 import { copyFiles, recordDamage } from './files/snapshot.ts';
 

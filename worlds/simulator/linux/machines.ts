@@ -1,10 +1,10 @@
 import { join, relative } from 'node:path';
 import { crc32 } from 'node:zlib';
-import type { Conditions } from '../../../core/conditions.ts';
-import type { NodeId } from '../../../core/node-id.ts';
-import type { Rng } from '../../../core/rng.ts';
-import type { Settings } from '../../../core/settings.ts';
-import type { Launch, NodeConfig } from '../../../core/system.ts';
+import type { Conditions } from '../../../core/simulation/conditions.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import type { Rng } from '../../../core/math/rng.ts';
+import type { Settings } from '../../../core/options/settings.ts';
+import type { Launch, NodeConfig } from '../../../core/system/system.ts';
 import type { Simulation } from '../virtual-time.ts';
 import { createClientPrograms } from './client-programs.ts';
 import { ContentStore } from './files/content.ts';

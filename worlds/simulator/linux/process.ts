@@ -1,4 +1,4 @@
-import { UnsupportedUse } from '../../../core/unsupported-use.ts';
+import { UnsupportedUse } from '../../../core/simulation/unsupported-use.ts';
 import { AddressSpace } from './address-space.ts';
 import type { CallContext, CallResult, Wait } from './calls/context.ts';
 import { makeCall } from './calls/index.ts';
@@ -20,7 +20,7 @@ import {
   stallPointCall,
   stallPoints,
 } from './protocol.ts';
-import type { ThreadStack } from '../../../core/stacks.ts';
+import type { ThreadStack } from '../../../core/simulation/stacks.ts';
 import type { Debugger } from '../trace.ts';
 import { allowDebugger } from './debugging.ts';
 

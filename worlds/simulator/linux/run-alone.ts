@@ -1,7 +1,7 @@
-import type { Conditions } from '../../../core/conditions.ts';
-import type { NodeExit } from '../../../core/incarnation.ts';
-import { rngOf } from '../../../core/rng.ts';
-import type { Launch } from '../../../core/system.ts';
+import type { Conditions } from '../../../core/simulation/conditions.ts';
+import type { NodeExit } from '../../../core/cluster/incarnation.ts';
+import { rngOf } from '../../../core/math/rng.ts';
+import type { Launch } from '../../../core/system/system.ts';
 import { defaultConditions, defaultElectionMs } from '../conditions.ts';
 import { createSimulation } from '../virtual-time.ts';
 import { virtualPaths } from './files/initial-files.ts';

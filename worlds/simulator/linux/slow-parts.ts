@@ -1,5 +1,5 @@
-import type { SlowPart } from '../../../core/ambush.ts';
-import type { Rng } from '../../../core/rng.ts';
+import type { SlowPart } from '../../../core/faults/ambush.ts';
+import type { Rng } from '../../../core/math/rng.ts';
 import type { Simulation } from '../virtual-time.ts';
 
 export interface Slowdown {

@@ -1,5 +1,5 @@
-import type { GoroutineConditions } from '../../../core/conditions.ts';
-import type { Rng } from '../../../core/rng.ts';
+import type { GoroutineConditions } from '../../../core/simulation/conditions.ts';
+import type { Rng } from '../../../core/math/rng.ts';
 import type { Simulation } from '../virtual-time.ts';
 
 /** The nth change of a kind stalls with a probability of this over n, which favors rare ones. */

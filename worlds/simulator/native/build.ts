@@ -14,7 +14,7 @@ import {
 import { dirname, join } from 'node:path';
 import { execaSync } from 'execa';
 import { UsageError } from '../../../core/failure.ts';
-import { getCacheDirectory } from '../../../core/platform.ts';
+import { getCacheDirectory } from '../../../core/host/platform.ts';
 import { whyMachineUnsupported } from './support.ts';
 
 const sourceDirectory = join(import.meta.dirname, 'guest');

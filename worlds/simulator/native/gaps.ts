@@ -1,5 +1,5 @@
-import type { SimulatorLimits } from '../../../core/simulator-limits.ts';
-import { UnsupportedUse } from '../../../core/unsupported-use.ts';
+import type { SimulatorLimits } from '../../../core/simulation/simulator-limits.ts';
+import { UnsupportedUse } from '../../../core/simulation/unsupported-use.ts';
 
 const maxOutputLength = 2000;
 const examinedLines = 8;

@@ -1,7 +1,7 @@
 // Any Linux program as a guest of the simulated Linux.
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { UnsupportedUse } from '../../../core/unsupported-use.ts';
+import { UnsupportedUse } from '../../../core/simulation/unsupported-use.ts';
 import { toName } from '../linux/abi.ts';
 import { CallError } from '../linux/errors.ts';
 import {

@@ -1,5 +1,5 @@
-import type { GoroutineConditions } from '../../../core/conditions.ts';
-import type { Rng } from '../../../core/rng.ts';
+import type { GoroutineConditions } from '../../../core/simulation/conditions.ts';
+import type { Rng } from '../../../core/math/rng.ts';
 import type { Simulation } from '../virtual-time.ts';
 
 /** Decides about a thread's visit of a lock or a system call, and how many further visits need no decision. */

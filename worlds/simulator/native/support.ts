@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { getArch, getOs, isLinux, procPath } from '../../../core/platform.ts';
+import { getArch, getOs, isLinux, procPath } from '../../../core/host/platform.ts';
 
 /** Why the native guest cannot run on this machine, as a clause; null if it can. */
 export function whyMachineUnsupported(): string | null {

@@ -1,4 +1,4 @@
-import { everything } from '../../../core/statement.ts';
+import { everything } from '../../../core/system/statement.ts';
 import {
   Codec,
   type Failures,

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { execa } from 'execa';
 import { type Connection, type ConnectionOptions, createConnection } from 'mysql2/promise';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
-import type { Address } from '../../../core/cluster.ts';
+import type { Address } from '../../../core/cluster/cluster.ts';
 import { eventually } from '../../../core/testing/eventually.ts';
 import { type DatabaseClient, openDatabase } from '../../../systems/databases/database-client.ts';
 import { mysql } from '../../../systems/databases/roles.ts';

@@ -1,6 +1,6 @@
 // Follows https://dev.mysql.com/doc/dev/mysql-server/latest/PAGE_PROTOCOL.html and MariaDB's extensions.
 // cspell:ignore libmysqlclient
-import { everything } from '../../../core/statement.ts';
+import { everything } from '../../../core/system/statement.ts';
 import {
   Codec,
   type ReplyDescription,

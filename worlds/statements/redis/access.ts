@@ -1,6 +1,6 @@
 // cspell:ignore HSETNX MSETNX SREM ZREM LREM HDEL GETSET
 import { exists, getKeyIndexes, hasFlag } from '@ioredis/commands';
-import { type StatementAccess, everything } from '../../../core/statement.ts';
+import { type StatementAccess, everything } from '../../../core/system/statement.ts';
 import type { ReplySummary } from '../codec.ts';
 import { maxValues } from '../text.ts';
 

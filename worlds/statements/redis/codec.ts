@@ -1,4 +1,4 @@
-import type { StatementAccess } from '../../../core/statement.ts';
+import type { StatementAccess } from '../../../core/system/statement.ts';
 import {
   Codec,
   Prefix,

@@ -1,6 +1,6 @@
 import { mask } from '../../../core/secrets/mask.ts';
 import { isSecretName } from '../../../core/secrets/positions.ts';
-import type { StatementAccess } from '../../../core/statement.ts';
+import type { StatementAccess } from '../../../core/system/statement.ts';
 import type { Failures, ReplySummary, RequestDescription, Substitution } from '../codec.ts';
 import { formatText, formatValue, maxValueLength, maxValues, removeIdentifiers } from '../text.ts';
 import { findAccess, isFlagged } from './access.ts';

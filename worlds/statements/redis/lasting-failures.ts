@@ -1,4 +1,4 @@
-import type { StatementInterceptor } from '../../../core/statement.ts';
+import type { StatementInterceptor } from '../../../core/system/statement.ts';
 
 /**
  * Repeats the failures of Redis that a retry alone does not overcome, for as long as the interceptor

@@ -4,7 +4,7 @@
  * it with PostgreSQL's own parser.
  */
 // cspell:ignore hashtext hashtextextended currval lastval nextval ifnull
-import { everything } from '../../../core/statement.ts';
+import { everything } from '../../../core/system/statement.ts';
 import { type Names, declaresAlias } from './aliases.ts';
 import { type Dialect, type Token, unquote } from './tokens.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { parse } from 'libpg-query';
 import { expect, it } from 'vitest';
-import { isConflicting } from '../../../core/statement.ts';
+import { isConflicting } from '../../../core/system/statement.ts';
 import { tries } from '../../../core/testing/tries.ts';
 import { maxSqlBytes, parseSql } from './parse.ts';
 import { SqlSession } from './session.ts';

@@ -1,6 +1,6 @@
 import { mask } from '../../../core/secrets/mask.ts';
 import { isSecretName } from '../../../core/secrets/positions.ts';
-import { everything } from '../../../core/statement.ts';
+import { everything } from '../../../core/system/statement.ts';
 import { numberAliases } from './aliases.ts';
 import { type Command, readCommand } from './command.ts';
 import { type Dialect, type Token, nest, splitAt, tokenize, unquote } from './tokens.ts';

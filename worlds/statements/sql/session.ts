@@ -1,5 +1,5 @@
 import { mask, maskExternalText } from '../../../core/secrets/mask.ts';
-import { type TransactionState, everything } from '../../../core/statement.ts';
+import { type TransactionState, everything } from '../../../core/system/statement.ts';
 import type { ReplyDescription, ReplySummary, RequestDescription } from '../codec.ts';
 import { formatText, maxLabelLength, maxValues, toLine } from '../text.ts';
 import { type Command, isRecognized } from './command.ts';

@@ -1,8 +1,8 @@
-import type { Cluster } from '../../../core/cluster.ts';
-import { nodeIds } from '../../../core/node-id.ts';
-import type { StatementProxies } from '../../../core/statement.ts';
-import { getDefaultNodes } from '../../../core/system.ts';
-import type { WorldOptions } from '../../../core/world.ts';
+import type { Cluster } from '../../../core/cluster/cluster.ts';
+import { nodeIds } from '../../../core/cluster/node-id.ts';
+import type { StatementProxies } from '../../../core/system/statement.ts';
+import { getDefaultNodes } from '../../../core/system/system.ts';
+import type { WorldOptions } from '../../../core/cluster/world.ts';
 import { createCustomSystem } from '../../../systems/custom/create-system.ts';
 import { type RoleDefinition, defineSystem } from '../../../systems/custom/definition.ts';
 import { startOnStage } from '../../local/testing/heartbeats.ts';

@@ -1,6 +1,6 @@
 // Generates conversations together with the statements that a proxy must find in them.
 import fc from 'fast-check';
-import type { StatementProtocol } from '../../../core/statement.ts';
+import type { StatementProtocol } from '../../../core/system/statement.ts';
 
 /** The caller sends `request`, and waits for `reply`. */
 export interface Turn {

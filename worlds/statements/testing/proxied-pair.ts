@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, type Socket, connect, createServer } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { StatementInterceptor, StatementProtocol } from '../../../core/statement.ts';
+import type { StatementInterceptor, StatementProtocol } from '../../../core/system/statement.ts';
 import { type ProxySet, createProxySet } from '../proxies.ts';
 
 /** One end of a connection, which a test plays. */

@@ -2,9 +2,9 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sampleNormal } from '../../testing/normal.ts';
 import { type SampleOptions, sampleBench } from '../../testing/sample-bench.ts';
-import type { HistoryEvent } from '../../../../core/event.ts';
-import { historyOf } from '../../../../core/history.ts';
-import { rngOf } from '../../../../core/rng.ts';
+import type { HistoryEvent } from '../../../../core/history/event.ts';
+import { historyOf } from '../../../../core/history/history.ts';
+import { rngOf } from '../../../../core/math/rng.ts';
 import { computePeriods } from '../../../../runner/verdict/periods.ts';
 import { computeRunStats } from '../../../../runner/verdict/stats.ts';
 

@@ -1,4 +1,4 @@
-import { splitArguments } from '../../../../core/bug.ts';
+import { splitArguments } from '../../../../core/protocol/bug.ts';
 import { type ViewBug, mutateViews } from '../../views/bugs.ts';
 import { isPrimary } from '../../views/commit.ts';
 import { appendAt, lastIndexOf } from '../../views/log.ts';

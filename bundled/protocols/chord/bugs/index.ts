@@ -1,4 +1,4 @@
-import { type Bug, splitArguments } from '../../../../core/bug.ts';
+import { type Bug, splitArguments } from '../../../../core/protocol/bug.ts';
 import { withoutHandover } from '../../dht/bugs.ts';
 import { createDht } from '../../dht/distribute.ts';
 import type { PlantedBug } from '../../store.ts';

@@ -1,4 +1,4 @@
-import { splitArguments } from '../../../../core/bug.ts';
+import { splitArguments } from '../../../../core/protocol/bug.ts';
 import { withoutHandover } from '../../dht/bugs.ts';
 import { type Dht, createDht } from '../../dht/distribute.ts';
 import type { PlantedBug } from '../../store.ts';

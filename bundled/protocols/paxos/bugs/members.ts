@@ -1,4 +1,4 @@
-import { splitArguments } from '../../../../core/bug.ts';
+import { splitArguments } from '../../../../core/protocol/bug.ts';
 import { initialMembers } from '../../members.ts';
 import {
   listSnapshotConfigurations,

@@ -1,4 +1,4 @@
-import type { NodeId } from '../../../../core/node-id.ts';
+import type { NodeId } from '../../../../core/cluster/node-id.ts';
 import type { Command, Consensus } from '../../consensus.ts';
 import { InvariantViolation } from '../../testing/violation.ts';
 import { isSameBallot } from '../ballot.ts';

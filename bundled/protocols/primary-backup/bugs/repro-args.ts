@@ -1,4 +1,4 @@
-import { splitArguments } from '../../../../core/bug.ts';
+import { splitArguments } from '../../../../core/protocol/bug.ts';
 
 /** Repeatedly removes the primary. Some return without knowing that they were replaced. */
 export const lostPrimaries = splitArguments(

@@ -1,5 +1,5 @@
-import type { Bug } from '../../../../core/bug.ts';
-import type { Input } from '../../../../core/protocol.ts';
+import type { Bug } from '../../../../core/protocol/bug.ts';
+import type { Input } from '../../../../core/protocol/protocol.ts';
 import type { QuorumMessage, BatchItem } from '../messages.ts';
 import type { Quorum } from '../quorum.ts';
 import type { QuorumEffect, QuorumState } from '../state.ts';

@@ -1,4 +1,4 @@
-import type { Request } from '../../../../core/protocol.ts';
+import type { Request } from '../../../../core/protocol/protocol.ts';
 import type { Quorum } from '../quorum.ts';
 import type { QuorumEffect, QuorumState } from '../state.ts';
 import { type QuorumBug, type QuorumInput, mutate, mapIncoming } from './mutate.ts';

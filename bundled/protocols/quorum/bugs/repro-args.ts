@@ -1,4 +1,4 @@
-import { splitArguments } from '../../../../core/bug.ts';
+import { splitArguments } from '../../../../core/protocol/bug.ts';
 
 /** Concurrent writers without faults. */
 export const quietWriters = splitArguments(

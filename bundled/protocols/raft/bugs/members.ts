@@ -1,5 +1,5 @@
-import { splitArguments } from '../../../../core/bug.ts';
-import type { NodeId } from '../../../../core/node-id.ts';
+import { splitArguments } from '../../../../core/protocol/bug.ts';
+import type { NodeId } from '../../../../core/cluster/node-id.ts';
 import { type Quorum, quorumsOf, votersOf } from '../membership.ts';
 import { activeConfiguration } from '../log.ts';
 import type { RaftState } from '../state.ts';

@@ -1,5 +1,5 @@
-import { splitArguments } from '../../../../core/bug.ts';
-import { rngOf } from '../../../../core/rng.ts';
+import { splitArguments } from '../../../../core/protocol/bug.ts';
+import { rngOf } from '../../../../core/math/rng.ts';
 import type { RaftState } from '../state.ts';
 import type { RaftEffect } from '../step-context.ts';
 import { type RaftBug, type RaftInput, mutateRaft, onMessage } from './mutate.ts';

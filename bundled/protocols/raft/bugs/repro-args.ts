@@ -1,4 +1,4 @@
-import { splitArguments } from '../../../../core/bug.ts';
+import { splitArguments } from '../../../../core/protocol/bug.ts';
 import { writeOnlyArgs } from '../../write-only-args.ts';
 
 /** Arguments of `dtest run` that reproduce planted bugs, shared between several bugs. */

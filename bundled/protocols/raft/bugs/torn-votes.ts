@@ -1,4 +1,4 @@
-import { splitArguments } from '../../../../core/bug.ts';
+import { splitArguments } from '../../../../core/protocol/bug.ts';
 import type { RaftRecord } from '../records.ts';
 import type { RaftState } from '../state.ts';
 import type { RaftEffect } from '../step-context.ts';

@@ -1,6 +1,6 @@
 import { quorumsOf, votersOf } from '../membership.ts';
 import { activeConfiguration } from '../log.ts';
-import { splitArguments } from '../../../../core/bug.ts';
+import { splitArguments } from '../../../../core/protocol/bug.ts';
 import type { RaftMessage } from '../messages.ts';
 import type { raft } from '../raft.ts';
 import type { RaftState } from '../state.ts';

@@ -1,5 +1,5 @@
-import { splitArguments } from '../../../../core/bug.ts';
-import type { Reply } from '../../../../core/protocol.ts';
+import { splitArguments } from '../../../../core/protocol/bug.ts';
+import type { Reply } from '../../../../core/protocol/protocol.ts';
 import type { ReplicaBug } from '../../bug.ts';
 import type { Consensus } from '../../consensus.ts';
 import { leaveStage, notLeader, completeRequest } from '../complete-request.ts';

@@ -1,4 +1,4 @@
-import { splitArguments } from '../../../../core/bug.ts';
+import { splitArguments } from '../../../../core/protocol/bug.ts';
 import type { ReplicaBug } from '../../bug.ts';
 import { withStepHooks } from './step-hooks.ts';
 

@@ -1,4 +1,4 @@
-import type { Protocol } from '../../../../core/protocol.ts';
+import type { Protocol } from '../../../../core/protocol/protocol.ts';
 import type { Consensus } from '../../consensus.ts';
 import { kvStateMachine } from '../../kv/index.ts';
 import type { ReplicaMessage } from '../message.ts';

@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../../core/node-id.ts';
-import type { ProtocolStatus } from '../../../../core/protocol.ts';
+import type { NodeId } from '../../../../core/cluster/node-id.ts';
+import type { ProtocolStatus } from '../../../../core/protocol/protocol.ts';
 import type { Command, Consensus, ConsensusEffect, ConsensusInput } from '../../consensus.ts';
 
 /**

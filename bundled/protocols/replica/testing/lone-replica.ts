@@ -1,5 +1,5 @@
-import type { NodeId } from '../../../../core/node-id.ts';
-import type { Durable, Effect, Reply, Request } from '../../../../core/protocol.ts';
+import type { NodeId } from '../../../../core/cluster/node-id.ts';
+import type { Durable, Effect, Reply, Request } from '../../../../core/protocol/protocol.ts';
 import type { Command, ConsensusEffect } from '../../consensus.ts';
 import { type Forward, type ForwardReply, type ReplicaMessage, replicate } from '../index.ts';
 import type { ReplicaState } from '../state.ts';

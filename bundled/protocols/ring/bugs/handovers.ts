@@ -1,4 +1,4 @@
-import { splitArguments } from '../../../../core/bug.ts';
+import { splitArguments } from '../../../../core/protocol/bug.ts';
 import { applyCommand, emptyMachine } from '../../kv/index.ts';
 import type { PlantedBug } from '../../store.ts';
 import { type BatchItem, isKeyRequest } from '../messages.ts';

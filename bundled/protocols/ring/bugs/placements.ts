@@ -1,4 +1,4 @@
-import { splitArguments } from '../../../../core/bug.ts';
+import { splitArguments } from '../../../../core/protocol/bug.ts';
 import { hashOf } from '../../placement/hash.ts';
 import { createRing } from '../../placement/ring.ts';
 import type { PlantedBug } from '../../store.ts';

@@ -1,5 +1,5 @@
-import type { Bug } from '../../../../core/bug.ts';
-import type { Reply, Value } from '../../../../core/protocol.ts';
+import type { Bug } from '../../../../core/protocol/bug.ts';
+import type { Reply, Value } from '../../../../core/protocol/protocol.ts';
 import type { StateMachine } from '../../kv/index.ts';
 import { type Groups, createGroups } from '../groups.ts';
 import { shardMachine } from '../machine.ts';

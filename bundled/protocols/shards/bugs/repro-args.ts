@@ -1,4 +1,4 @@
-import { splitArguments } from '../../../../core/bug.ts';
+import { splitArguments } from '../../../../core/protocol/bug.ts';
 
 /** Concurrent transfers without faults. */
 export const quietTransfers = splitArguments('bank -n 3 --rate 100 --time 5s --nemesis none');

@@ -12,7 +12,7 @@ import {
 } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import { afterEach, describe, expect, it } from 'vitest';
-import { rngOf } from '../../../../core/rng.ts';
+import { rngOf } from '../../../../core/math/rng.ts';
 import { eventually } from '../../../../core/testing/eventually.ts';
 import { allocateAddresses } from '../../testing/ports.ts';
 import { encodeHelloHeaders } from '../hello-headers.ts';

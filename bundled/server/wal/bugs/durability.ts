@@ -1,4 +1,4 @@
-import { splitArguments } from '../../../../core/bug.ts';
+import { splitArguments } from '../../../../core/protocol/bug.ts';
 import type { Disk, DiskFile } from '../disk.ts';
 import { parseLogFileName, segmentName } from '../files.ts';
 import type { Wal } from '../wal.ts';

@@ -1,4 +1,4 @@
-import { splitArguments } from '../../../../core/bug.ts';
+import { splitArguments } from '../../../../core/protocol/bug.ts';
 import { crc32c } from '../crc32c.ts';
 import type { Disk } from '../disk.ts';
 import { recordHeaderBytes } from '../record.ts';

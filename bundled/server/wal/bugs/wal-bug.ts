@@ -1,4 +1,4 @@
-import type { Bug } from '../../../../core/bug.ts';
+import type { Bug } from '../../../../core/protocol/bug.ts';
 import type { Disk } from '../disk.ts';
 import type { OpenedWal, WalOptions } from '../wal.ts';
 

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { System } from '../../../../core/system.ts';
+import type { System } from '../../../../core/system/system.ts';
 import type { UserInput } from '../analyze.ts';
 import { type InitResult, init } from '../init.ts';
 

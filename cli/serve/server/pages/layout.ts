@@ -1,4 +1,4 @@
-import type { Validity } from '../../../../core/verdict.ts';
+import type { Validity } from '../../../../core/verdict/verdict.ts';
 import { formatStartTime } from '../../../../reports/format.ts';
 import { type Markup, markup } from '../../../../reports/markup/markup.ts';
 import { renderMark } from '../../../../reports/page/elements.ts';

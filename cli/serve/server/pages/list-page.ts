@@ -1,4 +1,4 @@
-import { formatWorld } from '../../../../core/cluster.ts';
+import { formatWorld } from '../../../../core/cluster/cluster.ts';
 import { digits, duration } from '../../../../reports/format.ts';
 import { type Markup, markup } from '../../../../reports/markup/markup.ts';
 import { shorten } from '../../../../reports/markup/visible.ts';

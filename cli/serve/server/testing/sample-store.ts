@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Bench } from '../../../../core/bench.ts';
-import type { HistoryEvent } from '../../../../core/event.ts';
+import type { Bench } from '../../../../core/run/bench.ts';
+import type { HistoryEvent } from '../../../../core/history/event.ts';
 
 /** A temporary results directory for tests. Disposing it removes it. */
 export interface SampleStore extends Disposable {

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type Socket, connect } from 'node:net';
-import type { Address } from '../../../../core/cluster.ts';
+import type { Address } from '../../../../core/cluster/cluster.ts';
 import { messageOf } from '../../../../core/message-of.ts';
 import { createByteBuffer } from '../../../../core/wire/byte-buffer.ts';
 import {

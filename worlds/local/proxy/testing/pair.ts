@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type Server, type Socket, connect, createServer } from 'node:net';
-import type { Address, Link } from '../../../../core/cluster.ts';
+import type { Address, Link } from '../../../../core/cluster/cluster.ts';
 import { eventually } from '../../../../core/testing/eventually.ts';
 import { listen } from '../forwarder.ts';
 import { type Mesh, openMesh } from '../mesh.ts';

@@ -1,5 +1,5 @@
-import { type AmbushMove, type SlowPart, slowParts } from '../../../../core/ambush.ts';
-import type { Rng } from '../../../../core/rng.ts';
+import { type AmbushMove, type SlowPart, slowParts } from '../../../../core/faults/ambush.ts';
+import type { Rng } from '../../../../core/math/rng.ts';
 import type { Simulation } from '../../virtual-time.ts';
 import type { LinuxMachine } from '../machine.ts';
 import type { Backlog } from '../network/backlog.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { type AmbushMove, eventVariants } from '../../../../core/ambush.ts';
-import { rngOf } from '../../../../core/rng.ts';
+import { type AmbushMove, eventVariants } from '../../../../core/faults/ambush.ts';
+import { rngOf } from '../../../../core/math/rng.ts';
 import { chooseEventAmbush, parseEventAmbush } from '../../../../nemesis/event-ambush.ts';
 import { createSimulation } from '../../virtual-time.ts';
 import { Backlog } from '../network/backlog.ts';

@@ -1,8 +1,13 @@
 // An ambush on a simulated program is a short chain of moves, which it repeats. Each move waits for an
 // event (triggers.ts), and then injects a fault (actions.ts), which arms the next move. Nothing here
 // needs a `leader` report, or depends on the program's language.
-import type { Ambush, AmbushMove, AmbushStep, EventAmbush } from '../../../../core/ambush.ts';
-import type { NodeId } from '../../../../core/node-id.ts';
+import type {
+  Ambush,
+  AmbushMove,
+  AmbushStep,
+  EventAmbush,
+} from '../../../../core/faults/ambush.ts';
+import type { NodeId } from '../../../../core/cluster/node-id.ts';
 import { type NodeEvent, describeEvent } from '../node-event.ts';
 import { AmbushActions, type AmbushOptions, type Target } from './actions.ts';
 import { EventTriggers } from './triggers.ts';

@@ -1,6 +1,6 @@
-import type { AmbushEvent, AmbushMove } from '../../../../core/ambush.ts';
-import type { NodeId } from '../../../../core/node-id.ts';
-import type { Rng } from '../../../../core/rng.ts';
+import type { AmbushEvent, AmbushMove } from '../../../../core/faults/ambush.ts';
+import type { NodeId } from '../../../../core/cluster/node-id.ts';
+import type { Rng } from '../../../../core/math/rng.ts';
 import type { NodeEvent } from '../node-event.ts';
 
 /** An event, with what the earlier ones say about it. */

@@ -1,4 +1,4 @@
-import type { Rng } from '../../../../core/rng.ts';
+import type { Rng } from '../../../../core/math/rng.ts';
 import { hasFlag, openFlags } from '../abi.ts';
 import type { AddressSpace } from '../address-space.ts';
 import type { Description, DescriptorTable } from '../descriptor-table.ts';

@@ -1,5 +1,5 @@
 // The calls that open, create, rename and remove files.
-import { procPath, sysPath } from '../../../../core/platform.ts';
+import { procPath, sysPath } from '../../../../core/host/platform.ts';
 import { alignUp, encodeLongs, fileTypes, fromName, hasFlag, openFlags } from '../abi.ts';
 import { fail, refuse } from '../errors.ts';
 import { openDevice } from '../files/devices.ts';

@@ -1,5 +1,5 @@
 // Decodes the calls on sockets. Their behavior is in network/.
-import type { Address } from '../../../../core/cluster.ts';
+import type { Address } from '../../../../core/cluster/cluster.ts';
 import {
   encodeIntegers,
   encodeLongs,

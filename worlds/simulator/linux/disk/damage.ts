@@ -1,5 +1,5 @@
 // Damage to data that a program has saved. No process may be running.
-import type { Rng } from '../../../../core/rng.ts';
+import type { Rng } from '../../../../core/math/rng.ts';
 import { fromName, pageBytes } from '../abi.ts';
 import type { FileSystem } from '../files/file-system.ts';
 import { makeDirectories, virtualPaths } from '../files/initial-files.ts';

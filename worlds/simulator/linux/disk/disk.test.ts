@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import type { FileSystemRules } from '../../../../core/conditions.ts';
-import { type Rng, rngOf } from '../../../../core/rng.ts';
+import type { FileSystemRules } from '../../../../core/simulation/conditions.ts';
+import { type Rng, rngOf } from '../../../../core/math/rng.ts';
 import { createSuiteDirectory } from '../../../../core/testing/temporary-directory.ts';
 import { createSimulation } from '../../virtual-time.ts';
 import { pageBytes } from '../abi.ts';

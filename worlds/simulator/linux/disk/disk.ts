@@ -1,6 +1,6 @@
-import { type DiskFault, healthyDisk } from '../../../../core/cluster.ts';
-import type { FileSystemRules } from '../../../../core/conditions.ts';
-import type { Rng } from '../../../../core/rng.ts';
+import { type DiskFault, healthyDisk } from '../../../../core/cluster/cluster.ts';
+import type { FileSystemRules } from '../../../../core/simulation/conditions.ts';
+import type { Rng } from '../../../../core/math/rng.ts';
 import type { Simulation } from '../../virtual-time.ts';
 import { fromName } from '../abi.ts';
 import { type Inode, RegularFile } from '../files/inodes.ts';

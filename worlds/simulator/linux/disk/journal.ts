@@ -1,4 +1,4 @@
-import type { Rng } from '../../../../core/rng.ts';
+import type { Rng } from '../../../../core/math/rng.ts';
 import { powerLossOdds } from '../../drive.ts';
 import { Directory, type Inode, type RegularFile } from '../files/inodes.ts';
 

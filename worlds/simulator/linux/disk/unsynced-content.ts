@@ -1,4 +1,4 @@
-import type { Rng } from '../../../../core/rng.ts';
+import type { Rng } from '../../../../core/math/rng.ts';
 import { powerLossOdds } from '../../drive.ts';
 import { alignDown, alignUp, pageBytes } from '../abi.ts';
 import type { Content } from '../files/content.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { rngOf } from '../../../../core/rng.ts';
+import { rngOf } from '../../../../core/math/rng.ts';
 import { createSuiteDirectory } from '../../../../core/testing/temporary-directory.ts';
 import { Content, ContentStore } from './content.ts';
 

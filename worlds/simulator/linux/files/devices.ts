@@ -1,4 +1,4 @@
-import type { Rng } from '../../../../core/rng.ts';
+import type { Rng } from '../../../../core/math/rng.ts';
 import { fileTypes, noData, openFlags, pollEvents } from '../abi.ts';
 import type { DescriptorTable } from '../descriptor-table.ts';
 import type { Descriptor } from '../descriptor.ts';

@@ -1,7 +1,7 @@
 // The files that a machine starts with. They are durable, and no run changes what the next one sees.
 import { accessSync, constants, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { procPath } from '../../../../core/platform.ts';
+import { procPath } from '../../../../core/host/platform.ts';
 import { fileTypes, toName, userId } from '../abi.ts';
 import { nameServer } from '../network/socket-address.ts';
 import { deviceNames } from './devices.ts';

@@ -1,5 +1,5 @@
 import { matchesGlob, resolve } from 'node:path';
-import type { LogChunk } from '../../../../core/incarnation.ts';
+import type { LogChunk } from '../../../../core/cluster/incarnation.ts';
 import { fromName } from '../abi.ts';
 import { virtualPaths } from './initial-files.ts';
 import type { Directory, RegularFile } from './inodes.ts';

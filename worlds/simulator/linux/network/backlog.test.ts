@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { rngOf } from '../../../../core/rng.ts';
+import { rngOf } from '../../../../core/math/rng.ts';
 import { createSimulation } from '../../virtual-time.ts';
 import { Backlog } from './backlog.ts';
 import type { Flow } from './ip.ts';

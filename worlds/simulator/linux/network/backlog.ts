@@ -1,4 +1,4 @@
-import type { Rng } from '../../../../core/rng.ts';
+import type { Rng } from '../../../../core/math/rng.ts';
 import type { Simulation } from '../../virtual-time.ts';
 import type { Flow } from './ip.ts';
 

@@ -1,9 +1,9 @@
-import type { Address } from '../../../../core/cluster.ts';
+import type { Address } from '../../../../core/cluster/cluster.ts';
 import type {
   ConnectionEvents,
   VirtualConnection,
   VirtualNetwork,
-} from '../../../../core/virtual-network.ts';
+} from '../../../../core/simulation/virtual-network.ts';
 import { ByteQueue } from './byte-queue.ts';
 import { errors } from '../errors.ts';
 import type { IpHost } from './ip.ts';

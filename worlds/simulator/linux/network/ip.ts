@@ -1,7 +1,7 @@
 // The hosts of the simulated network, their ports, and what TCP and UDP sockets have in common.
-import type { Address } from '../../../../core/cluster.ts';
-import type { NodeId } from '../../../../core/node-id.ts';
-import type { Rng } from '../../../../core/rng.ts';
+import type { Address } from '../../../../core/cluster/cluster.ts';
+import type { NodeId } from '../../../../core/cluster/node-id.ts';
+import type { Rng } from '../../../../core/math/rng.ts';
 import type { Links } from '../../links.ts';
 import type { Simulation } from '../../virtual-time.ts';
 import { errors } from '../errors.ts';

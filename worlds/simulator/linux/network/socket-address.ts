@@ -1,5 +1,5 @@
 // Machines have IPv4 addresses. Of IPv6 they have the wildcard, loopback and mapped addresses.
-import type { Address } from '../../../../core/cluster.ts';
+import type { Address } from '../../../../core/cluster/cluster.ts';
 
 export const families = { unix: 1, ipv4: 2, ipv6: 10, netlink: 16 } as const;
 export const wildcard = '0.0.0.0';

@@ -1,9 +1,9 @@
-import type { Address } from '../../../../core/cluster.ts';
+import type { Address } from '../../../../core/cluster/cluster.ts';
 import { pollEvents } from '../abi.ts';
 import { ByteQueue } from './byte-queue.ts';
 import { errors } from '../errors.ts';
 import { type IpHost, IpSocket, type Path } from './ip.ts';
-import type { NodeId } from '../../../../core/node-id.ts';
+import type { NodeId } from '../../../../core/cluster/node-id.ts';
 import { KeepAlive } from './keep-alive.ts';
 import { ReliableStream } from './reliable-stream.ts';
 import { type Directions, type Received, type SocketOptions, socketTypes } from './socket.ts';

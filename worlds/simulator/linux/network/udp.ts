@@ -1,4 +1,4 @@
-import type { Address } from '../../../../core/cluster.ts';
+import type { Address } from '../../../../core/cluster/cluster.ts';
 import { pollEvents } from '../abi.ts';
 import { errors, refuse } from '../errors.ts';
 import { IpSocket } from './ip.ts';

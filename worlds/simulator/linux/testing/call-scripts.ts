@@ -4,7 +4,7 @@
 // `>LENGTH` for the buffer that the call fills, `$LINE` for the result of an earlier line, or `@LINE` for its
 // buffer. For each line, the interpreter prints the result or the negated errno, and the buffer in hex.
 // One that can poll also knows `=HEX`, a buffer that the call reads and changes.
-import type { Rng } from '../../../../core/rng.ts';
+import type { Rng } from '../../../../core/math/rng.ts';
 import {
   encodeIntegers,
   encodeLongs,

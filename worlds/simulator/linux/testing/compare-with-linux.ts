@@ -2,8 +2,8 @@ import { chmodSync, copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
-import { isRootUser } from '../../../../core/platform.ts';
-import { rngOf } from '../../../../core/rng.ts';
+import { isRootUser } from '../../../../core/host/platform.ts';
+import { rngOf } from '../../../../core/math/rng.ts';
 import { getCallNumber } from '../calls/numbers.ts';
 import { virtualPaths } from '../files/initial-files.ts';
 import type { Guest } from '../guest.ts';

@@ -1,6 +1,6 @@
 // Has GDB say where the threads of a process are.
 import { execaSync } from 'execa';
-import type { StackFrame, ThreadStack } from '../../../../core/stacks.ts';
+import type { StackFrame, ThreadStack } from '../../../../core/simulation/stacks.ts';
 import { fromName } from '../../linux/abi.ts';
 import { allowDebugger } from '../../linux/debugging.ts';
 import type { Process } from '../kernel/state.ts';

@@ -1,5 +1,5 @@
 // The files of /proc and /sys that runtimes and servers read. Sizes and counters are constants.
-import { procPath, sysPath } from '../../../../core/platform.ts';
+import { procPath, sysPath } from '../../../../core/host/platform.ts';
 import { fileTypes, hasFlag, pageBytes, userId } from '../../linux/abi.ts';
 import { protections } from '../../linux/address-space.ts';
 import type { FileSystem } from '../../linux/files/file-system.ts';

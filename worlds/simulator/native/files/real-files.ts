@@ -2,7 +2,7 @@
 // is copied when the node first changes it, so no write reaches the real machine or another node.
 import { lstatSync, readdirSync, readlinkSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { procPath, sysPath } from '../../../../core/platform.ts';
+import { procPath, sysPath } from '../../../../core/host/platform.ts';
 import { fromName, toName } from '../../linux/abi.ts';
 import type { FileSystem } from '../../linux/files/file-system.ts';
 import { isReadable, virtualPaths } from '../../linux/files/initial-files.ts';

@@ -1,5 +1,5 @@
 // Does the work of `execve` in a new guest, with fixed addresses and seeded random bytes.
-import type { Rng } from '../../../../core/rng.ts';
+import type { Rng } from '../../../../core/math/rng.ts';
 import { alignDown, alignUp, encodeLongs, hasFlag, pageBytes, userId } from '../../linux/abi.ts';
 import { mapFlags, protections } from '../../linux/address-space.ts';
 import { refuse } from '../../linux/errors.ts';

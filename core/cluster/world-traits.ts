@@ -1,0 +1,70 @@
+import type { WorldName } from './cluster.ts';
+import type { Plan } from '../run/run.ts';
+
+/** The properties of a world. Code asks for the one that it depends on, not for the world's name. */
+export interface WorldTraits {
+  /** Whether waiting costs nothing, and a slow machine cannot be the cause of a missed deadline. */
+  readonly hasVirtualTime: boolean;
+  /** Whether a plan always gives the same history, so that one repetition reproduces a run. */
+  readonly isDeterministic: boolean;
+  /**
+   * Whether nodes run freely on an operating system, with its sockets, files and clocks. They may
+   * exit under a fault and must then be restarted, and some faults must be renewed while they last.
+   */
+  readonly hasRealProcesses: boolean;
+  /** Whether dtest starts the nodes, and so knows which of them should be running. */
+  readonly startsNodes: boolean;
+  /** Whether dtest can probe the links to verify that faults were healed. */
+  readonly canProbeLinks: boolean;
+  /** The default time between the starts of two faults. */
+  readonly faultIntervalMs: number;
+  /** How long the nodes may take to become ready after a restart or a healed fault. */
+  readonly recoveryTimeoutMs: number;
+}
+
+const processTraits: WorldTraits = {
+  hasVirtualTime: false,
+  isDeterministic: false,
+  hasRealProcesses: true,
+  startsNodes: true,
+  canProbeLinks: true,
+  faultIntervalMs: 5000,
+  recoveryTimeoutMs: 30_000,
+};
+
+export const worldTraits: Readonly<Record<WorldName, WorldTraits>> = {
+  docker: processTraits,
+  local: processTraits,
+  // A new pod takes seconds to start, and its peers may have cached its old address for 30 s.
+  kubernetes: { ...processTraits, faultIntervalMs: 10_000, recoveryTimeoutMs: 90_000 },
+  there: { ...processTraits, startsNodes: false, canProbeLinks: false },
+  sim: {
+    ...processTraits,
+    hasVirtualTime: true,
+    isDeterministic: true,
+    hasRealProcesses: false,
+    canProbeLinks: false,
+  },
+};
+
+/** What dtest can see of a run's nodes, which depends on both the world and the system. */
+export interface NodeTraits {
+  /** Whether dtest calls the nodes' code, and so sees their states, messages and exceptions. */
+  readonly hasVisibleState: boolean;
+  /** Whether the nodes are programs whose output dtest collects and searches. */
+  readonly hasLogs: boolean;
+}
+
+export function getNodeTraits(plan: Pick<Plan, 'world' | 'hasOpaqueNodes'>): NodeTraits {
+  const { hasRealProcesses, startsNodes } = worldTraits[plan.world];
+  const hasVisibleState = !hasRealProcesses && plan.hasOpaqueNodes !== true;
+  return { hasVisibleState, hasLogs: startsNodes && !hasVisibleState };
+}
+
+/**
+ * Whether a cluster that does not recover in time is at fault. In real time a slow machine could be
+ * the cause, and a program may back off for longer than dtest waits.
+ */
+export function requiresProgress({ world, hasOpaqueNodes, mode }: Plan): boolean {
+  return worldTraits[world].hasVirtualTime && (hasOpaqueNodes !== true || mode === 'liveness');
+}

@@ -1,0 +1,107 @@
+import type { Cluster } from '../cluster/cluster.ts';
+import type { NodeId } from '../cluster/node-id.ts';
+
+export const ambushVariants = [
+  'files',
+  'sync',
+  'cut-off',
+  'new-leader',
+  'second-election',
+  'hung-disk',
+  'bare-majority',
+] as const;
+
+export type AmbushVariant = (typeof ambushVariants)[number];
+
+/** A state-triggered fault: it waits until any node reaches a rare state, and is injected then. */
+export interface Ambush {
+  readonly shape: AmbushVariant;
+  /** How long a node stays partitioned, unless another node replaces it as the target. */
+  readonly cutMs: number;
+  /** Whether that node's messages are delivered after the partition. Otherwise they are lost. */
+  readonly holds: boolean;
+}
+
+/** What happens to a simulated program at one of its events. */
+export const eventVariants = ['kill', 'power', 'pause', 'isolate', 'stall'] as const;
+
+/** Real processes, simulated programs, and simulated protocols, whose state dtest sees. */
+export type AmbushStage = 'real' | 'program' | 'protocol';
+
+/** Where each variant runs. Seeds choose among them by position. */
+export const ambushStages: Readonly<Record<string, readonly AmbushStage[]>> = {
+  files: ['protocol'],
+  sync: ['protocol'],
+  'cut-off': ['protocol'],
+  'new-leader': ['real', 'program', 'protocol'],
+  'second-election': ['real', 'program', 'protocol'],
+  'hung-disk': ['protocol'],
+  'bare-majority': ['real', 'program', 'protocol'],
+  'late-votes': ['real', 'program', 'protocol'],
+  'late-acks': ['real', 'program', 'protocol'],
+  'idle-leader': ['real', 'program', 'protocol'],
+  'paused-leader': ['real', 'program', 'protocol'],
+  ...Object.fromEntries(eventVariants.map((variant) => [variant, ['program']])),
+};
+
+/** Whether a variant is a script that holds the traffic between nodes, and needs their `leader` reports. */
+export function isScripted(variant: string): boolean {
+  return ambushStages[variant]?.includes('real') === true;
+}
+
+/** `file` is mostly a change of a name or a size, and `start` is one of the first events of a process. */
+export const ambushEvents = ['send', 'receive', 'reply', 'sync', 'file', 'write', 'start'] as const;
+
+export type AmbushEvent = (typeof ambushEvents)[number];
+
+/** The parts of a node that can be slow by themselves, with what that means. */
+export const slowParts = {
+  lock: 'some threads stall before a lock',
+  channel: 'some threads stall after reading a channel',
+  sync: 'some syncs stall',
+  file: 'some writes to files stall',
+  connection: 'one connection stalls',
+} as const;
+
+export type SlowPart = keyof typeof slowParts;
+
+/** A fault that is injected right at a system call. */
+export interface AmbushMove {
+  readonly shape: (typeof eventVariants)[number];
+  readonly event: AmbushEvent;
+  /** Whether a rare event of any node triggers it, instead of any event of one node. */
+  readonly isRare: boolean;
+  /** Whether it hits every node, and not only that of the event. Default: false. */
+  readonly hitsAll?: boolean;
+  /** What is slow until shortly after the fault. Default: nothing. */
+  readonly slowPart?: SlowPart;
+}
+
+/** Faults of which each arms the trigger of the next. */
+export interface EventAmbush extends Pick<AmbushMove, 'shape'> {
+  readonly moves: readonly AmbushMove[];
+}
+
+/** Something that an ambush did, and how long after its start. */
+export interface AmbushStep {
+  readonly afterMs: number;
+  readonly step: string;
+  readonly node?: NodeId;
+  readonly action?: AmbushMove['shape'];
+}
+
+/** A simulated cluster, whose nodes can be stopped between any two steps. */
+export interface Ambushable {
+  beginAmbush(ambush: Ambush | EventAmbush): Promise<void>;
+  /**
+   * Heals all of its partitions, and resolves with the number of times that the ambush triggered.
+   */
+  endAmbush(): Promise<number>;
+  /** Lists what the latest `EventAmbush` did. */
+  listAmbushSteps?(): readonly AmbushStep[];
+}
+
+/** Whether the cluster supports faults that a node's internal state triggers. */
+export function isAmbushable(cluster: Cluster): cluster is Cluster & Ambushable {
+  return 'beginAmbush' in cluster;
+}

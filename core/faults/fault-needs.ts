@@ -1,0 +1,48 @@
+import type { FaultRequirements, Nemesis } from './nemesis.ts';
+import type { Settings } from '../options/settings.ts';
+
+/**
+ * What a world must prepare before the cluster starts, so that the planned faults can be injected.
+ */
+export interface FaultNeeds {
+  /** Calls between roles go through statement proxies (`Cluster.statements`). Default: false. */
+  readonly statements?: boolean;
+  /** With `statements`, the `addresses` of all nodes but databases are those of proxies. Default: false. */
+  readonly clientStatements?: boolean;
+  /** Links that can be cut. */
+  readonly linkFaults: boolean;
+  /** Links that can be slow or lossy. Default: false. */
+  readonly linkImpairments?: boolean;
+  /** @internal TCP uses Reno, whose window does not depend on the round trip before the delay. */
+  readonly hasDistances?: boolean;
+  /** Links that are streams of bytes, which can be delivered in pieces. Default: false. */
+  readonly needsStreams?: boolean;
+  /** Clients can be cut off from nodes. Default: false. */
+  readonly clientFaults?: boolean;
+  /** The parts of nodes that faults change. Default: none. */
+  readonly changed?: readonly NonNullable<FaultRequirements['changes']>[];
+  readonly upgrade?: Upgrade;
+}
+
+/** How the second version of a system differs from the first; only containers have an image. */
+export type Upgrade = Readonly<{ settings: Settings; image?: string }>;
+
+/** Whether a fault works only on links that are streams of bytes. */
+export function isStreamFault(nemesis: Nemesis | undefined, variant: string): boolean {
+  return nemesis?.requires?.streamVariants?.includes(variant) === true;
+}
+
+/** Determines what a world must prepare so that these nemeses can inject their faults. */
+export function collectFaultNeeds(nemeses: readonly (Nemesis | undefined)[]): FaultNeeds {
+  return {
+    linkFaults: nemeses.some(
+      (nemesis) =>
+        nemesis?.requires?.cutsLinks === true || nemesis?.requires?.holdsTraffic === true,
+    ),
+    linkImpairments: nemeses.some((nemesis) => nemesis?.requires?.impairsLinks === true),
+    clientFaults: nemeses.some((nemesis) => nemesis?.requires?.cutsClients === true),
+    statements: nemeses.some((nemesis) => nemesis?.requires?.intercepts !== undefined),
+    clientStatements: nemeses.some((nemesis) => nemesis?.requires?.intercepts === 'all'),
+    changed: [...new Set(nemeses.flatMap((nemesis) => nemesis?.requires?.changes ?? []))],
+  };
+}

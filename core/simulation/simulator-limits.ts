@@ -1,0 +1,15 @@
+import type { JsonObject } from '../json.ts';
+
+/** The facts of a run that say where the simulator has fallen short of Linux. */
+export interface SimulatorLimits {
+  /** The first thing that the simulator refused, as a sentence. It ended the run. */
+  readonly simulatorRefusal?: string;
+  /** By machine, the calls and kernel files that its programs asked for in vain. */
+  readonly simulatorGaps?: Readonly<Record<string, readonly string[]>>;
+  /** The files that a power loss did not reach, and that a program read afterwards. */
+  readonly sparedFilesInUse?: readonly string[];
+}
+
+export function getSimulatorLimits(facts: JsonObject = {}): SimulatorLimits {
+  return facts;
+}

@@ -1,0 +1,56 @@
+import type { NodeId } from '../cluster/node-id.ts';
+
+/**
+ * What a finding means. A violation makes a run invalid, and a doubt makes it unknown. An excused
+ * finding is reported, and does not change the verdict.
+ */
+export type Judgment =
+  | { readonly status: 'violation' }
+  | {
+      readonly status: 'doubt';
+      /** The declaration or the flag that would decide it. Absent if the summary says that. */
+      readonly remedy?: string;
+    }
+  | {
+      readonly status: 'excused';
+      /** The event that explains it, as a clause. */
+      readonly excuse: string;
+    };
+
+/** What was seen. An `anomaly` is proven by a checker, an invariant or one of the user's patterns. */
+export type FindingKind =
+  | 'anomaly'
+  | 'crash'
+  | 'logged-failure'
+  | 'two-leaders'
+  | 'diverged-replicas'
+  | 'outage'
+  | 'false-mismatch'
+  | 'incomplete-check';
+
+/** What a finding says, apart from its meaning. */
+export interface FindingDescription {
+  readonly kind: FindingKind;
+  /** The same for all findings with one cause, whatever their nodes, values and times. */
+  readonly cause: string;
+  /** One sentence without a full stop, with nodes, values and times. */
+  readonly summary: string;
+  readonly node?: NodeId;
+  /** The log lines that show it. */
+  readonly log?: readonly string[];
+  /** How often it occurred in the run. Default: 1. */
+  readonly count?: number;
+}
+
+/** Something in a run that looks wrong, and what it means for the verdict. */
+export type RunFinding = FindingDescription & Judgment;
+
+/** Formats a finding as one sentence, with its excuse or its remedy. */
+export function formatFinding(finding: RunFinding): string {
+  const { summary, count = 1 } = finding;
+  const seen = count > 1 ? `${summary} (${count} times)` : summary;
+  if (finding.status === 'excused') return `${seen}; excused because ${finding.excuse}`;
+  return finding.status === 'doubt' && finding.remedy !== undefined
+    ? `${seen}; ${finding.remedy}`
+    : seen;
+}

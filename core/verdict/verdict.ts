@@ -1,0 +1,39 @@
+import type { JsonObject } from '../json.ts';
+
+/** `unknown` means that the search gave up, or that the run proved nothing. */
+export type Validity = 'valid' | 'invalid' | 'unknown';
+
+/** A checker's result for a history, with its evidence. */
+export interface Verdict {
+  /** The checker's name. */
+  readonly checker: string;
+  readonly valid: Validity;
+  /** One sentence without a full stop that says what was found, and where. */
+  readonly summary: string;
+  /** Counts and evidence as plain data, for `results.json` and the report. */
+  readonly details?: JsonObject;
+  /** The verdicts that were merged into this one. */
+  readonly parts?: readonly Verdict[];
+}
+
+/**
+ * Finds the verdict that explains an invalid result, by descending into the first invalid
+ * sub-verdict at each level. Returns null unless the verdict is invalid.
+ */
+export function findDecidingPart(verdict: Verdict): Verdict | null {
+  if (verdict.valid !== 'invalid') return null;
+  for (const part of verdict.parts ?? []) {
+    const deciding = findDecidingPart(part);
+    if (deciding !== null) return deciding;
+  }
+  return verdict;
+}
+
+const rank: Record<Validity, number> = { valid: 0, unknown: 1, invalid: 2 };
+
+/** Returns the worst validity: invalid, then unknown, then valid. An empty input is valid. */
+export function mergeValidity(all: Iterable<Validity>): Validity {
+  let worst: Validity = 'valid';
+  for (const each of all) if (rank[each] > rank[worst]) worst = each;
+  return worst;
+}

@@ -1,0 +1,71 @@
+import type { Op, OpEvent, OpName, Outcome } from '../history/event.ts';
+
+/**
+ * Sequential operations on one unused object, whose results are known in advance. It tests the
+ * client, not the system: a wrong client produces the same history as a lost write.
+ */
+export interface SmokeTest {
+  /** What it does, such as `enqueue an element, then dequeue it`. */
+  readonly did: string;
+  /** Whether it leaves the object as it found it, so that a history need not include it. */
+  readonly leavesNoState?: boolean;
+  /** Resolves with null if the results were as expected. */
+  run(session: SmokeSession): Promise<SmokeProblem | null>;
+  /** @internal Absent if no operation shows the effect of another. */
+  readonly visibility?: VisibilityTest | undefined;
+}
+
+/** An update, and a lookup that shows it on another node or after a restart. The object may be in use. */
+export interface VisibilityTest {
+  readonly update: OpName;
+  readonly lookup: OpName;
+  /** Whether a lookup leaves the object unchanged. */
+  readonly isRepeatable?: boolean;
+  /** Whether the guarantee also holds if every node has its own object. */
+  readonly mayBeLocal?: boolean;
+  /** `readers` are the clients that may look the update up, including the writer. */
+  sendUpdate(
+    writer: SmokeClient,
+    readers: readonly SmokeClient[],
+  ): Promise<SentUpdate | 'refused' | 'unobservable'>;
+}
+
+export interface SentUpdate {
+  lookUp(client: SmokeClient): Promise<Visibility>;
+  /** Repeats the update if a lookup has undone it. */
+  renew?(): Promise<void>;
+  undo?(): Promise<void>;
+}
+
+/** `refused`: the node did not serve the lookup. `inconclusive`: the update may rightly be gone. */
+export type Visibility = 'visible' | 'missing' | 'refused' | 'inconclusive';
+
+/** An unexpected result of a smoke test, and what to do about it. */
+export interface SmokeProblem {
+  readonly what: string;
+  readonly advice: string;
+}
+
+/** A client of a cluster without faults. Its keys are unused. */
+export interface SmokeSession {
+  /** Sends an operation. After an error, the next one goes to another node. */
+  send(op: Op): Promise<Outcome>;
+  /** Sends an operation through a second client of the same node. */
+  sendAsRival(op: Op): Promise<Outcome>;
+  /** Repeats an attempt until it resolves with true. Resolves with false at the deadline. */
+  repeat(attempt: () => Promise<boolean>, deadlineMs: number): Promise<boolean>;
+  /** The operations so far. */
+  readonly events: readonly OpEvent[];
+  /** @internal Whether a run would use several keys, as far as the operations so far show. */
+  usesKeys(): boolean;
+}
+
+/** A client that may be bound to one node. */
+export type SmokeClient = Pick<SmokeSession, 'send' | 'sendAsRival' | 'events'>;
+
+/** Elections after a start can take as long as a failover. */
+export const writeDeadlineMs = 30_000;
+/** Counted from the first acknowledged write. */
+export const readDeadlineMs = 15_000;
+/** The values that a smoke test writes are smaller than this. */
+export const maxSmokeValue = 1000;
