@@ -94,6 +94,16 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc') || !exist
       expect(results.reason).toContain(cause);
     });
 
+    it('is invalid if it has given a wrong result before a refused call', async () => {
+      const script = 'timeout 1 "$@"; rm {dataDir}/registers; "$@" & sleep 0.7; ipcmk -Q';
+      const { results } = (await runStore('{dataDir}/registers', 'sync', script, 'none')).run;
+      expect(results.valid).toBe('invalid');
+      expect(results.findings?.map(({ summary }) => summary)).toEqual([
+        expect.stringContaining('not linearizable'),
+        expect.stringContaining('the system call msgget'),
+      ]);
+    });
+
     it('leaves no process and no file after SIGKILL, even if a child spins', async () => {
       const script = `
       import { runAlone } from './linux/run-alone.ts';

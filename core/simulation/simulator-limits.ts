@@ -10,6 +10,9 @@ export interface SimulatorLimits {
   readonly sparedFilesInUse?: readonly string[];
 }
 
+/** SIGSYS, with which Linux ends a process that makes a forbidden call. A refusal ends all nodes with it. */
+export const refusalSignal = 31;
+
 export function getSimulatorLimits(facts: JsonObject = {}): SimulatorLimits {
   return facts;
 }

@@ -1,12 +1,13 @@
 // Every excuse of every command is in this file. docs/reference/verdicts.md has the same rules.
 
-import type { Judgment } from '../../core/verdict/finding.ts';
+import type { FindingKind, Judgment } from '../../core/verdict/finding.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import { findExpectedExit } from './expected-exits.ts';
 import type {
   Circumstances,
   Divergence,
+  FindingWithGaps,
   Observation,
   Outage,
   ProcessFailure,
@@ -44,6 +45,8 @@ export function judge(seen: Observation, circumstances: Circumstances = noCircum
       return excuseByLostData(seen, circumstances) ?? judgeDivergence(seen, circumstances);
     case 'outage':
       return judgeOutage(seen, circumstances);
+    case 'finding-with-gaps':
+      return judgeWithGaps(seen);
   }
 }
 
@@ -158,6 +161,21 @@ function findReasonToStayDown(
   return last !== undefined && system.traits?.needsOperator === true
     ? `it followed ${nameFault(last)}, and the system declares \`needsOperator\``
     : undefined;
+}
+
+/** A correct program may fail in these ways if a call fails, however much later. It may not give wrong results. */
+const effectsOfGaps = new Set<FindingKind>(['crash', 'logged-failure', 'outage']);
+
+function judgeWithGaps({ finding, gaps, hasStarted, hasCrashAfterGap }: FindingWithGaps): Judgment {
+  if (finding.status === 'excused') return finding;
+  if (gaps !== undefined && (!hasStarted || effectsOfGaps.has(finding.kind)))
+    return doubt(
+      `the simulator may be the reason, because it lacks ${gaps}; confirm the failure with --world local`,
+    );
+  // A crash, and dtest's restart after it, can be the cause of any other violation.
+  return hasCrashAfterGap && finding.status === 'violation'
+    ? doubt('the crash may be the reason')
+    : finding;
 }
 
 interface InjectedFault extends FaultWindow {

@@ -5,6 +5,7 @@ import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
+import type { RunFinding } from '../../core/verdict/finding.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 
 /** Where the user declares what is expected of the system. */
@@ -29,7 +30,8 @@ export type Observation =
   | ProcessFailure
   | TwoLeaders
   | Divergence
-  | Outage;
+  | Outage
+  | FindingWithGaps;
 
 /** A process exited by itself, or logged a failed assertion or an error that it did not handle. */
 export interface ProcessFailure {
@@ -90,4 +92,16 @@ export interface Outage {
   readonly wasNotRestarted?: boolean;
   /** Whether it was the lag of an idle replica, which further updates have ended. */
   readonly hasEndedWithUpdates?: boolean;
+}
+
+/** A finding of a simulated program, with the simulator's gaps, which are known only after the run. */
+export interface FindingWithGaps {
+  readonly kind: 'finding-with-gaps';
+  readonly finding: RunFinding;
+  /** Names what its node, or without one any node, has asked for in vain. */
+  readonly gaps: string | undefined;
+  /** Whether the workload began. */
+  readonly hasStarted: boolean;
+  /** Whether any node that has met a gap has crashed without an excuse. */
+  readonly hasCrashAfterGap: boolean;
 }

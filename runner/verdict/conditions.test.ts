@@ -158,6 +158,19 @@ it.each([
   expect(verdict.summary.includes('lacks SIGIO')).toBe(valid === 'unknown');
 });
 
+it.each([
+  ['no-node-crashed', 'invalid', ['crash', 'incomplete-check']],
+  ['no-data-was-lost', 'invalid', ['anomaly', 'incomplete-check']],
+  ['history-is-correct', 'unknown', ['incomplete-check']],
+  ['cluster-made-progress', 'unknown', ['incomplete-check']],
+])('after a refusal of the simulator, a run that fails %s is %s', (id, valid, kinds) => {
+  const facts = { simulatorRefusal: 'it refused' };
+  const { verdict, findings } = decideAfter({ ...cases[id]?.[1], facts });
+  expect(verdict.valid).toBe(valid);
+  expect(findings.map(({ kind }) => kind)).toEqual(kinds);
+  expect(findings.at(-1)?.summary).toBe('it refused');
+});
+
 it('the manual lists the conditions of VALID that the code checks, in the same order', () => {
   expect(listDocumentedConditions('Conditions')).toEqual(ids);
 });

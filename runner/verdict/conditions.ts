@@ -21,7 +21,12 @@ import { checkDataLoss } from './data-loss.ts';
 import { checkExceptions } from './exceptions.ts';
 import { explainIneffectiveFaults, summarizeEffectiveFaults } from './ineffective-faults.ts';
 import { checkLiveness } from './liveness.ts';
-import { blameSimulator, findSparedData } from './simulator-limits.ts';
+import {
+  applySimulatorLimits,
+  findSparedData,
+  listOwnCrashes,
+  wasRefused,
+} from './simulator-limits.ts';
 import {
   type CheckAssessment,
   defineCheck,
@@ -74,10 +79,10 @@ function allowChance(
 
 const noNodeOfRunCrashed: RunCondition = adaptCondition(
   noNodeCrashed,
-  ({ plan, circumstances, execution: { crashes = [], thrown = [] } }) =>
+  ({ plan, circumstances, execution }) =>
     countsExceptionsAsCrashes(plan)
-      ? checkExceptions(thrown, circumstances)
-      : checkCrashes(crashes),
+      ? checkExceptions(execution.thrown ?? [], circumstances)
+      : checkCrashes(listOwnCrashes(execution)),
 );
 const baselinePassed: RunCondition = defineCheck(
   'baseline-passed',
@@ -154,9 +159,10 @@ interface RunDecision {
 
 export function decideRun(facts: RunFacts): RunDecision {
   const decision = applyConditions(facts);
-  const blame = blameSimulator(facts.execution, decision.findings);
-  if (blame === null) return decision;
-  const { findings = [], ...part } = blame;
+  const limited = applySimulatorLimits(facts.execution, decision.findings);
+  if (limited === null) return decision;
+  const { findings = [], ...part } = limited;
+  if (part.valid === 'invalid') return { ...decision, findings };
   return {
     verdict: { checker: 'run', valid: part.valid, summary: part.summary, parts: [part] },
     findings,
@@ -164,14 +170,26 @@ export function decideRun(facts: RunFacts): RunDecision {
   };
 }
 
+/** A refusal of the simulator ends all nodes, which cannot violate these conditions. */
+const checkedAfterRefusal = new Set([
+  'invariants-hold',
+  'no-node-crashed',
+  'leader-reports-agree',
+  'history-is-correct',
+  'no-data-was-lost',
+  'logs-show-no-bug',
+]);
+
 function applyConditions(facts: RunFacts): RunDecision {
   // After a failed baseline the workload never starts, and only a crash can make the run invalid.
   const hasStarted = facts.execution.baseline?.valid !== 'unknown';
-  const conditions = hasStarted ? runConditions : [noNodeOfRunCrashed, baselinePassed];
+  const conditions = (hasStarted ? runConditions : [noNodeOfRunCrashed, baselinePassed]).filter(
+    ({ id }) => !wasRefused(facts.execution) || checkedAfterRefusal.has(id),
+  );
   const { valid, assessments, unmet } = decide(conditions, facts);
   const parts = assessments.flatMap((each) => each.parts ?? []).flatMap(toSavedPart);
   const gaps = unmet.filter((each) => !('parts' in each));
-  if (hasStarted) parts.push(summarizeEvidence(facts, gaps));
+  if (hasStarted && !wasRefused(facts.execution)) parts.push(summarizeEvidence(facts, gaps));
   const summary = parts.find((part) => part.valid === valid)?.summary ?? '';
   const findings = assessments.flatMap((each, at) => {
     if (each.status === 'not-established' && conditions[at]?.isMissedByChance?.(facts)) return [];

@@ -1,56 +1,64 @@
 // What the simulator lacks must neither be taken for a program's bug, nor hide one.
-import type { FindingKind, RunFinding } from '../../core/verdict/finding.ts';
-import { getSimulatorLimits } from '../../core/simulation/simulator-limits.ts';
+import { type RunFinding, formatFinding } from '../../core/verdict/finding.ts';
+import { getSimulatorLimits, refusalSignal } from '../../core/simulation/simulator-limits.ts';
 import type { Execution } from '../execution.ts';
-import { type JudgedVerdict, reportGap, summarizeFindings } from '../findings/findings.ts';
+import {
+  type JudgedVerdict,
+  reportGap,
+  sortByStatus,
+  summarizeFindings,
+} from '../findings/findings.ts';
+import { judge } from '../findings/judge.ts';
+import type { JudgedCrash } from './crashes.ts';
 
-/** A correct program may fail in these ways if a call fails, however much later. It may not give wrong results. */
-const effectsOfGaps = new Set<FindingKind>(['crash', 'logged-failure', 'outage']);
 const maxNamed = 5;
 
-/**
- * Returns the verdict that replaces all others if the simulator may have caused the findings of a run,
- * or else null.
- */
-export function blameSimulator(
-  { facts, baseline }: Execution,
+export function wasRefused({ facts }: Execution): boolean {
+  return getSimulatorLimits(facts).simulatorRefusal !== undefined;
+}
+
+/** Leaves out the processes that the simulator has ended after a refusal. */
+export function listOwnCrashes(execution: Execution): readonly JudgedCrash[] {
+  const { crashes = [] } = execution;
+  return wasRefused(execution)
+    ? crashes.filter(({ code }) => code !== 128 + refusalSignal)
+    : crashes;
+}
+
+/** Has a run's findings judged with the simulator's gaps, and adds its refusal. Returns null if nothing changes. */
+export function applySimulatorLimits(
+  execution: Execution,
   findings: readonly RunFinding[],
 ): JudgedVerdict | null {
-  const { simulatorRefusal, simulatorGaps = {} } = getSimulatorLimits(facts);
-  if (simulatorRefusal !== undefined)
-    return summarizeFindings('simulator', [reportGap(simulatorRefusal)]);
-  const hasStarted = baseline?.valid !== 'unknown';
-  const listGaps = ({ kind, node }: RunFinding): readonly string[] => {
-    if (hasStarted && !effectsOfGaps.has(kind)) return [];
-    return node === undefined
-      ? [...new Set(Object.values(simulatorGaps).flat())]
-      : (simulatorGaps[node] ?? []);
+  const { simulatorRefusal } = getSimulatorLimits(execution.facts);
+  const judged = judgeAgain(execution, findings);
+  if (simulatorRefusal === undefined) {
+    const before = new Set(findings.map(formatFinding));
+    const isUnchanged = judged.every((each) => before.has(formatFinding(each)));
+    return isUnchanged ? null : summarizeFindings('simulator', sortByStatus(judged));
+  }
+  // The refusal is the reason for any missing evidence.
+  const seen = judged.filter(({ kind }) => kind !== 'incomplete-check');
+  return summarizeFindings('simulator', sortByStatus([reportGap(simulatorRefusal), ...seen]));
+}
+
+/** Puts a crash after a gap first, since it may explain the other findings. */
+function judgeAgain({ facts, baseline }: Execution, findings: readonly RunFinding[]): RunFinding[] {
+  const { simulatorGaps = {} } = getSimulatorLimits(facts);
+  const nameGaps = ({ node }: RunFinding): string | undefined => {
+    const gaps = new Set(
+      node === undefined ? Object.values(simulatorGaps).flat() : simulatorGaps[node],
+    );
+    return gaps.size === 0 ? undefined : nameSome([...gaps].toReversed());
   };
-  const failures = findings.filter(({ status }) => status !== 'excused');
-  const suspects = failures.filter((each) => listGaps(each).length > 0);
-  const others = failures.filter((each) => !suspects.includes(each));
-  // A crash, and dtest's restart after it, can be the cause of any other violation.
-  const isProven =
-    others.some(({ status }) => status === 'violation') &&
-    !suspects.some(({ kind }) => kind === 'crash');
-  if (suspects.length === 0 || isProven) return null;
-  const doubt = (finding: RunFinding, remedy: string): RunFinding => ({
+  const crashes = findings.filter(
+    (each) => each.kind === 'crash' && each.status !== 'excused' && nameGaps(each) !== undefined,
+  );
+  const run = { hasStarted: baseline?.valid !== 'unknown', hasCrashAfterGap: crashes.length > 0 };
+  return [...new Set([...crashes, ...findings])].map((finding) => ({
     ...finding,
-    status: 'doubt',
-    remedy,
-  });
-  return summarizeFindings('simulator', [
-    ...suspects.map((each) =>
-      doubt(
-        each,
-        `the simulator may be the reason, because it lacks ${nameSome(listGaps(each).toReversed())}; confirm the failure with --world local`,
-      ),
-    ),
-    ...others.map((each) =>
-      each.status === 'violation' ? doubt(each, 'the crash may be the reason') : each,
-    ),
-    ...findings.filter(({ status }) => status === 'excused'),
-  ]);
+    ...judge({ kind: 'finding-with-gaps', finding, gaps: nameGaps(finding), ...run }),
+  }));
 }
 
 /** Describes the data that a power loss should have put at risk, if there is any. */
