@@ -48,11 +48,17 @@ export const flaky: Nemesis = {
     const impairments = impairmentsByVariant[variant]?.(chooseAmount(context, [0.05, 0.2, 0.5]));
     if (impairments === undefined) throw new Error(`expected a variant of flaky, got ${variant}`);
     const fraction = chooseAmount(context, [0.3, 1]);
-    const links = nodes.flatMap((from) =>
-      nodes.flatMap((to) =>
-        from !== to && rng.float() < fraction ? [{ from, to, ...impairments }] : [],
-      ),
+    const all = nodes.flatMap((from) =>
+      nodes.filter((to) => to !== from).map((to) => ({ from, to, ...impairments })),
     );
+    if (all.length === 0) return null;
+    const draws = all.map(() => rng.float());
+    // The link with the lowest draw is always impaired.
+    const maxDraw = Math.max(
+      fraction,
+      draws.reduce((one, other) => Math.min(one, other)),
+    );
+    const links = all.filter((_, at) => (draws[at] as number) <= maxDraw);
     const summary = `packet ${variant === 'slow' ? 'delay' : variant} on ${links.length} links`;
     return { kind: 'flaky', variant, targets: [], summary, data: { links } };
   },

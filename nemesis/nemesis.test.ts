@@ -174,3 +174,8 @@ describe('partitions', () => {
     expect(sees(cut, 5, 'n2')).toEqual(['n2', 'n5']);
   });
 });
+
+it('flaky impairs at least one link', () => {
+  for (let seed = 1; seed <= 50; seed++)
+    expect(nemeses.flaky?.choose('loss', context(2, {}, seed))).toHaveProperty('data.links.0');
+});
