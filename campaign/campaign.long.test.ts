@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -44,6 +44,18 @@ describe('campaign', () => {
     const whole = await campaign({ resume: early.path, workers: 1, store });
     expect([whole.done, whole.endedEarly]).toEqual([6, null]);
     expect(readResults(whole)).toEqual(readResults(await campaign(call)));
+  });
+
+  it('saves the smallest failure as the latest run, also if it came before a resume', async () => {
+    const { path } = await campaign({
+      ...small,
+      systems: 'raft',
+      reads: 'local',
+      seeds: '1..3',
+      save: 0,
+    });
+    const { failures } = await campaign({ resume: path, workers: 1, save: 1, store });
+    expect(realpathSync(join(store, 'latest'))).toBe(realpathSync(failures[0]!.examples[0]!.path!));
   });
 
   it('gives the same results when another campaign runs concurrently', async () => {

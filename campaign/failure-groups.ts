@@ -12,6 +12,10 @@ export interface FailureGroups {
   hasNewFinding(line: ResultLine): boolean;
   /** Records where a run was saved. A saved run is always listed as an example. */
   saved(line: ResultLine, path: string): void;
+  /** Returns the smallest invalid run, and its directory if it has been saved. */
+  findSmallestFailure():
+    | { readonly line: ResultLine; readonly path: string | undefined }
+    | undefined;
   /**
    * Lists the groups in the order of `outcomes`, and within an outcome by their smallest example.
    */
@@ -78,6 +82,11 @@ export function createFailureGroups(): FailureGroups {
     saved(line, path) {
       for (const group of listGroupsOf(line)) group.saved.set(line, path);
     },
+    findSmallestFailure() {
+      const [group] = select('invalid');
+      const line = group?.smallest[0];
+      return line && { line, path: group.saved.get(line) };
+    },
     list: (outcomes, commandOf) =>
       outcomes.flatMap((outcome) =>
         select(outcome).map((group) => ({ outcome, ...describeGroup(group, commandOf) })),
@@ -120,7 +129,7 @@ function sizeOf(line: ResultLine): number {
   return line.toViolation ?? countOperations(line);
 }
 
-export function bySize(one: ResultLine | undefined, other: ResultLine | undefined): number {
+function bySize(one: ResultLine | undefined, other: ResultLine | undefined): number {
   if (one === undefined || other === undefined) return 0;
   const size = sizeOf(one) - sizeOf(other);
   return size || one.combination - other.combination || one.seed - other.seed;

@@ -1,8 +1,10 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plan } from '../core/run/run.ts';
 import { openJournal } from '../results/journal.ts';
 import { type SavedLine, savedFile } from './campaign-directory.ts';
-import { type FailureGroups, bySize } from './failure-groups.ts';
+import type { Planner } from './combinations.ts';
+import type { FailureGroups } from './failure-groups.ts';
 import type { ResultLine } from './result-line.ts';
 import type { RunPool } from './simulator-pool.ts';
 import type { SaveResult } from './thread.ts';
@@ -17,6 +19,8 @@ export interface SaverOptions {
   readonly each: number;
   /** Whether a run can still be saved when the campaign is over. */
   readonly isSimulated: boolean;
+  readonly planners: readonly Planner[];
+  /** They include the runs from before a resume. */
   readonly groups: FailureGroups;
   readonly pool: Pick<RunPool, 'save'>;
 }
@@ -37,17 +41,14 @@ const maxSaved = 200;
 
 /** Starts saving the first failing runs of each kind while a campaign continues. */
 export async function openFailureSaver(options: SaverOptions): Promise<FailureSaver> {
-  const { path, store, each, isSimulated, groups, pool } = options;
+  const { path, store, each, isSimulated, planners, groups, pool } = options;
   const journal = await openJournal<SavedLine>(join(path, savedFile), { append: true });
   const problems: string[] = [];
   const saving = new Set<Promise<void>>();
-  const paths = new Map<ResultLine, string | null>();
-  let smallest: { readonly line: ResultLine; readonly plan: Plan } | undefined;
-  let begun = 0;
+  const begun = new Set<ResultLine>();
   const save = async (line: ResultLine, plan: Plan): Promise<void> => {
     const saved = await pool.save(plan, store, { campaign: path });
     problems.push(...listProblems(line, saved));
-    paths.set(line, saved.path);
     if (saved.path === null) return;
     const { combination, seed } = line;
     journal.append({ combination, seed, path: saved.path });
@@ -56,15 +57,13 @@ export async function openFailureSaver(options: SaverOptions): Promise<FailureSa
   return {
     problems,
     consider(line, plan) {
-      if (line.outcome === 'invalid' && bySize(line, smallest?.line) <= 0)
-        smallest = { line, plan };
       const hasFailed = line.outcome === 'invalid' || line.outcome === 'crashed';
       const isWanted =
         (hasFailed && groups.sizeOf(line) <= each) ||
         (line.gap === 'incomplete-run' && groups.sizeOf(line) === 1) ||
         groups.hasNewFinding(line);
-      if (!isWanted || each === 0 || begun === maxSaved) return;
-      begun++;
+      if (!isWanted || each === 0 || begun.size === maxSaved) return;
+      begun.add(line);
       const one = save(line, plan);
       saving.add(one);
       // A rejected save stays in the set, so that `finished` reports it.
@@ -76,10 +75,15 @@ export async function openFailureSaver(options: SaverOptions): Promise<FailureSa
     pending: () => saving.size,
     async finished() {
       await Promise.all(saving);
+      const smallest = groups.findSmallestFailure();
       if (smallest === undefined || each === 0) return;
-      if (isSimulated && !paths.has(smallest.line)) await save(smallest.line, smallest.plan);
-      const latest = paths.get(smallest.line);
-      if (latest != null) await pointLatestAt(store, latest).catch(() => undefined);
+      const { line } = smallest;
+      if (isSimulated && smallest.path === undefined && !begun.has(line))
+        await save(line, (planners[line.combination] as Planner).planFor(line.seed));
+      const latest = groups.findSmallestFailure()?.path;
+      // A run from before a resume may have been deleted.
+      if (latest !== undefined && existsSync(latest))
+        await pointLatestAt(store, latest).catch(() => undefined);
     },
     [Symbol.asyncDispose]: () => journal[Symbol.asyncDispose](),
   };

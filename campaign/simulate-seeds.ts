@@ -63,6 +63,7 @@ export async function simulateSeeds(
     store,
     each: limits.save,
     isSimulated,
+    planners,
     groups,
     pool: archive,
   });
