@@ -86,7 +86,8 @@ export class TimelineRecorder extends RunClock implements Trace, ProgramObserver
     const files = kind === 'exit' ? this.#filesAtStart.get(node) : undefined;
     const isWanted = !this.filesBeforeExit.has(node) || this.nowNs() <= this.#focusNs;
     if (files !== undefined && isWanted) this.filesBeforeExit.set(node, files);
-    this.#add(fileKinds.has(kind) ? 'messages and file calls' : 'events of machines', () => ({
+    const isFrequent = kind === 'close' || fileKinds.has(kind);
+    this.#add(isFrequent ? 'messages and file calls' : 'events of machines', () => ({
       node,
       kind,
       text: excerptText(text),

@@ -8,6 +8,7 @@ export const machineEventKinds = [
   'machine',
   'stack',
   'log',
+  'close',
   'file',
   'write',
   'read',

@@ -23,6 +23,14 @@ const stateNumbers = {
   listening: 10,
 } as const;
 
+/** How the timeline describes the error with which a connection ends. */
+const endingsByError: Readonly<Record<number, string>> = {
+  [errors.ECONNREFUSED]: 'refused',
+  [errors.ECONNRESET]: 'broken by a reset',
+  [errors.EPIPE]: 'broken, so writes fail',
+  [errors.ETIMEDOUT]: 'timed out',
+};
+
 /** A TCP socket, with the results and errors of Linux. */
 export class TcpSocket extends IpSocket {
   readonly protocol = 'tcp';
@@ -30,6 +38,8 @@ export class TcpSocket extends IpSocket {
   #state: 'new' | 'listening' | 'connecting' | 'open' | 'reset' | 'closed' = 'new';
   readonly #backlog: TcpSocket[] = [];
   #peer: TcpSocket | undefined;
+  /** The port of the latest `connect`. `remote` is set only if that succeeds. */
+  #dialedPort = 0;
   #stream: ReliableStream | undefined;
   readonly #input = new ByteQueue();
   /** What was written in this turn, which leaves as one segment. */
@@ -87,6 +97,7 @@ export class TcpSocket extends IpSocket {
     const { target } = path;
     if (target === undefined) return errors.ENETUNREACH;
     this.local = path.from;
+    this.#dialedPort = to.port;
     this.#state = 'connecting';
     this.#isConnectPending = true;
     this.#openStream(target).send(() => this.#arriveAt(target, path));
@@ -325,7 +336,9 @@ export class TcpSocket extends IpSocket {
     if (this.#hasOutputEnded) return;
     this.#flush();
     this.#hasOutputEnded = true;
+    this.#recordEnding('closed (FIN)');
     this.#send((peer) => {
+      if (peer.#state === 'open') peer.#recordEnding('closed by the peer');
       peer.#hasReceivedFin = true;
       peer.#hasInputEnded = true;
       peer.onChange?.();
@@ -338,6 +351,7 @@ export class TcpSocket extends IpSocket {
     this.#hasSentReset = true;
     this.#flush();
     this.#stream?.abandon();
+    if (this.#peer !== undefined) this.#recordEnding('reset (RST)');
     this.#send((peer) => peer.#receiveReset());
   }
 
@@ -353,8 +367,19 @@ export class TcpSocket extends IpSocket {
       this.#fail(this.#hasReceivedFin ? errors.EPIPE : errors.ECONNRESET);
   }
 
+  /** Reports a step in the end of a connection to another node, if the run is recorded. */
+  #recordEnding(ending: string): void {
+    const { host } = this;
+    const observer = host.network.time.trace?.programs;
+    const to = this.#stream?.to;
+    if (observer === undefined || to === undefined || !host.hasPower || !host.hasLinkTo(to)) return;
+    const channel = `tcp ${this.local.port}>${this.remote?.port ?? this.#dialedPort}`;
+    observer.record(host.node as NodeId, 'close', `${channel} to ${to.node as NodeId}: ${ending}`);
+  }
+
   #fail(error: number): void {
     if (this.#state === 'closed' || this.#state === 'reset') return;
+    this.#recordEnding(endingsByError[error] ?? 'broken');
     this.error = error;
     this.#state = 'reset';
     this.#hasInputEnded = true;
