@@ -1,7 +1,14 @@
 import { type FaultBand, placeLabel } from '../../charts/fault-bands.ts';
 import type { DrawingContext } from './drawing-context.ts';
 import type { Scene } from './scene.ts';
-import { drawArrow, drawBar, drawNote, drawSelection, labelArrows } from './stage-marks.ts';
+import {
+  drawArrow,
+  drawBar,
+  drawNote,
+  drawSelection,
+  labelArrows,
+  labelNotes,
+} from './stage-marks.ts';
 import { fitText, getLaneCenterY, xAt } from './stage-geometry.ts';
 
 /**
@@ -39,6 +46,7 @@ export function drawScene(
   const arrows = scene.items.filter(({ kind }) => kind === 'arrow');
   if (arrows.length * size * 1.6 <= right - left) labelArrows(context, arrows);
   for (const item of scene.items) if (item.kind === 'note') drawNote(context, item);
+  labelNotes(context, scene.items);
   if (selected !== undefined) drawSelection(context, selected);
   ctx.restore();
 }

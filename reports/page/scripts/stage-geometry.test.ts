@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Item, View } from './scene.ts';
-import { overlap, placeArrowLabels } from './stage-geometry.ts';
+import { overlap, placeArrowLabels, placeNoteLabels } from './stage-geometry.ts';
 
 const view: View = {
   fromS: 0,
@@ -42,6 +42,18 @@ it('message labels never overlap, and the first is always placed', () => {
     fc.property(arrows, (all) => {
       const placed = placeArrowLabels(all, view, (text) => text.length * 7);
       expect(placed[0]?.item).toBe(all[0]);
+      placed.forEach(({ box }, at) => {
+        expect(placed.slice(at + 1).some((other) => overlap(box, other.box))).toBe(false);
+      });
+    }),
+  );
+});
+
+it('the labels of events never overlap, and leave none out', () => {
+  fc.assert(
+    fc.property(arrows, (all) => {
+      const placed = placeNoteLabels(all, view, (text) => text.length * 7);
+      expect(placed.flatMap(({ notes }) => notes)).toHaveLength(all.length);
       placed.forEach(({ box }, at) => {
         expect(placed.slice(at + 1).some((other) => overlap(box, other.box))).toBe(false);
       });

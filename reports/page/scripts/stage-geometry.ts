@@ -73,6 +73,35 @@ export function placeArrowLabels(
   return placed;
 }
 
+interface NoteLabel {
+  readonly notes: readonly Item[];
+  readonly text: string;
+  readonly box: Box;
+}
+
+/** Places a label above each note. Notes whose labels would overlap share one. */
+export function placeNoteLabels(
+  notes: readonly Item[],
+  view: View,
+  widthOf: (text: string) => number,
+): NoteLabel[] {
+  const createLabel = (group: readonly Item[]): NoteLabel => {
+    const text = `✗ ${[...new Set(group.map((note) => note.text))].join(', ')}`;
+    const width = widthOf(text) + 4;
+    const { x, y } = getArrowEnds(group[0] as Item, view).from;
+    const left = Math.max(view.left, Math.min(x - width / 2, view.right - width));
+    return { notes: group, text, box: { x: left, y: y - 8 - view.size, width, height: view.size } };
+  };
+  const placed: NoteLabel[] = [];
+  const place = (label: NoteLabel): void => {
+    const at = placed.findLastIndex(({ box }) => overlap(box, label.box));
+    if (at < 0) placed.push(label);
+    else place(createLabel([...placed.splice(at, 1), label].flatMap((each) => each.notes)));
+  };
+  for (const note of notes) place(createLabel([note]));
+  return placed;
+}
+
 /** Returns whether two rectangles intersect. */
 export function overlap(one: Box, other: Box): boolean {
   return (

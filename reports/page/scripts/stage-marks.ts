@@ -1,6 +1,13 @@
 import type { DrawingContext } from './drawing-context.ts';
 import type { Item, ItemStyle } from './scene.ts';
-import { type Box, getBarBox, getArrowEnds, fitText, placeArrowLabels } from './stage-geometry.ts';
+import {
+  type Box,
+  getBarBox,
+  getArrowEnds,
+  fitText,
+  placeArrowLabels,
+  placeNoteLabels,
+} from './stage-geometry.ts';
 
 function tintsOf(look: ItemStyle): { readonly line: string; readonly wash: string } {
   if (look === 'bad' || look === 'lost') return { line: '--bad', wash: '--bad-wash' };
@@ -122,9 +129,6 @@ export function drawNote({ ctx, view, palette }: DrawingContext, item: Item): vo
     ctx.fillRect(x - 2, y + 3, 4, 7);
     return;
   }
-  ctx.textAlign = 'center';
-  if (item.look === 'bad')
-    ctx.fillText(`✗ ${item.text}`, x, y + (item.text === 'damage' ? 14 : -14));
   ctx.strokeStyle = palette.color('--paper');
   ctx.lineWidth = 1.5;
   ctx.beginPath();
@@ -135,6 +139,16 @@ export function drawNote({ ctx, view, palette }: DrawingContext, item: Item): vo
   ctx.closePath();
   ctx.fill();
   ctx.stroke();
+}
+
+/** Labels the harmful events. */
+export function labelNotes({ ctx, view, palette }: DrawingContext, items: readonly Item[]): void {
+  ctx.textAlign = 'left';
+  ctx.fillStyle = palette.color('--bad');
+  const harmful = items.filter(({ kind, look }) => kind === 'note' && look === 'bad');
+  const widthOf = (text: string): number => ctx.measureText(text).width;
+  for (const { text, box } of placeNoteLabels(harmful, view, widthOf))
+    ctx.fillText(text, box.x, box.y + box.height / 2);
 }
 
 /** Highlights the selected bar or arrow. */
