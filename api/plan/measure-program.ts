@@ -65,6 +65,10 @@ export async function measureProgram(
   const electionMs = medianMs && Number(medianMs.toPrecision(2));
   if (electionMs !== undefined)
     onNote?.(`${system.name} replaces a leader in about ${electionMs} ms`);
+  else if (plan.nodes > 1 && system.driver.reportsLeader !== true)
+    onNote?.(
+      `${system.name} has no \`leader\` in its system file, so faults have default durations`,
+    );
   else if (plan.nodes > 1)
     onNote?.(`no election of ${system.name} could be measured, so faults have default durations`);
   return { electionMs, code: world.getCodeCoverage() };

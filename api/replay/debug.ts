@@ -28,7 +28,9 @@ export async function debugRun(
   options: ReplayChoices,
   onNote: (line: string) => void,
 ): Promise<void> {
-  const source = await openSaved(run, options, (what) => onNote(`not carried over: ${what}`));
+  const source = await openSaved(run, options, (what) => onNote(`not carried over: ${what}`), {
+    onNote,
+  });
   const { seeded: plan, parts, saved, notes } = source;
   if (plan?.hasOpaqueNodes !== true) {
     throw new UsageError(

@@ -74,7 +74,7 @@ async function replayInWorld(
   const dropped = new Set<string>();
   const source = isForeignHistory(options.store, run)
     ? await openFile(run, options, chooseWorld)
-    : await openSaved(run, options, (what) => dropped.add(what), chooseWorld);
+    : await openSaved(run, options, (what) => dropped.add(what), { chooser: chooseWorld, onNote });
   const { saved, losses } = source;
   const notCarriedOver = [...summarizeLosses(losses), ...dropped];
   const notes = [...source.notes, ...notCarriedOver.map((what) => `not carried over: ${what}`)];

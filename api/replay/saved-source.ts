@@ -19,7 +19,7 @@ import { type Drop, moveToSystem, moveToWorld, removeUnsupportedFaults } from '.
 import { type ReplayChoices, rejectHistoryOptions } from './options.ts';
 import { countMainOperations, planRepetition, readRecordedRun } from './repetition.ts';
 import { applySchedule } from './schedule-file.ts';
-import { planProgram } from '../plan/program.ts';
+import { buildWithProgress, planProgram } from '../plan/program.ts';
 import {
   hasProcessorChanged,
   listChangedFiles,
@@ -39,12 +39,18 @@ export interface ReplaySource extends Repetition {
   readonly hasFileChanged?: boolean;
 }
 
+interface OpenOptions {
+  readonly chooser?: WorldChooser;
+  /** Called with the progress of a build. */
+  readonly onNote?: ((line: string) => void) | undefined;
+}
+
 /** Opens a saved run, and applies `--system`, `--set` and `--world` to its plan. */
 export async function openSaved(
   run: string,
   options: ReplayChoices,
   drop: Drop,
-  chooser: WorldChooser = chooseWorld,
+  { chooser = chooseWorld, onNote }: OpenOptions = {},
 ): Promise<ReplaySource> {
   const saved = await openRun(options.store, run);
   rejectHistoryOptions(options);
@@ -71,6 +77,7 @@ export async function openSaved(
   if (nemesisFile !== undefined) changes.push(`the faults of ${nemesisFile}`);
   if (isOtherSystem) changes.unshift(system.name);
   const notes = changes.length > 0 ? [maskSecrets(`changed to ${changes.join(', ')}`)] : [];
+  await buildWithProgress(system, world.name, onNote);
   const edited = isOtherSystem ? [] : listEdits(plan, system, world.name);
   const facts = world.name === old.world && !isOtherSystem ? { ...saved.test.facts } : {};
   edited.push(...listChangedFiles(facts, system.launch.cwd));

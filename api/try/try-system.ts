@@ -18,6 +18,7 @@ import { plural } from '../../reports/format.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { getDefaultNodes } from '../../core/system/system.ts';
 import { maskData } from '../../core/secrets/mask.ts';
+import { buildWithProgress } from '../plan/program.ts';
 import { parseSetting, resolveSettings } from '../plan/settings.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { withLocalFallback } from '../run/local-fallback.ts';
@@ -113,6 +114,7 @@ async function tryInWorld(call: TryOptions, chooseWorld: WorldChooser): Promise<
   if (roles !== undefined) onNote?.(`roles: ${formatRoles(roles)}`);
   for (const warning of warnings) onNote?.(`warning: ${warning}`);
   for (const line of await removeLeftovers(world)) onNote?.(line);
+  await buildWithProgress(system, world.name, onNote);
   const nameNodes = createNodeNamer({ nodes, roles });
   const report = onProgress && ((message: string) => onProgress(nameNodes(message)));
   const workDir = await mkdtemp(join(tmpdir(), 'dtest-try-'));

@@ -59,6 +59,7 @@ export default class Campaign extends BaseCommand {
       {
         quiet: quiet || this.jsonEnabled(),
         describe: describeCampaign,
+        waiting: 'waiting for the first result',
         ending: 'finishing the runs in progress; press Ctrl-C again to stop at once',
       },
       (progress) => campaign({ ...givenOptions(line, campaignOptions), ...progress }),

@@ -34,3 +34,11 @@ it.for([
   expect(lines.length).toBeGreaterThan(10);
   expect(lines.length).toBeLessThan(20);
 });
+
+it('a long wait for the first progress shows a sign of life', () => {
+  const lines: string[] = [];
+  using status = createPlainLines((line) => lines.push(line), 'waiting');
+  vi.advanceTimersByTime(6000);
+  status.show({ text: '1 run', stage: 'running' });
+  expect(lines).toEqual(['waiting · 5 s so far', '1 run']);
+});

@@ -22,17 +22,18 @@ const maxIntervalMs = 60_000;
 
 /**
  * Creates the progress display on standard error: one updating line on a terminal, otherwise plain
- * lines.
+ * lines. `waiting` is the sign of life until the first progress.
  */
-export async function createStatusLine(quiet: boolean): Promise<StatusLine> {
+export async function createStatusLine(quiet: boolean, waiting?: string): Promise<StatusLine> {
   if (quiet) return { show: ignore, note: ignore, [Symbol.dispose]: ignore };
-  if (process.stderr.isTTY) return liveLine();
-  return createPlainLines((text) => process.stderr.write(`${escapeOutput(text)}\n`));
+  if (process.stderr.isTTY) return liveLine(waiting);
+  return createPlainLines((text) => process.stderr.write(`${escapeOutput(text)}\n`), waiting);
 }
 
-async function liveLine(): Promise<StatusLine> {
+async function liveLine(waiting = ''): Promise<StatusLine> {
   const { default: ora } = await import('ora');
   const spinner = ora({
+    text: waiting,
     stream: process.stderr,
     discardStdin: false,
     color: wantsColor(process.stderr) ? 'cyan' : false,
@@ -55,10 +56,14 @@ async function liveLine(): Promise<StatusLine> {
  * Prints each new stage, and then the progress at intervals that double. A text that was printed
  * before returns only as a sign of life, with the elapsed time.
  */
-export function createPlainLines(write: (text: string) => void): StatusLine {
+export function createPlainLines(write: (text: string) => void, waiting?: string): StatusLine {
   const startedMs = performance.now();
   const printed = new Set<string>();
   let current: ProgressLine | undefined;
+  if (waiting !== undefined) {
+    current = { text: waiting, stage: waiting };
+    printed.add(waiting);
+  }
   let intervalMs = minIntervalMs;
   let printedMs = startedMs;
   const print = (text: string, nextIntervalMs: number): void => {

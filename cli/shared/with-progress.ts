@@ -5,6 +5,8 @@ import { type ProgressLine, createStatusLine } from './progress-line.ts';
 export interface ProgressDisplay<Step> {
   readonly quiet: boolean;
   readonly describe: (step: Step) => ProgressLine;
+  /** What to show if the first step takes long. Default: nothing. */
+  readonly waiting?: string;
   /** The message for the first Ctrl-C. */
   readonly ending?: string;
 }
@@ -13,10 +15,10 @@ const defaultInterruptMessage = 'ending early; press Ctrl-C again to stop at onc
 
 /** Runs `work` with its progress on standard error. Ctrl-C aborts its signal. */
 export async function withProgress<Step, Result>(
-  { quiet, describe, ending = defaultInterruptMessage }: ProgressDisplay<Step>,
+  { quiet, describe, waiting, ending = defaultInterruptMessage }: ProgressDisplay<Step>,
   work: (progress: ProgressOptions<Step>) => Promise<Result>,
 ): Promise<Result> {
-  using line = await createStatusLine(quiet);
+  using line = await createStatusLine(quiet, waiting);
   using interrupt = interruptible(() => line.note(ending));
   const progress: ProgressOptions<Step> = {
     signal: interrupt.signal,
