@@ -101,7 +101,12 @@ function formatNodeData({ dataPath, plan, results, facts }: Run): string[] {
 }
 
 function formatWarnings(run: Run): string[] {
-  return listWarnings(run).flatMap(({ label, summary, log }) => [
+  const notes = getExplanation(run)?.notes ?? [];
+  // The explanation already names the other violations.
+  const untold = listWarnings(run).filter(
+    ({ summary, log }) => log.length > 0 || !notes.some((note) => note.endsWith(summary)),
+  );
+  return untold.flatMap(({ label, summary, log }) => [
     formatRow([label.toLowerCase(), oneLine(summary, 800)]),
     ...log.map((line) => `${' '.repeat(labelWidth)}| ${oneLine(line, 400)}`),
   ]);

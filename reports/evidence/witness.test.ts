@@ -4,11 +4,13 @@ import { historyOf } from '../../core/history/history.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import type { Run } from '../../core/run/run.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
+import { findDebugMoment } from '../debug-command.ts';
 import { explain } from '../explanation/explain.ts';
 import { renderExplanationSection } from '../explanation/section.ts';
 import { formatExplanation } from '../explanation/text.ts';
 import { junit } from '../junit.ts';
 import { markdown } from '../markdown.ts';
+import { formatSummary } from '../summary.ts';
 import { sampleRun } from '../testing/sample-run.ts';
 import { findCounterexample } from './witness.ts';
 
@@ -110,4 +112,61 @@ describe('the witness of a run', () => {
     }
     for (const text of documents) expect(text).toMatch(/GET \/set\?&(?:lt|#60);b/u);
   });
+});
+
+it.each([
+  { anomaly: 'lost write', damaged: 'n2', moment: 'n1@3s' },
+  { anomaly: 'split brain', damaged: 'n2', moment: 'n1@3s' },
+  { anomaly: 'stale read', damaged: 'n2', moment: 'n3@10s' },
+  { anomaly: 'stale read', damaged: 'n3', moment: 'n1@3s' },
+])(
+  'the debugger stops at $moment for a $anomaly after damage on $damaged',
+  ({ anomaly, damaged, moment }) => {
+    const run = createRun({ ...lost, details: { ...lost.details, anomaly } });
+    const timeline = [{ timeNs: 6e9, node: damaged, kind: 'damage', text: '/data/log is gone' }];
+    const recorded = { ...run, plan: { ...run.plan, hasOpaqueNodes: true as const }, timeline };
+    expect(findDebugMoment(recorded)).toBe(moment);
+  },
+);
+
+it('the debugger stops before the kill that lost a write, if that had survived an earlier one', () => {
+  const history = historyOf(
+    [
+      ...createOperation(0, 'add', 5),
+      ...createOperation(1, 'read', [5]),
+      ...createOperation(2, 'read', []),
+    ].map((event, index) => ({ ...event, index, timeNs: index * 1e9 }) as HistoryEvent),
+  );
+  const timeline = [1.5e9, 3.5e9].flatMap((timeNs) => [
+    { timeNs, node: 'n1', kind: 'file', text: 'resized /data/log from 9 to 0 bytes' },
+    { timeNs, node: 'n1', kind: 'kill', text: 'was killed' },
+  ]);
+  const missing = { count: 1, examples: [{ words: 'element 5 is missing', events: [1, 4] }] };
+  const run = createRun({ ...lost, details: { ...lost.details, lost: missing } });
+  const plan = { ...run.plan, hasOpaqueNodes: true as const };
+  const recorded = { ...run, plan, history, timeline };
+  expect(findDebugMoment(recorded)).toBe('n1@3.499s');
+});
+
+it('the terminal names a further violation once', () => {
+  const summary = 'element 7 was issued twice';
+  const run = createRun(lost, createPart('unique-ids', summary, {}));
+  const findings = [lost.summary, summary].map(
+    (text) => ({ kind: 'anomaly', status: 'violation', cause: text, summary: text }) as const,
+  );
+  const text = formatSummary({ ...run, results: { ...run.results, findings } }, { brief: true });
+  expect(text.split(summary)).toHaveLength(2);
+});
+
+it.each([
+  ['one', 'restarted'],
+  ['after-sending', 'healed'],
+])('the fault power:%s ends with "%s"', (variant, verb) => {
+  const value = { variant, summary: 'power cut', seen: { running: ['n1'] } };
+  const fault = { process: 'nemesis', fault: 'power', faultId: 2, value };
+  const phases = ['begin', 'active', 'heal', 'end'].map(
+    (phase, at) => ({ ...fault, phase, index: 6 + at, timeNs: (6 + at) * 1e9 }) as HistoryEvent,
+  );
+  const history = historyOf(events.toSpliced(6, 4, ...phases));
+  expect(formatWitness({ ...createRun(lost), history })).toContain(`; ${verb} at 8`);
 });

@@ -20,6 +20,11 @@ function getRestartNs({ heal, end }: FaultSpan): number | undefined {
   return isObject(seen) && isList(seen.running) ? heal?.timeNs : undefined;
 }
 
+function isTriggered({ begin }: FaultSpan): boolean {
+  const variant = readFaultField(begin, 'variant');
+  return variant === 'after-sending' || variant === 'after-syncing';
+}
+
 /** The node that took over while dtest kept the leader isolated; undefined for any other fault. */
 function getSuccessor({ end }: FaultSpan): string | undefined {
   const seen = end === undefined ? undefined : readFaultField(end, 'seen');
@@ -72,12 +77,14 @@ export function listFaultSteps(scene: Scene): Candidate[] {
     if (begin.timeNs > toNs || !(isNear || isLasting)) return [];
     const ownWeight = successor === undefined ? weights.context : weights.suspect;
     const isSlow = active !== undefined && active.timeNs - begin.timeNs > slowInjectionNs;
+    // After a triggered power loss, the node restarts without waiting for the end of the fault.
+    const endsWithRestart = isRestart && !isTriggered(span);
     const clauses = [
       `${begin.fault} fault: ${describeFault(begin)}`,
       isSlow ? ` (in effect by ${formatSeconds(active.timeNs)})` : '',
       successor === undefined ? '' : `; ${successor} took over`,
       ...describeAmbushSteps(span, toNs),
-      heal ? `; ${isRestart ? 'restarted' : 'healed'} at ${formatSeconds(heal.timeNs)}` : '',
+      heal ? `; ${endsWithRestart ? 'restarted' : 'healed'} at ${formatSeconds(heal.timeNs)}` : '',
       isNecessary
         ? `; shrinking found this fault necessary (0 of ${passes} runs failed without it)`
         : '',
@@ -89,7 +96,7 @@ export function listFaultSteps(scene: Scene): Candidate[] {
       who: 'fault',
       nodes: targets,
       label: begin.fault,
-      caption: isRestart ? 'until the restart' : describeFault(begin),
+      caption: endsWithRestart ? 'until the restart' : describeFault(begin),
       text: clauses.join(''),
       events: [begin, active, heal].flatMap((each) => each?.index ?? []),
       weight: isNecessary || (isNear && isOnData) ? weights.cause : ownWeight,
@@ -251,7 +258,7 @@ export function describeFaultsOnNode(
   const restarts =
     timeNs <= (trace?.endNs ?? -Infinity)
       ? roles.filter((each) => each.node === node && each.role === 'down').map(({ endNs }) => endNs)
-      : own.map(getRestartNs);
+      : own.filter((span) => !isTriggered(span)).map(getRestartNs);
   const restartNs = restarts.map((each) => each ?? Infinity).findLast((each) => each <= timeNs);
   const isRecent = restartNs !== undefined && restartNs > Math.min(fromNs, timeNs - 3e9);
   return [
