@@ -14,8 +14,8 @@ import { type ProtocolRecording, recordProtocol } from '../explain/trace-message
 import type { TimelineEvent } from '../../core/run/timeline.ts';
 import { readNodeLogs } from '../../histories/check/run-logs.ts';
 import { needsTimeline } from '../../reports/messages/focus.ts';
-import { buildTimeline, listSavedEvents } from '../../reports/messages/timeline.ts';
-import { readTimeline, writeTimeline } from './timeline-file.ts';
+import { listSavedEvents } from '../../reports/messages/timeline.ts';
+import { createTimeline, readTimeline } from './timeline-file.ts';
 
 /**
  * Returns an invalid run extended with its timeline, the messages around its violations and the
@@ -26,7 +26,7 @@ export async function withRecords(
   run: Run,
   directory: RunDirectory,
   { canSimulate = true }: ExplainOptions = {},
-): Promise<Run> {
+): Promise<{ readonly run: Run; readonly problems: readonly string[] }> {
   const savedTimeline = readTimeline(run);
   let recording: Promise<ProtocolRecording | null> | undefined;
   const record = async (): Promise<ProtocolRecording | null> =>
@@ -37,11 +37,13 @@ export async function withRecords(
     async () => (await record())?.messages ?? null,
   );
   const withMessages = { ...run, ...(messages && { messages }) };
-  const timeline =
-    savedTimeline ??
-    (await createTimeline(withMessages, await record(), { isProvisional: !canSimulate }).catch(
-      () => undefined,
-    ));
+  const lacksTimeline = savedTimeline === undefined && needsTimeline(run.results);
+  const traced = lacksTimeline ? await record() : null;
+  const listNodeEvents = (): readonly TimelineEvent[] =>
+    traced?.events ?? listSavedEvents(withMessages, [...readNodeLogs(join(run.path, historyFile))]);
+  const { timeline, problems } = lacksTimeline
+    ? await createTimeline(withMessages, listNodeEvents, { isProvisional: !canSimulate })
+    : { timeline: savedTimeline, problems: [] };
   const recorded = { ...withMessages, ...(timeline && { timeline }) };
   const lists = ['story', 'settings', 'steps', 'nodes'];
   // Earlier versions saved no headline, and steps of another form.
@@ -51,21 +53,7 @@ export async function withRecords(
     { file: explanationFile, lists, isOutdated, isProvisional: !canSimulate },
     () => explainRun(recorded, { canSimulate }),
   );
-  return { ...recorded, ...(explanation && { explanation }) };
-}
-
-async function createTimeline(
-  run: Run,
-  recording: ProtocolRecording | null,
-  { isProvisional }: { readonly isProvisional: boolean },
-): Promise<readonly TimelineEvent[] | undefined> {
-  if (!needsTimeline(run.results)) return undefined;
-  const ofNodes =
-    recording?.events ?? listSavedEvents(run, [...readNodeLogs(join(run.path, historyFile))]);
-  const timeline = buildTimeline(run, ofNodes);
-  // If the disk is full, the timeline is created again with the next report.
-  if (!isProvisional) await writeTimeline(run, timeline);
-  return timeline;
+  return { run: { ...recorded, ...(explanation && { explanation }) }, problems };
 }
 
 type Saved = Readonly<Record<string, unknown>>;

@@ -31,6 +31,7 @@ import { executeIntoDirectory } from './execute-into-directory.ts';
 import { createChecker } from '../plan/checker-options.ts';
 import { describeMachine } from '../machine-facts.ts';
 import { type Parts, getNemeses, loadParts } from '../registry/parts.ts';
+import { findDebugMoment } from '../../reports/debug-command.ts';
 import { findCounterexample } from '../../reports/evidence/witness.ts';
 import type { WithStatusSamples, WithTimeline } from '../../reports/records.ts';
 import { renderReports } from './render-reports.ts';
@@ -117,13 +118,15 @@ export async function executeRun(request: RunRequest, listener: RunListener): Pr
 /** Explains a recorded run, and writes its reports. */
 export async function addReports(saved: ExecutedRun): Promise<ExecutedRun> {
   const { run, directory, problems } = saved;
-  const explained = await withRecords(run, directory);
+  const { run: explained, problems: unrecorded } = await withRecords(run, directory);
   // The caller may keep many runs, and a timeline is large.
   const { timeline: _, ...kept }: Run & Partial<WithTimeline> = explained;
+  const debugMoment = findDebugMoment(explained);
+  const unrendered = await renderReports(explained, directory);
   return {
-    run: kept,
+    run: { ...kept, ...(debugMoment !== undefined && { debugMoment }) },
     directory,
-    problems: [...problems, ...(await renderReports(explained, directory))],
+    problems: [...new Set([...problems, ...unrecorded, ...unrendered])],
   };
 }
 
@@ -209,7 +212,7 @@ export async function recordRun(
   const dataPath =
     listener.signal?.aborted === true
       ? undefined
-      : await recordSecondRun(run, { plan, parts }, problems).catch(abort);
+      : await recordSecondRun(run, { plan, parts, facts: execution.facts }, problems).catch(abort);
   const results = await saveResults(directory, checked, problems);
   return {
     run: { ...run, results, ...(dataPath !== undefined && { dataPath }) },

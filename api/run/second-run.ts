@@ -1,12 +1,18 @@
 import { messageOf } from '../../core/failure.ts';
 import type { Plan, Run } from '../../core/run/run.ts';
 import { findFocus, needsTimeline } from '../../reports/messages/focus.ts';
-import { buildTimeline } from '../../reports/messages/timeline.ts';
 import { TimelineRecorder } from '../explain/timeline-recorder.ts';
 import { simulate } from '../plan/simulate.ts';
 import type { Parts } from '../registry/parts.ts';
 import { saveFileCopies } from './node-data.ts';
-import { writeTimeline } from './timeline-file.ts';
+import { createTimeline } from './timeline-file.ts';
+
+/** What a `Run` has only with its secrets masked. */
+interface FirstRun {
+  readonly plan: Plan;
+  readonly parts: Parts;
+  readonly facts: Run['facts'];
+}
 
 /**
  * Repeats the failed run of a simulated program, and saves its timeline. Resolves with the directory
@@ -15,19 +21,19 @@ import { writeTimeline } from './timeline-file.ts';
  */
 export async function recordSecondRun(
   run: Run,
-  { plan, parts }: { readonly plan: Plan; readonly parts: Parts },
+  { plan, parts, facts }: FirstRun,
   problems: string[],
 ): Promise<string | undefined> {
-  if (run.facts.checksum === undefined || !needsTimeline(run.results)) return undefined;
+  if (facts.checksum === undefined || !needsTimeline(run.results)) return undefined;
   const recorder = new TimelineRecorder(findFocus(run));
   const { execution } = await simulate(plan, { parts, trace: recorder });
-  if (execution.facts.checksum !== run.facts.checksum) {
+  if (execution.facts.checksum !== facts.checksum) {
     if (run.results.valid !== 'invalid') return undefined;
     throw new Error(
       `seed ${plan.seed} failed, but a second run of it differed, so the failure does not count; the program or a function of its system file depends on something outside the simulator, such as Math.random() or Date.now(). Remove that, or use --world local`,
     );
   }
-  problems.push(...(await writeTimeline(run, buildTimeline(run, recorder.finish()))));
+  problems.push(...(await createTimeline(run, () => recorder.finish())).problems);
   if (recorder.filesBeforeExit.size === 0) return undefined;
   return saveFileCopies(run, recorder.filesBeforeExit).catch((error: unknown) => {
     problems.push(`the data of the nodes was not kept: ${messageOf(error)}`);

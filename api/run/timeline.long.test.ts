@@ -1,11 +1,12 @@
 import { cpSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { isLinux } from '../../core/host/platform.ts';
+import { addSecret, forgetSecrets } from '../../core/secrets/mask.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import raft from '../../examples/go-raft/kv.system.ts';
-import { defineSystem, http, run } from '../../index.ts';
+import { defineSystem, http, run, trySystem } from '../../index.ts';
 import { formatSummary } from '../../reports/summary.ts';
 import { TimelineRecorder } from '../explain/timeline-recorder.ts';
 import { simulate } from '../plan/simulate.ts';
@@ -60,6 +61,14 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('the run of a simulated progra
       [...messages.values()].map((events) => events.map(({ kind }) => kind).join()),
     );
     expect(fates).toEqual(new Set(['send,receive', 'send,held,receive', 'lost', 'lost,held']));
+    const endings = trace
+      .finish()
+      .flatMap(({ kind, text }) =>
+        kind === 'close' ? text.replace(/^tcp \d+>\d+ to n\d: /, '') : [],
+      );
+    expect(endings).toEqual(
+      expect.arrayContaining(['closed (FIN)', 'closed by the peer', 'reset (RST)', 'refused']),
+    );
 
     const cwd = join(store, 'edited');
     cpSync(example, cwd, { recursive: true });
@@ -75,11 +84,12 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('the run of a simulated progra
   });
 
   it('reports the power loss before a crash, and saves the damaged files', async () => {
-    const result = await run({
-      ...common,
-      system: defineStore('durable', 'strict'),
-      nemesis: 'power:all',
-    });
+    const options = { ...common, system: defineStore('durable', 'strict'), nemesis: 'power:all' };
+    const { plan, parts } = await createRunRequest(options);
+    // The second run must match even if a secret occurs in the checksum.
+    addSecret((await simulate(plan, { parts })).execution.facts.checksum as string);
+    onTestFinished(forgetSecrets);
+    const result = await run(options);
     const summary = formatSummary(result.run, { brief: true });
     expect(summary).toMatch(
       /n1 lost power\n +- \/data\/[^]*✗.* n1 exited with code 2[^]*\ndebug +dtest replay \S+ --debug n1@/,
@@ -94,6 +104,19 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('the run of a simulated progra
     const { size } = statSync(join(result.dataPath!, 'n1', path!));
     expect(timeline).toContain(`write   - ${path}, 16 bytes at 0 | `);
     expect(timeline).toContain(`damage  - ${path} has ${size} bytes instead of 16, and lost this`);
+    const beforeDamage = timeline.slice(0, timeline.indexOf(`damage  - ${path}`)).split('\n');
+    const tornWrite = beforeDamage.findLast((line) => line.includes(`write   - ${path}`))!;
+    const leadSeconds =
+      Number.parseFloat(tornWrite) - Number(/--debug n1@(\S+)s/.exec(summary)![1]);
+    expect(leadSeconds).toBeGreaterThan(0);
+    expect(leadSeconds).toBeLessThan(0.003);
+  });
+
+  it('announces its build in `try`', async () => {
+    const notes: string[] = [];
+    const system = defineStore('durable', 'strict');
+    await trySystem({ system, world: 'sim', onNote: (line) => notes.push(line) });
+    expect(notes).toContain('building . with go');
   });
 
   it('shows where it hangs', async () => {

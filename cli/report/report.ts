@@ -71,8 +71,10 @@ async function reportRun(
     statusSamples: await readStatusSamples(saved.directory),
   };
   const canSimulate = refusal === undefined;
-  const run = await withRecords(sampled, saved.directory, { canSimulate });
-  const problems = await renderReports(run, saved.directory);
+  const { run, problems: unrecorded } = await withRecords(sampled, saved.directory, {
+    canSimulate,
+  });
+  const problems = [...unrecorded, ...(await renderReports(run, saved.directory))];
   const lacksTrace =
     !canSimulate &&
     getNodeTraits(run.plan).hasVisibleState &&
