@@ -1,5 +1,5 @@
 // Follows docs/tutorials/test-a-service.md: the commands and edits are read from the page.
-import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -20,12 +20,15 @@ const expectedResults = [
 ];
 
 it('the tutorial finds, shrinks and fixes the race in examples/key-value', async () => {
-  const cwd = mkdtempSync(join(tmpdir(), 'dtest-tutorial-'));
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
-  cpSync(join(root, 'examples/key-value'), cwd, { recursive: true });
+  const parent = mkdtempSync(join(tmpdir(), 'dtest-tutorial-'));
+  onTestFinished(() => rmSync(parent, { recursive: true }));
+  let cwd = join(parent, 'checkout');
+  mkdirSync(cwd);
+  symlinkSync(join(root, 'examples'), join(cwd, 'examples'));
   const remaining = [...expectedResults];
 
   for (const [, language, block = ''] of page.matchAll(/^```(\w+)\n([^]*?)^```/gm)) {
+    if (language === 'sh') cwd = (await execa('sh', ['-ec', `${block}pwd`], { cwd })).stdout;
     if (language === 'diff') applyDiff(cwd, block);
     if (language === 'ts') expect(readSource(join(cwd, 'dtest.system.ts'))).toBe(block);
     if (language === 'js') expect(readSource(join(cwd, 'server.js'))).toContain(block);

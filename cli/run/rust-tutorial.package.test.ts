@@ -11,7 +11,7 @@ it.skipIf(whyMachineUnsupported() !== null || !isInstalled('rustc'))(
       [
         { exitCode: 0, output: /^$/ },
         { exitCode: 1, output: /^✗ INVALID .*not linearizable/ },
-        { exitCode: 1, output: /✗ INVALID +not linearizable[^]*ambush fault/ },
+        { exitCode: 1, output: /✗ INVALID +not linearizable[^]*n1 lost power/ },
         { exitCode: 0, output: /^$/ },
         { exitCode: 0, output: /^✓ VALID +no failure in \d+ runs/ },
       ],

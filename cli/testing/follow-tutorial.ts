@@ -44,6 +44,7 @@ export async function followTutorial(
     if (language !== 'console') continue;
 
     const [, command = '', shownOutput = ''] = /^\$ (.*)\n([^]*)/.exec(block) ?? [];
+    expect(shownOutput, 'only the first command of a block runs').not.toMatch(/^\$ /m);
     const expected = remaining.shift();
     if (expected === undefined) throw new Error(`add a result for \`${command}\``);
     const input = (shownOutput.match(/(?<=^\(dlv\) ).*\n/gm) ?? []).join('');
