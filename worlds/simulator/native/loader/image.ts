@@ -48,6 +48,7 @@ export class Image {
   readonly #options: ImageOptions;
   #hasLockHooks = false;
   #slowPoint: number | undefined;
+  #opened: { readonly path: string; readonly fd: number } | undefined;
 
   private constructor(options: ImageOptions, channel: Channel, symbols: Symbols) {
     this.#options = options;
@@ -91,6 +92,7 @@ export class Image {
     child.addressSpace.inherit(this.addressSpace);
     child.regions.push(...this.regions);
     child.#hasLockHooks = this.#hasLockHooks;
+    child.#opened = this.#opened;
     return child;
   }
 
@@ -114,13 +116,14 @@ export class Image {
     const patches = this.#listPatches(region).filter(
       (patch) => patch.offset >= offset && patch.offset + patch.bytes.length <= offset + length,
     );
+    const original = file.content.getOriginalPath();
     // A node's own files are in /dev/shm, which containers mount with noexec.
-    const isCopied = isCode && file.content.getOriginalPath() === undefined;
+    const isCopied = isCode && original === undefined;
     const isChanged = isCopied || patches.length > 0;
-    const fd = this.addressSpace.openInGuest(
-      file.content.getOriginalPath() ?? file.content.getPath(),
-      false,
-    );
+    const fd =
+      original === undefined
+        ? this.addressSpace.openInGuest(file.content.getPath(), false)
+        : this.#openOriginal(original);
     const result = memory.execute(
       'mmap',
       from,
@@ -131,7 +134,7 @@ export class Image {
       offset,
     );
     if (result >= 0 && isCopied) memory.execute('pread64', fd, from, length, offset);
-    memory.execute('close', fd);
+    if (original === undefined) memory.execute('close', fd);
     if (result < 0) return result;
     if (isCode) this.regions.push(region);
     for (const patch of patches) memory.store(from + patch.offset - offset, patch.bytes);
@@ -162,6 +165,14 @@ export class Image {
     while (this.channel.read() !== null);
     this.channel.close();
     this.addressSpace.clear();
+  }
+
+  /** Keeps the latest file of the real machine open, because a binary has several segments. */
+  #openOriginal(path: string): number {
+    if (this.#opened?.path === path) return this.#opened.fd;
+    if (this.#opened !== undefined) this.memory.execute('close', this.#opened.fd);
+    this.#opened = { path, fd: this.addressSpace.openInGuest(path, false) };
+    return this.#opened.fd;
   }
 
   #listPatches({ file, from, offset, protection }: Required<Region>): Patch[] {
