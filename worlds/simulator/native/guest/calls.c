@@ -77,6 +77,9 @@ static long answer_in_process(const Call *call) {
     return transfer(call);
   case SYS_close:
     return close_descriptor(call);
+  case SYS_fstat:
+  case SYS_newfstatat:
+    return get_file_status(call);
   case SYS_futex:
     return call_futex(call);
   case SYS_brk:

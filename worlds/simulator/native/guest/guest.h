@@ -107,6 +107,7 @@ long make_call(const Call *call);
 long forward_call(const Call *call);
 
 // host.c
+extern long request_count;
 extern bool has_deferred_call;
 void post(Request request, const void *data);
 long ask(Request request, const void *data);
@@ -122,6 +123,9 @@ void forget_streams(void);
 bool is_blocking_stream(int fd);
 long transfer(const Call *call);
 long close_descriptor(const Call *call);
+
+// status.c
+long get_file_status(const Call *call);
 
 // scheduler.c
 extern Thread threads[];

@@ -9,6 +9,7 @@
 
 static char outbox[4 * MAX_DATA_BYTES];
 static long outbox_length;
+long request_count;
 
 // The host attempts a deferred call only at the next call that needs a reply, or when the turn
 // ends.
@@ -52,6 +53,7 @@ void post(Request request, const void *data) {
   memcpy(outbox + outbox_length, &request, sizeof request);
   if (data != NULL) memcpy(outbox + outbox_length + sizeof request, data, request.length);
   outbox_length += length;
+  request_count++;
   if (request.op == OP_DEFERRED_CALL) has_deferred_call = true;
   if (request.op == OP_CALL || request.op == OP_WAIT) has_deferred_call = false;
 }

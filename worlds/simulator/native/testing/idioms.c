@@ -17,6 +17,7 @@
 #include <sys/shm.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
 #include <sys/wait.h>
@@ -257,6 +258,24 @@ static void unnamed_file(void) {
   SHOW(unlink(name));
 }
 
+static long get_size(int fd) {
+  struct stat file;
+  return fstat(fd, &file) < 0 ? -1 : file.st_size;
+}
+
+static void repeated_status(void) {
+  const int fd = memfd_create("changed", 0);
+  const int empty = memfd_create("empty", 0);
+  for (int round = 0; round < 2; round++) {
+    SHOW(write(fd, bytes, 3));
+    SHOW(get_size(fd));
+    SHOW(get_size(empty));
+    SHOW(get_size(fd) + get_size(fd));
+  }
+  close(fd);
+  SHOW(get_size(fd));
+}
+
 static void unusual_mappings(void) {
   const int flags = MAP_PRIVATE | MAP_ANONYMOUS;
   SHOW((long)mmap(NULL, 1, PROT_READ, flags | MAP_32BIT, -1, 0) >> 31);
@@ -308,6 +327,7 @@ int main(int, char **words) {
   IDIOM(shared_memory);
   IDIOM(lock_owner);
   IDIOM(unnamed_file);
+  IDIOM(repeated_status);
   IDIOM(unusual_mappings);
   IDIOM(spins);
   IDIOM(introspection);
