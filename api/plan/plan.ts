@@ -9,6 +9,7 @@ import { progressBoundMs } from '../../runner/verdict/liveness.ts';
 import { parseThreshold } from '../../runner/verdict/thresholds.ts';
 import {
   defaultElectionMs,
+  randomBursts,
   randomConditions,
   randomGoroutines,
   steadyConditions,
@@ -214,6 +215,7 @@ function planSimulation(
       clocks: { ...drawn.clocks, date: planDate(date) },
     }),
     ...(launch.isUserProgram && randomGoroutines(seed, electionMs ?? defaultElectionMs)),
+    ...(launch.isUserProgram && randomBursts(seed, electionMs ?? defaultElectionMs)),
   };
   return {
     mode,

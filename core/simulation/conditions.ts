@@ -11,6 +11,8 @@ export interface Conditions {
   readonly clocks: ClockConditions;
   /** Present if the goroutines of a Go program run in random order, and yield at locks. */
   readonly goroutines?: GoroutineConditions;
+  /** Present if the clients of a program send in bursts, at the same mean rate. */
+  readonly burstPeriodMs?: number;
 }
 
 export interface GoroutineConditions {

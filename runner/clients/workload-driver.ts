@@ -7,6 +7,7 @@ import { type OpSource, type OpSourceOptions, createOpSource } from './op-source
 import { createPacedSource } from './paced-source.ts';
 import { type RunContext, createPhaseSource, getGenerators } from '../run-context.ts';
 import type { Test } from '../test.ts';
+import { sendInBursts } from './bursts.ts';
 import type { ClientGate } from './client-gate.ts';
 import { ServingWorkers } from './serving-workers.ts';
 
@@ -49,7 +50,8 @@ export function createWorkloadDriver(
   const listed = listPlanned(plan);
   const replayed = listed && isRealTime ? keepInStep(listed, faults.lagNs) : listed;
   const generate = (): OpGenerator => getGenerators(context).generator({ ...plan, isRealTime });
-  const operations = replayed ?? pace(plan, gate ? reportAim(generate(), gate) : generate(), 0);
+  const operations =
+    replayed ?? paceMainPhase(plan, gate ? reportAim(generate(), gate) : generate());
   // For a simulated protocol, the order of the draws is part of what a seed reproduces.
   const isProgram = isRealTime || plan.hasOpaqueNodes === true;
   const isPaced = plan.rate > 0 && plan.operations === undefined && isProgram;
@@ -145,6 +147,12 @@ function reportAim(inner: OpGenerator, gate: Pick<ClientGate, 'isAimed'>): OpGen
 /** With a rate, operations fall due at Poisson arrivals, whether or not a client is free. */
 function pace({ rate }: Plan, inner: OpGenerator, startNs: number): OpGenerator {
   return rate === 0 ? inner : arrivals({ opsPerSecond: rate, poisson: true, startNs, inner });
+}
+
+function paceMainPhase(plan: Plan, inner: OpGenerator): OpGenerator {
+  const steady = pace(plan, inner, 0);
+  const periodMs = plan.conditions?.burstPeriodMs;
+  return periodMs === undefined ? steady : sendInBursts(steady, periodMs);
 }
 
 /** Returns the operations that the plan lists for the main phase or a later stage, if it lists any. */

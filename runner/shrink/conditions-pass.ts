@@ -20,7 +20,7 @@ export function conditionsPass(calm: Conditions): Pass<Plan> {
   };
 }
 
-type Place = readonly [part: keyof Conditions, name: string];
+type Place = readonly [part: 'network' | 'disk' | 'clocks', name: string];
 
 async function calmDown(search: Search<Plan>, calm: Conditions, place: Place): Promise<void> {
   const wanted = valueAt(calm, place);

@@ -52,6 +52,12 @@ export function randomGoroutines(seed: number, electionMs: number): Pick<Conditi
   return { goroutines: { stallingLocks, maxStallMs: electionMs / rng.pick([100, 20]) } };
 }
 
+/** Lets the clients of a program send in bursts, in a third of the seeds. */
+export function randomBursts(seed: number, electionMs: number): Pick<Conditions, 'burstPeriodMs'> {
+  const rng = rngOf(seed, 'bursts');
+  return rng.float() < 1 / 3 ? { burstPeriodMs: electionMs * rng.pick([0.25, 1]) } : {};
+}
+
 /** Samples a duration, such as a message delay or sync time, uniformly from a range. */
 export function sampleMs(rangeMs: RangeMs, rng: Rng): number {
   return rangeMs[0] + rng.float() * (rangeMs[1] - rangeMs[0]);
