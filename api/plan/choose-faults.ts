@@ -219,7 +219,8 @@ function toPlanOptions(
 ): FaultPlanOptions {
   const isReal = !worldTraits[world].hasVirtualTime;
   const leaderFirst = isReal && parts.system.traits?.targetsLeaderFirst === true;
-  return { kinds, timeMs, intervalMs, leaderFirst, isReal, rng: rngOf(seed, 'faults') };
+  const actions = parts.system.extensions?.nemeses ?? [];
+  return { kinds, timeMs, intervalMs, leaderFirst, isReal, actions, rng: rngOf(seed, 'faults') };
 }
 
 function nameFaults(kinds: readonly NemesisChoice[], scope: NemesisScope): string[] {

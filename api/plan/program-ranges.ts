@@ -86,10 +86,21 @@ export function listProgramRanges(
       nodes === 1 ? isCrash : anyOf('ambush:kill', 'ambush:power', 'ambush:isolate'),
     ],
   };
+  // An action that waits for an absent node is then interrupted, and no restart clears what it leaves behind.
+  const blockedOperator: SwarmRange = {
+    ...operator,
+    intervalsMs: [1, 2].map(toMs),
+    fewFaults: [
+      anyOf(...declared),
+      anyOf('partition:isolate-one', 'pause:one'),
+      anyOf('ambush:isolate', 'ambush:pause'),
+    ],
+  };
   const ranges = [mixed, mixed, crashes, crashes, disks, stalls, stalls, long];
   const holdsElections = nodes > 2 && driver.reportsLeader === true;
   ranges.push(...(nodes > 1 ? listClusterRanges(mixed, electionMs, holdsElections) : [disks]));
   if (declared.length > 0) ranges.push(operator, operator, operator);
+  if (declared.length > 0 && nodes > 1) ranges.push(blockedOperator, blockedOperator);
   return ranges;
 }
 
@@ -122,7 +133,7 @@ function listClusterRanges(
       isElectionAmbush,
     ],
     opsPerKey: [3],
-    load: (rng) => ({ ...mixed.load(rng), concurrency: rng.pick([15, 30]), readRatio: 0.2 }),
+    load: (rng) => ({ ...mixed.load(rng), concurrency: rng.pick([15, 30, 60]), readRatio: 0.2 }),
   };
   return [staleNodes, staleNodes, ...(holdsElections ? [elections, elections, elections] : [])];
 }

@@ -50,6 +50,25 @@ describe('a fault plan', () => {
     );
   });
 
+  it("lets most of an operator's actions meet another fault, unless the nodes are real", () => {
+    const action = nemesis('compact', ['cluster']);
+    const options = {
+      kinds: [kinds[0]!, action],
+      actions: [action.nemesis],
+      timeMs: 100_000,
+      intervalMs: 1000,
+    };
+    const countMeetings = (isReal: boolean) => {
+      const faults = planFaults({ ...options, isReal, rng: rngOf(1) });
+      const { compact = [], partition = [] } = Object.groupBy(faults, ({ kind }) => kind);
+      return compact.filter(({ atMs }) =>
+        partition.some((cut) => cut.atMs < atMs && atMs < cut.atMs + cut.durationMs),
+      ).length;
+    };
+    expect(countMeetings(false)).toBeGreaterThan(35);
+    expect(countMeetings(true)).toBeLessThan(15);
+  });
+
   it('targets the leader first if requested, and chooses the rest at random', () => {
     const aimed = kinds.map(({ nemesis: { name }, variants }) => ({
       nemesis: {

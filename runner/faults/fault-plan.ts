@@ -21,13 +21,13 @@ export interface FaultPlanOptions {
   readonly leaderFirst?: boolean;
   /** Whether nodes are real processes, on which a state-triggered fault overlaps no other. */
   readonly isReal?: boolean;
+  /** The kinds that are an operator's actions, and should meet the other faults. Default: none. */
+  readonly actions?: readonly Nemesis[];
   readonly rng: Rng;
 }
 
-/**
- * A state-triggered fault lasts this many times as long, so that it overlaps the following faults.
- */
-const triggeredStretch = 3;
+/** A fault that should overlap the following ones lasts this many times as long. */
+const overlapStretch = 3;
 
 /** Seeds are 32 bits wide. */
 const maxDraw = 2 ** 32 - 1;
@@ -41,10 +41,7 @@ export function planFaults(options: FaultPlanOptions): PlannedFault[] {
   const { kinds, timeMs, intervalMs, rng } = options;
   if (kinds.length === 0) return [];
   const turns = kinds.map((choice) => ({
-    stretch:
-      choice.nemesis.selection?.isStateTriggered === true && options.isReal !== true
-        ? triggeredStretch
-        : 1,
+    stretch: shouldOverlap(choice.nemesis, options) ? overlapStretch : 1,
     next: createFaultSource(choice, options),
   }));
   const nextKind = cycleShuffled(turns, rng);
@@ -62,6 +59,15 @@ export function planFaults(options: FaultPlanOptions): PlannedFault[] {
     atMs += intervalMs * between(rng, 0.7, 1.3);
   }
   return faults;
+}
+
+function shouldOverlap(
+  nemesis: Nemesis,
+  { kinds, actions = [], isReal }: FaultPlanOptions,
+): boolean {
+  if (isReal === true) return false;
+  const hasActions = kinds.some((each) => actions.includes(each.nemesis));
+  return nemesis.selection?.isStateTriggered === true || (hasActions && !actions.includes(nemesis));
 }
 
 /** A shorter fault may not meet any traffic. */
