@@ -7,6 +7,7 @@ import { formatFinding } from '../core/verdict/finding.ts';
 import { listOtherFindings, listOwnWarnings } from '../reports/findings.ts';
 import type { FindingGroup, Outcome } from '../reports/campaign/campaign-summary.ts';
 import { createNodeNamer } from '../reports/node-names.ts';
+import { listFaultWindows } from '../runner/faults/fault-windows.ts';
 import { exceptionsChecker } from '../runner/verdict/exceptions.ts';
 import {
   classifyException,
@@ -88,7 +89,7 @@ export function createDigest(ended: CompletedRun, threw: string | null): Digest 
   const { counts } = results.stats;
   const nameNodes = createNodeNamer(ended.plan ?? { nodes: 0 });
   const faults = results.faults.map(({ fault, injected, bit }) => [fault, { injected, bit }]);
-  const otherFindings = listRemarks(results, nameNodes);
+  const otherFindings = listRemarks(ended, nameNodes);
   const metrics = {
     ...(otherFindings.length > 0 && { otherFindings }),
     ...counts,
@@ -115,7 +116,8 @@ export function createDigest(ended: CompletedRun, threw: string | null): Digest 
   return { outcome: 'unknown', kind, reason, ...metrics, ...(doubt && { gap: 'incomplete-run' }) };
 }
 
-function listRemarks(results: Results, nameNodes: (text: string) => string): Remark[] {
+function listRemarks(ended: CompletedRun, nameNodes: (text: string) => string): Remark[] {
+  const { results } = ended;
   const findings = listOtherFindings(results).map((finding) => ({
     status: finding.status,
     kind: finding.cause,
@@ -126,10 +128,26 @@ function listRemarks(results: Results, nameNodes: (text: string) => string): Rem
     kind: `${classifyReason(summary)}${log[0] === undefined ? '' : `: ${classifyLogLine(log[0])}`}`,
     reason: [summary, ...log.slice(0, 1)].join(': '),
   }));
-  const kinds = Map.groupBy([...findings, ...warnings], ({ status, kind }) => `${status} ${kind}`);
+  const kinds = Map.groupBy(
+    [...findings, ...warnings, ...listFailedFaults(ended)],
+    ({ status, kind }) => `${status} ${kind}`,
+  );
   return [...kinds.values()]
     .flatMap((group) => group.slice(0, 1))
     .map((each) => ({ ...each, reason: truncateReason(nameNodes(each.reason)) }));
+}
+
+/** A hook with a mistake would otherwise go unnoticed, because the other faults make its runs valid. */
+function listFailedFaults({ results, history }: CompletedRun): Remark[] {
+  const neverInjected = results.faults.filter(
+    ({ injected, failed }) => injected === 0 && failed > 0,
+  );
+  return neverInjected.flatMap(({ fault }) => {
+    const { error } =
+      listFaultWindows(history).find((each) => each.fault === fault && each.error) ?? {};
+    const kind = `the fault ${fault} could not be injected`;
+    return error === undefined ? [] : { status: 'warning', kind, reason: `${kind}: ${error}` };
+  });
 }
 
 const emptyMetrics = { ok: 0, fail: 0, info: 0, faults: {}, virtualMs: 0, events: 0 } as const;

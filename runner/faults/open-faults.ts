@@ -91,7 +91,8 @@ export class OpenFaults {
     const { clock, signal } = this.#options;
     for (;;) {
       const attempt = await this.#injector.runAlone<Attempt>(() =>
-        isDue(planned, this.#options)
+        // A slow hook of another fault may have outlasted the run.
+        !isOver(signal) && isDue(planned, this.#options)
           ? this.#attempt(this.#aimAtWriter(planned), id)
           : Promise.resolve('must wait'),
       );

@@ -6,7 +6,6 @@ import {
 import type { FaultEffect, Plan } from '../../core/run/run.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { Failovers } from './failovers.ts';
-import { isOptionalKind } from '../faults/fault-plan.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import { wasScheduled } from './ineffective-faults.ts';
 import type { FaultAssessment } from './fault-effects.ts';
@@ -80,9 +79,9 @@ function describeMissedRestart({ plan, mayHaveRestarted, recovery }: UntriedFact
 function describeMissedFaults(effect: FaultEffect, { plan, windows }: UntriedFacts): string[] {
   const { fault, injected, failed, bit } = effect;
   if (!wasScheduled(plan, effect)) return [`${fault} (never scheduled; use a longer --time)`];
-  if (injected === 0) {
-    return [`${fault} (${failed > 0 ? 'could not be injected' : 'the run ended first'})`];
-  }
+  const { error: why = 'could not be injected' } =
+    windows.find((window) => window.fault === fault && window.error) ?? {};
+  if (injected === 0) return [`${fault} (${failed > 0 ? why : 'the run ended first'})`];
   if (bit === 0) return [`${fault} (injected without effect)`];
   const injectedVariants = windows
     .filter((window) => window.fault === fault && window.activeNs !== undefined)
@@ -94,9 +93,6 @@ function describeMissedFaults(effect: FaultEffect, { plan, windows }: UntriedFac
       kind === fault && variant !== undefined && !isTarget && !injectedVariants.includes(variant)
     );
   });
-  // The user has not asked for an optional fault, and so was not told what it needs.
-  const { error } = windows.find((window) => window.fault === fault && window.error) ?? {};
-  const why = (isOptionalKind(plan, fault) ? error : undefined) ?? 'could not be injected';
   return [
     ...(missedVariants.length === 0 ? [] : [`${missedVariants.join(', ')} (never injected)`]),
     ...(failed === 0 ? [] : [`${failed} of ${injected + failed} ${fault} faults (${why})`]),
