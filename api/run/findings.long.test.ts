@@ -95,6 +95,12 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     expect(valid).toBe('valid');
   });
 
+  it('is invalid if a replica that lags cannot stand in for another', async () => {
+    const { valid, reason } = await runWith('no-appends');
+    expect(reason).toMatch(/^replicas had not caught up \(n2 .* after n[13] alone was stopped/);
+    expect(valid).toBe('invalid');
+  });
+
   it("gets an operator's requests in virtual time", async () => {
     const system = getSystem(`transfer: ({ to }) => to.request('POST /campaign'),
       membership: { remove: (node) => node.request('POST /members/remove'), add: (node) => node.request('POST /members/add') }`);
@@ -103,6 +109,16 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     expect(transferred.faults[0]?.effects.leaderChanges).toBeGreaterThan(0);
     const { logs } = await runWith('none', { system, nemesis: 'membership' });
     expect(Object.values(logs).join()).toMatch(/members\/remove[^]*members\/add/);
+  });
+
+  it('names the error of a hook that never works, also to a campaign', async () => {
+    const system = getSystem(`transfer: ({ to }) => to.request('POST /typo')`);
+    const { digest, faults } = await runWith('none', { system, nemesis: 'transfer' });
+    expect(digest.otherFindings?.[0]?.reason).toMatch(
+      /transfer could not be injected: .*typo: 404/,
+    );
+    // The first attempt outlasts the run.
+    expect(faults).toMatchObject([{ injected: 0, failed: 1 }]);
   });
 
   it('shows a forgotten vote to the ambush that provokes it', async () => {

@@ -1,4 +1,3 @@
-import { hasDataDirectory } from '../../core/cluster/real-node.ts';
 import { listFaultableRoles } from '../../core/system/roles.ts';
 import type { PlannedFault } from '../../core/run/run.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
@@ -25,6 +24,7 @@ import { createRecoveryVerdict, describeOutage } from './recovery-verdict.ts';
 import { readAppliedTargets, waitForAppliedTargets } from './outages/applied-indexes.ts';
 import { findLastFault } from './outages/late-faults.ts';
 import type { OutageReport } from './outages/report.ts';
+import { storesData } from './stored-data.ts';
 
 /** The result of the recovery check. */
 export interface Recovery {
@@ -70,7 +70,7 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
   });
   meter.enter('final', { recorder, observer });
   const catchUp = await prepareCatchUp(context, driver);
-  let lag: string | null = null;
+  let lag: OutageReport | undefined;
   // Further updates can end the lag of a replica that would stay behind without them.
   if (isReady() && test.plan.hasOpaqueNodes && test.plan.operations === undefined)
     lag = await catchUp();
@@ -108,7 +108,7 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
   }
   const recovery = createRecoveryVerdict(context, { resumed, reads, restarted, settling });
   const resume = finishPhase(recovery.valid === 'valid' ? null : recovery.summary);
-  const notServing = describeOutage(recovery, resumed) ?? describeLag(lag);
+  const notServing = describeOutage(recovery, resumed) ?? lag;
   return { phases: listPhases({ resume, finalReads }), recovery, settling, notServing };
 }
 
@@ -116,21 +116,16 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
 async function prepareCatchUp(
   context: RunContext,
   driver: WorkloadDriver,
-): Promise<() => Promise<string | null>> {
+): Promise<() => Promise<OutageReport | undefined>> {
   const { test, recorder } = context;
   // `waitForReplicas` compares the states of a simulated protocol.
-  if (getNodeTraits(test.plan).hasVisibleState) return () => Promise.resolve(null);
+  if (getNodeTraits(test.plan).hasVisibleState) return () => Promise.resolve(undefined);
   const targets = await readAppliedTargets(context);
   return () =>
     waitForAppliedTargets(context, targets, async () => {
       if (test.plan.operations !== undefined) return;
       await resumeWorkload(context, driver, { stage: 'resume', sinceNs: recorder.nowNs() });
     });
-}
-
-function describeLag(summary: string | null): OutageReport | undefined {
-  const cause = 'a replica did not catch up after all faults were healed';
-  return summary === null ? undefined : { scope: 'node', cause, summary };
 }
 
 /**
@@ -155,14 +150,6 @@ export async function shouldRestart({
   cluster,
 }: Pick<RunContext, 'test' | 'cluster'>): Promise<boolean> {
   return test.plan.fullRestart === true && (await storesData(cluster));
-}
-
-/** Whether any node has written to its data directory. */
-export async function storesData(cluster: RunContext['cluster']): Promise<boolean> {
-  for (const node of cluster.nodes.filter(hasDataDirectory)) {
-    if (await node.storesData()) return true;
-  }
-  return false;
 }
 
 interface Restart {

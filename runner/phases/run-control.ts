@@ -3,7 +3,7 @@ import type { RunControl } from '../../core/faults/run-control.ts';
 import { ClientGate } from '../clients/client-gate.ts';
 import { listReads } from '../clients/operation-kinds.ts';
 import type { RunContext } from '../run-context.ts';
-import { storesData } from './recovery.ts';
+import { storesData } from './stored-data.ts';
 import { steersElections } from '../../core/faults/nemesis.ts';
 
 /** Creates the access to the run that ambushes on elections need, if the plan has any. */

@@ -1,14 +1,23 @@
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { StatusSample } from '../../../core/faults/nemesis.ts';
-import { findLeader } from '../../observer.ts';
+import { findLeader, listLeaders } from '../../observer.ts';
 import { type RunContext, getCircumstances } from '../../run-context.ts';
 import { splitByShard } from '../../shards.ts';
 import { getRecoveryTimeoutMs, mayLoseNodes } from '../readiness.ts';
 import type { RunFinding } from '../../../core/verdict/finding.ts';
 import { judge } from '../../findings/judge.ts';
+import type { OutageReport } from './report.ts';
+import { readWithoutOneOf } from './rolling-stop.ts';
 
 /** By shard, the index that its leader had applied at some moment. */
 export type AppliedTargets = ReadonlyMap<string, number>;
 
+interface Lag {
+  readonly node: NodeId;
+  readonly description: string;
+}
+
+const cause = 'a replica did not catch up after all faults were healed';
 const pollIntervalMs = 250;
 /** Some followers learn of a commit only with the next entry, so clients write again this often. */
 const pollsPerUpdate = 20;
@@ -26,30 +35,42 @@ export async function readAppliedTargets({
   return targets;
 }
 
-/** Waits until every member has applied that much. Resolves with null, or with the nodes that lag. */
+/** Waits until every member has applied that much, and reports those that do not. */
 export async function waitForAppliedTargets(
   context: RunContext,
   targets: AppliedTargets,
   sendUpdates: () => Promise<unknown>,
-): Promise<string | null> {
+): Promise<OutageReport | undefined> {
   const { test, recorder, observer, stopConditions, longWait } = context;
-  if (targets.size === 0) return null;
+  if (targets.size === 0) return undefined;
   const deadlineNs = recorder.nowNs() + getRecoveryTimeoutMs(test) * 1e6;
   const mayStayDown = mayLoseNodes(context);
   let idleLag: string | undefined;
   for (let polls = 1; ; polls++) {
-    const behind = listLagging(await observer.look(), targets);
+    const sample = await observer.look();
+    const behind = listLagging(sample, targets);
     if (behind.length === 0) {
       // A real replica may only have been slow.
       if (idleLag !== undefined && test.plan.hasOpaqueNodes)
         longWait?.findings.push(reportIdleLag(context, idleLag));
-      return null;
+      return undefined;
     }
-    if (polls === pollsPerUpdate && test.plan.operations === undefined) idleLag = behind.join('; ');
+    const lag = behind.map(({ description }) => description).join('; ');
+    if (polls === pollsPerUpdate && test.plan.operations === undefined) {
+      idleLag = lag;
+      const outage = await readWithoutOneOf(context, listCurrentFollowers(sample, behind));
+      if (outage !== undefined)
+        return {
+          ...outage,
+          cause,
+          summary: `replicas had not caught up (${lag}), and ${outage.summary}`,
+        };
+    }
     const isLate = recorder.nowNs() > deadlineNs;
     if (stopConditions.signal.aborted || (isLate && (mayStayDown || !(await longWait?.extend())))) {
       const seconds = Math.round((longWait?.elapsedMs ?? 0) / 1000);
-      return `${seconds} s after all faults were healed, replicas had not caught up (${behind.join('; ')})`;
+      const summary = `${seconds} s after all faults were healed, replicas had not caught up (${lag})`;
+      return { scope: 'node', cause, summary };
     }
     if (isLate || polls % pollsPerUpdate === 0) await sendUpdates();
     await test.clock.sleep(pollIntervalMs);
@@ -71,7 +92,12 @@ function reportIdleLag(context: RunContext, lag: string): RunFinding {
   };
 }
 
-function listLagging(sample: StatusSample, targets: AppliedTargets): string[] {
+function listCurrentFollowers(sample: StatusSample, behind: readonly Lag[]): NodeId[] {
+  const others = [...listLeaders(sample), ...behind.map(({ node }) => node)];
+  return Object.keys(sample.statuses).filter((node) => !others.includes(node));
+}
+
+function listLagging(sample: StatusSample, targets: AppliedTargets): Lag[] {
   return [...splitByShard(sample)].flatMap(([name, shard]) => {
     const target = targets.get(name) ?? 0;
     const members = shard.statuses[findLeader(shard) ?? '']?.members;
@@ -80,7 +106,7 @@ function listLagging(sample: StatusSample, targets: AppliedTargets): string[] {
       // A witness applies nothing, and a silent node is an outage of another kind.
       const index = status?.appliedIndex ?? Infinity;
       if (index >= target || members?.includes(node) === false) return [];
-      return `${node} has applied ${index} of ${target}${where}`;
+      return { node, description: `${node} has applied ${index} of ${target}${where}` };
     });
   });
 }

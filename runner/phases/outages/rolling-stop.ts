@@ -1,4 +1,5 @@
 import type { Node } from '../../../core/cluster/cluster.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { countMinority, listFailoverRoles } from '../../../core/system/roles.ts';
 import { recoverWithRestarts } from '../../faults/restarts.ts';
 import { findLeader, isSettledByMajority } from '../../observer.ts';
@@ -6,7 +7,7 @@ import type { RunContext } from '../../run-context.ts';
 import { isSharded } from '../../shards.ts';
 import { readKeysOnEveryNode } from '../key-reads.ts';
 import { getRecoveryTimeoutMs, mayLoseNodes } from '../readiness.ts';
-import { storesData } from '../recovery.ts';
+import { storesData } from '../stored-data.ts';
 import { whileStopped } from './late-faults.ts';
 import type { OutageReport } from './report.ts';
 import { sampleStates } from '../../leader-reports/idle-states.ts';
@@ -19,33 +20,47 @@ const rejoining = { elections: 2, minMs: 1000 };
  * that has lost data, or takes no part in quorums any more, is otherwise hidden by its peers.
  */
 export async function readWithoutEachNode(context: RunContext): Promise<OutageReport | undefined> {
-  const { meter, stopConditions } = context;
+  const { stopConditions } = context;
   const nodes = await listStoppableNodes(context);
   // A restart may repair a replica that has diverged.
   if (nodes.length > 0) await sampleStates(context);
   for (const node of nodes) {
     if (stopConditions.violated()) return undefined;
     if (node !== nodes[0]) await waitForRejoin(context);
-    meter.say(`reading every key without ${node.id}`);
-    const why = 'to read from the other nodes';
-    const outage = await whileStopped(context, { node, why }, async () => {
-      if (context.test.system.driver.reportsLeader === true) await waitForLeader(context);
-      const mustServe = failsOver(context);
-      const options = { stage: 'recovery', retry: mustServe, without: node.id } as const;
-      const { unread } = await readKeysOnEveryNode(context, options);
-      if (!mustServe || unread.length === 0) return undefined;
-      const seconds = Math.round((context.longWait?.elapsedMs ?? 0) / 1000);
-      return {
-        cause: 'the cluster did not recover from the loss of one node',
-        summary: `${seconds} s after ${node.id} alone was stopped, the other nodes had not recovered (keys without a read: ${unread.length})`,
-        isWaitOver: context.longWait?.isOver === true,
-      };
-    });
-    if (outage !== undefined) return { ...outage, scope: 'cluster' };
-    const summary = await recoverWithRestarts(context);
-    if (summary !== null) return { scope: 'cluster', summary };
+    const outage = await readWithout(context, node);
+    if (outage !== undefined) return outage;
   }
   return undefined;
+}
+
+/** Stops one of these followers, so that the quorum depends on a replica that has not caught up. */
+export async function readWithoutOneOf(
+  context: RunContext,
+  followers: readonly NodeId[],
+): Promise<OutageReport | undefined> {
+  const node = (await listStoppableNodes(context)).find(({ id }) => followers.includes(id));
+  return node && readWithout(context, node);
+}
+
+async function readWithout(context: RunContext, node: Node): Promise<OutageReport | undefined> {
+  context.meter.say(`reading every key without ${node.id}`);
+  const why = 'to read from the other nodes';
+  const outage = await whileStopped(context, { node, why }, async () => {
+    if (context.test.system.driver.reportsLeader === true) await waitForLeader(context);
+    const mustServe = failsOver(context);
+    const options = { stage: 'recovery', retry: mustServe, without: node.id } as const;
+    const { unread } = await readKeysOnEveryNode(context, options);
+    if (!mustServe || unread.length === 0) return undefined;
+    const seconds = Math.round((context.longWait?.elapsedMs ?? 0) / 1000);
+    return {
+      cause: 'the cluster did not recover from the loss of one node',
+      summary: `${seconds} s after ${node.id} alone was stopped, the other nodes had not recovered (keys without a read: ${unread.length})`,
+      isWaitOver: context.longWait?.isOver === true,
+    };
+  });
+  if (outage !== undefined) return { ...outage, scope: 'cluster' };
+  const summary = await recoverWithRestarts(context);
+  return summary === null ? undefined : { scope: 'cluster', summary };
 }
 
 /** A node may respond before it has caught up. The loss of the next one would then be a second fault. */

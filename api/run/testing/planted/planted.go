@@ -3,11 +3,13 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"log"
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 )
@@ -23,7 +25,7 @@ func plant(r *Raft, id int, directory string) http.Handler {
 		r.Unlock()
 	}
 	// With these defects, the node never campaigns.
-	if id == 1 && (defect == "no-quorum" || defect == "stuck-replica" || defect == "idle-lag" || defect == "two-leaders") {
+	if id == 1 && slices.Contains([]string{"no-quorum", "no-appends", "stuck-replica", "idle-lag", "two-leaders"}, defect) {
 		r.timeout.Stop()
 		r.timeout = time.AfterFunc(time.Hour, func() {})
 	}
@@ -60,6 +62,14 @@ func plant(r *Raft, id int, directory string) http.Handler {
 		case defect == "two-leaders" && path == "/status" && leader != r.self && leader != "" && time.Since(since) < time.Second:
 			log.Print("planted")
 			fmt.Fprintf(w, `{"leader":true,"term":%d,"applied":0,"hash":0}`, term)
+			return
+		case defect == "no-appends" && path == "/raft/append":
+			var heartbeat AppendRequest
+			if json.NewDecoder(request.Body).Decode(&heartbeat) == nil {
+				heartbeat.Entries = nil
+				r.HandleAppend(heartbeat)
+			}
+			http.Error(w, "no", http.StatusServiceUnavailable)
 			return
 		case defect == "no-quorum" && path == "/raft/vote":
 			http.Error(w, "no", http.StatusServiceUnavailable)
