@@ -66,9 +66,12 @@ export async function startLinuxCluster(
     listAmbushSteps: () => ambushes.steps,
     facts: { ...describeConditions(conditions), ...guests.facts },
     collectFacts() {
-      const [beyondExt4] = machines.flatMap(({ damageBeyondExt4 }) => damageBeyondExt4);
+      const [beyondExt4] = machines.flatMap(({ data }) => data.damageBeyondExt4);
       const listFiles = (kind: 'sparedFiles' | 'sparedFilesInUse'): string[] =>
-        [...new Set(machines.flatMap((machine) => [...machine[kind]]))].slice(0, maxSparedFiles);
+        [...new Set(machines.flatMap((machine) => [...machine.data[kind]]))].slice(
+          0,
+          maxSparedFiles,
+        );
       const sparedFiles = listFiles('sparedFiles');
       const sparedFilesInUse = listFiles('sparedFilesInUse');
       return {

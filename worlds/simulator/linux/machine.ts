@@ -27,9 +27,8 @@ import type { VirtualNetwork } from '../../../core/simulation/virtual-network.ts
 import { sampleMs } from '../conditions.ts';
 import { type LocalClock, createMachineClock } from '../local-clock.ts';
 import type { Simulation } from '../virtual-time.ts';
-import { fromName } from './abi.ts';
 import type { MachineContext } from './calls/context.ts';
-import { Disk, type PathKind } from './disk/disk.ts';
+import { Disk } from './disk/disk.ts';
 import type { ContentStore } from './files/content.ts';
 import { FileSystem } from './files/file-system.ts';
 import type { Installation } from './files/initial-files.ts';
@@ -41,8 +40,8 @@ import { NodeLog } from './node-log.ts';
 import { type NodeEvent, describeEvent } from './node-event.ts';
 import { createStalls } from './stalls.ts';
 import { SlowParts } from './slow-parts.ts';
-import type { RegularFile } from './files/inodes.ts';
-import { clearMemoryFiles, flipBit, wipeFiles } from './disk/damage.ts';
+import { DataFiles } from './disk/data-files.ts';
+import { flipBit, wipeFiles } from './disk/damage.ts';
 import { type ThreadStack, groupStacks } from '../../../core/simulation/stacks.ts';
 import type { MachineEventKind } from '../../../core/run/timeline.ts';
 import type { Debugger, RecordEvent } from '../trace.ts';
@@ -107,12 +106,7 @@ export class LinuxMachine
   readonly id: NodeId;
   readonly addresses: Node['addresses'];
   readonly virtualNetwork: VirtualNetwork;
-  /** What its power losses have done that POSIX allows, but ext4 would not do. */
-  readonly damageBeyondExt4: string[] = [];
-  /** The files that may hold data, but that its power losses have not reached. */
-  readonly sparedFiles = new Set<string>();
-  /** Those that the program has read afterwards. */
-  readonly sparedFilesInUse = new Set<string>();
+  readonly data: DataFiles;
   readonly slowParts: SlowParts;
   readonly #damageRng: Rng;
   readonly #files: FileSystem;
@@ -149,6 +143,7 @@ export class LinuxMachine
       getWallMs: () => this.#clock.nowMs() + this.#getWallOffsetMs(),
       onChange: (name) => this.observe({ kind: 'file', name }),
     });
+    this.data = new DataFiles(id, this.#files, options.includesData);
     guest.install(this.#files, { ...installation, hostname: id });
     this.#files.disk.record = this.#record;
     time.trace?.onMachine?.(this);
@@ -325,9 +320,7 @@ export class LinuxMachine
   }
 
   storesData(): Promise<boolean> {
-    return Promise.resolve(
-      this.#listWritten('data').length + this.#listWritten('other').length > 0,
-    );
+    return Promise.resolve(this.data.hasAny());
   }
 
   getStart(): NodeStart | undefined {
@@ -375,17 +368,6 @@ export class LinuxMachine
   async *streamLogs(): AsyncIterable<LogChunk> {
     yield* this.#log.read();
     yield* this.#logCopies.read(this.#files.root);
-  }
-
-  /** Lists the files that the program has written, without its logs and PID files. */
-  #listWritten(kind: PathKind): RegularFile[] {
-    const { root, disk } = this.#files;
-    return [...root.walk()]
-      .filter(
-        (file) =>
-          file.modified !== undefined && (disk.classify?.(file.getPath()) ?? 'data') === kind,
-      )
-      .filter((file) => this.#options.includesData([fromName(file.getPath())]));
   }
 
   #setSuspended(isSuspended: boolean): void {
@@ -438,27 +420,17 @@ export class LinuxMachine
   }
 
   #losePower(how: string): void {
-    const { host, rng } = this.#options;
+    const { time, host, rng } = this.#options;
     host.hasPower = false;
     if (this.#process === undefined) this.#record?.('power', how);
     this.#kill(how, 'power');
     const before = this.#record ? copyFiles(this.#files) : [];
-    clearMemoryFiles(this.#files);
-    for (const file of this.#listWritten('other')) {
-      const path = fromName(file.getPath());
-      this.sparedFiles.add(path);
-      file.content.onRead = () => void this.sparedFilesInUse.add(path);
-    }
-    const damages = this.#files.disk.losePower(rng.split(`power ${this.#lives.length}`));
-    for (const { description, isPossibleOnExt4 } of damages) {
-      this.#log.note(
-        `the power loss ${description}${isPossibleOnExt4 ? '' : ', as POSIX allows but ext4 does not'}`,
-      );
-      if (!isPossibleOnExt4)
-        this.damageBeyondExt4.push(`a power loss of ${this.id} ${description}`);
-    }
-    if (this.#record) recordDamage(before, copyFiles(this.#files), this.#record);
-    this.#offerFiles();
+    for (const damage of this.data.losePower(rng.split(`power ${this.#lives.length}`)))
+      this.#log.note(damage);
+    if (this.#record === undefined) return;
+    const after = copyFiles(this.#files);
+    recordDamage(before, after, this.#record);
+    time.trace?.programs?.stopped(this.id, after);
   }
 
   #change(description: string, act: () => void): Promise<void> {
@@ -472,11 +444,8 @@ export class LinuxMachine
     if (this.#process === undefined) return;
     this.#process.kill();
     this.#recordEnd(description, kind);
-    if (kind === 'kill') this.#offerFiles();
-  }
-
-  #offerFiles(): void {
-    this.#options.time.trace?.programs?.stopped(this.id, copyFiles(this.#files));
+    if (kind === 'kill')
+      this.#options.time.trace?.programs?.stopped(this.id, copyFiles(this.#files));
   }
 
   #recordEnd(description: string, kind: MachineEventKind, code?: number): void {

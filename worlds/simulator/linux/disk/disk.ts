@@ -224,5 +224,5 @@ export class Disk {
 }
 
 function describeRange(file: RegularFile, offset: number, length: number): string {
-  return `${fromName(file.getPath())}, ${length} bytes at ${offset}`;
+  return `${fromName(file.getPath())}, ${length} ${length === 1 ? 'byte' : 'bytes'} at ${offset}`;
 }
