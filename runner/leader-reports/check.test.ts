@@ -256,6 +256,12 @@ describe('a run', () => {
     expect(execution.leaderReports?.details?.comparedIndexes).toBeGreaterThan(10);
   });
 
+  it('warns of fields that it does not know, since their check would be missing', async () => {
+    const script = withReports((node) => ({ leader: 'n1', applied: 12, hash: node }));
+    const { warnings } = await runScript(script, calm);
+    expect(warnings?.[0]?.summary).toContain('were ignored: applied, hash;');
+  });
+
   const diverge = (node: string) => ({
     leader: 'n1',
     appliedIndex: 12,

@@ -17,6 +17,7 @@ import type { NodeLog } from '../../checkers/log-patterns.ts';
 import { type RunFinding, formatFinding } from '../../core/verdict/finding.ts';
 import { listFaultWindows } from '../faults/fault-windows.ts';
 import type { Circumstances } from '../findings/observation.ts';
+import { warnOfIgnoredFields } from '../leader-reports/ignored-fields.ts';
 import { analyzeLogs } from '../logs/analyze.ts';
 
 export interface EvaluationContext
@@ -71,6 +72,7 @@ export async function evaluateRun(
   const warnings = [
     ...findings.flatMap(toWarning),
     ...logWarnings,
+    ...warnOfIgnoredFields(execution.statusSamples),
     ...listDelayWarnings({ plan, history }),
     ...(execution.logs?.warnings ?? []).map((summary) => ({ summary, log: [] })),
   ];

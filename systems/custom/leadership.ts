@@ -10,6 +10,8 @@ interface Report {
   readonly stateHash?: unknown;
 }
 
+const reportFields = new Set(['leader', 'term', 'shard', 'appliedIndex', 'stateHash']);
+
 /**
  * Converts the result of a definition's `leader` to the status of node `id`. The result is untrusted
  * JSON. Throws if it names an unknown node, or a shard twice.
@@ -23,8 +25,9 @@ export function parseLeadership(
     ? reported.map(toReport).map((report, index) => ({ ...report, shard: report.shard ?? index }))
     : [toReport(reported)];
   const [first] = reports;
+  const ignored = findIgnoredFields(first);
   if (first !== undefined && (first.shard ?? null) === null) {
-    return { id, ...parseReport(id, first, resolveNode), ...parseState(first) };
+    return { id, ...parseReport(id, first, resolveNode), ...parseState(first), ...ignored };
   }
 
   const shards = new Map<string, ShardStatus>();
@@ -35,7 +38,18 @@ export function parseLeadership(
     }
     shards.set(name, { ...parseReport(id, report, resolveNode), ...parseState(report) });
   }
-  return { id, ...summarizeShards([...shards.values()]), shards: Object.fromEntries(shards) };
+  return {
+    id,
+    ...summarizeShards([...shards.values()]),
+    shards: Object.fromEntries(shards),
+    ...ignored,
+  };
+}
+
+function findIgnoredFields(report: Report = {}): Pick<NodeStatus, 'ignoredFields'> {
+  if ('stateHash' in report) return {};
+  const ignoredFields = Object.keys(report).filter((field) => !reportFields.has(field));
+  return ignoredFields.length === 0 ? {} : { ignoredFields };
 }
 
 /** Whether a definition, or one of its roles, says how to ask a node for the leader. */
