@@ -133,7 +133,7 @@ describe('two replicas with a database', () => {
       expect(beginNs).toBeGreaterThan(windows[at - 1]?.healNs ?? 0);
     }
     expect(exercised?.notTried.join('; ')).toMatch(
-      /^pause \(could not be injected\); reset \(could not be injected\); final restart[^;]*;[^;]*$/,
+      /^pause \([^;]*cannot pause nodes\); reset \([^;]*cannot impair the links[^;]*\); final restart[^;]*;[^;]*$/,
     );
   });
 
