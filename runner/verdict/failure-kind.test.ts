@@ -168,3 +168,10 @@ it('names the cause of a line in JSON by its message and its error', () => {
   };
   expect(classifyLogLine(JSON.stringify(line))).toBe('failed to commit: input/output error');
 });
+
+it('names a line of JSON by its message, also if its stack was cut off', () => {
+  const start =
+    '{"caller":"db/tx.go:28","msg":"cannot commit","error":"disk full","stack":"a/b.go:1';
+  for (const end of ['"}', '\\nc/d…'])
+    expect(classifyLogLine(`${start}${end}`)).toBe('cannot commit: disk full');
+});

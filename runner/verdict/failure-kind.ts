@@ -153,7 +153,10 @@ export function classifyLogLine(whole: string): string {
 
 /** Returns the message and the error of a line in JSON, without its time, caller and stack. */
 function extractMessage(line: string): string | undefined {
-  const record = line.startsWith('{') ? tryParseExactJson(line) : undefined;
+  if (!line.startsWith('{')) return undefined;
+  // A long line has been cut, usually within its stack. The fields before that one are whole.
+  const record =
+    tryParseExactJson(line) ?? tryParseExactJson(`${line.slice(0, line.lastIndexOf(',"'))}}`);
   if (!isObject(record)) return undefined;
   const { msg, message = msg, error } = record;
   if (typeof message !== 'string') return undefined;
