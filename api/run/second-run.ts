@@ -7,7 +7,7 @@ import type { Parts } from '../registry/parts.ts';
 import { saveFileCopies } from './node-data.ts';
 import { createTimeline } from './timeline-file.ts';
 
-/** What a `Run` has only with its secrets masked. */
+/** The first run's inputs and facts. Unlike those of a `Run`, their secrets are not masked. */
 interface FirstRun {
   readonly plan: Plan;
   readonly parts: Parts;

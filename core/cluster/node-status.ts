@@ -25,7 +25,7 @@ export interface NodeStatus {
   readonly stateHash?: string;
   /** @internal Whether the system is restoring its redundancy, and may not survive another failure yet. */
   readonly isDegraded?: boolean;
-  /** @internal The unknown fields of a report without `stateHash`, which may be misspelled. */
+  /** @internal The unknown fields of its report, which may be misspelled. */
   readonly ignoredFields?: readonly string[];
   /** Counters by name (elections, messages, fsyncs, …). */
   readonly counters?: Readonly<Record<string, number>>;

@@ -98,7 +98,7 @@ export interface Outage {
 export interface FindingWithGaps {
   readonly kind: 'finding-with-gaps';
   readonly finding: RunFinding;
-  /** Names what its node, or without one any node, has asked for in vain. */
+  /** The unsupported features that the finding's node used, or all nodes if it names none. */
   readonly gaps: string | undefined;
   /** Whether the workload began. */
   readonly hasStarted: boolean;

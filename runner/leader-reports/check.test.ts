@@ -260,6 +260,8 @@ describe('a run', () => {
     const script = withReports((node) => ({ leader: 'n1', applied: 12, hash: node }));
     const { warnings } = await runScript(script, calm);
     expect(warnings?.[0]?.summary).toContain('were ignored: applied, hash;');
+    const withHash = { leader: true, epoch: 2, appliedIndex: 12, stateHash: 5 };
+    expect(parseLeadership('n1', withHash, String).ignoredFields).toEqual(['epoch']);
   });
 
   const diverge = (node: string) => ({

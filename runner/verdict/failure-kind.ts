@@ -154,7 +154,7 @@ export function classifyLogLine(whole: string): string {
 /** Returns the message and the error of a line in JSON, without its time, caller and stack. */
 function extractMessage(line: string): string | undefined {
   if (!line.startsWith('{')) return undefined;
-  // A long line has been cut, usually within its stack. The fields before that one are whole.
+  // If the line is truncated, drop its last field, which is usually the stack.
   const record =
     tryParseExactJson(line) ?? tryParseExactJson(`${line.slice(0, line.lastIndexOf(',"'))}}`);
   if (!isObject(record)) return undefined;

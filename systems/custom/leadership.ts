@@ -47,7 +47,6 @@ export function parseLeadership(
 }
 
 function findIgnoredFields(report: Report = {}): Pick<NodeStatus, 'ignoredFields'> {
-  if ('stateHash' in report) return {};
   const ignoredFields = Object.keys(report).filter((field) => !reportFields.has(field));
   return ignoredFields.length === 0 ? {} : { ignoredFields };
 }

@@ -20,8 +20,14 @@ const rejoining = { elections: 2, minMs: 1000 };
  * that has lost data, or takes no part in quorums any more, is otherwise hidden by its peers.
  */
 export async function readWithoutEachNode(context: RunContext): Promise<OutageReport | undefined> {
+  return readWithoutEach(context, await listStoppableNodes(context));
+}
+
+async function readWithoutEach(
+  context: RunContext,
+  nodes: readonly Node[],
+): Promise<OutageReport | undefined> {
   const { stopConditions } = context;
-  const nodes = await listStoppableNodes(context);
   // A restart may repair a replica that has diverged.
   if (nodes.length > 0) await sampleStates(context);
   for (const node of nodes) {
@@ -33,13 +39,16 @@ export async function readWithoutEachNode(context: RunContext): Promise<OutageRe
   return undefined;
 }
 
-/** Stops one of these followers, so that the quorum depends on a replica that has not caught up. */
+/** Stops one of these followers, so that a cluster of three depends on the replica that has not caught up. */
 export async function readWithoutOneOf(
   context: RunContext,
   followers: readonly NodeId[],
 ): Promise<OutageReport | undefined> {
   const node = (await listStoppableNodes(context)).find(({ id }) => followers.includes(id));
-  return node && readWithout(context, node);
+  if (node === undefined) return undefined;
+  const outage = await readWithoutEach(context, [node]);
+  if (outage === undefined) await waitForRejoin(context);
+  return outage;
 }
 
 async function readWithout(context: RunContext, node: Node): Promise<OutageReport | undefined> {
