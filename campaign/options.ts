@@ -29,7 +29,7 @@ function varied(name: Varied): SeveralOption {
       : option.description.replace(/ Default: .*/, ''),
     ...(name === 'time'
       ? [
-          'Default: 10s if simulated seeds choose the load (for an external program, 16 of its elections), otherwise 60s.',
+          'Default: 10s if simulated seeds choose the load (for an external program, at least 16 of its elections), otherwise 60s.',
         ]
       : []),
     ...(values === undefined ? [] : [`Values: ${values.join(', ')}.`]),
@@ -60,7 +60,7 @@ export const campaignPlanOptions = {
     group: 'Workload',
     valueName: 'NAMES',
     description:
-      'Workloads, comma-separated, or all. Default: in the simulator, up to three that exercise the mechanism of a bundled system; otherwise the first that the system supports.',
+      'Workloads, comma-separated, or all. Default: in the simulator, up to three that exercise the mechanism of a bundled system; otherwise the first that the system supports. The simulator prefers kv-cas to register.',
   },
   nemesis: {
     kind: 'several',

@@ -3,7 +3,7 @@ import type { Operation } from '../core/history/history.ts';
 
 /**
  * The deadline of a checker that is given none: replicas need not show an update sooner than this.
- * Simulated runs wait this long before their final reads.
+ * A run does not wait this long: it polls until the replicas converge, or until `--settle`.
  */
 export const defaultSettleMs = 5000;
 

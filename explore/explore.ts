@@ -48,7 +48,7 @@ import { Testbed } from './testbed.ts';
 export interface ExploreOptions extends ExploreFlags, ProgressOptions<string> {}
 
 /**
- * Starts a system, and runs a scenario once without faults, then with each fault at each statement
+ * Starts a system, and runs a scenario without faults, then with each fault at each statement
  * and with interleavings of its concurrent requests. The scenario is a function with assertions, or
  * a list of requests. Unless the verdict is valid, it rejects with an
  * error that shows the failure and has the `Exploration` as `exploration`.

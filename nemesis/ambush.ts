@@ -35,7 +35,7 @@ const realMechanism = 'holding the traffic between nodes while they report their
 export const ambush: Nemesis = {
   name: 'ambush',
   summary:
-    'cuts the power or the links of a node when it reaches a rare state: a file rename, a leader transfer, a vote or an election win',
+    'kills, pauses or stalls a node, or cuts its power or links, at a critical moment such as a system call, a vote or an election win',
   variants,
   selection: {
     isStateTriggered: true,

@@ -70,7 +70,7 @@ export const runOptions = describeFallbacks({
     valueName: 'WORLD',
     valueAliases: { existing: 'there' },
     description:
-      'Where the nodes run: docker, local (processes), sim (deterministic simulation), kubernetes (with --context), existing (a running cluster), or auto (Docker if available, otherwise local).',
+      'Where the nodes run: docker, local (processes), sim (deterministic simulation), kubernetes (with --context), existing (a running cluster), or auto (Docker if it is available and the system has an image, otherwise local).',
     campaign: 'none',
     format: ({ world }) => formatWorld(world),
   },
@@ -202,9 +202,10 @@ export const runOptions = describeFallbacks({
       'Faults to inject, comma-separated: names (partition, latency), variants (kill:leader), ' +
       'roles (kill:db, partition:web/db), nodes (kill:web-2), all, none or default; ' +
       'or a schedule, as an array like that of --nemesis-file. See `dtest list faults`. ' +
-      'In a quorum, the default isolates the node that accepts writes until another takes over ' +
-      '(at most 25s), injects partition,kill at random, and finally restarts all nodes if they ' +
-      'store data. With --world sim or --nemesis-interval it is partition,kill. ' +
+      'In a quorum, the default isolates the node that accepts writes until another takes over, ' +
+      'injects partition,kill at random, and finally restarts all nodes if they store data. ' +
+      'It adds ambush if the system reports its leader. ' +
+      'With --world sim or --nemesis-interval it is partition,kill. ' +
       'A system with roles gets faults for each role.',
     campaign: 'none',
     format: formatNemesisFlag,
@@ -261,6 +262,7 @@ export const runOptions = describeFallbacks({
   date: {
     kind: 'text',
     group: 'Simulation',
+    valueName: 'DATE',
     description:
       'When the simulated wall clocks start, such as 2027-03-01 or 2027-03-01T14:30Z. Default for external programs: the next midnight in UTC.',
     campaign: 'varied',
@@ -363,7 +365,8 @@ export const runOptions = describeFallbacks({
     kind: 'switch',
     excludes: ['failFast'],
     group: 'Execution',
-    description: 'Continue after a violation. A run with --time or --ops does so by default.',
+    description:
+      'Continue after a violation. That is the default in the simulator, and with --time, --ops or --threshold.',
     campaign: 'none',
     format: (plan, system) => mayStopEarly(plan, system) && plan.stopsEarly !== true,
   },

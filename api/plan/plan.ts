@@ -345,7 +345,7 @@ function planLogViolations(
 ): Pick<Plan, 'logViolations'> {
   if (sources.length > 0 && !getNodeTraits(planNodes(system, world)).hasLogs) {
     throw new UsageError(
-      `expected --log-violation only where dtest starts real processes, got --world ${formatWorld(world)}`,
+      `expected --log-violation only for real or simulated programs that dtest starts, got the system "${system.name}" in --world ${formatWorld(world)}; leave it out`,
     );
   }
   for (const source of sources) {

@@ -31,7 +31,7 @@ export const shrinkOptions = {
     valueName: 'NAME=VALUE',
     accepts: 'record',
     description:
-      'Value of a secret setting for --rerun, which the saved run does not have. Repeatable.',
+      'Value of a secret setting, which the saved run does not have. Needed for a simulated run or --rerun. Repeatable.',
   },
   ...kubernetesOptions,
   trustValues: trustValuesOption,

@@ -24,7 +24,7 @@ export const benchOptions = {
     valueName: 'WORLD',
     valueAliases: { existing: 'there' },
     description:
-      'Where the nodes run: docker, local, kubernetes, existing, or auto (Docker if available, otherwise local).',
+      'Where the nodes run: docker, local, kubernetes, existing, or auto (as in `dtest run`).',
   },
   ...kubernetesOptions,
   nodes: {
@@ -180,7 +180,7 @@ export const benchOptions = {
     min: 1,
     max: 64,
     group: 'Execution',
-    description: 'Number of load generator threads. Default: a quarter of the cores.',
+    description: 'Number of load generator threads. Default: a quarter of the cores, at most 8.',
   },
   pinning: {
     kind: 'text',

@@ -17,7 +17,7 @@ export function counterModel(init: Json | undefined, name: string): Model<ExactN
     usage: {
       exchanges: 'add number; decrement number; add-and-get number → new sum; read → sum',
       initial: 'a number, 0 by default',
-      monitored: 'only one amount is ever added',
+      monitored: 'only one amount is ever added, and no add-and-get',
     },
     init: init === undefined || init === null ? 0 : requireExactNumber(init, 'the initial value'),
     step,

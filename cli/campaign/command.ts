@@ -12,6 +12,7 @@ export default class Campaign extends BaseCommand {
 
   static override readonly description = [
     'dtest runs every combination of the given values. Flags shown with ",..." take several comma-separated values.',
+    'What a seed chooses (see --swarm) replaces the default of a flag. If seeds do not choose the load, the default of --rate is 17.',
     'Exit codes: 0 no failure, 1 a run failed, 2 unknown (such as after a hang, an unrepeated failure or Ctrl-C), 254 invalid arguments, 255 harness error.',
     'Ctrl-C stops the campaign after the runs in progress. --resume continues it.',
   ].join('\n\n');

@@ -13,10 +13,10 @@ export default class Explore extends BaseCommand {
     'FILE exports a system with roles as its default, and `scenarios` by name. A scenario with ' +
       '`prepare` and `requests` needs no assertion: its requests race in pairs, and must leave ' +
       'the rows that some serial order leaves.',
-    'A scenario that is a function has assertions. It runs once without faults, ' +
-      'then once for each statement and fault. A failed assertion, a crash, ' +
+    'A scenario that is a function has assertions. It runs without faults, ' +
+      'then with faults at its statements and with its requests interleaved. A failed assertion, a crash, ' +
       'a hang and a transaction that is left open are failures.',
-    'Exit codes: 0 valid, 1 invalid, 2 unknown (a scenario fails without faults, or no fault was injected), 254 invalid arguments, 255 harness error.',
+    'Exit codes: 0 valid, 1 invalid, 2 unknown (such as when a scenario fails without faults), 254 invalid arguments, 255 harness error.',
   ].join('\n\n');
 
   static override readonly examples = [
