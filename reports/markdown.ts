@@ -12,7 +12,7 @@ import {
   buildFaultTable,
   buildPeriodTable,
   buildThresholdTable,
-  describeUnmeasured,
+  explainPeriods,
 } from './run-tables.ts';
 import { formatMarkdownTable } from './table.ts';
 import { formatVerdictMarkdown } from './verdict-marks.ts';
@@ -43,7 +43,7 @@ export function markdownText(run: Run): string {
       log.length === 0 ? '' : fenced(log.join('\n')),
     ]),
     formatMarkdownTable(buildPeriodTable(stats)),
-    describeUnmeasured(stats),
+    explainPeriods(stats, plan),
     formatMarkdownTable(buildLatencyTable(stats, 50)),
     explainMetricRows(stats),
     formatMarkdownTable(buildFaultTable(results)),

@@ -2,6 +2,7 @@ import { errorPercent } from '../core/history/errors.ts';
 import type {
   FaultEffect,
   PeriodStats,
+  Plan,
   Results,
   RunStats,
   ThresholdResult,
@@ -59,14 +60,23 @@ export function buildPeriodTable(stats: RunStats): Table<NamedPeriod> {
   };
 }
 
-/** Accounts for the time that is in no period. Empty if there is none. */
-export function describeUnmeasured({ periods }: RunStats): string {
+/** Accounts for the time that is in no period, and for bursts. Empty if there is neither. */
+export function explainPeriods(
+  { periods, durationMs }: RunStats,
+  plan?: Pick<Plan, 'conditions'>,
+): string {
   const { warmUpMs = 0, holds = [] } = periods ?? {};
   const parts = [
     warmUpMs > 0 && `${duration(warmUpMs)} of warm-up`,
     holds.length > 0 && `${duration(sumLengthsMs(holds))} in which dtest held clients back`,
   ].filter((part) => part !== false);
-  return parts.length === 0 ? '' : `Not counted: ${parts.join(', and ')}.`;
+  const hasBursts = plan?.conditions?.burstPeriodMs !== undefined && durationMs > 0;
+  return [
+    parts.length > 0 && `Not counted: ${parts.join(', and ')}.`,
+    hasBursts && 'This seed sends requests in bursts, which raises latencies.',
+  ]
+    .filter((sentence) => sentence !== false)
+    .join(' ');
 }
 
 /** Builds the table of outcomes and latencies, with up to `maxKinds` operation types. */

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { historyOf } from '../core/history/history.ts';
+import type { Conditions } from '../core/simulation/conditions.ts';
 import { markdown } from './markdown.ts';
 import { revealHiddenCharacters } from './markup/visible.ts';
 import { formatSummary } from './summary.ts';
@@ -34,6 +35,13 @@ describe('the terminal summary', () => {
     expect(text).toMatch(
       /^✗ +\d+\. 4\.9200 s {2}process 12: read → 2 on n3 .*;\s+cannot be linearized/mu,
     );
+  });
+
+  it('says if bursts have raised the latencies', () => {
+    const run = sampleRun({ ops: 20, seconds: 2 });
+    const plan = { ...run.plan, conditions: { burstPeriodMs: 250 } as Conditions };
+    expect(formatSummary(run, { brief: true })).not.toContain('in bursts');
+    expect(formatSummary({ ...run, plan }, { brief: true })).toContain('in bursts');
   });
 
   it('has colors only on request', () => {

@@ -12,7 +12,7 @@ import {
   buildFaultTable,
   buildPeriodTable,
   buildThresholdTable,
-  describeUnmeasured,
+  explainPeriods,
 } from './run-tables.ts';
 import { formatTextTable } from './table.ts';
 import { formatVerdictWord, paint } from './verdict-marks.ts';
@@ -81,8 +81,8 @@ export function formatSummary(
 }
 
 /** Formats the throughput and the latency without faults and under them. */
-export function formatPeriods({ results: { stats } }: Run): string[] {
-  return [formatTextTable(buildPeriodTable(stats), { wraps: false }), describeUnmeasured(stats)];
+export function formatPeriods({ plan, results: { stats } }: Run): string[] {
+  return [formatTextTable(buildPeriodTable(stats), { wraps: false }), explainPeriods(stats, plan)];
 }
 
 function formatMetrics({ results }: Run): string[] {

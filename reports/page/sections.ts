@@ -14,7 +14,7 @@ import {
   buildFaultTable,
   buildPeriodTable,
   buildThresholdTable,
-  describeUnmeasured,
+  explainPeriods,
 } from '../run-tables.ts';
 import { renderHtmlTable } from '../table.ts';
 import { markVerdict, formatVerdictTitle } from '../verdict-marks.ts';
@@ -59,6 +59,7 @@ export interface Headline {
   readonly name: string;
   /** Text that follows the name. */
   readonly about: string;
+  readonly plan?: Run['plan'];
   readonly results: Pick<Results, 'valid' | 'reason' | 'stats'>;
   /** The command that reproduces the result. */
   readonly command: string;
@@ -71,12 +72,12 @@ export interface Headline {
 
 /** Renders the card with a run's verdict and main figures. */
 export function verdictCard(headline: Headline): Markup {
-  const { name, about, results, command, note, isTimed = true } = headline;
+  const { name, about, plan, results, command, note, isTimed = true } = headline;
   const { stats, valid, reason } = results;
   const periods = isTimed &&
     stats.durationMs > 0 && [
       renderHtmlTable(buildPeriodTable(stats), { layout: ['narrow', 'stacked'] }),
-      renderNote(describeUnmeasured(stats)),
+      renderNote(explainPeriods(stats, plan)),
     ];
   return markup`<section id="verdict" class="verdict ${valid}">
 <p class="about small"><span class="value">${clip(name, 200)}</span>${about}</p>
