@@ -7,6 +7,8 @@ import {
   runScript,
   createStore,
 } from '../testing/scripted-cluster.ts';
+import { classifyReason } from '../verdict/failure-kind.ts';
+import { defaultConditions } from '../../worlds/simulator/conditions.ts';
 
 const unclear = { phase: 'fail', reason: 'unclear', error: 'no field "value"' } as const;
 const brief = { nemesis: 'none', time: '1s' };
@@ -77,6 +79,29 @@ describe('the baseline gives UNKNOWN and shows the exchange', () => {
       expect.stringContaining('a cas that does not match'),
     ]);
   });
+});
+
+it('the failed baselines of a simulated program state their delays, and are of one kind', async () => {
+  const slow = {
+    ...defaultConditions,
+    network: { ...defaultConditions.network, loss: 0.05, reordering: 0.1 },
+    goroutines: { stallingLocks: 0.1, maxStallMs: 50 },
+  };
+  const reasons: string[] = [];
+  for (const conditions of [defaultConditions, slow]) {
+    const run = await runScript({ respond: () => rejected }, brief, (plan) => ({
+      ...plan,
+      hasOpaqueNodes: true,
+      conditions,
+    }));
+    reasons.push(run.reason);
+  }
+  expect(reasons[1]).toContain(
+    'delays up to 251 ms, 5.0 % loss, syncs up to 1 ms, stalls up to 50 ms',
+  );
+  expect([...new Set(reasons.map(classifyReason))]).toEqual([
+    expect.stringMatching(/Raise any program timeout .* the right request$/),
+  ]);
 });
 
 describe('the baseline passes', () => {

@@ -2,6 +2,7 @@ import type { Cluster } from '../../core/cluster/cluster.ts';
 import type { Op, OpEvent } from '../../core/history/event.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { rngOf } from '../../core/math/rng.ts';
+import type { Conditions } from '../../core/simulation/conditions.ts';
 import { listClientNodes } from '../../core/system/roles.ts';
 import { type SmokeTest, readDeadlineMs, writeDeadlineMs } from '../../core/workload/smoke-test.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
@@ -100,7 +101,7 @@ async function runSmokeBaseline(
       ? null
       : await checkEachNode(smokeTest, session, { system, plan }));
   if (signal?.aborted === true) throw new Error(interruptedMessage);
-  if (problem !== null) return { verdict: toVerdict(system, problem) };
+  if (problem !== null) return { verdict: toVerdict(system, problem, plan) };
   const isSingle = system.driver.ignoresKeys?.(workload.operations) === true;
   const note = isSingle ? '; the run uses one object, since no request has a key' : '';
   const summary = `before any fault, a client could ${smokeTest.did}${note}`;
@@ -135,7 +136,7 @@ async function checkEachNode(
 
 /** Writes a new key through each node, and reads it back on every node. */
 async function probeEachNode(
-  { system, workload, clock }: Test,
+  { system, workload, plan, clock }: Test,
   { workers, firstKey }: { readonly workers: Workers; readonly firstKey: number },
   { signal, onUnready }: ReadinessListener,
 ): Promise<Verdict> {
@@ -158,7 +159,7 @@ async function probeEachNode(
     const [exchange] = problem.exchanges.slice(-1).map(formatExchange);
     onUnready?.(`waiting for the baseline to write and read back; ${exchange ?? ''}`, []);
     if (signal?.aborted === true) throw new Error(interruptedMessage);
-    if (clock.nowNs() > endNs) return toVerdict(system, problem);
+    if (clock.nowNs() > endNs) return toVerdict(system, problem, plan);
     await clock.sleep(Math.min(1000, 50 * 2 ** round), signal);
   }
   const shared =
@@ -168,29 +169,51 @@ async function probeEachNode(
 }
 
 /** The verdict on a cluster whose nodes never became ready. */
-export function createNotReadyVerdict(why: string, { system }: Pick<Test, 'system'>): Verdict {
+export function createNotReadyVerdict(
+  why: string,
+  { system, plan }: Pick<Test, 'system' | 'plan'>,
+): Verdict {
   const hasBackend = system.traits?.roles?.some(({ hasClients }) => !hasClients) === true;
   const aboutRoles =
     hasBackend && system.driver.reportsLeader === true
       ? '. If a role takes no part in the election, move `leader` into the roles that do'
       : '';
-  return toVerdict(system, {
+  const problem = {
     what: `the cluster never formed: ${why}`,
     exchanges: [],
     advice: `Check the logs of the nodes, and \`ready\`, \`leader\` and \`client\` in the system file${aboutRoles}`,
-  });
+  };
+  return toVerdict(system, problem, plan);
 }
 
-function toVerdict(system: Test['system'], problem: Problem): Verdict {
+/** Takes the plan only if slow messages or disks could explain the problem. */
+function toVerdict(system: Test['system'], problem: Problem, plan?: Test['plan']): Verdict {
   const { what, exchanges } = problem;
   const advice = system.traits?.baselineAdvice ?? problem.advice;
   const quoted = exchanges.slice(0, maxQuoted).map(formatExchange).join('; ');
+  const conditions = plan?.hasOpaqueNodes && plan.conditions;
+  // A campaign groups seeds by the text outside parentheses, and truncates its end.
+  const delays = conditions ? ` (this seed: ${formatDelays(conditions)})` : '';
+  const onTimeouts = conditions ? "Raise any program timeout below this seed's delays. " : '';
   return {
     checker: 'baseline',
     valid: 'unknown',
-    summary: `baseline failed before any fault: ${what}${quoted && ` (${quoted})`}. ${advice}`,
+    summary: `baseline failed before any fault${delays}: ${what}${quoted && ` (${quoted})`}. ${onTimeouts}${advice}`,
     details: { exchanges: exchanges.map(toJson) },
   };
+}
+
+function formatDelays({ network, disk, goroutines }: Conditions): string {
+  const delayMs = network.delayMs[1] + (network.reordering > 0 ? network.slowMs[1] : 0);
+  const stallMs = goroutines?.stallingLocks === 0 ? 0 : (goroutines?.maxStallMs ?? 0);
+  return [
+    `message delays up to ${delayMs} ms`,
+    network.loss > 0 && `${(100 * network.loss).toFixed(1)} % loss`,
+    `syncs up to ${disk.syncMs[1]} ms`,
+    stallMs > 0 && `stalls up to ${Math.ceil(stallMs)} ms`,
+  ]
+    .filter((part) => part !== false)
+    .join(', ');
 }
 
 function formatExchange({ node, op, outcome }: Exchange): string {
