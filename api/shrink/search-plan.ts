@@ -101,7 +101,7 @@ function findClue({ history, plan }: RecordedRun, verdict: Verdict): Clue {
   const scene = createScene({ history, results: { verdict } });
   if (scene === null) return { atNs: Infinity, keys: [], named: [] };
   const { violation, members, witness, focus } = scene;
-  const atNs = witness.atNs ?? Infinity;
+  const atNs = Math.max(0, witness.atNs ?? Infinity);
   // An invariant violation names no operation. The requests in flight on its node are the best
   // guess.
   const suspects =

@@ -201,13 +201,15 @@ function fromSummary({ checker, summary, details = {} }: Verdict): Violation {
   const [thrown] = filterItems(details.thrown, isObject);
   const unnamed = checker === 'linearizable' ? 'not linearizable' : `${checker} violation`;
   const { anomaly, node, atNs } = isObject(details.witness) ? details.witness : (thrown ?? {});
+  // The declared time of a crash before the workload is 0.
+  const timeNs = filterItems(details.crashes, isObject)[0]?.atNs ?? atNs;
   return {
     kind: 'other',
     field: 'witness',
     anomaly: isString(anomaly) ? anomaly : thrown === undefined ? unnamed : 'uncaught exception',
     summary,
     node: parseName(node),
-    atNs: isFiniteNumber(atNs) ? atNs : null,
+    atNs: isFiniteNumber(timeNs) ? timeNs : null,
     references: [],
   };
 }

@@ -148,6 +148,17 @@ it('the debugger stops before the kill that lost a write, if that had survived a
   expect(findDebugMoment(recorded)).toBe('n1@3.499s');
 });
 
+it('a crash before the workload is one step, and the debugger stops before it', () => {
+  const summary = 'n3 exited with code 2';
+  const crashes = [{ atNs: -0.5e9, cause: 'panic', summary, log: ['panic'] }];
+  const witness = { anomaly: 'node crash', node: 'n3', atNs: 0 };
+  const run = createRun(createPart('crashes', summary, { crashes, witness }));
+  const timeline = [{ timeNs: -0.5e9, node: 'n3', kind: 'exit', text: 'exited with code 2' }];
+  const recorded = { ...run, plan: { ...run.plan, hasOpaqueNodes: true as const }, timeline };
+  expect(formatWitness(recorded).match(/\S+ s +n3 exited/gu)).toEqual(['-0.5000 s  n3 exited']);
+  expect(findDebugMoment(recorded)).toBe('n3@-0.501s');
+});
+
 it('the terminal names a further violation once', () => {
   const summary = 'element 7 was issued twice';
   const run = createRun(lost, createPart('unique-ids', summary, {}));

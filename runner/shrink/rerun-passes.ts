@@ -41,7 +41,7 @@ function choicePass(name: string, listCandidates: (best: Plan) => readonly Plan[
 
 /** Lists ever larger parts of the run around its violation, and last the whole run. */
 function listExcerpts(plan: Plan, witness: Witness | undefined): readonly Plan[] {
-  const seenMs = (witness?.atNs ?? Infinity) / 1e6;
+  const seenMs = Math.max(0, witness?.atNs ?? Infinity) / 1e6;
   const fromMs = (witness?.operations[0]?.callNs ?? Infinity) / 1e6;
   const timeMs = Math.min(plan.timeMs, Math.ceil(seenMs + marginMs));
   const begun = plan.faults
