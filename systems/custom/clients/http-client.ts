@@ -111,7 +111,8 @@ function formatResponse({ reply, redirects }: FollowedExchange): string {
     ({ status, address, path }) => `${status} to ${formatAddress(address)}${path}`,
   );
   if (reply.kind === 'answer') steps.push(`${reply.status} ${reply.text}`);
-  return steps.join(', then ');
+  // A redirect loop appears once.
+  return [...new Set(steps)].join(', then ');
 }
 
 /** A JSON object, array or string shows its own end. An empty body, a number or text does not. */

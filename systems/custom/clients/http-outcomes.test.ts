@@ -184,6 +184,13 @@ describe('redirects', () => {
     });
   });
 
+  it('a loop is quoted once', async () => {
+    expect(await invoke('write', 'PUT /loop/{key}')).toMatchObject({
+      error: expect.stringContaining('more than 5 redirects') as string,
+      raw: { response: `307 to ${first.address}/loop/42, then 307` },
+    });
+  });
+
   it('a success counts only if the redirect kept the key', async () => {
     expect((await invoke('write', redirectTo('/say/200'))).phase).toBe('info');
     expect((await invoke('write', redirectTo('/say/200/42'))).phase).toBe('ok');

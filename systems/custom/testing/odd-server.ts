@@ -17,7 +17,8 @@ export interface OddServer extends AsyncDisposable {
  * Starts an HTTP test server whose behavior depends on the path: `/say/503?text` responds with that
  * status and body, `/echo/500` with that status and the request's headers, and `/move/PATH` and
  * `/goto/KEY?URL` redirect with 307 to `/PATH` and `URL`. `/hold` never responds, `/drop` closes
- * the connection, and `/late` responds after the next request. `/refer/302?URL` redirects with that status.
+ * the connection, and `/late` responds after the next request. `/refer/302?URL` redirects with that status,
+ * and `/loop` to itself.
  */
 export async function oddServer(): Promise<OddServer> {
   const asked: string[] = [];
@@ -30,6 +31,7 @@ export async function oddServer(): Promise<OddServer> {
       const [, deed, rest = ''] = /^\/(\w+)(.*)$/.exec(url) ?? [];
       if (deed === 'drop') request.socket.destroy();
       if (deed === 'late') late.push(response);
+      if (deed === 'loop') response.writeHead(307, { location: url }).end();
       if (deed === 'move') response.writeHead(307, { location: rest }).end();
       const { pathname, search } = new URL(rest, 'http://server');
       const status = Number(pathname.split('/')[1]);
