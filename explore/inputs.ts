@@ -38,11 +38,17 @@ export function pickDurations(
 /** Formats pins as commands for the working directory, or as options if a program called `explore`. */
 export function createPinFormat({ inputs }: Exploration, program = 'dtest'): PinFormat {
   if (inputs !== undefined && inputs.file === undefined) return (pin) => `{ pin: '${pin}' }`;
+  const command = formatCommand(inputs, program);
+  return (pin, scenario) =>
+    `${command} --scenario ${shellQuote(scenario)} --pin ${shellQuote(pin)}`;
+}
+
+/** Formats the command of an exploration, without the flags that select its cases. */
+export function formatCommand(inputs: ExplorationInputs | undefined, program = 'dtest'): string {
   const path =
     inputs?.file === undefined ? 'FILE' : relative('.', resolve(getCurrentProject(), inputs.file));
   const file = path.startsWith('-') ? `./${path}` : path;
   const set = Object.entries(inputs?.settings ?? {}).map((setting) => setting.join('='));
   const flags = formatArguments(exploreOptions, { ...pickDurations(inputs?.durations), set });
-  return (pin, scenario) =>
-    `${program} explore ${[file, ...flags, '--scenario', scenario, '--pin', pin].map(shellQuote).join(' ')}`;
+  return `${program} explore ${[file, ...flags].map(shellQuote).join(' ')}`;
 }

@@ -12,16 +12,21 @@ import { renderExplorationPage } from '../reports/exploration/page.ts';
 import { resultKinds } from '../results/kinds.ts';
 import { markAsLocal } from '../results/local-mark.ts';
 import { jsonArtifact, readJson, tryWriteArtifacts } from '../results/run-directory.ts';
-import { createPinFormat } from './inputs.ts';
+import { createPinFormat, formatCommand } from './inputs.ts';
 
 const { marker } = resultKinds.exploration;
 
 /** Writes an exploration and its reports to its directory. Returns a line for each failed write. */
 export async function saveExploration(exploration: Exploration): Promise<readonly string[]> {
   const portable = toPortable(exploration);
+  const junit = renderExplorationJunit(
+    portable,
+    createPinFormat(portable),
+    formatCommand(portable.inputs),
+  );
   const unwritten = await tryWriteArtifacts(exploration, [
     jsonArtifact(marker, portable),
-    { path: 'junit.xml', content: renderExplorationJunit(portable, createPinFormat(portable)) },
+    { path: 'junit.xml', content: junit },
   ]);
   await markAsLocal(exploration.path, marker);
   return [...unwritten, ...(await writeReports(exploration))];

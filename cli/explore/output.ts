@@ -1,7 +1,7 @@
 import { Console } from 'node:console';
 import type { ProgressOptions } from '../../api/progress-options.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
-import { createPinFormat } from '../../explore/inputs.ts';
+import { createPinFormat, formatCommand } from '../../explore/inputs.ts';
 import { toPortable } from '../../explore/save.ts';
 import type { Exploration } from '../../reports/exploration/exploration.ts';
 import { renderExplorationJunit } from '../../reports/exploration/junit.ts';
@@ -28,9 +28,10 @@ export async function showExploration(
   const exploration = await withProgress({ quiet, describe }, work);
   const portable = toPortable(exploration);
   const formatPin = createPinFormat(exploration, getProgramName());
+  const command = formatCommand(exploration.inputs, getProgramName());
   const summary = renderExplorationMarkdown(portable, formatPin);
   const unwritten = await writeFiles([
-    [junit, () => renderExplorationJunit(portable, formatPin)],
+    [junit, () => renderExplorationJunit(portable, formatPin, command)],
     [markdown, () => summary],
   ]);
   await publishToGitHub({ notices: buildExplorationNotices(portable, formatPin), summary });

@@ -3,14 +3,18 @@ import type { Exploration } from './exploration.ts';
 import { type PinFormat, formatScenario } from './text.ts';
 
 /** Renders `junit.xml` with one test case per scenario. An unknown verdict must not pass CI. */
-export function renderExplorationJunit(exploration: Exploration, formatPin: PinFormat): string {
+export function renderExplorationJunit(
+  exploration: Exploration,
+  formatPin: PinFormat,
+  command: string,
+): string {
   const { system, startedAt, elapsedMs, scenarios, path } = exploration;
   return junitDocument({
     name: `explore ${system}`,
     className: formatClassName('explore', system),
     startedAt,
     seconds: elapsedMs / 1000,
-    properties: { command: 'dtest explore' },
+    properties: { command },
     cases: scenarios.map((scenario) => {
       const { name, valid, reason } = scenario;
       const text = formatScenario(scenario, { formatPin });
