@@ -23,13 +23,15 @@ export const unshownFindings: readonly UnshownFinding[] = [
     name: 'etcd-watches',
     product: 'etcd 3.4',
     summary: 'Watches repeat or lose events around compactions and snapshots.',
-    why: 'Runs this short reach neither.',
+    source: 'https://github.com/etcd-io/etcd/issues/15271',
+    why: 'Runs this short reach neither. [The simulator finds](go-findings.md) a watch that goes back in etcd 3.5.4.',
     run: 'watch --system etcd --nodes 3 --rate 50 --nemesis kill,pause --nemesis-interval 3s --time 12s',
   },
   {
     name: 'etcd-read-index',
     product: 'etcd 3.4',
     summary: 'A linearizable read is stale after a pause of the leader.',
+    source: 'https://github.com/etcd-io/etcd/issues/20418',
     why: 'It needs a rare schedule, which [the simulator finds](go-findings.md).',
     run: 'register --system etcd --nodes 3 --rate 100 --nemesis pause:leader --nemesis-interval 2s --time 15s',
   },
@@ -38,7 +40,7 @@ export const unshownFindings: readonly UnshownFinding[] = [
     product: 'etcd 3.4',
     summary:
       'Endless elections without PreVote; revisions that go back after a crash in a compaction.',
-    why: 'Only the simulator checks liveness, and dtest sets no failpoints.',
+    why: 'A real run reports an outage only as a doubt, and cannot aim [a crash at a compaction](https://github.com/etcd-io/etcd/issues/17780).',
   },
   {
     name: 'zookeeper-sync',
@@ -104,6 +106,6 @@ export const unshownFindings: readonly UnshownFinding[] = [
     product: 'NATS 2.9',
     summary: 'Damaged files on a minority lose messages or whole streams.',
     source: 'https://jepsen.io/analyses/nats-2.12.1',
-    why: 'It needs damage to chosen files.',
+    why: 'It needs [damage to chosen files](https://github.com/nats-io/nats-server/issues/7549).',
   },
 ];
