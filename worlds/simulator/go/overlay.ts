@@ -136,6 +136,8 @@ function listLibraryEdits({ minor, arch }: GoToolchain): Edits {
       'syscall/syscall_linux_amd64.go': [[/:= gettimeofday\(/g, ':= simGettimeofday(']],
     }),
     'syscall/exec_unix.go': [prepend('forkExec', 'simRefuse("a subprocess (" + argv0 + ")")')],
+    // Go would make four calls to find out that it cannot poll a regular file.
+    'os/file_unix.go': [[/pollable := kind == kindOpenFile/, '$& && syscall.SimIsPollable(fd)']],
     'os/exec/exec.go': [prepend('Start', 'syscall.SimRefuse("a subprocess (" + c.Path + ")")')],
     'net/interface_linux.go': [
       prepend('interfaceTable', 'return simInterfaces(ifindex)'),

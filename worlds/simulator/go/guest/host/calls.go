@@ -117,6 +117,10 @@ func findInput(number uintptr, a Args) []byte {
 		return memory(a[1], min(a[2], maxData))
 	case sysSetsockopt:
 		return memory(a[3], min(a[4], maxData))
+	case sysOpenat, sysMkdirat, sysFstatat, sysUnlinkat:
+		// The next page may not be mapped.
+		const usualPathBytes, pageBytes = 256, 4096
+		return memory(a[1], min(usualPathBytes, pageBytes-a[1]%pageBytes))
 	}
 	return nil
 }

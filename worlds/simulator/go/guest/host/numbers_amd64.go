@@ -13,5 +13,9 @@ const (
 	sysClockGettime = 228
 	sysPrctl        = 157
 	sysExitGroup    = 231
+	sysOpenat       = 257
+	sysMkdirat      = 258
+	sysFstatat      = 262
+	sysUnlinkat     = 263
 	sysSeccomp      = 317
 )

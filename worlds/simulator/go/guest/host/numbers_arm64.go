@@ -13,5 +13,9 @@ const (
 	sysClockGettime = 113
 	sysPrctl        = 167
 	sysExitGroup    = 94
+	sysOpenat       = 56
+	sysMkdirat      = 34
+	sysFstatat      = 79
+	sysUnlinkat     = 35
 	sysSeccomp      = 277
 )

@@ -9,6 +9,9 @@ func simRefuse(what string)
 // SimRefuse lets other packages of the standard library end the run.
 func SimRefuse(what string) { simRefuse(what) }
 
+// SimIsPollable reports whether the runtime can wait for a descriptor.
+func SimIsPollable(fd int) bool { return host.IsPollable(uintptr(fd)) }
+
 // The arguments may point into the goroutine's stack, which must not move before the runtime has them.
 //
 //go:nosplit
