@@ -73,6 +73,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     ['assertion', 'disk:slow', /^failed assertion on n2: the log has no gap/],
     ['divergence', 'partition,wall-clock', /^outside assumptions.*diverged replicas/],
     ['hang', 'partition', /after all faults were healed/],
+    ['no-writes', 'partition', /^no write succeeded .* leading: true/],
     ['deadlock', 'partition', /^n2 hangs at a lock in main\.\(\*Raft\)\.\S+ at \S+raft\.go:\d+/],
     ['stuck-replica', 'partition', /replicas had not caught up \(n2 has applied 0 of/],
   ])('with a %s under %s is invalid', async (defect, nemesis, reason) => {

@@ -7,6 +7,7 @@ import {
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { isError } from '../../core/history/reason.ts';
 import { chooseActiveWorkers, drainBacklog } from './drain-backlog.ts';
+import { findLeader } from '../observer.ts';
 import type { RunContext } from '../run-context.ts';
 import type { WorkSource } from '../clients/workers.ts';
 import type { ResumeStage, WorkloadDriver } from '../clients/workload-driver.ts';
@@ -121,8 +122,9 @@ export async function resumeWorkload(
   }
   await workers.awaitLateResponses(stopConditions.signal);
   const failingNodes = service.listFailing();
+  const sample = context.observer.statusSamples.at(-1);
   return {
-    ...tally.result(workers.nodes),
+    ...tally.result(workers.nodes, sample && findLeader(sample)),
     failingNodes: failingNodes.filter(({ forMs }) => forMs * 1e6 >= persistentAfterNs),
     isComplete: tally.isComplete() && failingNodes.length === 0,
     allowedMs: (Math.max(endNs, isReplay ? recorder.nowNs() : 0) - startNs) / 1e6,
@@ -140,7 +142,7 @@ function listNodesThatMustServe(context: RunContext): readonly NodeId[] {
 
 interface Failures {
   readonly firstNs: number;
-  readonly nodes: Set<NodeId | undefined>;
+  readonly lastByNode: Map<NodeId | undefined, OpEvent>;
   attempts: number;
   last: OpEvent;
 }
@@ -176,11 +178,11 @@ class Tally {
     }
     const failures = this.#failures.get(op) ?? {
       firstNs: timeNs,
-      nodes: new Set(),
+      lastByNode: new Map<NodeId | undefined, OpEvent>(),
       attempts: 0,
       last: event,
     };
-    failures.nodes.add(event.node);
+    failures.lastByNode.set(event.node, event);
     failures.attempts++;
     failures.last = event;
     this.#failures.set(op, failures);
@@ -190,15 +192,23 @@ class Tally {
     return this.#expected.isSubsetOf(this.#succeeded);
   }
 
-  result(nodes: readonly NodeId[]): Pick<ResumeResult, 'succeeded' | 'failing'> {
+  /** Quotes the error of the `leader`, since a follower may only say that it does not lead. */
+  result(
+    nodes: readonly NodeId[],
+    leader: NodeId | null = null,
+  ): Pick<ResumeResult, 'succeeded' | 'failing'> {
     const failing = [...this.#failures]
       .filter(([op]) => this.#expected.has(op) && !this.#succeeded.has(op))
-      .map(([op, { attempts, last, firstNs, nodes: tried }]) => ({
+      .map(([op, { attempts, last, firstNs, lastByNode }]) => ({
         op,
         attempts,
-        lastError: `${last.node ?? 'the client'}: ${last.error ?? last.phase}`,
-        isPersistent: tried.size >= nodes.length && last.timeNs - firstNs >= persistentAfterNs,
+        lastError: formatError(leader === null ? last : (lastByNode.get(leader) ?? last)),
+        isPersistent: lastByNode.size >= nodes.length && last.timeNs - firstNs >= persistentAfterNs,
       }));
     return { succeeded: [...this.#succeeded].sort(), failing };
   }
+}
+
+function formatError({ node = 'the client', error, phase }: OpEvent): string {
+  return `${node}: ${error ?? phase}`;
 }

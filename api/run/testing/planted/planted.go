@@ -41,6 +41,10 @@ func plant(r *Raft, id int, directory string) http.Handler {
 		if defect == "no-quorum" {
 			isDue = term > 0
 		}
+		if defect == "no-writes" && isDue && request.Method == http.MethodPut {
+			http.Error(w, fmt.Sprint("leading: ", leader == r.self), http.StatusServiceUnavailable)
+			return
+		}
 		if id == 1 && since.IsZero() && isDue {
 			since = time.Now()
 			begin(defect, r, filepath.Join(directory, "planted"))
