@@ -369,6 +369,8 @@ export interface Network {
   readonly stepAmbushes?: readonly string[];
   /** @internal Absent if the links cannot be delayed. */
   readonly distances?: Distances;
+  /** @internal Delays every message between nodes by this much more. Only simulated programs have it. */
+  readonly setExtraDelay?: (delayMs: number) => void;
   /**
    * Replaces the state of all links at once. Idempotent. Resolves after probes over every directed
    * link between running nodes have verified it, and rejects with the failing link at the deadline.

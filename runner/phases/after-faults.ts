@@ -33,7 +33,8 @@ export async function recoverFromFaults(
 ): Promise<Aftermath> {
   const { test, workers, stopConditions } = run;
   const isWorthWaiting = !isDecided && unhealed === null;
-  const context = { ...run, longWait: isWorthWaiting ? new RecoveryWait(run) : undefined };
+  using longWait = isWorthWaiting ? new RecoveryWait(run) : undefined;
+  const context = { ...run, longWait };
   const isHealed = (): boolean => unhealed === null && stopConditions.explainLostControl() === null;
   const facts = await verifyHealingIfPossible(context, unhealed);
   const notRecovered = await waitUntilHealthy(context, unhealed);

@@ -20,6 +20,8 @@ export interface Links {
   impair(links: readonly (Link & LinkImpairments)[]): void;
   /** Disables background loss and reordering. Injected impairments still apply. */
   calm(): void;
+  /** Delays every message by this much more, and keeps their order. */
+  readonly setExtraDelay: (delayMs: number) => void;
   readonly counts: LinkCounts;
 }
 
@@ -38,6 +40,7 @@ export interface LinkCounts {
 interface Network {
   readonly simulation: Simulation;
   conditions: NetworkConditions;
+  extraDelayMs: number;
   readonly rng: Rng;
   /** By sender, then by receiver. */
   readonly lines: Map<NodeId, Map<NodeId, LinkState>>;
@@ -78,6 +81,7 @@ export function createLinks(
   const network: Network = {
     simulation,
     conditions,
+    extraDelayMs: 0,
     rng,
     counts,
     lines: new Map(),
@@ -107,6 +111,7 @@ export function createLinks(
     calm() {
       network.conditions = { ...conditions, loss: 0, reordering: 0 };
     },
+    setExtraDelay: (delayMs) => void (network.extraDelayMs = delayMs),
     impair(wanted) {
       for (const cancel of network.cancelLater.splice(0)) cancel();
       for (const state of allLinks(network)) state.impairments = noImpairments;
@@ -190,7 +195,7 @@ function block({ conditions, counts }: Network, state: LinkState, message: Messa
 function scheduleDelivery(network: Network, state: LinkState, message: Message): void {
   const { simulation, conditions, counts } = network;
   const nowNs = simulation.nowNs();
-  let arrivalNs = nowNs + 1e6 * sampleMs(conditions.delayMs, state.rng);
+  let arrivalNs = nowNs + 1e6 * (sampleMs(conditions.delayMs, state.rng) + network.extraDelayMs);
   if (state.impairments.slowMs > 0) {
     arrivalNs += 1e6 * state.rng.float() * state.impairments.slowMs;
   } else if (state.rng.float() < conditions.reordering) {

@@ -16,7 +16,7 @@ function measureWait(eventsPerSecond: number, traits = {}): Promise<number> {
     const context = {
       test: { plan: { hasOpaqueNodes: true }, system: { traits }, world, clock },
       recorder: createRecorder(noSink, clock, () => undefined),
-      cluster: { nodes: [] },
+      cluster: { nodes: [], network: { setExtraDelay: () => undefined } },
       observer: { restFor: () => undefined },
       meter: { say: () => undefined },
       stopConditions: new AbortController(),

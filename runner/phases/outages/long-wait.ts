@@ -2,6 +2,7 @@ import type { RunFinding } from '../../../core/verdict/finding.ts';
 import { judge } from '../../findings/judge.ts';
 import { type LongWait, type RunContext, getCircumstances } from '../../run-context.ts';
 import { findLastFault, whileStopped } from './late-faults.ts';
+import { LivelockThrottle, countEvents } from './livelock-throttle.ts';
 
 /** Five times the longest back-off of TCP and of gRPC. */
 const defaultVirtualWaitMs = 600_000;
@@ -11,19 +12,21 @@ const minPauseMs = 2000;
 const restartDowntimeMs = 200;
 
 /** A simulated program gets a long wait by default, and a real one only if its file asks for it. */
-export class RecoveryWait implements LongWait {
+export class RecoveryWait implements LongWait, Disposable {
   readonly findings: RunFinding[] = [];
   readonly #context: RunContext;
   readonly #totalMs: number;
   readonly #startNs: number;
   readonly #startEvents: number;
+  readonly #throttle: LivelockThrottle;
   #hasLivelock = false;
 
   constructor(context: RunContext) {
     const { plan, system } = context.test;
     this.#context = context;
     this.#startNs = context.recorder.nowNs();
-    this.#startEvents = this.#countEvents();
+    this.#startEvents = countEvents(context);
+    this.#throttle = new LivelockThrottle(context);
     this.#totalMs =
       system.traits?.recoveryTimeoutMs ?? (plan.hasOpaqueNodes ? defaultVirtualWaitMs : 0);
   }
@@ -52,16 +55,17 @@ export class RecoveryWait implements LongWait {
     return !signal.aborted;
   }
 
-  #countEvents(): number {
-    return this.#context.test.world.time?.events?.() ?? 0;
+  [Symbol.dispose](): void {
+    this.#throttle[Symbol.dispose]();
   }
 
   #isLivelock(): boolean {
     const { test, recorder } = this.#context;
     if (test.system.traits?.recoveryTimeoutMs !== undefined) return false;
     const waitedMs = (recorder.nowNs() - this.#startNs) / 1e6;
-    const events = this.#countEvents() - this.#startEvents;
-    this.#hasLivelock ||= events > livelock.minEventsPerMs * waitedMs;
+    const events = countEvents(this.#context) - this.#startEvents;
+    this.#hasLivelock ||=
+      events > livelock.minEventsPerMs * waitedMs || this.#throttle.throttledMs > waitedMs / 2;
     return this.#hasLivelock;
   }
 

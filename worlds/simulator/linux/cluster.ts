@@ -57,7 +57,11 @@ export async function startLinuxCluster(
   return {
     world: 'sim',
     nodes: machines,
-    network: { ...createNetworkControl(network, nodes.length), hold },
+    network: {
+      ...createNetworkControl(network, nodes.length),
+      hold,
+      setExtraDelay: network.setExtraDelay,
+    },
     beginAmbush(ambush) {
       ambushes.begin(ambush, machines);
       return Promise.resolve();

@@ -1,0 +1,73 @@
+import { expect, it } from 'vitest';
+import { rngOf } from '../../../core/math/rng.ts';
+import { defaultConditions } from '../../../worlds/simulator/conditions.ts';
+import { createLinks } from '../../../worlds/simulator/links.ts';
+import { createSimulation } from '../../../worlds/simulator/virtual-time.ts';
+import { createRecorder, noSink } from '../../recorder.ts';
+import type { RunContext } from '../../run-context.ts';
+import { RecoveryWait } from './long-wait.ts';
+
+/** Waits for nodes that answer each other's messages, at about 5,000 a second on fast links. */
+function waitForLoop({ maxMessages = Infinity, operations = 0, successIntervalMs = 1e9 }) {
+  const time = createSimulation();
+  const { clock } = time;
+  const network = createLinks(time, defaultConditions.network, rngOf(1, 'links'));
+  const recorder = createRecorder(noSink, clock);
+  const op = { op: 'write', value: 1 } as const;
+  const call = { process: 0, op, node: 'n1', stage: undefined };
+  const succeed = () => recorder.completion(call, { phase: 'ok', value: 1 });
+  const succeedLater = () =>
+    clock.after(successIntervalMs, () => {
+      succeed();
+      succeedLater();
+    });
+  let busySeconds = 0;
+  const send = (from: string, to: string) => {
+    busySeconds = time.nowNs() / 1e9;
+    if (network.counts.sent < maxMessages) network.send(from, to, () => send(to, from));
+  };
+  for (let count = 0; count < operations; count++) succeed();
+  succeedLater();
+  for (const follower of ['n2', 'n3', 'n4']) send('n1', follower);
+  return time.run(async () => {
+    using wait = new RecoveryWait({
+      test: {
+        plan: { hasOpaqueNodes: true, electionMs: 2000 },
+        system: {},
+        world: { time },
+        clock,
+      },
+      recorder,
+      cluster: { nodes: [], network },
+      observer: { restFor: () => undefined },
+      meter: { say: () => undefined },
+      stopConditions: new AbortController(),
+    } as unknown as RunContext);
+    while (await wait.extend());
+    const waitedSeconds = Math.round(wait.elapsedMs / 1000);
+    return { waitedSeconds, busySeconds, messages: network.counts.sent };
+  });
+}
+
+it('waits as long for a livelock, with a tenth of its messages', async () => {
+  const { waitedSeconds, messages } = await waitForLoop({});
+  expect(waitedSeconds).toBeGreaterThanOrEqual(130);
+  expect(waitedSeconds).toBeLessThan(170);
+  expect(messages).toBeLessThan((5000 * waitedSeconds) / 10);
+});
+
+it('lets a replica catch up on a long log at full speed', async () => {
+  const { busySeconds } = await waitForLoop({ operations: 2000, maxMessages: 50_000 });
+  expect(busySeconds).toBeCloseTo(10, 0);
+});
+
+it('does not slow down a busy cluster that serves', async () => {
+  const { busySeconds } = await waitForLoop({ successIntervalMs: 50, maxMessages: 50_000 });
+  expect(busySeconds).toBeCloseTo(10, 0);
+});
+
+it('waits ten minutes if a back-off follows the busy period', async () => {
+  const { busySeconds, waitedSeconds } = await waitForLoop({ maxMessages: 12_000 });
+  expect(busySeconds).toBeGreaterThan(10);
+  expect(waitedSeconds).toBe(600);
+});
