@@ -57,6 +57,11 @@ describe('node logs', () => {
       [],
       'invalid',
     ],
+    [
+      'Exception in thread Thread-1:\nTraceback (most recent call last):\n  File "kv.py", line 9, in serve\nKeyError: 7',
+      [],
+      'valid',
+    ],
   ])('with %j, if %j went down, are %s', async (text, wentDown, expected) => {
     log('n1', `${text}\n`);
     const { valid, warnings = [] } = await evaluate({}, { crashes: [], wentDown });

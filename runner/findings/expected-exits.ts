@@ -15,7 +15,7 @@ export function isLogText(expected: string): boolean {
 
 /** Finds the entry of `expectedExits` that covers a failure. Only text covers a line of a log. */
 export function findExpectedExit(
-  { kind, code, signal, lines }: ProcessFailure,
+  { kind, code, signal, lines }: Omit<ProcessFailure, 'node' | 'atNs'>,
   declarations: Declarations,
 ): string | undefined {
   return listExpectedExits(declarations).find((expected) => {

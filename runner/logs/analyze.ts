@@ -19,7 +19,11 @@ import { type JudgedCrash, isViolation } from '../verdict/crashes.ts';
 import { classifyLogLine } from '../verdict/failure-kind.ts';
 import { parseAssertion } from './assertions.ts';
 import { createFailedCallTracker } from './failed-calls.ts';
-import { findUncaughtExceptions, normalizeLine } from './uncaught-exceptions.ts';
+import {
+  type UncaughtException,
+  findUncaughtExceptions,
+  normalizeLine,
+} from './uncaught-exceptions.ts';
 
 export interface LogCheckerOptions extends Circumstances {
   /** Absent if dtest did not watch the nodes' processes. */
@@ -101,7 +105,7 @@ interface SortedLines {
   /** Every line is empty that does not match a pattern, or is no violation. */
   readonly log: NodeLog;
   readonly findings: readonly RunFinding[];
-  /** One for each kind of error that the node handled. */
+  /** One for each kind of error that the node handled or survived. */
   readonly warnings: readonly RunWarning[];
 }
 
@@ -112,7 +116,8 @@ function sortLines(
 ): SortedLines {
   const { node, file = 'its log' } = log;
   const crashesByLine = mapCrashLines(node, options);
-  const isUnhandled = createUnhandledTest(log, options);
+  const exceptions = findUncaughtExceptions([...log.lines].join('\n'));
+  const isUnhandled = createUnhandledTest(node, exceptions, options);
   const trackFailedCall = createFailedCallTracker();
   const findings: RunFinding[] = [];
   const handled: { readonly name: string; readonly line: string; readonly where: string }[] = [];
@@ -147,6 +152,23 @@ function sortLines(
     if (findExpectedExit(seen, options) === undefined) handled.push({ name, line: text, where });
     return '';
   });
+  // A correct server may let the thread of a broken connection die.
+  for (const {
+    message: line,
+    isConclusive,
+    span: [at],
+  } of exceptions) {
+    const isReported = isConclusive || crashesByLine.has(line) || findLogPattern(line, patterns);
+    if (
+      !isReported &&
+      findExpectedExit({ kind: 'logged-failure', lines: [line] }, options) === undefined
+    )
+      handled.push({
+        name: 'uncaught exception',
+        line,
+        where: `near line ${Math.max(0, at) + 1} of ${file}`,
+      });
+  }
   const warnings = [...Map.groupBy(handled, ({ name }) => name)].map(([name, all]) => {
     const { line = '', where = '' } = all[0] ?? {};
     const total = all.length === 1 ? '' : ` (lines: ${all.length})`;
@@ -169,15 +191,11 @@ function mapCrashLines(
 
 /** An error counts as handled only if dtest watched the node's process, and the node stayed up. */
 function createUnhandledTest(
-  { node, lines }: NodeLog,
+  node: NodeId,
+  exceptions: readonly UncaughtException[],
   { crashes, wentDown }: LogCheckerOptions,
 ): (line: string) => boolean {
   if (crashes === undefined || wentDown?.includes(node) === true) return () => true;
-  const uncaught = new Set(
-    findUncaughtExceptions([...lines].join('\n')).flatMap(({ message, lines: [first] }) => [
-      message,
-      first,
-    ]),
-  );
+  const uncaught = new Set(exceptions.flatMap(({ message, lines: [first] }) => [message, first]));
   return (line) => fatalReport.test(line) || uncaught.has(normalizeLine(line));
 }
