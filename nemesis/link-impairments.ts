@@ -12,8 +12,8 @@ import {
   mergeFaults,
 } from './targets.ts';
 
-const packetMechanism =
-  "netem on outgoing packets, or a dtest helper in the node's network namespace";
+export const helperMechanism = "a dtest helper in the node's network namespace";
+const packetMechanism = `netem on outgoing packets, or ${helperMechanism}`;
 
 export const impairmentMechanisms = {
   local: 'as in Docker with network namespaces, otherwise proxies between the nodes',

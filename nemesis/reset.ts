@@ -5,6 +5,7 @@ import {
   healImpairments,
   injectImpairments,
   mergeImpairments,
+  helperMechanism,
   impairmentMechanisms,
   explainNotImpairable,
   tryImpairments,
@@ -31,7 +32,12 @@ export const reset: Nemesis = {
   evidence: { counter: 'impairments' },
   requires: {
     needsPeers: true,
-    mechanisms: { sim: 'the simulated network, for external programs', ...impairmentMechanisms },
+    mechanisms: {
+      sim: 'the simulated network, for external programs',
+      local: impairmentMechanisms.local,
+      docker: helperMechanism,
+      kubernetes: helperMechanism,
+    },
     prerequisites: 'nodes that connect to each other',
     cutsLinks: true,
     impairsLinks: true,

@@ -6,7 +6,8 @@ export const workerOptions = {
   queue: queueOption,
   workers: {
     ...campaignOptions.workers,
-    description: 'Number of runs to execute in parallel. Default: one per core.',
+    description:
+      'Number of simulations to run in parallel. Real clusters run one at a time. Default: one per core.',
   },
   system: {
     kind: 'list',

@@ -10,6 +10,7 @@ export default class Clean extends BaseCommand {
   static override readonly description =
     'Removes the containers, networks, volumes, processes and temporary directories of runs ' +
     'whose dtest process has exited, and with --context their Kubernetes namespaces. ' +
+    'It also heals the faults that they left in existing clusters. ' +
     'Active runs, histories and reports are not affected. ' +
     'It lists the runs and the worlds that it skips.';
 

@@ -33,7 +33,7 @@ export default class Serve extends BaseCommand {
     }),
     'allow-remote': Flags.boolean({
       default: false,
-      description: 'Accept connections from other machines, without authentication.',
+      description: 'Allow a --host that other machines can reach, without authentication.',
     }),
     open: Flags.boolean({ default: false, description: 'Open the page in a browser.' }),
     store: storeFlag,

@@ -9,7 +9,7 @@ export default class Worker extends BaseCommand {
   static override readonly summary = 'Execute runs from the queue of a distributed campaign.';
 
   static override readonly description =
-    'Executes runs of every `dtest campaign` with the same --queue until you press Ctrl-C. Workers may join and leave at any time. If a worker dies, another one takes over its runs.';
+    'Executes runs of every `dtest campaign` with the same --queue and dtest version until you press Ctrl-C. Workers may join and leave at any time. If a worker dies, another one takes over its runs.';
 
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %> --queue redis://queue.example:6379',
