@@ -9,7 +9,7 @@ export default {
     'scripts/perf/compare/*.ts',
     'docker/images/build.ts',
     'cli/testing/install.ts',
-    '.ci/{reporter,summarize}.js',
+    '.ci/{reporter,skip-reporter,summarize}.js',
     'examples/**',
     '**/*.test.ts',
   ],

@@ -4,33 +4,26 @@ import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 // The suites, by file name suffix. Other tests take about a second each and need only Node.js.
-const endings: Readonly<Record<string, string>> = {
-  // Seed searches and other long computations, which never depend on real time.
-  compute: '**/*.compute.test.ts',
-  // Real clusters, browsers and many processes.
-  long: '**/*.long.test.ts',
-  // The verdict matrix: a correct and a broken service for each workload and shape.
-  matrix: '**/*.matrix.test.ts',
-  // Database servers.
-  databases: '**/*.databases.test.ts',
-  // A Docker daemon.
-  docker: '**/*.docker.test.ts',
-  // The cluster of `.ci/kube`.
-  kubernetes: '**/*.kubernetes.test.ts',
-  // A package registry.
-  package: '**/*.package.test.ts',
+const suites: Readonly<Record<string, string>> = {
+  compute: 'seed searches and other long computations',
+  long: 'real clusters, browsers and simulated programs; some need Chromium, Go or cc',
+  matrix: 'a correct and a broken service for each workload and shape; needs redis-server',
+  databases: 'needs database servers, and Java for some of them',
+  docker: 'needs a Docker daemon',
+  kubernetes: 'needs the cluster of .ci/kube',
+  package: 'the installed package and the tutorials; needs the npm registry, Chromium, Go and Rust',
 };
+const toGlob = (suite: string): string => `**/*.${suite}.test.ts`;
 const every = '**/*.test.ts';
 
 // `npm test` runs the plain suite, and `npm run test:NAME` another. DTEST_SUITE may name several, with
 // commas between them.
 const names = (process.env.DTEST_SUITE ?? 'plain').split(',');
 const chosen = names.map((name) => {
-  if (name === 'plain') return { include: [every], exclude: Object.values(endings) };
-  const ending = endings[name];
-  if (ending !== undefined) return { include: [ending], exclude: [] };
+  if (name === 'plain') return { include: [every], exclude: Object.keys(suites).map(toGlob) };
+  if (Object.hasOwn(suites, name)) return { include: [toGlob(name)], exclude: [] };
   throw new Error(
-    `expected DTEST_SUITE to be plain, ${Object.keys(endings).join(', ')} or several, got ${name}`,
+    `expected DTEST_SUITE to be plain, ${Object.keys(suites).join(', ')} or several, got ${name}`,
   );
 });
 /** These suites test the package as users install it. */
@@ -70,6 +63,13 @@ export default defineConfig({
     experimental: { viteModuleRunner: false, nodeLoader: false },
     globalSetup: needsInstallation ? ['cli/testing/install.ts'] : [],
     setupFiles: ['core/testing/set-up.ts'],
+    reporters: [
+      'default',
+      [
+        './.ci/skip-reporter.js',
+        { otherSuites: names.includes('plain') ? Object.entries(suites) : [] },
+      ],
+    ],
     maxWorkers: cores,
     sequence: { sequencer: SlowFilesFirst },
     // As in `bin/start.js`. Otherwise each node and thread that a test starts would strip types

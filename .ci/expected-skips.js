@@ -1,12 +1,12 @@
 // The tests that a step of `.ci/run` may skip. Any other skipped test fails its step, because it means
 // that a program is missing or that a condition is wrong.
-const isQuick = process.env.DTEST_CASES === 'some';
-const isRoot = process.getuid() === 0;
+const isQuick = (process.env.DTEST_CASES ?? 'some') === 'some';
+const isRoot = process.getuid?.() === 0;
 
 /** Each entry of `tests` is a part of "FILE: FULL TITLE". */
 const expectations = [
   {
-    reason: 'The corpus is not in the repository.',
+    reason: 'They read published histories that are not in the repository. Set DTEST_CORPUS.',
     appliesTo: () => process.env.DTEST_CORPUS === undefined,
     tests: ['(skipped without the corpus)', '(skipped when absent)'],
   },
@@ -21,7 +21,7 @@ const expectations = [
     tests: ['api/run/published-ports.docker.test.ts'],
   },
   {
-    reason: 'Only a thorough run has the slowest tests.',
+    reason: 'They are slow. npm run test:all runs them.',
     appliesTo: (step) => step === 'macos' || isQuick,
     tests: [
       'benchmark/run/staging.test.ts',
@@ -72,7 +72,11 @@ const expectations = [
 export function isExpectedSkip(step, test) {
   // This step selects its tests by title.
   if (step === 'docker-as-root') return !test.endsWith('(needs root)');
-  return expectations.some(
+  return findSkipReason(step, test) !== undefined;
+}
+
+export function findSkipReason(step, test) {
+  return expectations.find(
     ({ appliesTo, tests }) => appliesTo(step) && tests.some((part) => test.includes(part)),
-  );
+  )?.reason;
 }
