@@ -1,4 +1,9 @@
-import { type Histogram, build, decodeFromCompressedBase64 } from 'hdr-histogram-js';
+import {
+  type Histogram,
+  type JsHistogram,
+  build,
+  decodeFromCompressedBase64,
+} from 'hdr-histogram-js';
 import type { BenchRound } from '../../core/run/bench.ts';
 import { getPercentile } from '../../core/math/percentile.ts';
 
@@ -21,10 +26,20 @@ export function decodeLatencies(encoded: readonly string[]): Latencies {
   for (const text of encoded) all.add(decodeHistogram(text));
   return {
     count: all.totalCount,
-    meanMs: all.mean / 1000,
+    meanMs: computeMean(all as JsHistogram) / 1000,
     maxMs: all.maxValue / 1000,
     percentileMs: (percentile) => getPercentile(all, percentile) / 1000,
   };
+}
+
+/** Equals `histogram.mean`, whose iterator spends most of a comparison's time on empty buckets. */
+function computeMean(histogram: JsHistogram): number {
+  let sum = 0;
+  for (let index = 0; index < histogram.countsArrayLength; index++) {
+    const count = histogram.getCountAtIndex(index);
+    if (count > 0) sum += count * histogram.medianEquivalentValue(histogram.valueFromIndex(index));
+  }
+  return histogram.totalCount === 0 ? 0 : sum / histogram.totalCount;
 }
 
 /** Merges the latencies of rounds. Returns `null` if no operation succeeded. */
