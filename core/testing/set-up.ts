@@ -3,12 +3,12 @@ import { flushCompileCache } from 'node:module';
 import fc from 'fast-check';
 import { forgetSecrets } from '../secrets/mask.ts';
 import './resolve-package-name.ts';
-import { isThorough } from './tries.ts';
+import { tries } from './tries.ts';
 
 // Every property test has the same cases in each run. To try other cases, set DTEST_PROPERTY_SEED.
 fc.configureGlobal({
   seed: Number(process.env.DTEST_PROPERTY_SEED ?? 1),
-  numRuns: isThorough ? 100 : 25,
+  numRuns: Math.max(25, tries(100)),
 });
 // On GitHub's runners, the violations that tests expect would become annotations and job summaries.
 delete process.env.GITHUB_ACTIONS;
