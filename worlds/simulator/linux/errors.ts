@@ -82,11 +82,3 @@ export class Refusal extends Error {}
 export function refuse(what: string): never {
   throw new Refusal(what);
 }
-
-/** Says what a process needs that the simulator lacks, and what to do about it. */
-export function formatRefusal(what: string, who: string): string {
-  // The guest of a Go program reports only a text.
-  const isSpin = /^a (?:goroutine|thread) that .*\bspins\b/u.test(what);
-  const advice = isSpin ? 'block or sleep in that loop, or use' : 'use';
-  return `the simulator does not support ${what}, which ${who} needs; ${advice} --world local`;
-}

@@ -4,7 +4,7 @@ import type { CallContext, CallResult, Wait } from './calls/context.ts';
 import { makeCall } from './calls/index.ts';
 import { getCallName } from './calls/numbers.ts';
 import { DescriptorTable } from './descriptor-table.ts';
-import { CallError, Refusal, formatRefusal, refuse } from './errors.ts';
+import { CallError, Refusal, refuse } from './errors.ts';
 import { drawBytes, openStandardStreams } from './files/devices.ts';
 import { makeDirectories, virtualPaths } from './files/initial-files.ts';
 import { GuestMemory } from './guest-memory.ts';
@@ -307,7 +307,9 @@ export class GuestProcess implements Program {
   #createRefusal({ what, output }: Readonly<Record<'what' | 'output', string>>): UnsupportedUse {
     const { machine, runtime } = this.#options;
     const stack = runtime.locateRefusal(output).map((frame) => `\n    at ${frame}`);
-    return new UnsupportedUse(`${formatRefusal(what, machine.hostname)}${stack.join('')}`);
+    return new UnsupportedUse(
+      `the simulator does not support ${what}, which ${machine.hostname} needs; use --world local${stack.join('')}`,
+    );
   }
 }
 

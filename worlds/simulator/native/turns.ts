@@ -158,7 +158,7 @@ export class Turns {
         break;
       case 'spin':
         return refuse(
-          `a thread that spins or computes for 10 s without a system call (in ${process.image.locate(first)})`,
+          `a thread that spins or computes for 10 s without a system call (in ${process.image.locate(first)}; try a sleep in its loop)`,
         );
       case 'badPointer':
         return refuse(`an invalid pointer or stack, during or after ${getCallName(first)}`);

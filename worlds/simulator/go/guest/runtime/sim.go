@@ -193,7 +193,7 @@ func simIsStuck() bool {
 	if simTurnSeconds++; simTurnSeconds <= simMaxTurnSeconds || host.Busy {
 		return false
 	}
-	simReport("a goroutine that computes or spins without ever blocking")
+	simReport("a goroutine that computes or spins without ever blocking (try a sleep in its loop)")
 	return true
 }
 
