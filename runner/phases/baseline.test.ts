@@ -100,7 +100,7 @@ it('the failed baselines of a simulated program state their delays, and are of o
     'delays up to 251 ms, 5.0 % loss, syncs up to 1 ms, stalls up to 50 ms',
   );
   expect([...new Set(reasons.map(classifyReason))]).toEqual([
-    expect.stringMatching(/Raise any program timeout .* the right request$/),
+    expect.stringMatching(/timeouts must exceed .* the right request$/),
   ]);
 });
 

@@ -194,7 +194,7 @@ function toVerdict(system: Test['system'], problem: Problem, plan?: Test['plan']
   const conditions = plan?.hasOpaqueNodes && plan.conditions;
   // A campaign groups seeds by the text outside parentheses, and truncates its end.
   const delays = conditions ? ` (this seed: ${formatDelays(conditions)})` : '';
-  const onTimeouts = conditions ? "Raise any program timeout below this seed's delays. " : '';
+  const onTimeouts = conditions ? "The program's timeouts must exceed this seed's delays. " : '';
   return {
     checker: 'baseline',
     valid: 'unknown',
