@@ -45,7 +45,7 @@ interface StartContext {
 export async function startCluster(engine: Engine, given: WorldOptions): Promise<Cluster> {
   if (given.statements === true) {
     throw new Error(
-      'expected the local world, because containers cannot reach the statement proxies; use --world local. A database may still run in a container: pass its URL to postgres() or redis()',
+      'expected the local world, because containers cannot reach the statement proxies; use --world local. A database may still run in a container: pass its URL to postgres(), mysql() or redis()',
     );
   }
   const { signal } = given;

@@ -62,21 +62,24 @@ export async function worker(call: WorkerOptions): Promise<WorkerResult> {
   onNote?.(`dtest worker · ${plural(threads, 'thread')} · campaigns in ${formatQueueAddress(url)}`);
   const over = Promise.withResolvers<undefined>();
   let runs = 0;
+  let activeBatches = 0;
   let busyAtMs = performance.now();
 
   const work = async (batch: Batch): Promise<void> => {
     // The campaign may have ended since it queued the batch.
     if (!(await broker.presence.isPresent(presenceName('campaign', batch.campaign)))) return;
+    activeBatches++;
     const done = await executeBatch(batch, pool, trust);
     const response: BatchResponse = { id: batch.id, worker: host, threads, ...done };
     await broker.put(responseQueue(batch.campaign), [response]);
     runs += response.results.length;
+    activeBatches--;
     busyAtMs = performance.now();
     onProgress?.({ runs });
   };
   const reportedVersions = new Set<string>();
   const poll = async (): Promise<void> => {
-    if (performance.now() - busyAtMs > idleMs) over.resolve(undefined);
+    if (activeBatches === 0 && performance.now() - busyAtMs > idleMs) over.resolve(undefined);
     await broker.presence.announce(name);
     for (const version of listOtherVersions(await broker.presence.list('campaign'))) {
       if (!reportedVersions.has(version))
