@@ -41,8 +41,9 @@ export async function cleanWorlds({
       continue;
     }
     try {
-      const lines = await world.clean(options);
-      removed.push(...lines.map((line) => `${name}: ${line}`));
+      const failures = new Set<string>();
+      const lines = await world.clean({ ...options, onFailure: (line) => void failures.add(line) });
+      for (const line of lines) (failures.has(line) ? failed : removed).push(`${name}: ${line}`);
       await world.waitUntilClean?.(options);
     } catch (error) {
       failed.push(`${name}: ${messageOf(error)}`);

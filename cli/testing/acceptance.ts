@@ -50,7 +50,8 @@ export function acceptance(
     });
 
     it('leaves a kept cluster up where it says, until dtest clean', async () => {
-      const { directory, dtest, run } = createWorkspace(home, world);
+      // `dtest clean` must not see the records of other tests.
+      const { directory, dtest, run } = createWorkspace(home, world, { TMPDIR: home });
       const { facts, path } = await run('-n 3 -t 2s --rate 200 --nemesis none --keep');
       const health = await fetch(`http://${facts.kept?.n1?.http ?? ''}/healthz`);
       expect(await health.text()).toContain('ok');
@@ -135,10 +136,10 @@ export function acceptance(
 }
 
 /** Creates a directory for one test, and functions that run `dtest` in it. */
-function createWorkspace(home: string, world: string) {
+function createWorkspace(home: string, world: string, env: Record<string, string> = {}) {
   const directory = mkdtempSync(join(home, 'test-'));
   const dtest = (line: string) =>
-    execa(process.execPath, [bin, ...line.split(' ')], { cwd: directory, reject: false });
+    execa(process.execPath, [bin, ...line.split(' ')], { cwd: directory, env, reject: false });
   const run = async (flags: string) => {
     const { exitCode, stdout, stderr } = await dtest(`run -w ${world} --json ${flags}`);
     expect(stdout, stderr).not.toBe('');

@@ -39,6 +39,8 @@ export interface CleanOptions {
   readonly includeKept: boolean;
   /** Loads the system of a file, whose hooks heal the faults of an existing cluster. */
   readonly findSystem?: (path: string) => Promise<System>;
+  /** Called with each line of the result that reports something as still left behind. */
+  readonly onFailure?: (line: string) => void;
 }
 
 export interface WorldOptions extends FaultNeeds {

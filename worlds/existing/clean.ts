@@ -21,7 +21,7 @@ export async function cleanExisting(
     try {
       lines.push(await healRecord(record, options, stateDir));
     } catch (error) {
-      lines.push(describeFailure(record, messageOf(error)));
+      lines.push(reportFailure(options, record, messageOf(error)));
     }
   }
   return lines;
@@ -29,13 +29,18 @@ export async function cleanExisting(
 
 async function healRecord(
   record: FaultRecord,
-  { findSystem }: CleanOptions,
+  options: CleanOptions,
   stateDir: string,
 ): Promise<string> {
+  const { findSystem } = options;
   const { systemFile, runId, nodes } = record;
   if (systemFile === undefined || findSystem === undefined) {
     await saveFaultRecord(stateDir, { ...record, ...noFaults });
-    return describeFailure(record, 'its hooks were defined by a program; heal the cluster by hand');
+    return reportFailure(
+      options,
+      record,
+      'its hooks were defined by a program; heal the cluster by hand',
+    );
   }
   const system = await findSystem(systemFile);
   const { remaining, errors } = await healFaults(
@@ -44,10 +49,13 @@ async function healRecord(
     system,
   );
   await saveFaultRecord(stateDir, { ...record, ...remaining });
-  if (errors.length > 0) return describeFailure({ ...record, ...remaining }, errors.join('; '));
+  if (errors.length > 0)
+    return reportFailure(options, { ...record, ...remaining }, errors.join('; '));
   return `healed ${describeFaults(record)} of run ${runId}`;
 }
 
-function describeFailure(record: FaultRecord, reason: string): string {
-  return `could not heal ${describeFaults(record)} of run ${record.runId}: ${reason}`;
+function reportFailure({ onFailure }: CleanOptions, record: FaultRecord, reason: string): string {
+  const line = `could not heal ${describeFaults(record)} of run ${record.runId}: ${reason}`;
+  onFailure?.(line);
+  return line;
 }

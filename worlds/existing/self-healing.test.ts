@@ -81,9 +81,14 @@ it('a healing hook that fails does not stop the others, and clean calls it again
   );
   expect(staging.calls.slice(4)).toEqual(['uncut', 'resume', 'start', 'refill']);
 
+  const failures: string[] = [];
+  const onFailure = (line: string) => void failures.push(line);
+  const options = { isAlive: () => false, includeKept: false, findSystem, onFailure };
+  await world.clean(options);
   staging.onHook = () => undefined;
-  const lines = await world.clean({ isAlive: () => false, includeKept: false, findSystem });
+  const lines = await world.clean(options);
+  expect(failures).toEqual([expect.stringContaining('could not heal cut links, drain')]);
   expect(lines).toEqual(['healed cut links, drain of run healing']);
-  expect(staging.calls.slice(8)).toEqual(['uncut', 'refill']);
+  expect(staging.calls.slice(10)).toEqual(['uncut', 'refill']);
   expect(await readFaultRecords(directory)).toEqual([]);
 });

@@ -24,10 +24,14 @@ export async function cleanRuns(
 }
 
 async function cleanRun(run: FoundRun, options: CleanOptions): Promise<readonly string[]> {
+  const fail = (line: string): string[] => {
+    options.onFailure?.(line);
+    return [line];
+  };
   if ('problem' in run) {
-    return [
+    return fail(
       `could not read ${run.path} (${run.problem}); kill the processes that it lists, then remove it`,
-    ];
+    );
   }
   const { path, record } = run;
   if (!isOrphaned(record, options)) return [];
@@ -37,7 +41,9 @@ async function cleanRun(run: FoundRun, options: CleanOptions): Promise<readonly 
     return [...lines, `removed the record of run ${record.runId}`];
   } catch (error) {
     const reason = messageOf(error);
-    return [`could not clean run ${record.runId} (${reason}); its record ${path} is still there`];
+    return fail(
+      `could not clean run ${record.runId} (${reason}); its record ${path} is still there`,
+    );
   }
 }
 
