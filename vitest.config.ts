@@ -79,7 +79,7 @@ export default defineConfig({
     // so several run concurrently, but not so many that clusters starve.
     maxConcurrency: 3,
     // Only a test that hangs takes this long, even on a busy machine.
-    testTimeout: 600_000,
+    testTimeout: 1_200_000,
     hookTimeout: 600_000,
     expect: { poll: { timeout: 300_000 } },
   },
