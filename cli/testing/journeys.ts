@@ -29,21 +29,18 @@ export function defineJourneys(world: 'docker' | 'local'): void {
     await (world === 'local' ? installFromGit(project) : project.run('npm install "$TARBALL"'));
     const [, setPath, ...afterInstalling] = listCommands('docs/tutorials/install.md');
     expect(afterInstalling).toEqual([readme.run]);
-    const expectValid = async (system: string, command: string): Promise<string> => {
+    const commands =
+      world === 'local'
+        ? { raft: readme.firstRun }
+        : { raft: readme.run, paxos: `${readme.run} --system paxos` };
+    for (const [system, command] of Object.entries(commands)) {
       const output = await project.run(`${setPath}\n${command}`);
-      expect(output).toMatch(/^✓ VALID/m);
+      expect(output).toMatch(/^✓ VALID[^]*^without faults .*\nunder faults [^]*held clients back/m);
       expect(readPlan(project)).toMatchObject({ system, world, nodes: 5 });
       const { faults } = JSON.parse(project.read('store/latest/results.json')) as Results;
       const effective = faults.filter(({ bit }) => bit > 0).map(({ fault }) => fault);
       expect(effective).toEqual(expect.arrayContaining(['partition', 'kill']));
-      return output;
-    };
-    expect(await expectValid('raft', world === 'local' ? readme.firstRun : readme.run)).toMatch(
-      /^without faults .*\nunder faults [^]*held clients back/m,
-    );
-    // Another default run would take every core for a minute.
-    if (world === 'docker')
-      await expectValid('paxos', `${readme.run} --system paxos --rate 100 --time 18s`);
+    }
     expect(await openPage(project, 'store/latest/report.html')).toContain(readPlan(project).system);
   });
 
@@ -83,7 +80,7 @@ export function defineJourneys(world: 'docker' | 'local'): void {
     const project = await createProject('compare');
     await project.run('cp -R "$TEMPLATE"/. .');
     // Without the preset, an inconclusive comparison continues for up to twenty minutes.
-    const command = world === 'local' ? readme.bench : 'dtest bench raft paxos --quick --nodes 3';
+    const command = world === 'local' ? readme.bench : 'dtest bench raft paxos --quick';
     expect(await project.run(command)).toContain('throughput');
     const { rounds, cells } = JSON.parse(project.read('store/latest/bench.json')) as Bench;
     expect(cells.slice(0, 2)).toMatchObject([
