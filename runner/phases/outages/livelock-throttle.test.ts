@@ -8,7 +8,12 @@ import type { RunContext } from '../../run-context.ts';
 import { RecoveryWait } from './long-wait.ts';
 
 /** Waits for nodes that answer each other's messages, at about 5,000 a second on fast links. */
-function waitForLoop({ maxMessages = Infinity, operations = 0, successIntervalMs = 1e9 }) {
+function waitForLoop({
+  maxMessages = Infinity,
+  operations = 0,
+  successIntervalMs = 1e9,
+  traits = {},
+}) {
   const time = createSimulation();
   const { clock } = time;
   const network = createLinks(time, defaultConditions.network, rngOf(1, 'links'));
@@ -33,7 +38,7 @@ function waitForLoop({ maxMessages = Infinity, operations = 0, successIntervalMs
     using wait = new RecoveryWait({
       test: {
         plan: { hasOpaqueNodes: true, electionMs: 2000 },
-        system: {},
+        system: { traits },
         world: { time },
         clock,
       },
@@ -49,7 +54,7 @@ function waitForLoop({ maxMessages = Infinity, operations = 0, successIntervalMs
   });
 }
 
-it('waits as long for a livelock, with a tenth of its messages', async () => {
+it('waits 130 s for a livelock, and simulates under a tenth of its messages', async () => {
   const { waitedSeconds, messages } = await waitForLoop({});
   expect(waitedSeconds).toBeGreaterThanOrEqual(130);
   expect(waitedSeconds).toBeLessThan(170);
@@ -70,4 +75,10 @@ it('waits ten minutes if a back-off follows the busy period', async () => {
   const { busySeconds, waitedSeconds } = await waitForLoop({ maxMessages: 12_000 });
   expect(busySeconds).toBeGreaterThan(10);
   expect(waitedSeconds).toBe(600);
+});
+
+it('never slows down a system that declares its time to recover', async () => {
+  const traits = { recoveryTimeoutMs: 35_000 };
+  const { busySeconds } = await waitForLoop({ traits, maxMessages: 50_000 });
+  expect(busySeconds).toBeCloseTo(10, 0);
 });

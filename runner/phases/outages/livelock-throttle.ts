@@ -30,7 +30,9 @@ export class LivelockThrottle implements Disposable {
     const { ok, info } = context.recorder.counts;
     this.#context = context;
     this.#spareEvents = Math.max(catchUp.minEvents, catchUp.eventsPerOperation * (ok + info));
-    if (context.cluster.network.setExtraDelay !== undefined) this.#takeSample();
+    // A declared time to recover assumes the usual links.
+    const isDeclared = context.test.system.traits?.recoveryTimeoutMs !== undefined;
+    if (!isDeclared && context.cluster.network.setExtraDelay !== undefined) this.#takeSample();
   }
 
   [Symbol.dispose](): void {
