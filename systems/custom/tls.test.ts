@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { grpc } from './clients/grpc.ts';
 import { http } from './clients/http-requests.ts';
+import { resp, shell, tcp } from './clients/text-requests.ts';
 import { attachSystem } from './testing/attached-system.ts';
 import { listen } from './testing/loopback.ts';
 import { oddServer } from './testing/odd-server.ts';
@@ -111,6 +112,23 @@ it('requests of `setup` have the certificate and the headers of the client', asy
     setup: async ([node]) => seen.push(node?.url, await node?.request('GET /status -> isLeader')),
   });
   expect(seen).toEqual([addresses[0], true]);
+});
+
+it.each([
+  ['tcp', { addresses: ['127.0.0.1:1'], tls, client: tcp({ read: 'GET {key}' }) }],
+  ['resp', { addresses: ['https://127.0.0.1:1'], client: resp({ read: 'GET {key}' }) }],
+])('a system with TLS warns that %s() does not use it', async (name, definition) => {
+  const { system } = await attachSystem(definition);
+  expect(system.warnings).toEqual([expect.stringContaining(`got ${name}()`)]);
+});
+
+it.each([
+  { tls, client: clients.http },
+  { tls, client: shell({ read: 'kv-cli --tls get {key}' }) },
+  { client: resp({ read: 'GET {key}' }) },
+])('there is no warning unless dtest ignores TLS (%#)', async (definition) => {
+  const { system } = await attachSystem({ addresses: ['127.0.0.1:1'], ...definition });
+  expect(system.warnings).toEqual([]);
 });
 
 it.each([

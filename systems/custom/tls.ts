@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import { resolve } from 'node:path';
 import { type ConnectionOptions, checkServerIdentity, createSecureContext } from 'node:tls';
 import { assertKnown } from '../../core/options/nearest.ts';
+import type { SystemDefinition } from './definition.ts';
 import { formatError } from './outcomes.ts';
 import type { Peer } from './peer.ts';
 import type { TlsOptions } from './tls-options.ts';
@@ -40,6 +41,17 @@ export function checkTls(getTls: (() => Tls) | undefined): string | null {
   } catch (error) {
     return formatError(error);
   }
+}
+
+/**
+ * Warns a system with TLS if dtest opens the connections of its client in plain text. This is no
+ * error, because the hooks of another role may need `tls`.
+ */
+export function listTlsWarnings({ client }: SystemDefinition<unknown>): readonly string[] {
+  if (!('kind' in client) || client.kind !== 'text' || client.protocol === 'shell') return [];
+  return [
+    `expected http() or grpc() as the client of a system with \`tls\` or https:// addresses, got ${client.protocol}(), which connects without TLS; to encrypt its requests, use shell(), program() or functions with a client that supports TLS`,
+  ];
 }
 
 function loadTls(options: TlsOptions, directory: string): Tls {
