@@ -29,6 +29,7 @@ import {
   parseGivenClient,
 } from './examples.ts';
 import { generateComposeLaunch } from './compose-launch.ts';
+import { isJoinExample } from './join.ts';
 import { generateKubernetesLaunch } from './kubernetes-launch.ts';
 import { type Launch, formatLocations, generateLaunch, unknownLaunch } from './launch.ts';
 import { generateLiteralLaunch } from './literal-launch.ts';
@@ -75,6 +76,10 @@ interface Context {
 const maxAlternatives = 4;
 const missingEngine =
   'Compose needs Docker, which is not available here (see dtest doctor); to run the nodes as local processes, use --force with a --start for each node';
+const unusedSetup =
+  'the commands of --setup are not in the file, because dtest chooses the addresses of these nodes; add a `setup` function, which gets the address of each node';
+const partlyUsedSetup =
+  'of the commands of --setup, only the request to join is in the file, because dtest chooses the ports; add the others to `setup`';
 
 /** A sign of the Redis protocol in a README: `redis-cli -p 7001` */
 const respMention = /redis-cli|\bRESP\b/;
@@ -104,9 +109,15 @@ export async function analyzeProject(project: Project, input: UserInput): Promis
     const shown = calls === undefined ? [...found, ...guessed] : found;
     calls = (await askForCalls(ask, shown, (lines) => parseCalls(lines, answerLocation))) ?? calls;
   }
-  const launch = 'setup' in start ? await generateStart(context, start, calls) : start;
+  const launch =
+    'setup' in start ? await generateStart(context, start, calls) : reportUnusedSetup(start, input);
   const client = calls?.section ?? generateOtherClient(context, launch.directory ?? '.', described);
   return { launch, client: removeChange(client, launch.directory), notes: context.notes };
+}
+
+/** Only start commands have the fixed addresses that the commands of `--setup` name. */
+function reportUnusedSetup(launch: Launch, { setup = [] }: UserInput): Launch {
+  return setup.length === 0 ? launch : { ...launch, open: [...launch.open, unusedSetup] };
 }
 
 /** A command of the client already runs in `cwd`. */
@@ -204,7 +215,8 @@ async function generateStart(
   calls: ExampleClient | undefined,
 ): Promise<Launch> {
   const called = calls?.ports ?? [];
-  const setup = [...steps.setup, ...listGivenCommands(input.setup ?? [], '--setup')];
+  const given = listGivenCommands(input.setup ?? [], '--setup');
+  const setup = [...steps.setup, ...given];
   const requests = setup.flatMap((command) => parseCurl(command) ?? []);
   const { nodes, ask } = input;
   const { group } = steps;
@@ -238,6 +250,8 @@ async function generateStart(
       (each) =>
         `${each} have fixed addresses, but dtest chooses the ports; give a --start for each node, with --no-template`,
     );
+    const hasOtherSetup = !given.map(parseCurl).every(isJoinExample);
+    if (general.joinsByRequest && hasOtherSetup) items.push(partlyUsedSetup);
     return { ...general, open: [...general.open, ...items] };
   }
   const guess = findNodePorts(group, general.layout, called);

@@ -12,9 +12,13 @@ const token = /(?:\w+:\/\/)?[\w.-]*:\d{4,5}\b|[\w-]+|./gs;
 /** The gaps in `a  b`. */
 const whitespace = /\s+/g;
 
+export function isJoinExample(example: HttpExample | null): boolean {
+  return example !== null && joinPath.test(example.target);
+}
+
 /** Returns null unless an example adds a node by its address. */
 export function generateJoin(examples: readonly HttpExample[], layout: Layout): Section | null {
-  const example = examples.find(({ target }) => joinPath.test(target));
+  const example = examples.find(isJoinExample);
   if (example === undefined) return null;
   const { method, target, body = '', from } = example;
   const ids = listIds(layout.ids);
