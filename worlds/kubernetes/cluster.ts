@@ -125,6 +125,7 @@ async function deploy(start: StartContext): Promise<Omit<Cluster, typeof Symbol.
     lifecycle,
     deployment,
     network,
+    startTimeoutMs: run.system.traits?.startTimeoutMs,
     onAddress: (node, address) => announcePod(node, address, start),
   };
   let relay: Relay | undefined;
@@ -136,8 +137,7 @@ async function deploy(start: StartContext): Promise<Omit<Cluster, typeof Symbol.
   const namespace = await watchNamespace(watched, context);
   for (const { state } of watched) reconcileNode(state, context).catch(lifecycle.fail);
   try {
-    const timeoutMs = run.system.traits?.startTimeoutMs;
-    await rollOut(watched, { ...context, namespace, timeoutMs, onProgress: run.onProgress });
+    await rollOut(watched, { ...context, namespace, onProgress: run.onProgress });
   } catch (error) {
     const started = watched.map(({ state, history }) => ({
       id: state.id,

@@ -11,14 +11,17 @@ import { type NodeContext, type NodeState, isLeaving } from './reconciler.ts';
 import { hasCondition } from './resources.ts';
 import { selectsWorkload } from './workloads.ts';
 
-export interface EntryContext extends Pick<NodeContext, 'kubectl' | 'lifecycle'> {
+export interface EntryContext extends Pick<
+  NodeContext,
+  'kubectl' | 'lifecycle' | 'startTimeoutMs'
+> {
   readonly namespace: NamespaceState;
   readonly nodes: readonly NodeState[];
   readonly clientPorts: ClientPorts;
 }
 
 const allReadyTimeoutMs = 15_000;
-const readyTimeoutMs = 120_000;
+const minReadyTimeoutMs = 120_000;
 const routingTimeoutSeconds = 20;
 const pollIntervalMs = 100;
 
@@ -42,7 +45,7 @@ export async function openEntry({ service, ports }: Entry, context: EntryContext
     .catch(() => undefined);
   await lifecycle.waitUntil(() => backends.some(isEndpoint), {
     expected: `a ready pod behind ${name}`,
-    timeoutMs: readyTimeoutMs,
+    timeoutMs: Math.max(minReadyTimeoutMs, context.startTimeoutMs ?? 0),
     describe: () => backends.map((node) => namespace.describeNode(node)).join('; '),
   });
   const address = (await kubectl.run(['get', name, '--output=jsonpath={.spec.clusterIP}'])).trim();

@@ -6,6 +6,7 @@ import type { PodControl, PodRemoval } from '../../core/system/kubernetes.ts';
 import type { DataDirectory, Stoppable, Upgradable } from '../../core/cluster/real-node.ts';
 import { type ContainerHistory, type ContainerRun, wasKilled } from './container-history.ts';
 import { KubectlError } from './kubectl.ts';
+import type { Deadline } from './lifecycle.ts';
 import { losesDataWithPod } from './manifest.ts';
 import {
   type NodeContext,
@@ -32,7 +33,7 @@ type PodNode = Omit<Node, 'addresses'> &
   PodControl;
 
 /** Covers scheduling, attaching a volume to another machine, and the kubelet's restart delay. */
-const startTimeoutMs = 180_000;
+const minStartTimeoutMs = 180_000;
 const terminationMarginMs = 60_000;
 
 /** Creates the controls of a node whose pods `reconcileNode` looks after. */
@@ -108,7 +109,7 @@ function findLiveRun({ history }: PodNodeOptions): ContainerRun | undefined {
 }
 
 async function startNode(options: PodNodeOptions): Promise<void> {
-  const { state: node, history, lifecycle, deployment, describe } = options;
+  const { state: node, history, lifecycle, deployment } = options;
   node.isHeld = false;
   const isUp = (): boolean =>
     findLiveRun(options) !== undefined && node.current !== undefined && !isLeaving(node.current);
@@ -121,11 +122,22 @@ async function startNode(options: PodNodeOptions): Promise<void> {
       .listRuns()
       .slice(earlierRuns)
       .some(({ endedBy }) => endedBy !== 'kill' && endedBy !== 'deletion');
-  await lifecycle.waitUntil(() => node.isHeld || isUp() || hasStarted(), {
-    expected: `a pod of ${node.id} to start`,
-    timeoutMs: startTimeoutMs,
+  await lifecycle.waitUntil(
+    () => node.isHeld || isUp() || hasStarted(),
+    createReplacementDeadline('start', options),
+  );
+}
+
+/** `startTimeoutMs` only extends it, because a replacement has delays that the first start lacks. */
+function createReplacementDeadline(
+  goal: string,
+  { state, startTimeoutMs = 0, describe }: PodNodeOptions,
+): Deadline {
+  return {
+    expected: `a pod of ${state.id} to ${goal}`,
+    timeoutMs: Math.max(minStartTimeoutMs, startTimeoutMs),
     describe,
-  });
+  };
 }
 
 /**
@@ -191,12 +203,9 @@ async function evictPod(options: PodNodeOptions): Promise<PodRemoval | null> {
 }
 
 /** Returns the node's pod, or waits for the next one if it is being replaced. */
-async function waitForPod({ state: node, lifecycle, describe }: PodNodeOptions): Promise<PodState> {
-  const deadline = {
-    expected: `a pod of ${node.id} to exist`,
-    timeoutMs: startTimeoutMs,
-    describe,
-  };
+async function waitForPod(options: PodNodeOptions): Promise<PodState> {
+  const { state: node, lifecycle } = options;
+  const deadline = createReplacementDeadline('exist', options);
   for (;;) {
     if (node.current?.isDeleted === false) return node.current;
     await lifecycle.waitUntil(() => node.current?.isDeleted === false, deadline);

@@ -10,11 +10,10 @@ import { hasCondition } from './resources.ts';
 export interface RolloutContext extends NodeContext {
   readonly namespace: NamespaceState;
   readonly onProgress: WorldOptions['onProgress'];
-  readonly timeoutMs: number | undefined;
 }
 
 /** Covers pulling a large image. */
-const startTimeoutMs = 300_000;
+const defaultStartTimeoutMs = 300_000;
 /** Until then, warnings are normal: claims are still unbound, and probes fail. */
 const slowStartMs = 20_000;
 const progressIntervalMs = 500;
@@ -62,7 +61,7 @@ async function scaleUp(
 async function waitForNodes(
   nodes: readonly WatchedNode[],
   { goal, isDone }: { readonly goal: string; readonly isDone: (node: WatchedNode) => boolean },
-  { lifecycle, namespace, onProgress, timeoutMs = startTimeoutMs }: RolloutContext,
+  { lifecycle, namespace, onProgress, startTimeoutMs = defaultStartTimeoutMs }: RolloutContext,
 ): Promise<void> {
   const describe = (): string => {
     const waiting = nodes.find((node) => !isDone(node));
@@ -79,7 +78,7 @@ async function waitForNodes(
   };
   const timer = setInterval(() => void check().catch(lifecycle.fail), progressIntervalMs);
   try {
-    const deadline = { expected: `each pod to ${goal}`, timeoutMs, describe };
+    const deadline = { expected: `each pod to ${goal}`, timeoutMs: startTimeoutMs, describe };
     await lifecycle.waitUntil(() => nodes.every(isDone), deadline);
   } finally {
     clearInterval(timer);
