@@ -287,3 +287,14 @@ it.each([
     `${process} invoke acquire\n${process} ok acquire "${token}"\n${release(process)}`;
   expect(check(hold(0, first) + hold(1, second)).valid).toBe(valid);
 });
+
+it('a late holder that is fenced off by a token beyond 2^53 is harmless', () => {
+  const history = `
+    0 invoke acquire
+    0 ok acquire "9007199254740992"
+    1 invoke acquire
+    1 ok acquire "9007199254740993"
+    1 invoke write ["9007199254740993", "x"]
+    1 ok write ["9007199254740993", "x"]`;
+  expect(check(history).valid).toBe('valid');
+});

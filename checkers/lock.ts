@@ -1,6 +1,6 @@
 import type { Checker } from '../core/verdict/checker.ts';
 import type { OpEvent } from '../core/history/event.ts';
-import { decodeNumber, encodeInteger } from '../core/exact-json.ts';
+import { decodeNumber, encodeInteger, isExactNumber } from '../core/exact-json.ts';
 import { type Operation, operationsOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
 import {
@@ -127,7 +127,7 @@ function isFenced(operations: readonly Operation[]): boolean {
   const done = operations.flatMap(({ complete }) => (complete?.phase === 'ok' ? [complete] : []));
   return (
     done.some(({ op }) => writeNames.includes(op)) &&
-    done.every(({ op, value }) => op !== 'acquire' || typeof value === 'number')
+    done.every(({ op, value }) => op !== 'acquire' || isExactNumber(value))
   );
 }
 

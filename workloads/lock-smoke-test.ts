@@ -1,5 +1,5 @@
 import type { Op, OpEvent } from '../core/history/event.ts';
-import { decodeNumber } from '../core/exact-json.ts';
+import { compareExact, decodeNumber, isExactNumber } from '../core/exact-json.ts';
 import type { Json } from '../core/json.ts';
 import {
   type SmokeClient,
@@ -142,7 +142,11 @@ function createLockVisibility(options: SectionOptions): VisibilityTest {
             return outcome.phase === 'fail' && outcome.reason === refusal.reason
               ? 'visible'
               : 'refused';
-          const isReused = isFenced && typeof token === 'number' && token <= Number(held.token);
+          const isReused =
+            isFenced &&
+            isExactNumber(token) &&
+            isExactNumber(held.token) &&
+            compareExact(token, held.token) <= 0;
           if (timeNs < held.untilNs || isReused) final = 'missing';
           else final = isFenced ? 'visible' : 'inconclusive';
           return final;
