@@ -3,6 +3,7 @@ import type { Rng } from '../../../../core/math/rng.ts';
 import { fromName, pageBytes } from '../abi.ts';
 import type { FileSystem } from '../files/file-system.ts';
 import { makeDirectories, virtualPaths } from '../files/initial-files.ts';
+import { RegularFile } from '../files/inodes.ts';
 
 /** Flips a bit in a file that the program has written, and says where. Returns undefined if there is none. */
 export function flipBit(
@@ -39,8 +40,11 @@ export function wipeFiles(files: FileSystem): void {
 
 /** Empties the file system in memory, as a reboot does. */
 export function clearMemoryFiles(files: FileSystem): void {
-  for (const file of files.root.walk())
-    if (files.disk.classify?.(file.getPath()) === 'memory') file.parent?.set(file.name, undefined);
+  makeDirectories(files, '/dev').prune(
+    (path, inode) =>
+      (inode instanceof RegularFile || path.startsWith(`${virtualPaths.sharedMemory}/`)) &&
+      files.disk.classify?.(path) === 'memory',
+  );
 }
 
 /** Otherwise a later power loss would undo changes on top of the damage. */

@@ -14,6 +14,7 @@ export const virtualPaths = {
   data: '/data',
   cwd: '/work',
   home: '/home/user',
+  sharedMemory: '/dev/shm',
 } as const;
 
 export const memoryBytes = 8 * 2 ** 30;
@@ -38,9 +39,17 @@ export function installFiles(
   install(files, procPath('self/exe'), new Symlink(virtualPaths.program));
   importDirectory(files, makeDirectories(files, timeZones), timeZones);
   makeDirectories(files, virtualPaths.cwd);
+  // The real working directory may be in /dev/shm, but its copy is on the disk.
+  const project = toName(cwd ?? virtualPaths.cwd);
+  files.disk.classify = (path) =>
+    isWithin(path, virtualPaths.sharedMemory) && !isWithin(path, project) ? 'memory' : 'data';
   if (cwd === undefined) return;
   for (const path of new Set([virtualPaths.cwd, cwd]))
     importDirectory(files, makeDirectories(files, path), cwd);
+}
+
+function isWithin(path: string, directory: string): boolean {
+  return path === directory || path.startsWith(`${directory}/`);
 }
 
 export function installProgram(files: FileSystem, path: string): void {
@@ -53,7 +62,13 @@ export function installProgram(files: FileSystem, path: string): void {
 
 /** Installs the devices, and the files that describe the machine. */
 export function installSystemFiles(files: FileSystem, { hostname, hosts }: Installation): void {
-  for (const path of [virtualPaths.data, virtualPaths.home, '/tmp', '/var/tmp', '/dev/shm'])
+  for (const path of [
+    virtualPaths.data,
+    virtualPaths.home,
+    '/tmp',
+    '/var/tmp',
+    virtualPaths.sharedMemory,
+  ])
     makeDirectories(files, path);
   for (const name of deviceNames)
     install(files, `/dev/${name}`, new Inode(fileTypes.device, 0o666));

@@ -147,6 +147,16 @@ export class Directory extends Inode {
     old.release();
   }
 
+  /** Removes the selected entries below it, among those that were used. A directory stays unless that empties it. */
+  prune(isSelected: (path: string, inode: Inode) => boolean): void {
+    const prefix = this.parent === undefined ? '' : this.getPath();
+    for (const [name, inode] of this.#entries) {
+      if (inode instanceof Directory) inode.prune(isSelected);
+      const isEmpty = !(inode instanceof Directory) || inode.#entries.size === 0;
+      if (isEmpty && isSelected(`${prefix}/${name}`, inode)) this.set(name, undefined);
+    }
+  }
+
   isWithin(other: Inode | undefined): boolean {
     return this === other || this.parent?.isWithin(other) === true;
   }

@@ -1,0 +1,84 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { rngOf } from '../../../core/math/rng.ts';
+import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
+import { defaultConditions } from '../conditions.ts';
+import { classifyPath } from '../native/files/data-paths.ts';
+import { showRealFiles } from '../native/files/real-files.ts';
+import { createSimulation } from '../virtual-time.ts';
+import { ContentStore } from './files/content.ts';
+import type { FileSystem } from './files/file-system.ts';
+import { installFiles, installSystemFiles } from './files/initial-files.ts';
+import { Directory, type RegularFile } from './files/inodes.ts';
+import type { Guest } from './guest.ts';
+import { LinuxMachine, type LinuxMachineOptions } from './machine.ts';
+
+const scratch = createSuiteDirectory();
+const project = createSuiteDirectory();
+
+/** The files of each kind of guest, which need no compiler. */
+const installers: Readonly<Record<string, Guest['install']>> = {
+  Go(files, installation) {
+    installFiles(files, { ...installation, executable: join(project, 'seed') });
+  },
+  native(files, installation) {
+    showRealFiles(files, project);
+    installSystemFiles(files, installation);
+    files.disk.classify = (path) => classifyPath(path, project);
+  },
+};
+
+/** Creates a machine whose program does nothing, so that the test can act for it. */
+function createMachine(install: Guest['install']) {
+  writeFileSync(join(project, 'seed'), 'original');
+  const store = new ContentStore(scratch);
+  onTestFinished(() => store[Symbol.dispose]());
+  let files!: FileSystem;
+  const guest = {
+    install(...args: Parameters<Guest['install']>) {
+      [files] = args;
+      install(...args);
+    },
+    start: () => ({ kill: () => undefined }),
+  };
+  const machine = new LinuxMachine({
+    id: 'n1',
+    time: createSimulation(),
+    conditions: defaultConditions,
+    rng: rngOf(1),
+    host: {},
+    guest,
+    store,
+    installation: { cwd: project, hosts: '' },
+    fileSystem: 'ext4',
+    logFiles: [],
+    includesData: () => true,
+    prepareStart: () => ({}),
+    onEvent: () => undefined,
+  } as unknown as LinuxMachineOptions);
+  const at = (path: string) => files.locate(files.root, path);
+  return {
+    machine,
+    exists: (path: string) => at(path).inode !== undefined,
+    read: (path: string) => (at(path).inode as RegularFile).content.read(0, Infinity).toString(),
+    makeDirectory: (path: string) => files.link(at(path), new Directory(0o755)),
+    save: (path: string) => {
+      if (at(path).inode === undefined) files.link(at(path), files.createFile(0o600));
+      files.disk.write(at(path).inode as RegularFile, 0, Buffer.from('modified'));
+      files.disk.endSync(files.disk.beginSync('all'));
+    },
+  };
+}
+
+describe.each(Object.entries(installers))('the machine of a %s program', (_, install) => {
+  it('loses everything in /dev/shm in a power loss, even if it was synced', async () => {
+    const { machine, exists, read, makeDirectory, save } = createMachine(install);
+    makeDirectory('/dev/shm/lock');
+    for (const path of ['/dev/shm/db', '/dev/shm/lock/owner', '/data/db']) save(path);
+    await machine.losePower();
+    expect(['/dev/shm/db', '/dev/shm/lock'].filter(exists)).toEqual([]);
+    expect(['/dev/shm', '/dev/null'].every(exists)).toBe(true);
+    expect(read('/data/db')).toBe('modified');
+  });
+});
