@@ -81,4 +81,16 @@ describe.each(Object.entries(installers))('the machine of a %s program', (_, ins
     expect(['/dev/shm', '/dev/null'].every(exists)).toBe(true);
     expect(read('/data/db')).toBe('modified');
   });
+
+  it('has only its initial files after a wipe, wherever the program kept its data', async () => {
+    const { machine, exists, read, makeDirectory, save } = createMachine(install);
+    const written = ['/data/db', '/tmp/dtest-wiped', '/dev/shm/db', join(project, 'db')];
+    makeDirectory(join(project, 'wal'));
+    for (const path of [...written, join(project, 'seed')]) save(path);
+    await machine.wipeDisk();
+    await machine.losePower();
+    expect([...written, join(project, 'wal')].filter(exists)).toEqual([]);
+    expect(['/data', '/dev/null', '/etc/hosts'].every(exists)).toBe(true);
+    expect(read(join(project, 'seed'))).toBe('original');
+  });
 });

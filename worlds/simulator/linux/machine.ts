@@ -125,7 +125,7 @@ export class LinuxMachine
   #received: NodeEvent | undefined;
 
   constructor(options: LinuxMachineOptions) {
-    const { id, time, conditions, rng, store, guest, installation } = options;
+    const { id, time, conditions, rng, store } = options;
     this.id = id;
     this.addresses = options.addresses;
     this.virtualNetwork = options.virtualNetwork;
@@ -144,7 +144,7 @@ export class LinuxMachine
       onChange: (name) => this.observe({ kind: 'file', name }),
     });
     this.data = new DataFiles(id, this.#files, options.includesData);
-    guest.install(this.#files, { ...installation, hostname: id });
+    this.#installFiles();
     this.#files.disk.record = this.#record;
     time.trace?.onMachine?.(this);
   }
@@ -251,6 +251,7 @@ export class LinuxMachine
   wipeDisk(): Promise<void> {
     this.note('its data was wiped', 'damage');
     wipeFiles(this.#files);
+    this.#installFiles();
     return Promise.resolve();
   }
 
@@ -368,6 +369,11 @@ export class LinuxMachine
   async *streamLogs(): AsyncIterable<LogChunk> {
     yield* this.#log.read();
     yield* this.#logCopies.read(this.#files.root);
+  }
+
+  #installFiles(): void {
+    const { guest, installation } = this.#options;
+    guest.install(this.#files, { ...installation, hostname: this.id });
   }
 
   #setSuspended(isSuspended: boolean): void {

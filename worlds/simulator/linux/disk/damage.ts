@@ -31,11 +31,10 @@ export function flipBit(
   return undefined;
 }
 
-/** Empties the data directory, as on a real node. */
+/** Removes every file, since a program may keep its data anywhere. The initial files must be installed again. */
 export function wipeFiles(files: FileSystem): void {
   syncAll(files);
-  const directory = makeDirectories(files, virtualPaths.data);
-  for (const name of directory.list().keys()) directory.set(name, undefined);
+  files.root.reset();
 }
 
 /** Empties the file system in memory, as a reboot does. */

@@ -157,6 +157,12 @@ export class Directory extends Inode {
     }
   }
 
+  /** Removes everything below it. Its source is then asked again for each name. */
+  reset(): void {
+    this.prune(() => true);
+    this.#settled.clear();
+  }
+
   isWithin(other: Inode | undefined): boolean {
     return this === other || this.parent?.isWithin(other) === true;
   }
