@@ -94,3 +94,19 @@ describe.each(Object.entries(installers))('the machine of a %s program', (_, ins
     expect(read(join(project, 'seed'))).toBe('original');
   });
 });
+
+it('a node starts as `wiped` until it has responded once after a wipe', async () => {
+  const { machine } = createMachine(() => undefined);
+  const restart = async () => {
+    await machine.kill();
+    await machine.start();
+    return machine.getStart()?.kind;
+  };
+  expect([await restart(), await restart()]).toEqual(['first', 'restart']);
+  machine.getStart()?.recordResponse();
+  await machine.kill();
+  await machine.wipeDisk();
+  expect([await restart(), await restart()]).toEqual(['wiped', 'wiped']);
+  machine.getStart()?.recordResponse();
+  expect(await restart()).toBe('restart');
+});

@@ -120,6 +120,8 @@ export class LinuxMachine
   #process: Program | undefined;
   #suspended: Program | undefined;
   #wallAheadMs = 0;
+  /** The number of lives before the last wipe. */
+  #wipedAt: number | undefined;
   #failing: { readonly moment: PowerMoment; readonly share: number } | undefined;
   /** The latest message that the process has yet to handle. */
   #received: NodeEvent | undefined;
@@ -160,9 +162,7 @@ export class LinuxMachine
     const { time, host, guest, conditions, launcher, prepareStart, onOutput } = this.#options;
     host.hasPower = true;
     const rng = this.#options.rng.split(`life ${this.#lives.length}`);
-    const start = new NodeStart(this.#lives.length === 0 ? 'first' : 'restart', () =>
-      this.#nowMs(),
-    );
+    const start = new NodeStart(this.#getNextStartKind(), () => this.#nowMs());
     this.note('started', 'start');
     this.#lives.push({
       start,
@@ -250,6 +250,7 @@ export class LinuxMachine
 
   wipeDisk(): Promise<void> {
     this.note('its data was wiped', 'damage');
+    this.#wipedAt = this.#lives.length;
     wipeFiles(this.#files);
     this.#installFiles();
     return Promise.resolve();
@@ -369,6 +370,13 @@ export class LinuxMachine
   async *streamLogs(): AsyncIterable<LogChunk> {
     yield* this.#log.read();
     yield* this.#logCopies.read(this.#files.root);
+  }
+
+  #getNextStartKind(): StartKind {
+    if (this.#lives.length === 0) return 'first';
+    if (this.#wipedAt === undefined) return 'restart';
+    const sinceWipe = this.#lives.slice(this.#wipedAt);
+    return sinceWipe.some(({ start }) => start.respondedMs !== undefined) ? 'restart' : 'wiped';
   }
 
   #installFiles(): void {
