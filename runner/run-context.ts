@@ -49,6 +49,8 @@ export interface RunContext extends ClusterContext {
 export interface LongWait {
   /** The time since the last fault, or since the end of the main phase if that is later. */
   readonly elapsedMs: number;
+  /** For how long dtest has delayed the messages between nodes, to make a livelock cheaper to simulate. */
+  readonly slowLinksMs: number;
   readonly isOver: boolean;
   /** The outages that have ended only with dtest's help: a restart, or further updates. */
   readonly findings: RunFinding[];

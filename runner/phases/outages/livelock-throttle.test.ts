@@ -6,6 +6,7 @@ import { createSimulation } from '../../../worlds/simulator/virtual-time.ts';
 import { createRecorder, noSink } from '../../recorder.ts';
 import type { RunContext } from '../../run-context.ts';
 import { RecoveryWait } from './long-wait.ts';
+import { reportOutage } from './report.ts';
 
 /** Waits for nodes that answer each other's messages, at about 5,000 a second on fast links. */
 function waitForLoop({
@@ -35,22 +36,26 @@ function waitForLoop({
   succeedLater();
   for (const follower of ['n2', 'n3', 'n4']) send('n1', follower);
   return time.run(async () => {
-    using wait = new RecoveryWait({
+    const context = {
       test: {
-        plan: { hasOpaqueNodes: true, electionMs: 2000 },
+        plan: { world: 'sim', hasOpaqueNodes: true, electionMs: 2000 },
         system: { traits },
         world: { time },
         clock,
       },
       recorder,
       cluster: { nodes: [], network },
-      observer: { restFor: () => undefined },
+      observer: { restFor: () => undefined, look: () => Promise.resolve({ statuses: {} }) },
+      start: { nemeses: new Map() },
       meter: { say: () => undefined },
       stopConditions: new AbortController(),
-    } as unknown as RunContext);
+    } as unknown as RunContext;
+    using wait = new RecoveryWait(context);
     while (await wait.extend());
     const waitedSeconds = Math.round(wait.elapsedMs / 1000);
-    return { waitedSeconds, busySeconds, messages: network.counts.sent };
+    const outage = { scope: 'cluster', summary: 'no write succeeded' } as const;
+    const verdict = await reportOutage({ ...context, longWait: wait }, outage);
+    return { waitedSeconds, busySeconds, messages: network.counts.sent, verdict };
   });
 }
 
@@ -59,6 +64,13 @@ it('waits 130 s for a livelock, and simulates under a tenth of its messages', as
   expect(waitedSeconds).toBeGreaterThanOrEqual(130);
   expect(waitedSeconds).toBeLessThan(170);
   expect(messages).toBeLessThan((5000 * waitedSeconds) / 10);
+});
+
+it('says in the outage that the links were slowed, and only then', async () => {
+  const slowed = await waitForLoop({});
+  expect(slowed.verdict?.summary).toMatch(/slowed their links for 1\d\d s, .*recoveryTimeoutMs/);
+  const idle = await waitForLoop({ maxMessages: 100 });
+  expect(idle.verdict?.summary).toBe('no write succeeded');
 });
 
 it('lets a replica catch up on a long log at full speed', async () => {

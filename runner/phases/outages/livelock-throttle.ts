@@ -19,6 +19,8 @@ type Context = Pick<RunContext, 'test' | 'cluster' | 'recorder'>;
 export class LivelockThrottle implements Disposable {
   /** For how long slow links have held back a livelock, which resumed on fast ones. */
   throttledMs = 0;
+  /** For how long the links have been slow, for whatever effect. */
+  slowMs = 0;
   readonly #context: Context;
   #spareEvents: number;
   #busySamples = 0;
@@ -49,6 +51,7 @@ export class LivelockThrottle implements Disposable {
     const before = { events: countEvents(this.#context), ok: recorder.counts.ok };
     this.#cancel = test.clock.after(sampleMs, () => {
       const events = countEvents(this.#context) - before.events;
+      if (isSlow) this.slowMs += sampleMs;
       if (recorder.counts.ok > before.ok) this.#slow = undefined;
       else if (isSlow) this.#slow = { samples: slow.samples + 1, events: slow.events + events };
       else this.#addFastSample(events);

@@ -41,6 +41,10 @@ export class RecoveryWait implements LongWait, Disposable {
     return elapsedMs >= this.#totalMs || (elapsedMs >= livelock.minWaitMs && this.#isLivelock());
   }
 
+  get slowLinksMs(): number {
+    return this.#throttle.slowMs;
+  }
+
   async extend(): Promise<boolean> {
     const { test, observer, meter, stopConditions } = this.#context;
     const { signal } = stopConditions;

@@ -55,10 +55,19 @@ async function createFinding(
   return {
     kind: 'outage',
     cause: deadlock === undefined ? cause : 'a node hangs at a lock that is never released',
-    summary: deadlock === undefined ? summary : `${deadlock}; ${summary}`,
+    summary:
+      deadlock === undefined ? summary + describeSlowLinks(context) : `${deadlock}; ${summary}`,
     ...(log.length > 0 && { log }),
     ...judge(seen, getCircumstances(context)),
   };
+}
+
+/** A recovery that needs very many round trips may only have been too slow for these links. */
+function describeSlowLinks({ longWait }: RunContext): string {
+  const seconds = Math.round((longWait?.slowLinksMs ?? 0) / 1000);
+  return seconds === 0
+    ? ''
+    : `; the nodes stayed busy, so dtest slowed their links for ${seconds} s, which \`recoveryTimeoutMs\` turns off`;
 }
 
 /** The phases do not wait for a node that has an excuse for staying down. */
