@@ -64,7 +64,12 @@ function listRuntimeEdits({ minor, arch }: GoToolchain): Edits {
       [/malg\(stackMin\)/, `malg(${stackBytes})`],
     ],
     'runtime/select.go': [[/^\treturn casi, recvOK$/m, 'simAfterChannel(sys.GetCallerPC()); $&']],
-    'runtime/chan.go': [[/chanrecv\(c, elem, true\)$/gm, '$&; simAfterChannel(sys.GetCallerPC())']],
+    'runtime/chan.go': [
+      [/chanrecv\(c, elem, true\)$/gm, '$&; simAfterChannel(sys.GetCallerPC())'],
+      // The compiler calls these for a `select` with one case and a default.
+      prepend('selectnbsend', 'simCountPoll()'),
+      prepend('selectnbrecv', 'simCountPoll()'),
+    ],
     'runtime/stack.go': [
       [/^(var startingStackSize uint32 =) .*/m, `$1 ${stackBytes}`],
       ...disable('gcComputeStartingStackSize', 'shrinkstack'),

@@ -13,6 +13,8 @@ const (
 	simSwitchesPerTurn = 2000
 	// So does a goroutine that polls, after this many system calls or readings of the clock without a switch.
 	simReadingsPerSlice = 200
+	// Loops that do work also check a channel or take a lock, so only this many without a switch make a busy wait.
+	simPollsOfBusyWait = 100_000
 	// Go's poller on Linux does not sleep for less.
 	simMinSleepNs = 1e6
 	simMaxSleepNs = 1000e9
@@ -24,6 +26,9 @@ var (
 	simTurnStartNs int64
 	simSwitches    int
 	simReadings    int
+	simPolls       int
+	// The IDs of the goroutines that were seen in a busy wait. One that loses its slot is found again.
+	simBusyWaiters [256]uint64
 	simPolled      [host.MaxFDs]*pollDesc
 )
 
@@ -95,8 +100,23 @@ func simCountReading() {
 	}
 }
 
+// simCountPoll runs at each lock, receive and select. It lets time pass during a busy wait.
+func simCountPoll() {
+	gp := getg()
+	if simPolls++; simPolls%simReadingsPerSlice != 0 || gp != gp.m.curg || !canPreemptM(gp.m) {
+		return
+	}
+	slot := &simBusyWaiters[gp.goid%uint64(len(simBusyWaiters))]
+	if simPolls >= simPollsOfBusyWait {
+		*slot = gp.goid
+	}
+	if *slot == gp.goid {
+		timeSleep(simMinSleepNs)
+	}
+}
+
 func simCountSwitch() {
-	simReadings = 0
+	simReadings, simPolls = 0, 0
 	if simSwitches++; simSwitches > simSwitchesPerTurn {
 		simIdle(host.NowNs)
 	}

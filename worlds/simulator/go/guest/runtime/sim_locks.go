@@ -36,6 +36,7 @@ var (
 
 //go:linkname simBeforeLock sync.simBeforeLock
 func simBeforeLock(pc, address uintptr) {
+	simCountPoll()
 	simReportPoint(pc, host.AtLock)
 	if !randomizeScheduler {
 		return
@@ -62,6 +63,7 @@ func simBeforeLock(pc, address uintptr) {
 
 // simAfterChannel runs after a receive or a select, when what the goroutine checked before may be old.
 func simAfterChannel(pc uintptr) {
+	simCountPoll()
 	simReportPoint(pc, host.AtChannel)
 }
 

@@ -19,6 +19,7 @@ import (
 	"regexp"
 	"runtime"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -253,6 +254,56 @@ func blocking() {
 	show("executable:", must(os.Stat(must(os.Executable()))).Mode().IsRegular())
 }
 
+// busyWaits ends only if time passes in loops that never block.
+func busyWaits() {
+	spin := func(name string, isDone func() bool) {
+		for !isDone() {
+		}
+		show("busy wait:", name)
+	}
+	timer := time.NewTimer(moment)
+	spin("receive", func() bool {
+		select {
+		case <-timer.C:
+			return true
+		default:
+			return false
+		}
+	})
+	messages := make(chan bool)
+	time.AfterFunc(moment, func() { <-messages })
+	spin("send", func() bool {
+		select {
+		case messages <- true:
+			return true
+		default:
+			return false
+		}
+	})
+	timer.Reset(moment)
+	spin("select", func() bool {
+		select {
+		case <-messages:
+		case <-timer.C:
+			return true
+		default:
+		}
+		return false
+	})
+	var mutex sync.Mutex
+	isSet := false
+	time.AfterFunc(moment, func() {
+		mutex.Lock()
+		defer mutex.Unlock()
+		isSet = true
+	})
+	spin("lock", func() bool {
+		mutex.Lock()
+		defer mutex.Unlock()
+		return isSet
+	})
+}
+
 func mappings() {
 	file := must(os.CreateTemp("", "conformance"))
 	defer os.Remove(file.Name())
@@ -268,7 +319,7 @@ func mappings() {
 }
 
 func main() {
-	for _, observe := range []func(){listeners, streams, resets, backpressure, datagrams, protocols, scheduling, files, blocking, mappings} {
+	for _, observe := range []func(){listeners, streams, resets, backpressure, datagrams, protocols, scheduling, files, blocking, busyWaits, mappings} {
 		observe()
 	}
 }
