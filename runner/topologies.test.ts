@@ -137,6 +137,27 @@ describe('two replicas with a database', () => {
     );
   });
 
+  it('follow a database that needs its `startTimeoutMs` in the final restart', async () => {
+    const startsMs = new Map<string, number>();
+    const { valid, reason } = await runScript(
+      {
+        ...createStore(),
+        storesData: true,
+        system: { traits: { ...system.traits, startTimeoutMs: 90_000 } },
+        onStart(node, { nowMs, fullRestarts }) {
+          if (fullRestarts > 0) startsMs.set(node, nowMs);
+        },
+        inspect(id, { nowMs }) {
+          if (nowMs < (startsMs.get('n1') ?? -Infinity) + 50_000) throw new Error('recovering');
+          return { id, role: 'equal', term: 0 };
+        },
+      },
+      options,
+    );
+    expect(valid, reason).toBe('valid');
+    expect(startsMs.get('n2')! - startsMs.get('n1')!).toBeGreaterThanOrEqual(50_000);
+  });
+
   it.each([
     ['partition:all:web/db', 'n1>n2 n1>n3 n2>n1 n3>n1'],
     ['partition:isolate-one:db/web', 'n1>n2 n1>n3 n2>n1 n3>n1'],

@@ -47,6 +47,14 @@ export const worldTraits: Readonly<Record<WorldName, WorldTraits>> = {
   },
 };
 
+/** Returns how long a system may take to recover. A restart may be as slow as the first start. */
+export function getRecoveryTimeoutMs(
+  world: WorldName,
+  { startTimeoutMs = 0 }: { readonly startTimeoutMs?: number | undefined } = {},
+): number {
+  return Math.max(worldTraits[world].recoveryTimeoutMs, startTimeoutMs);
+}
+
 /** What dtest can see of a run's nodes, which depends on both the world and the system. */
 export interface NodeTraits {
   /** Whether dtest calls the nodes' code, and so sees their states, messages and exceptions. */

@@ -4,7 +4,7 @@ import { isMonitored } from '../../core/cluster/incarnation.ts';
 import type { Fault, Nemesis } from '../../core/faults/nemesis.ts';
 import type { Tally } from '../../core/cluster/real-node.ts';
 import type { RunControl } from '../../core/faults/run-control.ts';
-import { worldTraits } from '../../core/cluster/world-traits.ts';
+import { getRecoveryTimeoutMs } from '../../core/cluster/world-traits.ts';
 import { type StandbyContext, sampleWithoutStandbys } from '../standbys.ts';
 import { minUptimeMs } from '../verdict/crashes.ts';
 
@@ -68,8 +68,8 @@ async function waitUntilReady(
   context: SustainContext,
   early?: AbortSignal,
 ): Promise<boolean> {
-  const { cluster, clock } = context;
-  const lateNs = clock.nowNs() + worldTraits[cluster.world].recoveryTimeoutMs * 1e6;
+  const { cluster, clock, traits } = context;
+  const lateNs = clock.nowNs() + getRecoveryTimeoutMs(cluster.world, traits) * 1e6;
   while (clock.nowNs() < lateNs && early?.aborted !== true && (await node.isRunning())) {
     const status = (await sampleWithoutStandbys(context)).statuses[node.id];
     if (status !== null && status?.obstacle === undefined) return true;

@@ -14,7 +14,7 @@ import { watchForViolation } from '../live-check.ts';
 import { listExitedByDesign } from '../monitor.ts';
 import type { RunContext } from '../run-context.ts';
 import { stabilizeNetwork } from './replica-catch-up.ts';
-import { getRecoveryTimeoutMs } from './readiness.ts';
+import { getRecoveryTimeoutMs } from '../../core/cluster/world-traits.ts';
 import { createRunControl } from './run-control.ts';
 
 export interface MainPhase {
@@ -141,7 +141,11 @@ function createTrackers({
   if (isExplicit || world.time !== undefined || plan.faults.length === 0) return undefined;
   const reads = listReads(workload.reads);
   return {
-    pace: new Pace({ nowNs, reads, deadlineMs: getRecoveryTimeoutMs(test) }),
+    pace: new Pace({
+      nowNs,
+      reads,
+      deadlineMs: getRecoveryTimeoutMs(test.plan.world, test.system.traits),
+    }),
     updates: new UpdatesInFlight({ clock, nowNs, reads }),
   };
 }

@@ -4,7 +4,7 @@ import { messageOf } from '../../core/message-of.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { NodeStatus } from '../../core/cluster/node-status.ts';
-import { worldTraits } from '../../core/cluster/world-traits.ts';
+import { getRecoveryTimeoutMs } from '../../core/cluster/world-traits.ts';
 import { type Observer, isSettled, isSettledByMajority, observe } from '../observer.ts';
 import { judge } from '../findings/judge.ts';
 import { type RunContext, getCircumstances } from '../run-context.ts';
@@ -123,11 +123,6 @@ export async function waitForReadiness(
   }
 }
 
-/** Returns how long a system may take to recover. A restart may be as slow as the first start. */
-export function getRecoveryTimeoutMs({ plan, system }: Test): number {
-  return Math.max(worldTraits[plan.world].recoveryTimeoutMs, system.traits?.startTimeoutMs ?? 0);
-}
-
 /** Whether a node would have an excuse for staying down, so that the phases go on without it. */
 export function mayLoseNodes(context: Pick<RunContext, 'test' | 'recorder' | 'start'>): boolean {
   const seen = { kind: 'outage', scope: 'node', isLasting: false } as const;
@@ -157,7 +152,7 @@ export async function waitForRecovery(
   const { test, cluster, recorder, observer, longWait } = context;
   const { clock } = test;
   const startNs = recorder.nowNs();
-  let deadlineNs = startNs + getRecoveryTimeoutMs(test) * 1e6;
+  let deadlineNs = startNs + getRecoveryTimeoutMs(test.plan.world, test.system.traits) * 1e6;
   const isBack = mayLoseNodes(context) ? isSettledByMajority : isSettled;
   for (;;) {
     const statusSample = await sampleWithoutStandbys({

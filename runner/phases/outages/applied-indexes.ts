@@ -3,7 +3,8 @@ import type { StatusSample } from '../../../core/faults/nemesis.ts';
 import { findLeader, listLeaders } from '../../observer.ts';
 import { type RunContext, getCircumstances } from '../../run-context.ts';
 import { splitByShard } from '../../shards.ts';
-import { getRecoveryTimeoutMs, mayLoseNodes } from '../readiness.ts';
+import { getRecoveryTimeoutMs } from '../../../core/cluster/world-traits.ts';
+import { mayLoseNodes } from '../readiness.ts';
 import type { RunFinding } from '../../../core/verdict/finding.ts';
 import { judge } from '../../findings/judge.ts';
 import type { OutageReport } from './report.ts';
@@ -43,7 +44,8 @@ export async function waitForAppliedTargets(
 ): Promise<OutageReport | undefined> {
   const { test, recorder, observer, stopConditions, longWait } = context;
   if (targets.size === 0) return undefined;
-  const deadlineNs = recorder.nowNs() + getRecoveryTimeoutMs(test) * 1e6;
+  const deadlineNs =
+    recorder.nowNs() + getRecoveryTimeoutMs(test.plan.world, test.system.traits) * 1e6;
   const mayStayDown = mayLoseNodes(context);
   let idleLag: string | undefined;
   for (let polls = 1; ; polls++) {

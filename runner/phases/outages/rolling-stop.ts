@@ -6,7 +6,8 @@ import { findLeader, isSettledByMajority } from '../../observer.ts';
 import type { RunContext } from '../../run-context.ts';
 import { isSharded } from '../../shards.ts';
 import { readKeysOnEveryNode } from '../key-reads.ts';
-import { getRecoveryTimeoutMs, mayLoseNodes } from '../readiness.ts';
+import { getRecoveryTimeoutMs } from '../../../core/cluster/world-traits.ts';
+import { mayLoseNodes } from '../readiness.ts';
 import { storesData } from '../stored-data.ts';
 import { whileStopped } from './late-faults.ts';
 import type { OutageReport } from './report.ts';
@@ -109,7 +110,8 @@ async function listStoppableNodes(context: RunContext): Promise<readonly Node[]>
 
 /** Gives up silently, because the reads then show whether the nodes serve. */
 async function waitForLeader({ test, recorder, observer }: RunContext): Promise<void> {
-  const deadlineNs = recorder.nowNs() + getRecoveryTimeoutMs(test) * 1e6;
+  const deadlineNs =
+    recorder.nowNs() + getRecoveryTimeoutMs(test.plan.world, test.system.traits) * 1e6;
   while (!isSettledByMajority(await observer.look()) && recorder.nowNs() < deadlineNs)
     await test.clock.sleep(pollIntervalMs);
 }
