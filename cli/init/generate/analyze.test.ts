@@ -34,3 +34,9 @@ it.each([
   expect(text).toContain('/join?at=');
   expect(open.some(isAboutSetup)).toBe(isReported);
 });
+
+it('with a Compose file, dtest init says that it did not use --nodes', async () => {
+  const files = { 'compose.yaml': 'services: { a: { build: . }, b: { build: . } }' };
+  expect((await initProject(files, { nodes: 5 })).notes.join()).toContain('--nodes was not used');
+  expect((await initProject(files, {})).notes.join()).not.toContain('--nodes');
+});

@@ -76,6 +76,8 @@ interface Context {
 const maxAlternatives = 4;
 const missingEngine =
   'Compose needs Docker, which is not available here (see dtest doctor); to run the nodes as local processes, use --force with a --start for each node';
+const unusedNodes =
+  '--nodes was not used, because the Compose file sets the number of nodes; change its services or their `replicas`';
 const unusedSetup =
   'the commands of --setup are not in the file, because dtest chooses the addresses of these nodes; add a `setup` function, which gets the address of each node';
 const partlyUsedSetup =
@@ -184,6 +186,7 @@ async function findStart(
     const minCommands = cluster.tiers.some((tier) => countNodes(tier) > 1) ? 2 : 1;
     if (canRun || (best?.length ?? 0) < minCommands) {
       notes.push(...describeAlternatives(groups));
+      if (nodes !== undefined) notes.push(unusedNodes);
       const tiers = cluster.tiers.map((tier) => tier.map(({ name }) => name));
       const launch = generateComposeLaunch(cluster, await askForTier(tiers, ask), called);
       return canRun ? launch : { ...launch, open: [...launch.open, missingEngine] };
