@@ -98,7 +98,9 @@ const plainNames: Readonly<Record<string, string>> = {
   tokenOrder: 'tokens out of order',
 };
 
+/** Splits the name of a field into words. Any other kind, such as a user's pattern, stays as it is. */
 function toPlainName(kind: string): string {
+  if (!/^[a-z][a-zA-Z]*$/u.test(kind)) return kind;
   return plainNames[kind] ?? kind.replaceAll(/[A-Z]/gu, (letter) => ` ${letter.toLowerCase()}`);
 }
 

@@ -87,3 +87,8 @@ it('agrees with testing each line against each pattern', () => {
     }),
   );
 });
+
+it.each(['match of /LOST Entry/', 'OOM'])('the name %j of a pattern stays as it is', (name) => {
+  const { summary } = verdictOn(['x'], { patterns: [{ name, expression: /x/ }] });
+  expect(summary).toContain(`(${name}: 1)`);
+});
