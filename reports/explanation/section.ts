@@ -58,7 +58,10 @@ const maxLanesPerStep = 3;
 
 /** Puts operations in the lanes of their clients, and everything else in those of the nodes. */
 function listItems({ steps, leaders }: Explanation): TimelineItem[] {
-  const dated = steps.filter(({ when, kind }) => when !== '' && kind !== 'observation');
+  // An observation without a node sums up the run, and has no place in a lane.
+  const dated = steps.filter(
+    ({ when, kind, nodes }) => when !== '' && (kind !== 'observation' || nodes.length > 0),
+  );
   const firstNs = Math.min(...dated.map(({ timeNs }) => timeNs));
   const numbered = dated.flatMap((step): TimelineItem[] => {
     const { kind, who, nodes, timeNs, endNs = timeNs, isBlamed, label, text } = step;

@@ -3,6 +3,7 @@ import type { LeaderReports } from '../../core/cluster/node-status.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import { judge } from '../findings/judge.ts';
 import { explain } from '../../reports/explanation/explain.ts';
+import { renderExplanationSection } from '../../reports/explanation/section.ts';
 import { parseLeadership } from '../../systems/custom/leadership.ts';
 import {
   type Scene,
@@ -207,6 +208,8 @@ describe('a run', () => {
       expect.stringContaining('kill fault'),
       'n1 reports: leader in term 6',
     ]);
+    const section = renderExplanationSection({ history, statusSamples, results });
+    expect(section?.markup).toMatch(/<svg[^]*✗ leader in term 6[^]*<\/svg>/u);
   });
 
   it('is excused if such nodes store no data', async () => {
