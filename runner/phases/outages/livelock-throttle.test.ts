@@ -28,9 +28,16 @@ function waitForLoop({
       succeedLater();
     });
   let busySeconds = 0;
+  let slowUntilNs = 0;
+  let fastSeconds = 0;
   const send = (from: string, to: string) => {
     busySeconds = time.nowNs() / 1e9;
-    if (network.counts.sent < maxMessages) network.send(from, to, () => send(to, from));
+    const sentNs = time.nowNs();
+    if (network.counts.sent >= maxMessages) return;
+    network.send(from, to, () => {
+      if (time.nowNs() - sentNs >= 50e6) slowUntilNs = time.nowNs();
+      send(to, from);
+    });
   };
   for (let count = 0; count < operations; count++) succeed();
   succeedLater();
@@ -51,11 +58,11 @@ function waitForLoop({
       stopConditions: new AbortController(),
     } as unknown as RunContext;
     using wait = new RecoveryWait(context);
-    while (await wait.extend());
+    while (await wait.extend()) fastSeconds = (time.nowNs() - slowUntilNs) / 1e9;
     const waitedSeconds = Math.round(wait.elapsedMs / 1000);
     const outage = { scope: 'cluster', summary: 'no write succeeded' } as const;
     const verdict = await reportOutage({ ...context, longWait: wait }, outage);
-    return { waitedSeconds, busySeconds, messages: network.counts.sent, verdict };
+    return { waitedSeconds, busySeconds, fastSeconds, messages: network.counts.sent, verdict };
   });
 }
 
@@ -64,6 +71,10 @@ it('waits 130 s for a livelock, and simulates under a tenth of its messages', as
   expect(waitedSeconds).toBeGreaterThanOrEqual(130);
   expect(waitedSeconds).toBeLessThan(170);
   expect(messages).toBeLessThan((5000 * waitedSeconds) / 10);
+});
+
+it('makes its last attempt after three elections on fast links', async () => {
+  expect((await waitForLoop({})).fastSeconds).toBeGreaterThan(5.5);
 });
 
 it('says in the outage that the links were slowed, and only then', async () => {
@@ -86,7 +97,7 @@ it('does not slow down a busy cluster that serves', async () => {
 it('waits ten minutes if a back-off follows the busy period', async () => {
   const { busySeconds, waitedSeconds } = await waitForLoop({ maxMessages: 12_000 });
   expect(busySeconds).toBeGreaterThan(10);
-  expect(waitedSeconds).toBe(600);
+  expect(waitedSeconds).toBe(600 + 6);
 });
 
 it('never slows down a system that declares its time to recover', async () => {

@@ -21,6 +21,8 @@ export class LivelockThrottle implements Disposable {
   throttledMs = 0;
   /** For how long the links have been slow, for whatever effect. */
   slowMs = 0;
+  /** While it is set, the links are fast from the next sample on. */
+  isSuspended = false;
   readonly #context: Context;
   #spareEvents: number;
   #busySamples = 0;
@@ -44,6 +46,7 @@ export class LivelockThrottle implements Disposable {
 
   #takeSample(): void {
     const { test, cluster, recorder } = this.#context;
+    if (this.isSuspended) this.#slow = undefined;
     const slow = this.#slow;
     const isSlow = slow !== undefined && slow.samples < maxSlowSamples;
     const delayMs = Math.min(delay.maxMs, delay.elections * (test.plan.electionMs ?? 0));

@@ -29,8 +29,11 @@ function measureWait(eventsPerSecond: number, traits = {}): Promise<number> {
   });
 }
 
-it.each([10, 600])('waits ten minutes for a cluster with %i events a second', async (rate) => {
-  expect(await measureWait(rate)).toBe(600);
+it.each([
+  [10, 0],
+  [600, 3],
+])('with %i events a second, waits ten minutes and then %i s on fast links', async (rate, more) => {
+  expect(await measureWait(rate)).toBe(600 + more);
 });
 
 it('waits only for the longest back-off if the cluster stays very busy', async () => {

@@ -8,6 +8,8 @@ import { LivelockThrottle, countEvents } from './livelock-throttle.ts';
 const defaultVirtualWaitMs = 600_000;
 /** A cluster that is this busy without load is hardly backing off, and is costly to simulate. */
 const livelock = { minWaitMs: 130_000, minEventsPerMs: 1 };
+/** Slow links can keep a program with short timeouts from recovering, so its last attempt follows this long on fast ones. */
+const fastAttempt = { elections: 3, minMs: 3000 };
 const minPauseMs = 2000;
 const restartDowntimeMs = 200;
 
@@ -20,6 +22,7 @@ export class RecoveryWait implements LongWait, Disposable {
   readonly #startEvents: number;
   readonly #throttle: LivelockThrottle;
   #hasLivelock = false;
+  #fastAttemptNs = -Infinity;
 
   constructor(context: RunContext) {
     const { plan, system } = context.test;
@@ -32,13 +35,11 @@ export class RecoveryWait implements LongWait, Disposable {
   }
 
   get elapsedMs(): number {
-    const { recorder } = this.#context;
-    return (recorder.nowNs() - Math.max(this.#startNs, findLastFault(this.#context).timeNs)) / 1e6;
+    return (this.#context.recorder.nowNs() - this.#getBeginNs()) / 1e6;
   }
 
   get isOver(): boolean {
-    const { elapsedMs } = this;
-    return elapsedMs >= this.#totalMs || (elapsedMs >= livelock.minWaitMs && this.#isLivelock());
+    return this.#isTimeUp() && !this.#needsFastAttempt();
   }
 
   get slowLinksMs(): number {
@@ -46,14 +47,18 @@ export class RecoveryWait implements LongWait, Disposable {
   }
 
   async extend(): Promise<boolean> {
-    const { test, observer, meter, stopConditions } = this.#context;
+    const { test, observer, meter, recorder, stopConditions } = this.#context;
     const { signal } = stopConditions;
+    this.#throttle.isSuspended = false;
     if (this.#totalMs === 0 || signal.aborted) return false;
     await this.#restartFailedProcesses();
-    if (this.isOver || this.findings.some(({ status }) => status === 'doubt')) return false;
+    const isOver = this.isOver;
+    const isTimeUp = this.#isTimeUp();
+    if (isTimeUp) this.#fastAttemptNs = recorder.nowNs();
+    if (isOver || this.findings.some(({ status }) => status === 'doubt')) return false;
     meter.say(`waiting up to ${this.#totalMs / 1000} s for the cluster to recover`);
-    const { elapsedMs } = this;
-    const pauseMs = Math.min(Math.max(minPauseMs, elapsedMs / 4), this.#totalMs - elapsedMs + 1);
+    this.#throttle.isSuspended = isTimeUp;
+    const pauseMs = this.#getPauseMs();
     observer.restFor(pauseMs);
     await test.clock.sleep(pauseMs, signal);
     return !signal.aborted;
@@ -61,6 +66,26 @@ export class RecoveryWait implements LongWait, Disposable {
 
   [Symbol.dispose](): void {
     this.#throttle[Symbol.dispose]();
+  }
+
+  #isTimeUp(): boolean {
+    const { elapsedMs } = this;
+    return elapsedMs >= this.#totalMs || (elapsedMs >= livelock.minWaitMs && this.#isLivelock());
+  }
+
+  #needsFastAttempt(): boolean {
+    return this.#throttle.slowMs > 0 && this.#fastAttemptNs < this.#getBeginNs();
+  }
+
+  #getBeginNs(): number {
+    return Math.max(this.#startNs, findLastFault(this.#context).timeNs);
+  }
+
+  #getPauseMs(): number {
+    const { electionMs = 0 } = this.#context.test.plan;
+    if (this.#isTimeUp()) return Math.max(fastAttempt.minMs, fastAttempt.elections * electionMs);
+    const { elapsedMs } = this;
+    return Math.min(Math.max(minPauseMs, elapsedMs / 4), this.#totalMs - elapsedMs + 1);
   }
 
   #isLivelock(): boolean {
