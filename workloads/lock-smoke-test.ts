@@ -1,5 +1,5 @@
 import type { Op, OpEvent } from '../core/history/event.ts';
-import { compareExact, decodeNumber, isExactNumber } from '../core/exact-json.ts';
+import { decodeNumber } from '../core/exact-json.ts';
 import type { Json } from '../core/json.ts';
 import {
   type SmokeClient,
@@ -144,9 +144,7 @@ function createLockVisibility(options: SectionOptions): VisibilityTest {
               : 'refused';
           const isReused =
             isFenced &&
-            isExactNumber(token) &&
-            isExactNumber(held.token) &&
-            compareExact(token, held.token) <= 0;
+            (decodeNumber(token) ?? Infinity) <= (decodeNumber(held.token) ?? -Infinity);
           if (timeNs < held.untilNs || isReused) final = 'missing';
           else final = isFenced ? 'visible' : 'inconclusive';
           return final;
