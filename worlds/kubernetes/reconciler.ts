@@ -51,7 +51,7 @@ export interface NodeContext {
   readonly lifecycle: Lifecycle;
   readonly deployment: Deployment;
   readonly network: PodNetwork;
-  /** That of the system file. */
+  /** The `startTimeoutMs` of the system file. */
   readonly startTimeoutMs: number | undefined;
   /** Called with the IP address of each new pod, before the node starts in it. */
   readonly onAddress: (node: NodeState, address: string) => void;

@@ -19,7 +19,7 @@ type Context = Pick<RunContext, 'test' | 'cluster' | 'recorder'>;
 export class LivelockThrottle implements Disposable {
   /** For how long slow links have held back a livelock, which resumed on fast ones. */
   throttledMs = 0;
-  /** For how long the links have been slow, for whatever effect. */
+  /** For how long the links have been slow, whether or not that held back a livelock. */
   slowMs = 0;
   /** While it is set, the links are fast from the next sample on. */
   isSuspended = false;

@@ -8,7 +8,7 @@ import { LivelockThrottle, countEvents } from './livelock-throttle.ts';
 const defaultVirtualWaitMs = 600_000;
 /** A cluster that is this busy without load is hardly backing off, and is costly to simulate. */
 const livelock = { minWaitMs: 130_000, minEventsPerMs: 1 };
-/** Slow links can keep a program with short timeouts from recovering, so its last attempt follows this long on fast ones. */
+/** The time on fast links before the last attempt. Slow links can keep a program with short timeouts from recovering. */
 const fastAttempt = { elections: 3, minMs: 3000 };
 const minPauseMs = 2000;
 const restartDowntimeMs = 200;

@@ -120,8 +120,8 @@ export class LinuxMachine
   #process: Program | undefined;
   #suspended: Program | undefined;
   #wallAheadMs = 0;
-  /** The number of lives before the last wipe. */
-  #wipedAt: number | undefined;
+  /** Undefined until the first wipe. */
+  #livesBeforeWipe: number | undefined;
   #failing: { readonly moment: PowerMoment; readonly share: number } | undefined;
   /** The latest message that the process has yet to handle. */
   #received: NodeEvent | undefined;
@@ -250,7 +250,7 @@ export class LinuxMachine
 
   wipeDisk(): Promise<void> {
     this.note('its data was wiped', 'damage');
-    this.#wipedAt = this.#lives.length;
+    this.#livesBeforeWipe = this.#lives.length;
     wipeFiles(this.#files);
     this.#installFiles();
     return Promise.resolve();
@@ -374,8 +374,8 @@ export class LinuxMachine
 
   #getNextStartKind(): StartKind {
     if (this.#lives.length === 0) return 'first';
-    if (this.#wipedAt === undefined) return 'restart';
-    const sinceWipe = this.#lives.slice(this.#wipedAt);
+    if (this.#livesBeforeWipe === undefined) return 'restart';
+    const sinceWipe = this.#lives.slice(this.#livesBeforeWipe);
     return sinceWipe.some(({ start }) => start.respondedMs !== undefined) ? 'restart' : 'wiped';
   }
 
