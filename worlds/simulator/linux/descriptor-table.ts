@@ -1,4 +1,4 @@
-import { hasFlag, noData, openFlags } from './abi.ts';
+import { fileTypes, hasFlag, noData, openFlags } from './abi.ts';
 import type { Descriptor } from './descriptor.ts';
 import { fail } from './errors.ts';
 import { type Message, descriptorStates, maxEventBytes, maxEvents, maxFds } from './protocol.ts';
@@ -157,13 +157,18 @@ export class DescriptorTable {
     const description = this.#open[fd];
     if (description === undefined) return 0;
     const { target, flags, holders } = description;
-    const { drained, pollable, blocking, writableByte } = descriptorStates;
+    const { drained, pollable, blocking, socket, writableByte } = descriptorStates;
     if (target.poll === undefined) return descriptorStates.file;
     const kind = pollable + (hasFlag(flags, openFlags.nonBlocking) ? 0 : blocking);
     // The caches of duplicates would contradict each other.
     if (holders.size > 1) return kind;
     const isDrained =
       hasFlag(flags, openFlags.nonBlocking) && target.isReadable?.(cachedBytes) === false;
-    return kind + (isDrained ? drained : 0) + writableByte * (target.countWritableBytes?.() ?? 0);
+    return (
+      kind +
+      (isDrained ? drained : 0) +
+      (target.inode.type === fileTypes.socket ? socket : 0) +
+      writableByte * (target.countWritableBytes?.() ?? 0)
+    );
   }
 }

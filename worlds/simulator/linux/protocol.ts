@@ -54,6 +54,8 @@ const commands = {
   dropSignal: 8,
   /** Gives the real process back to the parent of a `vfork`. */
   endVfork: 9,
+  /** A descriptor that was just opened, and the length of its `stat`. The data has that, and then the file. */
+  preload: 10,
 } as const;
 
 export type Arguments = readonly [number, number, number, number, number, number];
@@ -80,6 +82,8 @@ export const descriptorStates = {
   blocking: 8,
   /** It is open, and no call on it blocks. */
   file: 16,
+  /** It is a socket. While it accepts bytes, it has no error to report. */
+  socket: 32,
   writableByte: 256,
 } as const;
 

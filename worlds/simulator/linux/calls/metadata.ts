@@ -36,23 +36,24 @@ function getDevice({ files }: CallContext, inode: Inode): number {
   return directory?.isWithin(files.root.get('dev')) === true ? 2 : 1;
 }
 
-function storeStat(context: CallContext, inode: Inode, address: number): number {
-  const { files, memory } = context;
+export function encodeStat(context: CallContext, inode: Inode): Buffer {
+  const { files } = context;
   const mode = inode.type | inode.mode;
   const links = countLinks(inode);
   const size = getSize(inode);
   const installed = inode.installed ?? files.installed;
   const { accessed = installed, modified = installed, changed = installed } = inode;
-  return memory.store(
-    address,
-    Buffer.concat([
-      encodeLongs(getDevice(context, inode), files.getNumber(inode)),
-      isArm64
-        ? encodeIntegers(mode, links, userId, userId, 0, 0)
-        : encodeIntegers(links, 0, mode, userId, userId, 0),
-      encodeLongs(0, size, pageBytes, alignUp(size) / 512, ...accessed, ...modified, ...changed),
-    ]),
-  );
+  return Buffer.concat([
+    encodeLongs(getDevice(context, inode), files.getNumber(inode)),
+    isArm64
+      ? encodeIntegers(mode, links, userId, userId, 0, 0)
+      : encodeIntegers(links, 0, mode, userId, userId, 0),
+    encodeLongs(0, size, pageBytes, alignUp(size) / 512, ...accessed, ...modified, ...changed),
+  ]);
+}
+
+function storeStat(context: CallContext, inode: Inode, address: number): number {
+  return context.memory.store(address, encodeStat(context, inode));
 }
 
 const ext4Magic = 0xef53;

@@ -2,6 +2,7 @@
 import { encodeIntegers, fileTypes, hasFlag, openFlags } from '../../linux/abi.ts';
 import { getOpen, isWritable } from '../../linux/calls/files.ts';
 import { makeCall } from '../../linux/calls/index.ts';
+import { encodeStat } from '../../linux/calls/metadata.ts';
 import { atFlags, findInode, locate, workingDirectory } from '../../linux/calls/paths.ts';
 import { errors, fail, refuse } from '../../linux/errors.ts';
 import { Directory, RegularFile, permissions } from '../../linux/files/inodes.ts';
@@ -89,15 +90,27 @@ function link(process: Process, args: Arguments): Outcome {
   return 0;
 }
 
+const maxPreloadedBytes = 1 << 17;
+
 function open(process: Process, [at, path, flags, mode]: Arguments): Outcome {
   if (hasFlag(flags, openFlags.temporary))
     return openUnnamed(process, [at, path, flags, mode, 0, 0]);
   const result = makeCall(process, 'openat', [at, path, flags, mode, 0, 0]);
-  const inode =
-    typeof result === 'number' ? process.descriptors.find(result)?.target.inode : undefined;
-  if (inode instanceof RegularFile && !isWritable(flags))
-    process.kernel.programFiles.addOpened(inode);
+  if (typeof result !== 'number' || isWritable(flags)) return result;
+  const inode = process.descriptors.find(result)?.target.inode;
+  if (!(inode instanceof RegularFile)) return result;
+  process.kernel.programFiles.addOpened(inode);
+  if (!hasFlag(flags, openFlags.path)) preload(process, result, inode);
   return result;
+}
+
+/** Sends a small file to guest/preloaded-file.c, unless a node has changed or mapped it. */
+function preload(process: Process, fd: number, file: RegularFile): void {
+  const { content } = file;
+  if (content.getOriginalPath() === undefined || content.size > maxPreloadedBytes) return;
+  const status = encodeStat(process, file);
+  const data = Buffer.concat([status, content.read(0, content.size)]);
+  process.image.message.add('preload', fd, status.length, data);
 }
 
 /** `preadv2` and `pwritev2` */

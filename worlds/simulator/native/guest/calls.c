@@ -80,6 +80,8 @@ static long answer_in_process(const Call *call) {
   case SYS_fstat:
   case SYS_newfstatat:
     return get_file_status(call);
+  case SYS_getsockopt:
+    return get_socket_option(call);
   case SYS_futex:
     return call_futex(call);
   case SYS_brk:
@@ -157,5 +159,7 @@ long make_call(const Call *call) {
   }
   const Route route = get_route(call);
   if (route.flags & ROUTE_STALLS) stall_before_call(call);
+  const long result = use_preloaded_file(call);
+  if (result != UNANSWERED) return result;
   return route.flags & ROUTE_IN_PROCESS ? answer_in_process(call) : forward_call(call);
 }

@@ -107,7 +107,7 @@ long make_call(const Call *call);
 long forward_call(const Call *call);
 
 // host.c
-extern long request_count;
+extern long file_epoch;
 extern bool has_deferred_call;
 void post(Request request, const void *data);
 long ask(Request request, const void *data);
@@ -122,10 +122,16 @@ void expire_stream_input(void);
 void forget_streams(void);
 bool is_blocking_stream(int fd);
 long transfer(const Call *call);
+long get_socket_option(const Call *call);
 long close_descriptor(const Call *call);
 
 // status.c
+Argument find_status_buffer(const Call *call);
 long get_file_status(const Call *call);
+
+// preloaded-file.c
+void preload_file(int fd, long status_length, const char *data, long length);
+long use_preloaded_file(const Call *call);
 
 // scheduler.c
 extern Thread threads[];
@@ -197,4 +203,5 @@ long call_clock(const Call *call);
 
 // memory.c
 bool may_be_shared(long address, long length);
+bool can_store(Argument address, long length);
 long call_memory(const Call *call);

@@ -9,7 +9,10 @@
 
 static char outbox[4 * MAX_DATA_BYTES];
 static long outbox_length;
-long request_count;
+
+// Changes whenever the host may have changed a file or a descriptor: at a reply, and at a close
+// that needs none.
+long file_epoch;
 
 // The host attempts a deferred call only at the next call that needs a reply, or when the turn
 // ends.
@@ -41,6 +44,7 @@ static void flush(void) {
 
 static void receive(void) {
   long length = 0;
+  file_epoch++;
   while (length < (long)sizeof inbox.length || length < inbox.length) {
     length +=
         check_transfer(KERNEL(read, REPLY_FD, (char *)&inbox + length, sizeof inbox - length));
@@ -53,7 +57,6 @@ void post(Request request, const void *data) {
   memcpy(outbox + outbox_length, &request, sizeof request);
   if (data != NULL) memcpy(outbox + outbox_length + sizeof request, data, request.length);
   outbox_length += length;
-  request_count++;
   if (request.op == OP_DEFERRED_CALL) has_deferred_call = true;
   if (request.op == OP_CALL || request.op == OP_WAIT) has_deferred_call = false;
 }
@@ -100,6 +103,9 @@ static void carry_out(const Command *command) {
     break;
   case COMMAND_END_VFORK:
     end_vfork();
+    break;
+  case COMMAND_PRELOAD:
+    preload_file((int)command->first, command->second, command->data, command->length);
     break;
   }
 }

@@ -24,6 +24,11 @@ bool may_be_shared(long address, long length) {
          (address < fixed_shared_end && address + length > fixed_shared_start);
 }
 
+// The host must make any other store, or report the bad address.
+bool can_store(Argument address, long length) {
+  return address.value >= PAGE_BYTES && length >= 0 && !may_be_shared(address.value, length);
+}
+
 static long take_addresses(long length) {
   const long address = next_address;
   next_address += align_up(length);

@@ -6,7 +6,7 @@ enum { REQUEST_FD = 3, REPLY_FD = 4 };
 enum { MAX_DATA_BYTES = 1 << 16, MAX_FDS = 1 << 14, MAX_CALLS = 512, LOCK_FUNCTIONS = 3 };
 
 // Results that the program never sees.
-enum { BLOCKED = -4094, INTERRUPTED = -512, ALWAYS_REPEATED = -513 };
+enum { BLOCKED = -4094, UNANSWERED = -4093, INTERRUPTED = -512, ALWAYS_REPEATED = -513 };
 
 typedef enum {
   OP_START,
@@ -57,6 +57,7 @@ typedef struct __attribute__((packed)) {
     COMMAND_RAISE,
     COMMAND_DROP_SIGNAL,
     COMMAND_END_VFORK,
+    COMMAND_PRELOAD,
   } kind;
   int length;
   long first;
@@ -64,7 +65,13 @@ typedef struct __attribute__((packed)) {
   char data[];
 } Command;
 
-enum { STREAM_DRAINED = 1, STREAM_BLOCKING = 8, STREAM_FILE = 16, STREAM_WRITABLE_BYTE = 256 };
+enum {
+  STREAM_DRAINED = 1,
+  STREAM_BLOCKING = 8,
+  STREAM_FILE = 16,
+  STREAM_SOCKET = 32,
+  STREAM_WRITABLE_BYTE = 256
+};
 
 enum {
   ROUTE_IN_PROCESS = 1,

@@ -17,6 +17,7 @@ typedef struct {
   bool is_drained;
   bool is_blocking;
   bool is_file;
+  bool is_socket;
 } Stream;
 
 static Stream streams[MAX_FDS];
@@ -30,7 +31,8 @@ void describe_stream(long fd, long state, const char *input, long length) {
   stream_count = max(stream_count, fd + 1);
   *stream = (Stream){.writable_bytes = state / STREAM_WRITABLE_BYTE,
                      .is_blocking = state & STREAM_BLOCKING,
-                     .is_file = state & STREAM_FILE};
+                     .is_file = state & STREAM_FILE,
+                     .is_socket = state & STREAM_SOCKET};
   if (inputs_length + length > (long)sizeof inputs) return;
   stream->input = memcpy(inputs + inputs_length, input, length);
   stream->input_length = length;
@@ -59,7 +61,22 @@ long close_descriptor(const Call *call) {
   // The earlier call may use this descriptor.
   if (has_deferred_call) return forward_call(call);
   streams[fd].is_file = false;
+  file_epoch++;
   post((Request){.op = OP_OWN, .args = {OWN_CLOSE, fd}}, NULL);
+  return 0;
+}
+
+// Some event loops ask for the error of a socket before each read and write.
+long get_socket_option(const Call *call) {
+  const Argument *args = call->args;
+  const int fd = args[0].integer;
+  const bool is_healthy =
+      fd >= 0 && fd < stream_count && streams[fd].is_socket && streams[fd].writable_bytes > 0;
+  const bool asks_for_error = args[1].integer == SOL_SOCKET && args[2].integer == SO_ERROR &&
+                              can_store(args[3], sizeof(int)) && can_store(args[4], sizeof(int)) &&
+                              *(int *)args[4].pointer == sizeof(int);
+  if (!is_healthy || !asks_for_error) return forward_call(call);
+  *(int *)args[3].pointer = 0;
   return 0;
 }
 

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <ifaddrs.h>
+#include <netinet/in.h>
 #include <poll.h>
 #include <pthread.h>
 #include <semaphore.h>
@@ -276,6 +277,49 @@ static void repeated_status(void) {
   SHOW(get_size(fd));
 }
 
+// The first calls on a small file of the real machine need no round trip.
+static void small_file(void) {
+  const int fd = open(__FILE__, O_RDONLY);
+  SHOW(get_size(fd));
+  SHOW(isatty(fd) - 1);
+  SHOW(read(fd, bytes, 7) + bytes[6]);
+  SHOW(lseek(fd, 0, SEEK_CUR));
+  SHOW(read(dup(fd), bytes, 5) + bytes[4]);
+  SHOW(lseek(fd, 0, SEEK_CUR));
+  const int whole = open(__FILE__, O_RDONLY);
+  SHOW(read(whole, bytes, sizeof bytes));
+  SHOW(read(whole, bytes, sizeof bytes));
+  close(whole);
+  SHOW(get_size(whole));
+  SHOW(read(open(__FILE__, O_PATH), bytes, 1));
+}
+
+static int get_error(int fd) {
+  int error = -1;
+  socklen_t length = sizeof error;
+  return getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &length) < 0 ? -1 : error;
+}
+
+static void socket_error(void) {
+  struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+  socklen_t length = sizeof address;
+  const int listener = socket(AF_INET, SOCK_STREAM, 0);
+  const int client = socket(AF_INET, SOCK_STREAM, 0);
+  SHOW(bind(listener, (struct sockaddr *)&address, length) + listen(listener, 1));
+  getsockname(listener, (struct sockaddr *)&address, &length);
+  SHOW(connect(client, (struct sockaddr *)&address, length));
+  const int server = accept(listener, NULL, NULL);
+  SHOW(get_error(client));
+  SHOW(get_error(eventfd(0, 0)));
+  // Closing a socket with unread input resets its connection.
+  SHOW(write(client, bytes, 1));
+  poll(&(struct pollfd){.fd = server, .events = POLLIN}, 1, -1);
+  close(server);
+  poll(&(struct pollfd){.fd = client, .events = POLLIN}, 1, -1);
+  SHOW(get_error(client));
+  SHOW(get_error(client));
+}
+
 static void unusual_mappings(void) {
   const int flags = MAP_PRIVATE | MAP_ANONYMOUS;
   SHOW((long)mmap(NULL, 1, PROT_READ, flags | MAP_32BIT, -1, 0) >> 31);
@@ -328,6 +372,8 @@ int main(int, char **words) {
   IDIOM(lock_owner);
   IDIOM(unnamed_file);
   IDIOM(repeated_status);
+  IDIOM(small_file);
+  IDIOM(socket_error);
   IDIOM(unusual_mappings);
   IDIOM(spins);
   IDIOM(introspection);
