@@ -103,6 +103,11 @@ export class Content {
     return this.#path === undefined ? this.#originalPath : undefined;
   }
 
+  /** Whether it can be read unnoticed, and no store to a mapping can change it. */
+  canReadAhead(): boolean {
+    return this.#path === undefined && this.onRead === undefined;
+  }
+
   read(offset: number, maxBytes: number): Buffer {
     const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(maxBytes, this.size - offset)));
     if (bytes.length === 0) return bytes;

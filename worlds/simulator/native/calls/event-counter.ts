@@ -1,4 +1,4 @@
-import { hasFlag, openFlags, pollEvents } from '../../linux/abi.ts';
+import { hasFlag, noData, openFlags, pollEvents } from '../../linux/abi.ts';
 import type { Descriptor } from '../../linux/descriptor.ts';
 import { errors } from '../../linux/errors.ts';
 import { Inode } from '../../linux/files/inodes.ts';
@@ -23,12 +23,21 @@ class EventCounter implements Descriptor {
   read(maxBytes: number): Uint8Array | number {
     if (maxBytes < valueBytes) return errors.EINVAL;
     if (this.#count === 0n) return errors.EAGAIN;
-    const taken = this.#isSemaphore ? 1n : this.#count;
-    const bytes = Buffer.allocUnsafe(valueBytes);
-    bytes.writeBigUInt64LE(taken);
-    this.#count -= taken;
+    const bytes = this.peek();
+    this.#count -= this.#getNextValue();
     this.onChange?.();
     return bytes;
+  }
+
+  peek(): Uint8Array {
+    if (this.#count === 0n) return noData;
+    const bytes = Buffer.allocUnsafe(valueBytes);
+    bytes.writeBigUInt64LE(this.#getNextValue());
+    return bytes;
+  }
+
+  isReadable(afterBytes: number): boolean {
+    return this.#count > (afterBytes === 0 ? 0n : this.#getNextValue());
   }
 
   write(bytes: Uint8Array): number {
@@ -54,6 +63,10 @@ class EventCounter implements Descriptor {
 
   close(): void {
     this.#count = 0n;
+  }
+
+  #getNextValue(): bigint {
+    return this.#isSemaphore ? 1n : this.#count;
   }
 }
 

@@ -104,10 +104,10 @@ function open(process: Process, [at, path, flags, mode]: Arguments): Outcome {
   return result;
 }
 
-/** Sends a small file to guest/preloaded-file.c, unless a node has changed or mapped it. */
+/** Sends a small file to guest/preloaded-file.c. */
 function preload(process: Process, fd: number, file: RegularFile): void {
   const { content } = file;
-  if (content.getOriginalPath() === undefined || content.size > maxPreloadedBytes) return;
+  if (!content.canReadAhead() || content.size > maxPreloadedBytes) return;
   const status = encodeStat(process, file);
   const data = Buffer.concat([status, content.read(0, content.size)]);
   process.image.message.add('preload', fd, status.length, data);

@@ -1,4 +1,4 @@
-// Reads and writes of sockets, and the closing of files, without a round trip.
+// Reads and writes of sockets and eventfds, and the closing of files, without a round trip.
 //
 // The host describes each descriptor that has changed: its new input, whether that is all, and how
 // many bytes it is certain to accept. A call whose result follows from that is only reported.
@@ -103,6 +103,8 @@ static long read_stream(const Call *call, const struct iovec *parts, long count)
   // Programs conclude from a short read that nothing is left.
   if (wanted == 0 || has_expired || (wanted > stream->input_length && !stream->is_drained))
     return forward_call(call);
+  // An eventfd is read whole.
+  if (!stream->is_socket && wanted < (long)sizeof(uint64_t)) return forward_call(call);
   if (stream->input_length == 0) return -EAGAIN;
   const long total = min(wanted, stream->input_length);
   for (long index = 0; index < count; index++) {
@@ -127,6 +129,11 @@ static long write_stream(const Call *call, const struct iovec *parts, long count
     end += parts[index].iov_len;
   }
   streams[fd].writable_bytes -= total;
+  // A write to an eventfd changes its input.
+  if (!streams[fd].is_socket) {
+    streams[fd].input_length = 0;
+    streams[fd].is_drained = false;
+  }
   post((Request){.op = OP_WRITTEN, .length = (int)total, .args = {fd}}, joined);
   return total;
 }

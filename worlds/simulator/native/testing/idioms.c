@@ -294,6 +294,26 @@ static void small_file(void) {
   SHOW(read(open(__FILE__, O_PATH), bytes, 1));
 }
 
+static long take_count(int fd) {
+  eventfd_t count = 0;
+  return eventfd_read(fd, &count) < 0 ? -1 : (long)count;
+}
+
+// After each poll, the guest knows the count, and its own writes make that outdated.
+static void event_counts(void) {
+  for (int flags = 0; flags <= EFD_SEMAPHORE; flags++) {
+    const int fd = eventfd(0, EFD_NONBLOCK | flags);
+    for (int round = 0; round < 4; round++) {
+      if (round > 0) eventfd_write(fd, 2);
+      poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, 0);
+      if (round == 1) SHOW(read(fd, bytes, 4));
+      if (round == 2) eventfd_write(fd, 3);
+      SHOW(take_count(fd));
+      SHOW(take_count(fd));
+    }
+  }
+}
+
 static int get_error(int fd) {
   int error = -1;
   socklen_t length = sizeof error;
@@ -373,6 +393,7 @@ int main(int, char **words) {
   IDIOM(unnamed_file);
   IDIOM(repeated_status);
   IDIOM(small_file);
+  IDIOM(event_counts);
   IDIOM(socket_error);
   IDIOM(unusual_mappings);
   IDIOM(spins);
