@@ -27,3 +27,14 @@ export class NodeStart {
     this.respondedMs ??= this.#nowMs();
   }
 }
+
+/** Returns the kind of a node's next start. `countBeforeWipe` is the number of its starts before the last wipe. */
+export function getNextStartKind(
+  earlier: readonly { readonly start: NodeStart }[],
+  countBeforeWipe: number | undefined,
+): StartKind {
+  if (earlier.length === 0) return 'first';
+  if (countBeforeWipe === undefined) return 'restart';
+  const sinceWipe = earlier.slice(countBeforeWipe);
+  return sinceWipe.some(({ start }) => start.respondedMs !== undefined) ? 'restart' : 'wiped';
+}

@@ -1,5 +1,5 @@
 import type { Incarnation, NodeExit } from '../../core/cluster/incarnation.ts';
-import { NodeStart, type StartKind } from '../../core/cluster/node-start.ts';
+import { NodeStart, type StartKind, getNextStartKind } from '../../core/cluster/node-start.ts';
 
 /** Records when the processes of one node start and end. Times are those of `performance.now()`. */
 export interface IncarnationLog {
@@ -26,14 +26,7 @@ export function createIncarnationLog(): IncarnationLog {
   /** The number of starts before the last wipe. */
   let wipedAt: number | undefined;
   return {
-    getNextKind() {
-      if (records.length === 0) return 'first';
-      if (wipedAt === undefined) return 'restart';
-      const hasResponded = records
-        .slice(wipedAt)
-        .some(({ start }) => start.respondedMs !== undefined);
-      return hasResponded ? 'restart' : 'wiped';
-    },
+    getNextKind: () => getNextStartKind(records, wipedAt),
     recordStart(kind) {
       const record = { start: new NodeStart(kind), startedMs: performance.now() };
       records.push(record);

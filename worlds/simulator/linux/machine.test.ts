@@ -52,7 +52,7 @@ function createMachine(install: Guest['install']) {
     store,
     installation: { cwd: project, hosts: '' },
     fileSystem: 'ext4',
-    logFiles: [],
+    logFiles: ['/tmp/*.log'],
     includesData: () => true,
     prepareStart: () => ({}),
     onEvent: () => undefined,
@@ -92,6 +92,13 @@ describe.each(Object.entries(installers))('the machine of a %s program', (_, ins
     expect([...written, join(project, 'wal')].filter(exists)).toEqual([]);
     expect(['/data', '/dev/null', '/etc/hosts'].every(exists)).toBe(true);
     expect(read(join(project, 'seed'))).toBe('original');
+  });
+
+  it('keeps a log through a wipe, even if it was never opened under that name', async () => {
+    const { machine, save } = createMachine(install);
+    save('/tmp/rotated.log');
+    await machine.wipeDisk();
+    expect(await Array.fromAsync(machine.streamLogs())).toContain('\nmodified');
   });
 });
 

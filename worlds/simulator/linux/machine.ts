@@ -16,7 +16,7 @@ import type {
   NodeExit,
 } from '../../../core/cluster/incarnation.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
-import { NodeStart, type StartKind } from '../../../core/cluster/node-start.ts';
+import { NodeStart, type StartKind, getNextStartKind } from '../../../core/cluster/node-start.ts';
 import {
   type DataDirectory,
   type Stoppable,
@@ -162,7 +162,9 @@ export class LinuxMachine
     const { time, host, guest, conditions, launcher, prepareStart, onOutput } = this.#options;
     host.hasPower = true;
     const rng = this.#options.rng.split(`life ${this.#lives.length}`);
-    const start = new NodeStart(this.#getNextStartKind(), () => this.#nowMs());
+    const start = new NodeStart(getNextStartKind(this.#lives, this.#livesBeforeWipe), () =>
+      this.#nowMs(),
+    );
     this.note('started', 'start');
     this.#lives.push({
       start,
@@ -251,6 +253,7 @@ export class LinuxMachine
   wipeDisk(): Promise<void> {
     this.note('its data was wiped', 'damage');
     this.#livesBeforeWipe = this.#lives.length;
+    this.#logCopies.watchRenamed(this.#files.root);
     wipeFiles(this.#files);
     this.#installFiles();
     return Promise.resolve();
@@ -370,13 +373,6 @@ export class LinuxMachine
   async *streamLogs(): AsyncIterable<LogChunk> {
     yield* this.#log.read();
     yield* this.#logCopies.read(this.#files.root);
-  }
-
-  #getNextStartKind(): StartKind {
-    if (this.#lives.length === 0) return 'first';
-    if (this.#livesBeforeWipe === undefined) return 'restart';
-    const sinceWipe = this.#lives.slice(this.#livesBeforeWipe);
-    return sinceWipe.some(({ start }) => start.respondedMs !== undefined) ? 'restart' : 'wiped';
   }
 
   #installFiles(): void {

@@ -40,6 +40,11 @@ export class LogCopies {
       this.#copies.set(file, { patterns, parts: [file.content.read(0, Infinity)] });
   }
 
+  /** Finds the files that got a matching name after they were opened. Must be called before a wipe. */
+  watchRenamed(root: Directory): void {
+    for (const file of root.walk()) this.watch(file);
+  }
+
   record(file: RegularFile, bytes: Uint8Array): void {
     const copy = this.#copies.get(file);
     if (copy === undefined) return;
@@ -50,8 +55,7 @@ export class LogCopies {
 
   /** Yields the logs, and then throws if a part of them was dropped. */
   *read(root: Directory): Generator<LogChunk> {
-    // A file may have been renamed to a matching name.
-    for (const file of root.walk()) this.watch(file);
+    this.watchRenamed(root);
     for (const { patterns, parts } of this.#copies.values()) {
       for (const matched of patterns) yield { matched };
       yield `\n${Buffer.concat(parts).toString()}`;
