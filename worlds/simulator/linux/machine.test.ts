@@ -98,7 +98,9 @@ describe.each(Object.entries(installers))('the machine of a %s program', (_, ins
     const { machine, save } = createMachine(install);
     save('/tmp/rotated.log');
     await machine.wipeDisk();
-    expect(await Array.fromAsync(machine.streamLogs())).toContain('\nmodified');
+    const chunks = [];
+    for await (const chunk of machine.streamLogs()) chunks.push(chunk);
+    expect(chunks).toContain('\nmodified');
   });
 });
 
