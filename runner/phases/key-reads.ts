@@ -90,6 +90,7 @@ export async function readKeysOnEveryNode(
       const isWorthWaiting = options.stage === 'recovery' && reading.unread().length > 0;
       if (!isWorthWaiting || (await context.longWait?.extend()) !== true) break;
       reading.progressNs = clock.nowNs() + retryNs - deadlineNs;
+      reading.mayBeOverloaded = true;
     }
     if (reading.unread().length > 0) reading.progressNs += await drainBacklog(context);
     await clock.sleep(Math.min(1000, 250 * round));
@@ -102,6 +103,8 @@ export async function readKeysOnEveryNode(
 class Reading {
   /** The time of the last progress, from which the deadline for unread keys counts. */
   progressNs: number;
+  /** If so, each node gets one read at a time. Many at once can all miss a correct system's own timeout. */
+  mayBeOverloaded = false;
   readonly reads: readonly KeyRead[];
   /** The nodes that have served a read of this pass. */
   readonly servers = new Set<NodeId>();
@@ -123,8 +126,11 @@ class Reading {
     const inFlight = new Map<number, KeyRead>();
     const failures = new Map<number, number>();
     const untried = new Map<NodeId, number>();
+    const firstWorkers = new Map<NodeId, number>();
     const next = (worker: number): KeyRead | undefined => {
       const node = workers.nodeOf(worker);
+      if (!firstWorkers.has(node)) firstWorkers.set(node, worker);
+      if (this.mayBeOverloaded && firstWorkers.get(node) !== worker) return undefined;
       const limit = maxFailures[this.servers.has(node) ? 'afterFirstResult' : 'untilFirstResult'];
       if (isOver() || (failures.get(worker) ?? 0) >= limit) return undefined;
       const queue = this.#queueOf(node);

@@ -61,6 +61,23 @@ describe('after healing', () => {
     expect(run.valid, run.reason).toBe('valid');
   });
 
+  it('a store that many reads at once overload gets few during a long wait', async () => {
+    const data = new Map<unknown, Json>();
+    let open = 0;
+    let isOverloaded = false;
+    const latencyMs = () => {
+      isOverloaded = ++open > 3 || (open > 1 && isOverloaded);
+      return 20;
+    };
+    const respond: Script['respond'] = (_, op, { heals }) => {
+      open--;
+      return heals > 0 && Number(op.key) < 5 && isOverloaded ? rejected : apply(data, op);
+    };
+    const system = { traits: { recoveryTimeoutMs: 120_000 } };
+    const run = await runScript({ respond, latencyMs, system }, { ...partition, concurrency: 30 });
+    expect(run.valid, run.reason).toBe('valid');
+  });
+
   it('a key that no node returns makes the run unknown', async () => {
     const data = new Map<unknown, Json>();
     const respond: Script['respond'] = (_, op, { heals }) =>
