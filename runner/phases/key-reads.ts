@@ -103,7 +103,7 @@ export async function readKeysOnEveryNode(
 class Reading {
   /** The time of the last progress, from which the deadline for unread keys counts. */
   progressNs: number;
-  /** If so, each node gets one read at a time. Many at once can all miss a correct system's own timeout. */
+  /** Limits each node to one read at a time. Under overload, a correct system may time out on every read. */
   mayBeOverloaded = false;
   readonly reads: readonly KeyRead[];
   /** The nodes that have served a read of this pass. */

@@ -61,7 +61,7 @@ describe('after healing', () => {
     expect(run.valid, run.reason).toBe('valid');
   });
 
-  it('a store that many reads at once overload gets few during a long wait', async () => {
+  it('a store that concurrent reads overload is valid, because the long wait sends fewer', async () => {
     const data = new Map<unknown, Json>();
     let open = 0;
     let isOverloaded = false;

@@ -29,6 +29,8 @@ export const openFlags = {
 } as const;
 
 export const fileTypes = {
+  /** An inode without a file, such as that of an `eventfd`. */
+  anonymous: 0,
   pipe: 0o10000,
   device: 0o20000,
   directory: 0o40000,

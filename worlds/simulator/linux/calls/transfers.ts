@@ -81,6 +81,7 @@ function copy(context: CallContext, from: End, to: End, maxBytes: number): CallR
   if (
     target.peek === undefined ||
     target.inode.type === fileTypes.directory ||
+    target.inode.type === fileTypes.anonymous ||
     hasFlag(sink.flags, openFlags.append)
   )
     fail('EINVAL');

@@ -1,6 +1,6 @@
 // As in Linux, a change of a descriptor makes it a candidate, and a wait polls only the candidates. A
 // level-triggered one stays a candidate for as long as it is ready.
-import { hasFlag, openFlags, pollEvents } from '../../linux/abi.ts';
+import { fileTypes, hasFlag, openFlags, pollEvents } from '../../linux/abi.ts';
 import type { Description, Watcher } from '../../linux/descriptor-table.ts';
 import type { Descriptor } from '../../linux/descriptor.ts';
 import { errors, fail } from '../../linux/errors.ts';
@@ -24,7 +24,7 @@ interface Interest {
 }
 
 class Epoll implements Descriptor {
-  readonly inode = new Inode(0, 0o600);
+  readonly inode = new Inode(fileTypes.anonymous, 0o600);
   onChange: (() => void) | undefined;
   /** A closed descriptor stays while it has a duplicate, so a number can have several. */
   readonly #interests = new Map<number, readonly Interest[]>();

@@ -1,4 +1,4 @@
-import { hasFlag, noData, openFlags, pollEvents } from '../../linux/abi.ts';
+import { fileTypes, hasFlag, noData, openFlags, pollEvents } from '../../linux/abi.ts';
 import type { Descriptor } from '../../linux/descriptor.ts';
 import { errors } from '../../linux/errors.ts';
 import { Inode } from '../../linux/files/inodes.ts';
@@ -10,7 +10,7 @@ const maxCount = 2n ** 64n - 2n;
 
 /** An `eventfd`. */
 class EventCounter implements Descriptor {
-  readonly inode = new Inode(0, 0o600);
+  readonly inode = new Inode(fileTypes.anonymous, 0o600);
   onChange: (() => void) | undefined;
   readonly #isSemaphore: boolean;
   #count: bigint;

@@ -22,6 +22,7 @@ const requests = {
 } as const;
 /** The second byte of a request. */
 const requestGroups = { socket: 0x89, fileAttributes: 0x66, version: 0x76 } as const;
+const typesWithoutInputCount = new Set<number>([fileTypes.device, fileTypes.anonymous]);
 
 function control(process: Process, [fd, given, address]: Arguments): Outcome {
   const { descriptors, memory } = process;
@@ -46,7 +47,7 @@ function control(process: Process, [fd, given, address]: Arguments): Outcome {
   } else if (request === requests.countInput && target instanceof UdpSocket) {
     const next = target.receive(0, true);
     memory.store(address, encodeIntegers(typeof next === 'number' ? 0 : next.bytes.length));
-  } else if (request === requests.countInput && target.inode.type === fileTypes.device) {
+  } else if (request === requests.countInput && typesWithoutInputCount.has(target.inode.type)) {
     fail('ENOTTY');
   } else {
     return makeCall(process, 'ioctl', [fd, request, address, 0, 0, 0]);

@@ -1,5 +1,12 @@
 // The calls that send signals, and `signalfd`.
-import { encodeIntegers, noData, openFlags, pollEvents, userId } from '../../linux/abi.ts';
+import {
+  encodeIntegers,
+  fileTypes,
+  noData,
+  openFlags,
+  pollEvents,
+  userId,
+} from '../../linux/abi.ts';
 import type { Descriptor } from '../../linux/descriptor.ts';
 import { errors, fail } from '../../linux/errors.ts';
 import { Inode } from '../../linux/files/inodes.ts';
@@ -16,7 +23,7 @@ import { selectProcesses } from './processes.ts';
 
 /** It has the signals of whichever process reads it. */
 class SignalFile implements Descriptor {
-  readonly inode = new Inode(0, 0o600);
+  readonly inode = new Inode(fileTypes.anonymous, 0o600);
   onChange: (() => void) | undefined;
   mask: bigint;
   readonly #kernel: Kernel;

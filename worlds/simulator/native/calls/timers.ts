@@ -1,5 +1,12 @@
 // The three kinds of timers: the alarm, POSIX timers and `timerfd`.
-import { encodeIntegers, encodeLongs, hasFlag, openFlags, pollEvents } from '../../linux/abi.ts';
+import {
+  encodeIntegers,
+  encodeLongs,
+  fileTypes,
+  hasFlag,
+  openFlags,
+  pollEvents,
+} from '../../linux/abi.ts';
 import type { Descriptor } from '../../linux/descriptor.ts';
 import { errors, fail } from '../../linux/errors.ts';
 import { Inode } from '../../linux/files/inodes.ts';
@@ -24,7 +31,7 @@ function createTimer(clock: number, fire: Timer['fire']): Timer {
 }
 
 class TimerFile implements Descriptor {
-  readonly inode = new Inode(0, 0o600);
+  readonly inode = new Inode(fileTypes.anonymous, 0o600);
   readonly timer: Timer;
   onChange: (() => void) | undefined;
   expirations = 0;

@@ -14,6 +14,7 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
+#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/shm.h>
 #include <sys/signalfd.h>
@@ -307,6 +308,7 @@ static void event_counts(void) {
       if (round > 0) eventfd_write(fd, 2);
       poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, 0);
       if (round == 1) SHOW(read(fd, bytes, 4));
+      if (round == 1) SHOW(ioctl(fd, FIONREAD, &status));
       if (round == 2) eventfd_write(fd, 3);
       SHOW(take_count(fd));
       SHOW(take_count(fd));
