@@ -16,6 +16,17 @@ function prepend(name: string, statements: string): Edit {
   return [new RegExp(String.raw`^func (?:\([^)]*\) )?${name}\(.*\{$`, 'm'), `$& ${statements};`];
 }
 
+/**
+ * Imports a package for the other edits of a file, under a name that Go's sources do not use. Patch
+ * releases add and remove imports, so an edit can rely neither on an import nor on its absence.
+ */
+function importAs(name: `sim${string}`, path: string): Edit {
+  return [/^package \w+$/m, `$&; import ${name} "${path}"`];
+}
+
+const importCallerPc = importAs('simSys', 'internal/runtime/sys');
+const importSyscall = importAs('simSyscalls', 'syscall');
+
 function disable(...names: readonly string[]): Edit[] {
   return names.map((name) => prepend(name, 'return'));
 }
@@ -25,10 +36,10 @@ function watchLocks(locks: readonly string[], unlocks: readonly string[]): Edit[
   const findMethod = (name: string): RegExp =>
     new RegExp(String.raw`^func \((\w+) \*\w*Mutex\) ${name}\(\) \{$`, 'm');
   return [
-    [/^package sync$/m, '$&; import "internal/runtime/sys"'],
+    importCallerPc,
     ...locks.map((name): Edit => [
       findMethod(name),
-      '$& simBeforeLock(sys.GetCallerPC(), $1.simAddress());',
+      '$& simBeforeLock(simSys.GetCallerPC(), $1.simAddress());',
     ]),
     ...unlocks.map((name): Edit => [findMethod(name), '$& simBeforeUnlock($1.simAddress());']),
   ];
@@ -63,9 +74,13 @@ function listRuntimeEdits({ minor, arch }: GoToolchain): Edits {
       [/^const randomizeScheduler = .*/m, 'var randomizeScheduler bool'],
       [/malg\(stackMin\)/, `malg(${stackBytes})`],
     ],
-    'runtime/select.go': [[/^\treturn casi, recvOK$/m, 'simAfterChannel(sys.GetCallerPC()); $&']],
+    'runtime/select.go': [
+      importCallerPc,
+      [/^\treturn casi, recvOK$/m, 'simAfterChannel(simSys.GetCallerPC()); $&'],
+    ],
     'runtime/chan.go': [
-      [/chanrecv\(c, elem, true\)$/gm, '$&; simAfterChannel(sys.GetCallerPC())'],
+      importCallerPc,
+      [/chanrecv\(c, elem, true\)$/gm, '$&; simAfterChannel(simSys.GetCallerPC())'],
       // The compiler calls these for a `select` with one case and a default.
       prepend('selectnbsend', 'simCountPoll()'),
       prepend('selectnbrecv', 'simCountPoll()'),
@@ -127,8 +142,11 @@ function listLibraryEdits({ minor, arch }: GoToolchain): Edits {
     // FIPS mode gathers entropy from the jitter of the clock, and a virtual clock has none.
     ...(minor >= 26 && {
       'crypto/internal/fips140/drbg/entropy_fips140.go': [
-        [/^package drbg$/m, '$&; import "crypto/internal/sysrand"'],
-        prepend('getEntropy', 'var random [SeedSize]byte; sysrand.Read(random[:]); return &random'),
+        importAs('simRandom', 'crypto/internal/sysrand'),
+        prepend(
+          'getEntropy',
+          'var random [SeedSize]byte; simRandom.Read(random[:]); return &random',
+        ),
       ],
     }),
     'syscall/syscall_linux.go': [
@@ -142,8 +160,14 @@ function listLibraryEdits({ minor, arch }: GoToolchain): Edits {
     }),
     'syscall/exec_unix.go': [prepend('forkExec', 'simRefuse("a subprocess (" + argv0 + ")")')],
     // Go would make four calls to find out that it cannot poll a regular file.
-    'os/file_unix.go': [[/pollable := kind == kindOpenFile/, '$& && syscall.SimIsPollable(fd)']],
-    'os/exec/exec.go': [prepend('Start', 'syscall.SimRefuse("a subprocess (" + c.Path + ")")')],
+    'os/file_unix.go': [
+      importSyscall,
+      [/pollable := kind == kindOpenFile/, '$& && simSyscalls.SimIsPollable(fd)'],
+    ],
+    'os/exec/exec.go': [
+      importSyscall,
+      prepend('Start', 'simSyscalls.SimRefuse("a subprocess (" + c.Path + ")")'),
+    ],
     'net/interface_linux.go': [
       prepend('interfaceTable', 'return simInterfaces(ifindex)'),
       prepend('interfaceAddrTable', 'return simInterfaceAddrs(ifi)'),
