@@ -10,6 +10,8 @@ export interface Description {
   flags: number;
   /** The descriptors of all processes, and the messages in transit. The last one closes it. */
   readonly holders: Set<Watcher>;
+  /** The blocked calls that use it. They keep it open too. */
+  blockedCalls: number;
   /** These do not keep it open. */
   readonly watchers: Set<Watcher>;
   /** Wake the threads that are blocked on it. */
@@ -19,12 +21,19 @@ export interface Description {
 /** Is called when a description has changed. */
 export type Watcher = () => void;
 
-export function releaseDescription(
-  { target, holders, watchers }: Description,
-  holder: Watcher,
-): void {
-  holders.delete(holder);
-  if (holders.size > 0) return;
+/** The description that a descriptor had when a call began to wait on it. */
+export interface HeldDescription {
+  readonly fd: number;
+  readonly description: Description;
+}
+
+export function releaseDescription(description: Description, holder: Watcher): void {
+  description.holders.delete(holder);
+  closeIfUnused(description);
+}
+
+export function closeIfUnused({ target, holders, blockedCalls, watchers }: Description): void {
+  if (holders.size > 0 || blockedCalls > 0) return;
   target.onChange = undefined;
   target.close();
   for (const notify of watchers) notify();
@@ -34,6 +43,8 @@ export function releaseDescription(
 export class DescriptorTable {
   readonly pid: number;
   readonly closedOnExec = new Set<number>();
+  /** Set while a blocked call continues, because another thread may have closed or reused its number. */
+  held: HeldDescription | undefined;
   readonly #open: (Description | undefined)[] = [];
   readonly #holders: Watcher[] = [];
   readonly #changed = new Set<number>();
@@ -51,6 +62,7 @@ export class DescriptorTable {
       target,
       flags: flags & ~openFlags.closeOnExec,
       holders: new Set(),
+      blockedCalls: 0,
       watchers: new Set(),
       waiters: [],
     };
@@ -92,7 +104,7 @@ export class DescriptorTable {
 
   /** Returns the description for a call that does not change it. */
   find(fd: number): Description | undefined {
-    return this.#open[fd];
+    return this.held?.fd === fd ? this.held.description : this.#open[fd];
   }
 
   /** Creates the table of a child process. */
@@ -104,7 +116,7 @@ export class DescriptorTable {
 
   /** Returns the description for a system call, after which the guest's cache of it is replaced. */
   get(fd: number): Description {
-    const description = this.#open[fd] ?? fail('EBADF');
+    const description = this.find(fd) ?? fail('EBADF');
     this.#used.push(fd);
     return description;
   }

@@ -122,6 +122,16 @@ export class GuestMemory {
   }
 }
 
+/** Returns what is left of spans after their first bytes. */
+export function skipBytes(spans: readonly Span[], count: number): Span[] {
+  let left = count;
+  return spans.map(([address, length]) => {
+    const skipped = Math.min(left, length);
+    left -= skipped;
+    return [address + skipped, length - skipped];
+  });
+}
+
 export function countBytes(spans: readonly Span[]): number {
   return spans.reduce((sum, [, length]) => sum + length, 0);
 }

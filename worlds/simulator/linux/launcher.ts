@@ -11,6 +11,7 @@ import {
   openSync,
   readSync,
   realpathSync,
+  symlinkSync,
   writeSync,
 } from 'node:fs';
 import type { Writable } from 'node:stream';
@@ -82,11 +83,21 @@ export class Launcher implements Disposable {
   start({ executable, args, environment }: ProgramStart): Channel {
     const name = this.#freeNames.pop() ?? this.#createPipes();
     const variables = Object.entries(environment).map((entry) => entry.join('='));
-    const command = ['env', '-i', ...variables, executable, ...args].map(shellQuote).join(' ');
+    const command = ['env', '-i', ...variables, this.#spellForEnv(executable), ...args]
+      .map(shellQuote)
+      .join(' ');
     const pid = this.#run(
       `${command} 3>${name}.out 4<${name}.in >${name}.stdio 2>&1 <${name}.stdio & echo $!`,
     );
     return this.#connect(name, pid);
+  }
+
+  /** `env` takes any word with an equals sign for a variable, so such a path needs a link. */
+  #spellForEnv(executable: string): string {
+    if (!executable.includes('=')) return executable;
+    const link = join(this.directory, `program-${randomUUID()}`);
+    symlinkSync(executable, link);
+    return link;
   }
 
   /** Creates the channel of a process that is about to be forked. `open` must open both pipes in its parent. */

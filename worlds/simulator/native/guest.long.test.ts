@@ -114,6 +114,10 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
     expect(Math.min(...counts)).toBeLessThan(40);
   });
 
+  it('takes little virtual time for a backoff of pause instructions', () => {
+    expect(simulate(['./unusual', 'backoff']).output).toMatch(/^\d$/);
+  });
+
   it('shows the real files, and keeps changes private', () => {
     mkdirSync(join(cwd, 'real'));
     for (const name of ['a', 'b']) writeFileSync(join(cwd, 'real', name), `${name}\n`);

@@ -183,11 +183,14 @@ export class Turns {
     const { request, sleep } = call;
     let outcome: Outcome;
     process.memory.call = request;
+    process.descriptors.held = call.held;
     try {
       outcome = sleep?.resume?.() ?? findCall(request.number)(process, request.args, call);
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       outcome = error.result;
+    } finally {
+      process.descriptors.held = undefined;
     }
     this.#options.gaps.finishCall(outcome === errors.ENOENT || outcome === errors.EACCES);
     if (typeof outcome === 'number') return outcome;

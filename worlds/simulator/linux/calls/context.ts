@@ -1,5 +1,5 @@
 import type { Rng } from '../../../../core/math/rng.ts';
-import { hasFlag, openFlags } from '../abi.ts';
+import { hasFlag, openFlags, pollEvents } from '../abi.ts';
 import type { AddressSpace } from '../address-space.ts';
 import type { Description, DescriptorTable } from '../descriptor-table.ts';
 import { errors } from '../errors.ts';
@@ -65,4 +65,11 @@ export function waitIfBlocking({ flags, waiters }: Description, result: number):
   return result === errors.EAGAIN && !hasFlag(flags, openFlags.nonBlocking)
     ? { until: waiters }
     : result;
+}
+
+/** Like `waitIfBlocking`, but a datagram socket whose input is shut down returns 0 instead of waiting. */
+export function waitForInput(description: Description, result: number): CallResult {
+  const outcome = waitIfBlocking(description, result);
+  if (typeof outcome === 'number') return outcome;
+  return hasFlag(description.target.poll?.() ?? 0, pollEvents.inputEnded) ? 0 : outcome;
 }

@@ -103,10 +103,14 @@ function lockRange(context: CallContext, [fd, command, address]: Arguments): Cal
 }
 
 function takeLock(locks: FileLocks, lock: FileLock, waits: boolean): CallResult {
-  if (locks.findConflict(lock) !== undefined)
-    return waits ? { until: locks.waiters } : errors.EAGAIN;
-  locks.set(lock);
-  return 0;
+  if (locks.findConflict(lock) === undefined) {
+    locks.set(lock);
+    return 0;
+  }
+  if (!waits) return errors.EAGAIN;
+  // Linux detects deadlocks only among the locks of processes.
+  if (lock.owner instanceof DescriptorTable && locks.wouldDeadlock(lock)) return errors.EDEADLK;
+  return { until: locks.waitFor(lock) };
 }
 
 const flockKinds: Readonly<Record<number, FileLock['kind']>> = {

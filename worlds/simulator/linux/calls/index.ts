@@ -1,10 +1,12 @@
-import { refuse } from '../errors.ts';
+import { errors, refuse } from '../errors.ts';
 import type { Arguments } from '../protocol.ts';
+import { attributeCalls } from './attributes.ts';
 import type { CallContext, CallResult, Calls } from './context.ts';
 import { descriptorCalls } from './descriptors.ts';
 import { fileCalls } from './files.ts';
 import { memoryCalls } from './memory.ts';
 import { metadataCalls } from './metadata.ts';
+import { isNewerCall } from './numbers.ts';
 import { atFlags, pathCalls, workingDirectory as cwd } from './paths.ts';
 import { processCalls } from './process.ts';
 import { optionCalls } from './socket-options.ts';
@@ -13,6 +15,7 @@ import { transferCalls } from './transfers.ts';
 
 const calls = new Map(
   [
+    attributeCalls,
     descriptorCalls,
     fileCalls,
     memoryCalls,
@@ -60,5 +63,7 @@ export const commonCalls: Calls = Object.fromEntries(calls);
 
 /** Makes a system call, or refuses it by name. */
 export function makeCall(context: CallContext, name: string, args: Arguments): CallResult {
-  return (calls.get(name) ?? refuse(`the system call ${name}`))(context, args);
+  const call = calls.get(name);
+  if (call !== undefined) return call(context, args);
+  return isNewerCall(name) ? errors.ENOSYS : refuse(`the system call ${name}`);
 }

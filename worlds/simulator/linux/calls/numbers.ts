@@ -81,12 +81,20 @@ const common = `
   landlock_restrict_self memfd_secret process_mrelease futex_waitv set_mempolicy_home_node cachestat
   fchmodat2`;
 
+const lastNumberOfRelease = 450;
+
 const split = (text: string): string[] => text.trim().split(/\s+/);
 const ownNames = split(isArm64 ? arm64 : amd64);
 const commonNames = split(common);
 
 export function getCallName(number: number): string {
   return ownNames[number] ?? commonNames[number - firstCommonNumber] ?? String(number);
+}
+
+/** Whether a call was added after Linux 6.1, the release that the machine reports. */
+export function isNewerCall(name: string): boolean {
+  const index = commonNames.indexOf(name);
+  return (index < 0 ? Number(name) : firstCommonNumber + index) > lastNumberOfRelease;
 }
 
 export function getCallNumber(name: string): number {

@@ -19,9 +19,15 @@ import { TcpSocket } from '../network/tcp.ts';
 import { UdpSocket } from '../network/udp.ts';
 import { UnixSocket } from '../network/unix.ts';
 import type { Arguments } from '../protocol.ts';
-import { type CallContext, type CallResult, type Calls, waitIfBlocking } from './context.ts';
+import {
+  type CallContext,
+  type CallResult,
+  type Calls,
+  waitForInput,
+  waitIfBlocking,
+} from './context.ts';
 import { loadRights, storeRights } from './rights.ts';
-import { maxSendBytes } from './transfers.ts';
+import { writeSpans } from './transfers.ts';
 
 export const multicast = 'multicast or broadcast';
 export const ipProtocols = { tcp: 6, udp: 17 } as const;
@@ -31,6 +37,7 @@ export const messageFlags = {
   peek: 2,
   truncated: 0x20,
   dontWait: 0x40,
+  confirm: 0x800,
   noSignal: 0x4000,
   more: 0x8000,
   closeOnExec: 0x40000000,
@@ -163,29 +170,24 @@ function finishTransfer(
   { descriptors }: CallContext,
   { fd, flags }: Transfer,
   result: number,
+  wait = waitIfBlocking,
 ): CallResult {
-  return hasFlag(flags, messageFlags.dontWait)
-    ? result
-    : waitIfBlocking(descriptors.get(fd), result);
+  return hasFlag(flags, messageFlags.dontWait) ? result : wait(descriptors.get(fd), result);
 }
 
 function send(context: CallContext, transfer: Transfer, to: Span): CallResult {
   const socket = getSocket(context, transfer.fd);
   checkFlags(transfer.flags);
-  const bytes = context.memory.gather(transfer.spans, maxSendBytes);
-  let result: number;
-  if (
-    to[0] === 0 ||
-    to[1] === 0 ||
-    socket instanceof TcpSocket ||
-    socket.type === socketTypes.packet
-  )
-    result = socket.write(bytes);
-  else if (socket instanceof UdpSocket)
-    result = socket.sendTo(loadIpAddress(context, socket, to), bytes);
-  else if (socket.type === socketTypes.datagram)
-    result = socket.sendTo(findUnixSocket(context, socket, to), bytes);
-  else result = socket.getPeerName() === undefined ? errors.EOPNOTSUPP : errors.EISCONN;
+  const result = writeSpans(context, transfer.spans, (bytes) => {
+    const hasAddress = to[0] !== 0 && to[1] !== 0;
+    if (!hasAddress || socket instanceof TcpSocket || socket.type === socketTypes.packet)
+      return socket.write(bytes);
+    if (socket instanceof UdpSocket)
+      return socket.sendTo(loadIpAddress(context, socket, to), bytes);
+    if (socket.type === socketTypes.datagram)
+      return socket.sendTo(findUnixSocket(context, socket, to), bytes);
+    return socket.getPeerName() === undefined ? errors.EOPNOTSUPP : errors.EISCONN;
+  });
   return finishTransfer(context, transfer, result);
 }
 
@@ -197,9 +199,10 @@ function sendRights(
   control: Span,
 ): CallResult {
   checkFlags(transfer.flags);
-  const bytes = context.memory.gather(transfer.spans, maxSendBytes);
   const rights = loadRights(context, control);
-  const result = socket.write(bytes, rights);
+  const result = writeSpans(context, transfer.spans, (bytes, position) =>
+    socket.write(bytes, position === 0 ? rights : undefined),
+  );
   if (result < 0 || (result === 0 && socket.type === socketTypes.stream)) rights.release();
   return finishTransfer(context, transfer, result);
 }
@@ -215,7 +218,8 @@ function receive(
     countBytes(spans),
     hasFlag(flags, messageFlags.peek),
   );
-  if (typeof received === 'number') return finishTransfer(context, transfer, received);
+  if (typeof received === 'number')
+    return finishTransfer(context, transfer, received, waitForInput);
   const { bytes, from = noData, rights } = received;
   const length = context.memory.scatter(spans, bytes);
   report(from, length < bytes.length, rights);

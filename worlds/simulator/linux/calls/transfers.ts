@@ -1,14 +1,52 @@
 // The calls that read from and write to any kind of descriptor.
-import { encodeLongs, fileTypes, hasFlag, openFlags, readLong } from '../abi.ts';
+import { encodeLongs, fileTypes, hasFlag, noData, openFlags, readLong } from '../abi.ts';
 import type { Description } from '../descriptor-table.ts';
 import { fail } from '../errors.ts';
 import { OpenFile } from '../files/open-file.ts';
-import { type Span, countBytes } from '../guest-memory.ts';
-import { type CallContext, type CallResult, type Calls, waitIfBlocking } from './context.ts';
+import { type Span, countBytes, skipBytes } from '../guest-memory.ts';
+import {
+  type CallContext,
+  type CallResult,
+  type Calls,
+  waitForInput,
+  waitIfBlocking,
+} from './context.ts';
 import { getOpen, isReadable, isWritable, writeFile } from './files.ts';
 
-/** More than a datagram can have. A stream takes the rest in another call. */
-export const maxSendBytes = 1 << 18;
+/** More than a datagram can have, so only a stream gets several chunks. */
+const chunkBytes = 1 << 18;
+/** Linux's `MAX_RW_COUNT`. */
+const maxCopyBytes = 0x7ffff000;
+
+/**
+ * Writes until the target takes less than it is offered, and returns the total or the first error.
+ * Chunks avoid loading a large buffer of which a socket takes little. A write must not stop earlier:
+ * a program with edge-triggered `epoll` concludes from a short write that the socket is full, and
+ * waits for an event that says otherwise.
+ */
+function writeChunks(
+  totalBytes: number,
+  writeChunk: (position: number, length: number) => number,
+): number {
+  let position = 0;
+  for (;;) {
+    const result = writeChunk(position, Math.min(chunkBytes, totalBytes - position));
+    if (result < 0) return position === 0 ? result : position;
+    position += result;
+    if (result < chunkBytes || position === totalBytes) return position;
+  }
+}
+
+/** Passes as much of the guest's memory to a socket, pipe or device as it accepts without blocking. */
+export function writeSpans(
+  { memory }: CallContext,
+  spans: readonly Span[],
+  accept: (bytes: Uint8Array, position: number) => number,
+): number {
+  return writeChunks(countBytes(spans), (position, length) =>
+    accept(memory.gather(skipBytes(spans, position), length), position),
+  );
+}
 
 function checkOffset(context: CallContext, fd: number, offset: number | undefined): void {
   if (offset === undefined) return;
@@ -33,7 +71,7 @@ function read(
       ? context.files.disk.read(target.getFile(), offset, length)
       : target.read(length);
   return typeof bytes === 'number'
-    ? waitIfBlocking(description, bytes)
+    ? waitForInput(description, bytes)
     : context.memory.scatter(spans, bytes);
 }
 
@@ -45,22 +83,28 @@ function write(
 ): CallResult {
   checkOffset(context, fd, offset);
   const description = getOpen(context, fd, isWritable);
-  const bytes = context.memory.gather(
-    spans,
-    description.target instanceof OpenFile ? Infinity : maxSendBytes,
+  const { target } = description;
+  if (target instanceof OpenFile)
+    return writeFile(context, description, context.memory.gather(spans), offset).result;
+  return waitIfBlocking(
+    description,
+    writeSpans(context, spans, (bytes) => target.write(bytes)),
   );
-  return writeBytes(context, description, bytes, offset).result;
 }
 
-function writeBytes(
+/** Writes the bytes of a source, which `peek` returns from a position on without consuming them. */
+function writeFrom(
   context: CallContext,
-  description: Description,
-  bytes: Uint8Array,
-  offset?: number,
+  sink: Description,
+  peek: (position: number, length: number) => Uint8Array,
+  { totalBytes, offset }: { readonly totalBytes: number; readonly offset: number | undefined },
 ): ReturnType<typeof writeFile> {
-  if (description.target instanceof OpenFile) return writeFile(context, description, bytes, offset);
-  const result = description.target.write(bytes);
-  return { length: Math.max(0, result), result: waitIfBlocking(description, result) };
+  const { target } = sink;
+  if (target instanceof OpenFile) return writeFile(context, sink, peek(0, totalBytes), offset);
+  const result = writeChunks(totalBytes, (position, length) =>
+    target.write(peek(position, length)),
+  );
+  return { length: Math.max(0, result), result: waitIfBlocking(sink, result) };
 }
 
 /** A descriptor, and the address of an offset that replaces its position, or 0. */
@@ -85,16 +129,16 @@ function copy(context: CallContext, from: End, to: End, maxBytes: number): CallR
     hasFlag(sink.flags, openFlags.append)
   )
     fail('EINVAL');
-  const wanted = Math.min(maxBytes, maxSendBytes);
-  const bytes =
-    readAt !== undefined && target instanceof OpenFile
-      ? target.getFile().content.read(readAt, wanted)
-      : target.peek(wanted);
-  if (bytes.length === 0) {
+  const peek = (position: number, length: number): Uint8Array =>
+    target instanceof OpenFile
+      ? target.getFile().content.read((readAt ?? target.position) + position, length)
+      : (target.peek?.(position + length) ?? noData).subarray(position);
+  const totalBytes = Math.min(maxBytes, maxCopyBytes);
+  if (totalBytes <= 0 || peek(0, 1).length === 0) {
     const ending = target.read(0);
     return typeof ending === 'number' ? waitIfBlocking(source, ending) : 0;
   }
-  const { length, result } = writeBytes(context, sink, bytes, writeAt);
+  const { length, result } = writeFrom(context, sink, peek, { totalBytes, offset: writeAt });
   if (readAt === undefined) target.read(length);
   else memory.store(from[1], encodeLongs(readAt + length));
   if (writeAt !== undefined) memory.store(to[1], encodeLongs(writeAt + length));

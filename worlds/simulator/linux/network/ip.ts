@@ -92,11 +92,24 @@ export class IpHost {
     else if (this.hasPower) this.network.transmit(this.node as NodeId, to.node as NodeId, deliver);
   }
 
-  /** Finds the socket that receives what is sent to an address. Clients also reach loopback. */
-  find(protocol: Protocol, { host, port }: Address, from: IpHost): IpSocket | undefined {
+  /**
+   * Finds the socket that receives a packet. Clients also reach loopback. As on Linux, a socket that
+   * is connected to the sender comes first, and then one that is bound to the exact address. Sockets
+   * with `SO_REUSEPORT` share the senders by a hash of their address.
+   */
+  find(protocol: Protocol, { from, to }: Path, sender: IpHost): IpSocket | undefined {
     const accepts = (socket: IpSocket): boolean =>
-      socket.accepts(host) || (from.node === null && socket.accepts(socket.local.host));
-    return this.#bound.get(port)?.find((socket) => socket.protocol === protocol && accepts(socket));
+      socket.accepts(to.host) || (sender.node === null && socket.accepts(socket.local.host));
+    const candidates = (this.#bound.get(to.port) ?? []).filter(
+      (socket) => socket.protocol === protocol && accepts(socket) && socket.listensTo(from),
+    );
+    if (candidates.length < 2) return candidates[0];
+    const rank = ({ remote, local }: IpSocket): number =>
+      (remote === undefined ? 0 : 2) + (local.host === to.host ? 1 : 0);
+    const bestRank = Math.max(...candidates.map(rank));
+    const best = candidates.filter((socket) => rank(socket) === bestRank);
+    if (best.some(({ options }) => options.reusePort === 0)) return best[0];
+    return this.rng.split(`${from.host}:${from.port}`).pick(best);
   }
 
   isListening(port: number): boolean {
@@ -177,6 +190,12 @@ export abstract class IpSocket extends Socket {
   /** Whether it receives what is sent to its port at this IP address. */
   accepts(ip: string): boolean {
     return this.#covers(this.local.host, ip);
+  }
+
+  /** Whether it is connected to this sender, or to nobody. */
+  listensTo(sender: Address): boolean {
+    const { host, port } = this.remote ?? sender;
+    return host === sender.host && port === sender.port;
   }
 
   /** Whether another socket keeps this one from having the same port at an IP address. */

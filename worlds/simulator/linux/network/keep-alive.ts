@@ -1,19 +1,25 @@
 import type { ReliableStream } from './reliable-stream.ts';
 import type { SocketOptions } from './socket.ts';
 
+export interface KeepAliveEvents {
+  /** Called when a probe has reached the peer. Returns whether the peer still knows the connection. */
+  readonly acknowledgeProbe: () => boolean;
+  readonly onTimeout: () => void;
+}
+
 /** Probes an idle connection, and ends it if the peer does not answer. See Linux's tcp_timer.c. */
 export class KeepAlive {
   readonly #stream: ReliableStream;
   readonly #options: SocketOptions;
-  readonly #onTimeout: () => void;
+  readonly #events: KeepAliveEvents;
   #heardNs = 0;
   #probes = 0;
   #cancelTimer: (() => void) | undefined;
 
-  constructor(stream: ReliableStream, options: SocketOptions, onTimeout: () => void) {
+  constructor(stream: ReliableStream, options: SocketOptions, events: KeepAliveEvents) {
     this.#stream = stream;
     this.#options = options;
-    this.#onTimeout = onTimeout;
+    this.#events = events;
     this.noteActivity();
     this.restart();
   }
@@ -51,10 +57,13 @@ export class KeepAlive {
         ? this.#probes > 0 && idleNs >= 1e6 * userTimeoutMs
         : this.#probes >= keepCount
     ) {
-      this.#onTimeout();
+      this.#events.onTimeout();
     } else {
       this.#probes++;
-      from.send(to, () => to.send(from, () => this.noteActivity()));
+      from.send(to, () => {
+        if (to.hasPower && this.#events.acknowledgeProbe())
+          to.send(from, () => this.noteActivity());
+      });
       this.#checkAfter(1e9 * keepIntervalSeconds);
     }
   }

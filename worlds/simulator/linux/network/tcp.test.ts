@@ -102,7 +102,7 @@ it('an address outside the cluster is unreachable', () => {
 it.each([
   ['keep-alive', { keepIdleSeconds: 2, keepIntervalSeconds: 1, keepCount: 3, keepAlive: 1 }, ''],
   ['a user timeout', { userTimeoutMs: 3000 }, 'unacknowledged'],
-])('%s ends a connection only during a partition', (_, options, text) => {
+])('%s ends a connection only during a partition, and leaves it half open', (_, options, text) => {
   const { client, server, links, wait } = connect(1);
   links.calm();
   for (const [name, value] of Object.entries(options))
@@ -116,16 +116,46 @@ it.each([
   expect(client.read(1)).toBe(errors.ETIMEDOUT);
   links.cut([]);
   wait(5000);
-  expect(server.isConnected()).toBe(false);
+  expect(server.isConnected()).toBe(true);
+  server.write(new Uint8Array(1));
+  wait(1000);
+  expect(server.read(1)).toBe(errors.ECONNRESET);
 });
 
-it('a machine that has lost power resets its connections once it is back', () => {
-  const { client, server, wait } = connect(1);
+/** Returns a connection whose server has lost power, and has been back for a minute. */
+function connectAndLosePower(prepare: (client: TcpSocket) => void = () => undefined) {
+  const { client, server, links, wait } = connect(1);
+  links.calm();
+  prepare(client);
+  wait(1000);
   server.host.hasPower = false;
   server.close();
   wait(10_000);
   expect(client.read(1)).toBe(errors.EAGAIN);
   server.host.hasPower = true;
   wait(60_000);
+  return { client, wait };
+}
+
+it.each([
+  ['data', (client: TcpSocket) => client.write(new Uint8Array(1))],
+  ['a FIN', (client: TcpSocket) => client.shutDown({ input: false, output: true })],
+  [
+    'a keep-alive probe',
+    (client: TcpSocket) => {
+      client.setOption('keepIdleSeconds', 2);
+      client.setOption('keepAlive', 1);
+    },
+  ],
+])('after a power loss, a connection is half open until the peer sends %s', (_, send) => {
+  const { client, wait } = connectAndLosePower();
+  expect(client.read(1)).toBe(errors.EAGAIN);
+  send(client);
+  wait(3000);
   expect(client.read(1)).toBe(errors.ECONNRESET);
+});
+
+it('a writer that a full window blocks learns of a power loss, as by a window probe', () => {
+  const { client } = connectAndLosePower((socket) => socket.write(new Uint8Array(2 << 20)));
+  expect(client.write(new Uint8Array(1))).toBe(errors.ECONNRESET);
 });

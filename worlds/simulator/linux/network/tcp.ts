@@ -48,6 +48,8 @@ export class TcpSocket extends IpSocket {
   #hasInputEnded = false;
   #hasOutputEnded = false;
   #hasSentReset = false;
+  /** Whether the connection has ended here without a word to the peer. See `#forget`. */
+  #isForgotten = false;
   #hasReceivedFin = false;
   /** Whether a `connect` has yet to report its outcome. */
   #isConnectPending = false;
@@ -184,10 +186,9 @@ export class TcpSocket extends IpSocket {
   close(): void {
     this.host.unbind(this);
     if (this.isListening()) this.#stopListening();
-    // A machine that has lost power knows nothing of the connection when it is back.
-    const isClean =
-      this.#input.length === 0 && this.options.lingerSeconds !== 0 && this.host.hasPower;
-    if (this.#state === 'open' && isClean) this.#endOutput();
+    const isClean = this.#input.length === 0 && this.options.lingerSeconds !== 0;
+    if (this.#state === 'open' && !this.host.hasPower) this.#forget();
+    else if (this.#state === 'open' && isClean) this.#endOutput();
     else if (this.#state !== 'reset') this.#sendReset();
     this.#state = 'closed';
     this.#stopKeepAlive();
@@ -218,7 +219,7 @@ export class TcpSocket extends IpSocket {
     this.#stream.onDelay = (waitedNs) => {
       if (this.#state !== 'open' && this.#state !== 'connecting') return;
       if (waitedNs >= 1e6 * (this.options.userTimeoutMs || timeoutsMs[this.#state]))
-        this.#abort(errors.ETIMEDOUT);
+        this.#timeOut();
     };
     return this.#stream;
   }
@@ -228,8 +229,12 @@ export class TcpSocket extends IpSocket {
     this.#state = 'open';
     this.remote = remote;
     // No other path loses a probe.
-    if (this.host.hasLinkTo(stream.to))
-      this.#keepAlive = new KeepAlive(stream, this.options, () => this.#abort(errors.ETIMEDOUT));
+    if (this.host.hasLinkTo(stream.to)) {
+      this.#keepAlive = new KeepAlive(stream, this.options, {
+        acknowledgeProbe: () => this.#peer !== undefined && this.#peer.#acknowledge(),
+        onTimeout: () => this.#timeOut(),
+      });
+    }
     this.onChange?.();
   }
 
@@ -238,9 +243,10 @@ export class TcpSocket extends IpSocket {
     this.#keepAlive = undefined;
   }
 
-  #arriveAt(target: IpHost, { from, to }: Path): void {
+  #arriveAt(target: IpHost, path: Path): void {
+    const { from, to } = path;
     if (this.#state !== 'connecting') return;
-    const listener = target.find('tcp', to, this.host);
+    const listener = target.find('tcp', path, this.host);
     if (!(listener instanceof TcpSocket)) {
       new ReliableStream(target, this.host).send(() => this.#receiveReset());
       return;
@@ -316,7 +322,7 @@ export class TcpSocket extends IpSocket {
   }
 
   #receive(bytes: Uint8Array, from: IpHost): void {
-    if (this.#state === 'closed') this.#sendReset();
+    if (this.#state === 'closed' || this.#isForgotten) this.#sendReset();
     if (this.#hasInputEnded && this.#hasOutputEnded && this.#state === 'open')
       this.#abort(errors.ECONNRESET);
     if (this.#state !== 'open') return;
@@ -338,6 +344,7 @@ export class TcpSocket extends IpSocket {
     this.#hasOutputEnded = true;
     this.#recordEnding('closed (FIN)');
     this.#send((peer) => {
+      if (!peer.#acknowledge()) return;
       if (peer.#state === 'open') peer.#recordEnding('closed by the peer');
       peer.#hasReceivedFin = true;
       peer.#hasInputEnded = true;
@@ -353,6 +360,33 @@ export class TcpSocket extends IpSocket {
     this.#stream?.abandon();
     if (this.#peer !== undefined) this.#recordEnding('reset (RST)');
     this.#send((peer) => peer.#receiveReset());
+  }
+
+  /**
+   * Ends the connection without telling the peer, as a power loss or a timeout does. The connection
+   * is then half open: the peer gets a reset only in answer to a packet (RFC 9293, 3.5.1), so a peer
+   * that only reads, without a timeout or keep-alive, waits for ever.
+   */
+  #forget(): void {
+    const peer = this.#peer as TcpSocket;
+    // Linux repeats a SYN, and probes a full window. dtest's own clients are spared the wait.
+    const isProbing = peer.#state === 'connecting' || peer.#unreadBytes === windowBytes;
+    if (isProbing || !this.host.hasLinkTo(peer.host)) this.#sendReset();
+    else this.#stream?.abandon();
+    this.#output.take(Infinity);
+    this.#isForgotten = true;
+  }
+
+  /** Receives a packet without data. Returns false if the answer is a reset. */
+  #acknowledge(): boolean {
+    if (this.#isForgotten) this.#sendReset();
+    return !this.#isForgotten;
+  }
+
+  #timeOut(): void {
+    if (this.#state === 'open') this.#forget();
+    else this.#sendReset();
+    this.#fail(errors.ETIMEDOUT);
   }
 
   #abort(error: number): void {

@@ -1,9 +1,9 @@
 import type { Address } from '../../../../core/cluster/cluster.ts';
 import { pollEvents } from '../abi.ts';
-import { errors, refuse } from '../errors.ts';
+import { errors } from '../errors.ts';
 import { IpSocket } from './ip.ts';
 import { encodeAddress, nameServer } from './socket-address.ts';
-import { type Received, socketTypes } from './socket.ts';
+import { type Directions, type Received, socketTypes } from './socket.ts';
 
 interface Datagram {
   readonly from: Address;
@@ -21,6 +21,8 @@ export class UdpSocket extends IpSocket {
   readonly #queue: Datagram[] = [];
   /** Its address before the first `connect`. */
   #unconnected: Address | undefined;
+  #hasInputEnded = false;
+  #hasOutputEnded = false;
 
   /** Succeeds for any address, because programs connect to a public one to learn their own. */
   connect(to: Address): number {
@@ -43,6 +45,7 @@ export class UdpSocket extends IpSocket {
     if (this.error !== 0) return this.takeError();
     const path = this.findPath(address);
     if (typeof path === 'number') return path;
+    if (this.#hasOutputEnded) return errors.EPIPE;
     const { from, to, target } = path;
     const bytes = Buffer.from(data);
     if (to.host === nameServer) {
@@ -55,11 +58,11 @@ export class UdpSocket extends IpSocket {
     const watch = this.watchMessage(target, to.port, bytes);
     const deliver = (): void => {
       network.onArrival(flow, bytes);
-      const receiver = target.find('udp', to, this.host);
-      const isWanted = receiver instanceof UdpSocket && receiver.#listensTo(from);
+      const receiver = target.find('udp', path, this.host);
+      const isWanted = receiver instanceof UdpSocket;
       watch?.(isWanted ? 'delivered' : 'discarded');
       if (isWanted) receiver.#deliver({ from, bytes });
-      else if (this.remote !== undefined && this.#listensTo(to))
+      else if (this.remote !== undefined && this.listensTo(to))
         target.send(this.host, () => this.#refuse());
     };
     network.announce(this.host, target, bytes);
@@ -81,8 +84,12 @@ export class UdpSocket extends IpSocket {
       : errors.EAGAIN;
   }
 
-  shutDown(): number {
-    return refuse('the shutdown of a UDP socket');
+  /** It takes effect even if it fails, and programs use that to wake a thread that receives. */
+  shutDown({ input, output }: Directions): number {
+    this.#hasInputEnded ||= input;
+    this.#hasOutputEnded ||= output;
+    this.onChange?.();
+    return this.remote === undefined ? errors.ENOTCONN : 0;
   }
 
   write(bytes: Uint8Array): number {
@@ -96,17 +103,18 @@ export class UdpSocket extends IpSocket {
   }
 
   poll(): number {
-    const { input, output, error } = pollEvents;
-    return output | (this.#queue.length > 0 ? input : 0) | (this.error === 0 ? 0 : error);
+    const { input, output, error, hangUp, inputEnded } = pollEvents;
+    return (
+      output |
+      (this.#queue.length > 0 ? input : 0) |
+      (this.#hasInputEnded ? input | inputEnded : 0) |
+      (this.#hasInputEnded && this.#hasOutputEnded ? hangUp : 0) |
+      (this.error === 0 ? 0 : error)
+    );
   }
 
   close(): void {
     this.host.unbind(this);
-  }
-
-  #listensTo(sender: Address): boolean {
-    const { host, port } = this.remote ?? sender;
-    return host === sender.host && port === sender.port;
   }
 
   #deliver(datagram: Datagram): void {

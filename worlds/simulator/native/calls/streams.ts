@@ -6,7 +6,7 @@ import { makeCall } from '../../linux/calls/index.ts';
 import { getSocket, loadMessage, messageFlags } from '../../linux/calls/sockets.ts';
 import type { Description } from '../../linux/descriptor-table.ts';
 import { errors, fail } from '../../linux/errors.ts';
-import { type Span, countBytes } from '../../linux/guest-memory.ts';
+import { type Span, countBytes, skipBytes } from '../../linux/guest-memory.ts';
 import { Socket, socketTypes } from '../../linux/network/socket.ts';
 import type { Arguments } from '../../linux/protocol.ts';
 import { sendSignal, signalNumbers } from '../kernel/signals.ts';
@@ -83,18 +83,28 @@ function complete(transfer: Transfer, movedBytes: number): Outcome {
   };
 }
 
-function createWrite(
-  name: string,
-  listSpans: (process: Process, args: Arguments) => readonly Span[],
-  flagsAt?: 2 | 3,
-): Call {
+/** Makes a call that sends, and raises SIGPIPE if the stream is broken. */
+function beginSend(name: string, flagsAt?: 2 | 3): Call {
   const begin = limitWait(name, 'SO_SNDTIMEO');
   return (process, args, { request: { thread } }) => {
     const flags = flagsAt === undefined ? 0 : args[flagsAt];
     const result = begin(process, args);
-    if (result === errors.EPIPE && !hasFlag(flags, messageFlags.noSignal))
+    if (result !== errors.EPIPE || hasFlag(flags, messageFlags.noSignal)) return result;
+    const { target } = process.descriptors.get(args[0]);
+    if (!(target instanceof Socket && target.type === socketTypes.datagram))
       sendSignal(process, { number: signalNumbers.pipe, thread, sender: process.pid });
+    return result;
+  };
+}
+
+type ListSpans = (process: Process, args: Arguments) => readonly Span[];
+
+function createWrite(name: string, listSpans: ListSpans, flagsAt?: 2 | 3): Call {
+  const begin = beginSend(name, flagsAt);
+  return (process, args, call) => {
+    const result = begin(process, args, call);
     if (typeof result !== 'number' || result <= 0) return result;
+    const flags = flagsAt === undefined ? 0 : args[flagsAt];
     const description = findBlockingStream(process, args[0], flags);
     if (description === undefined) return result;
     const spans = listSpans(process, args);
@@ -112,39 +122,50 @@ function createWrite(
   };
 }
 
-const beginReceive = limitWait('recvfrom', 'SO_RCVTIMEO');
+const beginSendFile = beginSend('sendfile');
 
-function receive(process: Process, args: Arguments): Outcome {
-  const [fd, address, totalBytes, flags, name, nameLength] = args;
-  // A peek that waits for everything is refused.
-  if (!hasFlag(flags, waitForAll) || hasFlag(flags, messageFlags.peek))
-    return beginReceive(process, args);
-  const result = beginReceive(process, [
-    fd,
-    address,
-    totalBytes,
-    flags & ~waitForAll,
-    name,
-    nameLength,
-  ]);
-  const socket = getSocket(process, fd);
-  const description = findBlockingStream(process, fd, flags);
-  if (
-    typeof result !== 'number' ||
-    result <= 0 ||
-    description === undefined ||
-    socket.type !== socketTypes.stream
-  )
-    return result;
+const sendFile: Call = (process, args, call) => {
+  const [to, from, offsetAddress, totalBytes] = args;
+  const result = beginSendFile(process, args, call);
+  if (typeof result !== 'number' || result <= 0) return result;
+  const description = findBlockingStream(process, to, 0);
+  if (description === undefined || !(description.target instanceof Socket)) return result;
   const move = (position: number): number => {
-    const bytes = socket.read(totalBytes - position);
-    // The guest's cache of the input is out of date.
-    socket.onChange?.();
-    return typeof bytes === 'number'
-      ? bytes
-      : process.memory.scatter([[address + position, bytes.length]], bytes);
+    const rest = [to, from, offsetAddress, totalBytes - position, 0, 0] as const;
+    const moved = makeCall(process, 'sendfile', rest);
+    return typeof moved === 'number' ? moved : errors.EAGAIN;
   };
-  return complete({ description, timeout: 'SO_RCVTIMEO', totalBytes, move }, result);
+  return complete({ description, timeout: 'SO_SNDTIMEO', totalBytes, move }, result);
+};
+
+/** Adds `MSG_WAITALL` to a call that receives. */
+function createReceive(name: string, listSpans: ListSpans, flagsAt: 2 | 3): Call {
+  const begin = limitWait(name, 'SO_RCVTIMEO');
+  return (process, args) => {
+    const [fd] = args;
+    const flags = args[flagsAt];
+    // A peek that waits for everything is refused.
+    if (!hasFlag(flags, waitForAll) || hasFlag(flags, messageFlags.peek))
+      return begin(process, args);
+    const firstArgs: [...Arguments] = [...args];
+    firstArgs[flagsAt] = flags & ~waitForAll;
+    const result = begin(process, firstArgs);
+    if (typeof result !== 'number' || result <= 0) return result;
+    const socket = getSocket(process, fd);
+    const description = findBlockingStream(process, fd, flags);
+    if (description === undefined || socket.type !== socketTypes.stream) return result;
+    const spans = listSpans(process, args);
+    const totalBytes = countBytes(spans);
+    const move = (position: number): number => {
+      const bytes = socket.read(totalBytes - position);
+      // The guest's cache of the input is out of date.
+      socket.onChange?.();
+      return typeof bytes === 'number'
+        ? bytes
+        : process.memory.scatter(skipBytes(spans, position), bytes);
+    };
+    return complete({ description, timeout: 'SO_RCVTIMEO', totalBytes, move }, result);
+  };
 }
 
 /** The size of an `mmsghdr`, and the offset of its result. */
@@ -171,11 +192,15 @@ function listBuffer(_: Process, [, address, length]: Arguments): Span[] {
   return [[address, length]];
 }
 
+function listMessageSpans(process: Process, [, address]: Arguments): Span[] {
+  return loadMessage(process, address).spans;
+}
+
 export const streamCalls: Calls = {
   read: limitWait('read', 'SO_RCVTIMEO'),
   readv: limitWait('readv', 'SO_RCVTIMEO'),
-  recvfrom: receive,
-  recvmsg: limitWait('recvmsg', 'SO_RCVTIMEO'),
+  recvfrom: createReceive('recvfrom', listBuffer, 3),
+  recvmsg: createReceive('recvmsg', listMessageSpans, 2),
   recvmmsg: createBatch(limitWait('recvmsg', 'SO_RCVTIMEO')),
   accept: limitWait('accept', 'SO_RCVTIMEO'),
   accept4: limitWait('accept4', 'SO_RCVTIMEO'),
@@ -185,7 +210,8 @@ export const streamCalls: Calls = {
     memory.loadSpans(address, count),
   ),
   sendto: createWrite('sendto', listBuffer, 3),
-  sendmsg: createWrite('sendmsg', (process, [, address]) => loadMessage(process, address).spans, 2),
+  sendmsg: createWrite('sendmsg', listMessageSpans, 2),
+  sendfile: sendFile,
   sendmmsg: createBatch(limitWait('sendmsg', 'SO_SNDTIMEO')),
   setsockopt(process, args) {
     const [fd, level, number, address, length] = args;

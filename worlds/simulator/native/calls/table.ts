@@ -1,7 +1,7 @@
 // Every system call of a native program is in one of these groups. Any other is refused by name.
-import { commonCalls } from '../../linux/calls/index.ts';
+import { commonCalls, makeCall } from '../../linux/calls/index.ts';
 import { getCallName } from '../../linux/calls/numbers.ts';
-import { Refusal, errors, refuse } from '../../linux/errors.ts';
+import { Refusal, errors } from '../../linux/errors.ts';
 import type { Call, Calls } from '../kernel/state.ts';
 import { maxCalls, routeFlags } from '../protocol.ts';
 import { epollEventBytes } from '../x86-64/layout.ts';
@@ -59,9 +59,6 @@ const missing = split(`
   name_to_handle_at adjtimex clock_adjtime seccomp landlock_create_ruleset process_vm_readv personality
   keyctl userfaultfd`);
 
-/** The file system has no extended attributes. */
-const extendedAttribute = /^[lf]?(?:get|set|list|remove)xattr$/;
-
 /** Programs probe the options of these calls. An unknown one fails as on an older kernel, and counts like a missing call. */
 const probed: Readonly<Record<string, readonly [error: number, symptom: string]>> = {
   socket: [errors.EPROTONOSUPPORT, 'not supported'],
@@ -94,8 +91,7 @@ function createCall(name: string): Call {
   if (harmless.includes(name)) return () => 0;
   if (optional.includes(name)) return () => errors.ENOSYS;
   if (missing.includes(name)) return failWithGap(errors.ENOSYS, 'not implemented');
-  if (extendedAttribute.test(name)) return failWithGap(errors.EOPNOTSUPP, 'not supported');
-  const call = simulated[name] ?? (() => refuse(what));
+  const call = simulated[name] ?? ((process, args) => makeCall(process, name, args));
   const probe = probed[name];
   return probe === undefined ? call : allowProbes(call, ...probe);
 }

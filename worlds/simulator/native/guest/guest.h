@@ -73,6 +73,7 @@ typedef struct {
   long wake_ns;
   // How often it has yielded since it last blocked.
   int yields;
+  int pauses;
   // The guest's registers while another thread runs.
   Coroutine coroutine;
 
@@ -152,6 +153,7 @@ void schedule(void);
 long block(long deadline_ns);
 void stall(long duration_ns);
 void yield(void);
+void pause_processor(void);
 void finish_step(void);
 
 // stalls.c

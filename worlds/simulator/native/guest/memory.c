@@ -98,6 +98,8 @@ static long remap(const Call *call) {
   const int flags = args[3].integer;
   if ((flags & MREMAP_FIXED) || (length <= args[1].value && flags <= MREMAP_MAYMOVE))
     return call_kernel(call);
+  // musl finds the end of the main stack by the first page that gives this error.
+  if (KERNEL(msync, args[0].value, args[1].value, MS_ASYNC) == -ENOMEM) return -EFAULT;
   if (!(flags & MREMAP_MAYMOVE) || (size_t)length > MAX_MAPPING_BYTES) return -ENOMEM;
   return check_memory(KERNEL(mremap, args[0].value, args[1].value, length, flags | MREMAP_FIXED,
                              take_addresses(length)));

@@ -111,6 +111,7 @@ long block(long deadline_ns) {
   if (deadline_ns <= now_ns) return -ETIMEDOUT;
   current->wake_ns = deadline_ns;
   current->yields = 0;
+  current->pauses = 0;
   schedule();
   return 0;
 }
@@ -130,6 +131,18 @@ void yield(void) {
   enum { FREE_YIELDS = 128, YIELDS_PER_DOUBLING = 32, MAX_DOUBLINGS = 10 };
   const int excess = ++current->yields - FREE_YIELDS;
   stall(excess < 0 ? 0 : MICROSECOND << min(excess / YIELDS_PER_DOUBLING, MAX_DOUBLINGS));
+}
+
+// Backoffs execute thousands of `pause` instructions before they block, which takes Linux less than
+// a millisecond. So only a much longer series counts as a wait, or a backoff could expire a lease.
+void pause_processor(void) {
+  enum { FREE_PAUSES = 1 << 14 };
+  if (current->pauses == FREE_PAUSES) {
+    yield();
+    return;
+  }
+  current->pauses++;
+  stall(0);
 }
 
 void finish_step(void) {

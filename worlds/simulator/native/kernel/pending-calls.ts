@@ -1,5 +1,6 @@
 // The calls that block. The host attempts such a call again whenever it is woken, and the guest learns only its result.
 import type { Simulation } from '../../virtual-time.ts';
+import { closeIfUnused } from '../../linux/descriptor-table.ts';
 import { errors } from '../../linux/errors.ts';
 import { type Request, blocked } from '../../linux/protocol.ts';
 import { restartable } from '../protocol.ts';
@@ -10,6 +11,7 @@ export function createCall({ kernel }: Process, request: Request): PendingCall {
     request,
     isAwake: true,
     sleep: undefined,
+    held: undefined,
     deadlineNs: undefined,
     wake() {
       call.isAwake = true;
@@ -41,13 +43,26 @@ export function suspendCall(
   stopWaiting(call);
   for (const waiters of sleep.on) waiters.push(call.wake);
   call.sleep = sleep;
+  if (call.held === undefined) holdDescription(process, call, sleep);
   call.isAwake = false;
   process.pendingCalls.set(call.request.thread, call);
+}
+
+/** As on Linux, a call keeps its open file until it returns, even if another thread closes the descriptor. */
+function holdDescription({ descriptors }: Process, call: PendingCall, sleep: Sleep): void {
+  const [fd] = call.request.args;
+  const description = descriptors.find(fd);
+  if (description === undefined || !sleep.on.includes(description.waiters)) return;
+  description.blockedCalls++;
+  call.held = { fd, description };
 }
 
 export function forgetCall({ pendingCalls }: Process, call: PendingCall): void {
   stopWaiting(call);
   pendingCalls.delete(call.request.thread);
+  if (call.held === undefined) return;
+  call.held.description.blockedCalls--;
+  closeIfUnused(call.held.description);
 }
 
 /** Returns the result for a blocked thread that has a signal to handle. */

@@ -2,6 +2,7 @@
 // The other files of this directory change it, and ../turns.ts runs it.
 import type { CallContext, Wait } from '../../linux/calls/context.ts';
 import type { AddressSpace } from '../../linux/address-space.ts';
+import type { HeldDescription } from '../../linux/descriptor-table.ts';
 import type { RegularFile } from '../../linux/files/inodes.ts';
 import type { GuestMemory } from '../../linux/guest-memory.ts';
 import type { Arguments, Request } from '../../linux/protocol.ts';
@@ -35,6 +36,8 @@ export interface PendingCall {
   isAwake: boolean;
   /** Undefined before its first attempt. */
   sleep: Sleep | undefined;
+  /** The description on which it waits, if its first argument is a descriptor. */
+  held: HeldDescription | undefined;
   /** It is set at the end of the turn in which the call began. */
   deadlineNs: number | undefined;
   readonly wake: () => void;

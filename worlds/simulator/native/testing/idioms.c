@@ -16,6 +16,7 @@
 #include <sys/eventfd.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
+#include <sys/sendfile.h>
 #include <sys/shm.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
@@ -23,6 +24,7 @@
 #include <sys/time.h>
 #include <sys/timerfd.h>
 #include <sys/wait.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #define SHOW(expression) show(#expression, (long)(expression))
@@ -322,14 +324,28 @@ static int get_error(int fd) {
   return getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &length) < 0 ? -1 : error;
 }
 
-static void socket_error(void) {
-  struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+static struct sockaddr_in address = {.sin_family = AF_INET};
+
+// Binds a socket to the port of the previous one, or to a new port if it is the first.
+static int bind_shared_port(int type) {
   socklen_t length = sizeof address;
-  const int listener = socket(AF_INET, SOCK_STREAM, 0);
-  const int client = socket(AF_INET, SOCK_STREAM, 0);
-  SHOW(bind(listener, (struct sockaddr *)&address, length) + listen(listener, 1));
-  getsockname(listener, (struct sockaddr *)&address, &length);
-  SHOW(connect(client, (struct sockaddr *)&address, length));
+  const int fd = socket(AF_INET, type, 0);
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  setsockopt(fd, SOL_SOCKET, SO_REUSEPORT, &(int){1}, sizeof(int));
+  SHOW(bind(fd, (struct sockaddr *)&address, length));
+  getsockname(fd, (struct sockaddr *)&address, &length);
+  listen(fd, 64);
+  return fd;
+}
+
+static int dial(int type) {
+  const int fd = socket(AF_INET, type, 0);
+  return connect(fd, (struct sockaddr *)&address, sizeof address) < 0 ? -1 : fd;
+}
+
+static void socket_error(void) {
+  const int listener = bind_shared_port(SOCK_STREAM);
+  const int client = dial(SOCK_STREAM);
   const int server = accept(listener, NULL, NULL);
   SHOW(get_error(client));
   SHOW(get_error(eventfd(0, 0)));
@@ -342,10 +358,162 @@ static void socket_error(void) {
   SHOW(get_error(client));
 }
 
+// As in Tokio, a short write is followed by a wait for an edge, and not by another write.
+static void large_write(void) {
+  const int listener = bind_shared_port(SOCK_STREAM);
+  const int client = dial(SOCK_STREAM);
+  const int server = accept(listener, NULL, NULL);
+  const int epoll = epoll_create1(0);
+  struct epoll_event event = {.events = EPOLLOUT | EPOLLET};
+  enum { TOTAL_BYTES = 700000 };
+  if (fork() == 0) _exit(recv(server, bytes, TOTAL_BYTES, MSG_WAITALL) != TOTAL_BYTES);
+  epoll_ctl(epoll, EPOLL_CTL_ADD, client, &event);
+  long sent = 0;
+  while (sent < TOTAL_BYTES && epoll_wait(epoll, &event, 1, 60000) == 1) {
+    const long length = send(client, bytes, TOTAL_BYTES - sent, MSG_DONTWAIT);
+    if (length > 0) sent += length;
+  }
+  SHOW(sent);
+  close(client);
+  show_child();
+}
+
+static void large_copy(void) {
+  const int source = memfd_create("source", 0);
+  bytes[sizeof bytes - 1] = 7;
+  for (int part = 0; part < 3; part++) write(source, bytes, sizeof bytes);
+  SHOW(sendfile(memfd_create("sent", 0), source, &(off_t){0}, 1 << 30));
+  SHOW(copy_file_range(source, &(off_t){5}, memfd_create("copied", 0), NULL, 1 << 30, 0));
+  const int listener = bind_shared_port(SOCK_STREAM);
+  const int client = dial(SOCK_STREAM);
+  if (fork() == 0) {
+    const int server = accept(listener, NULL, NULL);
+    struct iovec halves[] = {{bytes, 9}, {bytes + 9, sizeof bytes - 9}};
+    struct msghdr message = {.msg_iov = halves, .msg_iovlen = 2};
+    int sum = 0;
+    for (int part = 0; part < 3; part++) {
+      bytes[sizeof bytes - 1] = 0;
+      recvmsg(server, &message, MSG_WAITALL);
+      sum += bytes[sizeof bytes - 1];
+    }
+    _exit(sum);
+  }
+  off_t offset = 0;
+  SHOW(sendfile(client, source, &offset, 1 << 30));
+  SHOW(offset);
+  show_child();
+}
+
+static void shared_port(void) {
+  const int listeners[] = {bind_shared_port(SOCK_STREAM | SOCK_NONBLOCK),
+                           bind_shared_port(SOCK_STREAM | SOCK_NONBLOCK)};
+  for (int count = 0; count < 50; count++) dial(SOCK_STREAM);
+  SHOW(accept(listeners[0], NULL, NULL) > 0);
+  SHOW(accept(listeners[1], NULL, NULL) > 0);
+}
+
+static void forked_workers(void) {
+  const int listener = bind_shared_port(SOCK_STREAM);
+  for (char worker = 1; worker <= 2; worker++) {
+    if (fork() != 0) continue;
+    for (int fd; (fd = accept(listener, NULL, NULL)) > 0; close(fd)) write(fd, &worker, 1);
+    _exit(0);
+  }
+  int workers = 0;
+  for (int count = 0; count < 10000 && workers != 3; count++) {
+    usleep(1000);
+    const int client = dial(SOCK_STREAM);
+    read(client, bytes, 1);
+    workers |= bytes[0];
+    close(client);
+  }
+  SHOW(workers);
+  shutdown(listener, SHUT_RD);
+}
+
+// Returns once another task sleeps in a system call, which the simulator's /proc does not show.
+static void wait_until_asleep(pid_t task) {
+  char text[256];
+  do {
+    usleep(1000);
+    snprintf(text, sizeof text, "/proc/%d/wchan", task);
+    const int fd = open(text, O_RDONLY);
+    if (fd < 0) return;
+    read(fd, text, 1);
+    close(fd);
+  } while (text[0] == '0');
+}
+
+static void *announce_and_read(void *) {
+  flag = gettid();
+  return read_byte(NULL);
+}
+
+static void closed_while_reading(void) {
+  void *result;
+  socketpair(AF_UNIX, SOCK_STREAM, 0, fds);
+  const pthread_t thread = start(announce_and_read);
+  while (flag == 0) usleep(1000);
+  wait_until_asleep(flag);
+  close(fds[0]);
+  SHOW(open("/dev/null", O_RDONLY) == fds[0]);
+  SHOW(send(fds[1], "a", 1, MSG_NOSIGNAL));
+  pthread_join(thread, &result);
+  SHOW(result);
+  SHOW(read(fds[1], bytes, 1));
+}
+
+static void datagram_shutdown(void) {
+  const int server = bind_shared_port(SOCK_DGRAM);
+  const int client = dial(SOCK_DGRAM);
+  SHOW(send(client, "ab", 2, MSG_CONFIRM));
+  SHOW(read(server, bytes, 9));
+  SHOW(shutdown(server, SHUT_RD));
+  SHOW(read(server, bytes, 9));
+  SHOW(recv(server, bytes, 9, MSG_DONTWAIT));
+  SHOW(shutdown(client, SHUT_RDWR));
+  SHOW(write(client, "a", 1));
+  struct pollfd polled = {.fd = client, .events = POLLIN | POLLOUT | POLLRDHUP};
+  poll(&polled, 1, 0);
+  SHOW(polled.revents);
+}
+
+static int lock_byte(int file, off_t byte) {
+  return fcntl(file, F_SETLKW, &(struct flock){.l_type = F_WRLCK, .l_start = byte, .l_len = 1});
+}
+
+// Whichever process waits second gets the error, and its exit frees the other.
+static void lock_deadlock(void) {
+  const int file = fileno(tmpfile());
+  socketpair(AF_UNIX, SOCK_STREAM, 0, fds);
+  for (int own = 0; own < 2; own++) {
+    if (fork() != 0) continue;
+    lock_byte(file, own);
+    write(fds[own], "a", 1);
+    read(fds[own], bytes, 1);
+    _exit(lock_byte(file, 1 - own) == 0 ? 0 : errno);
+  }
+  int sum = 0;
+  while (wait(&status) > 0) sum += WEXITSTATUS(status);
+  SHOW(sum);
+}
+
+static void extended_attributes(void) {
+  const int file = fileno(tmpfile());
+  SHOW(flistxattr(file, bytes, sizeof bytes) >= 0);
+  SHOW(fgetxattr(file, "user.absent", bytes, sizeof bytes));
+  SHOW(llistxattr("missing", bytes, sizeof bytes));
+  SHOW(syscall(1000));
+}
+
 static void unusual_mappings(void) {
   const int flags = MAP_PRIVATE | MAP_ANONYMOUS;
   SHOW((long)mmap(NULL, 1, PROT_READ, flags | MAP_32BIT, -1, 0) >> 31);
   SHOW(mmap(NULL, 9L << 40, PROT_NONE, flags, -1, 0) == MAP_FAILED);
+  char *pages = mmap(NULL, 3 << 12, PROT_READ, flags, -1, 0);
+  munmap(pages, 1 << 12);
+  SHOW(mremap(pages + (1 << 12), 1 << 12, 2 << 12, 0));
+  SHOW(mremap(pages, 1 << 12, 2 << 12, 0));
 }
 
 static void *count_slowly(void *) {
@@ -397,6 +565,14 @@ int main(int, char **words) {
   IDIOM(small_file);
   IDIOM(event_counts);
   IDIOM(socket_error);
+  IDIOM(large_write);
+  IDIOM(large_copy);
+  IDIOM(shared_port);
+  IDIOM(forked_workers);
+  IDIOM(closed_while_reading);
+  IDIOM(datagram_shutdown);
+  IDIOM(lock_deadlock);
+  IDIOM(extended_attributes);
   IDIOM(unusual_mappings);
   IDIOM(spins);
   IDIOM(introspection);

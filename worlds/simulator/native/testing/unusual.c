@@ -65,11 +65,21 @@ static void spin_forever(void) {
   for (;;) counter++;
 }
 
+static void print_backoff_ms(void) {
+  struct timespec times[2];
+  clock_gettime(CLOCK_MONOTONIC, &times[0]);
+  for (int round = 0; round < 5000; round++) _mm_pause();
+  clock_gettime(CLOCK_MONOTONIC, &times[1]);
+  printf("%ld\n", (times[1].tv_sec - times[0].tv_sec) * 1000 +
+                      (times[1].tv_nsec - times[0].tv_nsec) / 1000000);
+}
+
 int main(int, char **words) {
   if (strcmp(words[1], "entropy") == 0) print_entropy();
   if (strcmp(words[1], "race") == 0) race();
   if (strcmp(words[1], "wait") == 0) wait_with_lock();
   if (strcmp(words[1], "spin") == 0) spin_forever();
+  if (strcmp(words[1], "backoff") == 0) print_backoff_ms();
   if (strcmp(words[1], "queue") == 0) msgget(IPC_PRIVATE, 0);
   if (strcmp(words[1], "watch") == 0 && inotify_init() < 0) abort();
   if (strcmp(words[1], "crash") == 0) __builtin_trap();

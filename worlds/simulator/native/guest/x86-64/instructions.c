@@ -136,7 +136,7 @@ bool emulate_instruction(int signal_number, Frame *frame) {
   if (is_escape(code[0]) && code[1] == PATCHED_CPUID) {
     emulate_cpuid(registers);
   } else if (is_escape(code[0]) && code[1] == PATCHED_PAUSE) {
-    yield();
+    pause_processor();
   } else {
     return emulate_random(registers, code);
   }
