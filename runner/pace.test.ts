@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Outcome } from '../core/history/event.ts';
+import type { Op, Outcome } from '../core/history/event.ts';
+import type { Json } from '../core/json.ts';
 import { listRoles } from '../core/system/roles.ts';
 import { createExplicitPlan } from './schedule/explicit-plan.ts';
 import { listFaultWindows } from './faults/fault-windows.ts';
@@ -130,3 +131,64 @@ it.each([
     expect(reason.startsWith('n2, n3 never became ready')).toBe(!takesOver);
   },
 );
+
+/** Accepts every update at once, but applies none from a kill until some time after the restart. */
+function createPipeline(recoveryMs: number): Script {
+  const input: Op[] = [];
+  const output = new Map<Op['key'], Json[]>();
+  let readyMs = 0;
+  return {
+    operations: ['enqueue', 'dequeue', 'add-and-get', 'read', 'write'],
+    onKill: () => (readyMs = Infinity),
+    onStart: (_, { nowMs }) => (readyMs = nowMs + recoveryMs),
+    respond(_, request, { nowMs }) {
+      for (const { key, value } of nowMs >= readyMs ? input.splice(0) : [])
+        output.set(key, [...(output.get(key) ?? []), value]);
+      const values = output.get(request.key) ?? [];
+      if (request.op === 'dequeue') return { phase: 'ok', value: values.shift() ?? null };
+      if (request.op === 'read') return { phase: 'ok', value: values.length };
+      input.push(request);
+      return { phase: 'ok', value: request.value };
+    },
+    system: { traits: { defaultNodes: 3 } },
+  };
+}
+
+describe.each([{ workload: 'queue' }, { workload: 'counter', staleReads: 'allow' }] as const)(
+  'a pipeline under the workload $workload',
+  (workload) => {
+    const options = { ...kills, ...workload, nemesis: 'kill:one', time: '20s', rate: 30 };
+
+    it('gets no kill while it accepts updates and shows none', async () => {
+      const { faults, execution, stats } = await runScript(createPipeline(12_000), options);
+      const windows = listFaultWindows(execution.history);
+      expect(windows.length).toBeGreaterThan(1);
+      for (const [at, { beginNs }] of windows.slice(1).entries())
+        expect(beginNs - windows[at]!.healNs!).toBeGreaterThan(12e9);
+      expect(faults).toMatchObject([{ injected: windows.length, effective: windows.length }]);
+      expect(stats.periods?.underFaults?.longestGap.durationMs).toBeGreaterThan(12_000);
+    });
+
+    it('is not affected by the kills of a schedule that come before it has recovered', async () => {
+      const kill = { kind: 'kill', variant: 'one', draw: 0, durationMs: 500 };
+      const { faults } = await runScript(createPipeline(5000), options, (plan) => ({
+        ...plan,
+        nemesisFile: 'faults.json',
+        faults: [2000, 4000, 6000, 17_000].map((atMs) => ({ ...kill, atMs })),
+      }));
+      expect(faults).toMatchObject([{ injected: 4, effective: 2 }]);
+    });
+
+    it('has stalled if nothing comes out by the deadline', async () => {
+      const { execution } = await runScript(createPipeline(40_000), options);
+      expect(execution.stall).toContain('it accepted updates, but none of them became visible');
+    });
+  },
+);
+
+it.each([1, 2, 4])('the backlog of %i healthy queues postpones no fault', async (keys) => {
+  const options = { ...kills, workload: 'queue', nemesis: 'kill:one', time: '90s', keys };
+  const { execution, stats } = await runScript(createPipeline(0), options);
+  expect(execution.mainEndNs).toBeLessThan(92e9);
+  expect(stats.periods?.underFaults?.longestGap.durationMs).toBeLessThan(8000);
+});

@@ -1,3 +1,4 @@
+import type { Op } from '../core/history/event.ts';
 import type { OpGenerator } from '../core/workload/generator.ts';
 import type { Workload, WorkloadOptions } from '../core/workload/workload.ts';
 import { checkedBy } from './checked-by.ts';
@@ -6,6 +7,8 @@ import { listUsedKeys } from './final-reads.ts';
 import { unfold } from './generators/combinators.ts';
 import { stateful } from './generators/stateful.ts';
 import { createQueueTest } from './queue-smoke-test.ts';
+
+const checking = checkedBy('total-queue', () => ({ delivery: 'at-least-once' }));
 
 /** By default, duplicates are allowed and losses are not: most queues deliver at least once. */
 export const queue: Workload = {
@@ -20,7 +23,11 @@ export const queue: Workload = {
     const queues = listUsedKeys(history).toSorted((one, other) => Number(one) - Number(other));
     return drainQueues({ queues, workers: concurrency });
   },
-  ...checkedBy('total-queue', () => ({ delivery: 'at-least-once' })),
+  ...checking,
+  guarantee: (options) => ({
+    ...checking.guarantee?.(options),
+    keepsBacklog: !hasShortQueue(options),
+  }),
 };
 
 /**
@@ -29,23 +36,40 @@ export const queue: Workload = {
  */
 const enqueueShare = 0.6;
 
-/** The fraction of all operations that enqueue to the reserve. It is part of `enqueueShare`. */
+/** The fraction of the operations on long queues that enqueue to the reserve. It is part of `enqueueShare`. */
 const reserveShare = 0.12;
 /** It is below 1, because a full queue may accept nothing until a dequeue succeeds. */
 const enqueueShareAfterError = 0.97;
+
+/** The fractions of all operations that use the short queue, and of those that enqueue. */
+const shortQueue = { share: 0.25, enqueueShare: 1 / 3 };
+
+/**
+ * On a real cluster, a fault waits until an element has arrived that was enqueued after the last
+ * one. Behind a growing backlog that would take ever longer, so consumers keep the first queue short.
+ */
+function hasShortQueue({ keys, isRealTime }: WorkloadOptions): boolean {
+  return isRealTime === true && keys >= 3;
+}
 
 /**
  * Each indeterminate dequeue excuses a missing element of its queue. The last queue is therefore a
  * reserve, which has no consumer until the drain.
  */
-function generateWithReserve({ keys, firstValue = 1 }: WorkloadOptions): OpGenerator {
+function generateWithReserve(options: WorkloadOptions): OpGenerator {
+  const { keys, firstValue = 1 } = options;
   const reserve = keys - 1;
-  return unfold(firstValue, (fresh, rng) => {
-    const choice = rng.float();
-    const key = choice < reserveShare ? reserve : rng.int(0, reserve - 1);
-    return choice < enqueueShare
+  const firstLongQueue = hasShortQueue(options) ? 1 : 0;
+  const create = (key: number, isEnqueue: boolean, fresh: number): [Op, number] =>
+    isEnqueue
       ? [{ op: 'enqueue', key, value: fresh }, fresh + 1]
       : [{ op: 'dequeue', key, value: null }, fresh];
+  return unfold(firstValue, (fresh, rng) => {
+    if (hasShortQueue(options) && rng.float() < shortQueue.share)
+      return create(0, rng.float() < shortQueue.enqueueShare, fresh);
+    const choice = rng.float();
+    const key = choice < reserveShare ? reserve : rng.int(firstLongQueue, reserve - 1);
+    return create(key, choice < enqueueShare, fresh);
   });
 }
 

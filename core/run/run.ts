@@ -224,7 +224,10 @@ export interface Periods {
 /** The metrics of the operations that completed in a period, except those that a hold delayed. */
 export interface PeriodStats extends Omit<RunStats, 'messages' | 'shares' | 'inDoubt' | 'periods'> {
   readonly ranges: readonly TimeRange[];
-  /** The longest time in which no operation completed without an error. Its duration excludes holds. */
+  /**
+   * The longest time in which no operation completed without an error or, with an eventual guarantee,
+   * no new update became visible. Its duration excludes holds.
+   */
   readonly longestGap: TimeRange & { readonly durationMs: number };
 }
 

@@ -78,6 +78,8 @@ export interface Guarantee {
   readonly mayHoldLater?: (verdict: Verdict) => boolean;
   /** Returns whether later final operations could still decide an unknown verdict. Default: false. */
   readonly mayBeDecidedLater?: (verdict: Verdict) => boolean;
+  /** @internal Whether clients read far behind the updates on purpose, as the consumers of a long queue do. */
+  readonly keepsBacklog?: boolean;
 }
 
 /** A read of the recovery check. */

@@ -1,11 +1,14 @@
 import type { OpEvent } from '../../core/history/event.ts';
 import { isError } from '../../core/history/reason.ts';
 import { isUpdate } from '../clients/operation-kinds.ts';
+import { type VisibilityOptions, VisibleUpdates } from '../clients/visible-updates.ts';
 
 export interface PaceOptions {
   /** The run's clock. */
   readonly nowNs: () => number;
   readonly reads: ReadonlySet<string>;
+  /** Present if the guarantee is eventual. */
+  readonly visibility?: VisibilityOptions | undefined;
   /** How long a system without an active fault may take to serve again. */
   readonly deadlineMs: number;
 }
@@ -17,16 +20,18 @@ const readOnlyAfterNs = 1e9;
 
 /**
  * Tracks whether the system has served since a fault last began or ended. Until it has, another
- * fault would put nothing new at risk.
+ * fault would put nothing new at risk. With an eventual guarantee, an update is served once a read shows it.
  */
 export class Pace {
   readonly #options: PaceOptions;
+  readonly #visible: VisibleUpdates | undefined;
   /** The processes whose current operation began after the last change. */
   readonly #counting = new Set<number>();
   #changedNs = 0;
   #activeFaults = 0;
   #hasSentUpdate = false;
   #hasEverSentUpdate = false;
+  #hasHiddenUpdate = false;
   #lastError: OpEvent | undefined;
   #earlierDelayNs = 0;
   /** When the system first served after the last change, if it has. */
@@ -36,6 +41,7 @@ export class Pace {
 
   constructor(options: PaceOptions) {
     this.#options = options;
+    this.#visible = options.visibility && new VisibleUpdates(options.visibility);
   }
 
   /** Notes that a fault became active or is being healed, and how many are active afterwards. */
@@ -45,6 +51,7 @@ export class Pace {
     this.#activeFaults = activeFaults;
     this.#counting.clear();
     this.#hasSentUpdate = false;
+    this.#hasHiddenUpdate = false;
     this.#lastError = undefined;
     this.servedNs = undefined;
   }
@@ -52,17 +59,20 @@ export class Pace {
   add(event: OpEvent): void {
     const updates = isUpdate(event, this.#options.reads);
     this.#hasEverSentUpdate ||= updates;
+    const visibleSentNs = this.#visible?.add(event) ?? -Infinity;
     if (this.servedNs !== undefined) return;
     if (event.phase === 'invoke') {
       this.#counting.add(event.process);
       this.#hasSentUpdate ||= updates;
       return;
     }
+    if (visibleSentNs >= this.#changedNs) this.servedNs = event.timeNs;
     if (!this.#counting.delete(event.process)) return;
     const isReadOnly =
       !this.#hasEverSentUpdate ||
       (!this.#hasSentUpdate && event.timeNs - this.#changedNs > readOnlyAfterNs);
     if (isError(event)) this.#lastError = event;
+    else if (this.#visible?.isInformative === true) this.#hasHiddenUpdate ||= updates;
     else if (updates || isReadOnly) this.servedNs = event.timeNs;
   }
 
@@ -72,10 +82,13 @@ export class Pace {
     const { deadlineMs } = this.#options;
     if (this.#measureOutageNs() < deadlineMs * 1e6) return false;
     // A custom generator may have sent nothing.
-    if (this.#lastError === undefined && this.#counting.size === 0) return true;
+    const hasSent = this.#lastError !== undefined || this.#counting.size > 0;
+    if (!hasSent && !this.#hasHiddenUpdate) return true;
     const from = (this.#changedNs / 1e9).toFixed(1);
-    const error = this.#lastError?.error ?? 'no response';
-    this.stall = `from ${from} s on, the system made no progress for ${deadlineMs / 1000} s although no fault was active (last error: ${error}). If it needs longer to recover, raise \`startTimeoutMs\` in the system file`;
+    const symptom = this.#hasHiddenUpdate
+      ? 'it accepted updates, but none of them became visible'
+      : `last error: ${this.#lastError?.error ?? 'no response'}`;
+    this.stall = `from ${from} s on, the system made no progress for ${deadlineMs / 1000} s although no fault was active (${symptom}). If it needs longer to recover, raise \`startTimeoutMs\` in the system file`;
     return true;
   }
 

@@ -3,6 +3,7 @@ import type { TimeRange } from '../../core/run/run.ts';
 import { settleAll } from '../../core/concurrent/settle-all.ts';
 import { blocksPeers } from '../../core/faults/fault-evidence.ts';
 import { listReads } from '../clients/operation-kinds.ts';
+import { getVisibilityOptions } from '../clients/visible-updates.ts';
 import type { WorkSource } from '../clients/workers.ts';
 import { type WorkloadDriver, createWorkloadDriver } from '../clients/workload-driver.ts';
 import { createFaultLoop } from '../faults/fault-loop.ts';
@@ -144,6 +145,7 @@ function createTrackers({
     pace: new Pace({
       nowNs,
       reads,
+      visibility: getVisibilityOptions(plan, workload),
       deadlineMs: getRecoveryTimeoutMs(test.plan.world, test.system.traits),
     }),
     updates: new UpdatesInFlight({ clock, nowNs, reads }),

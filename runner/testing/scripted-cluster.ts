@@ -40,6 +40,7 @@ export interface Script {
   /** Default: every node serves clients, and none reports a leader. */
   inspect?(node: string, scene: Scene): NodeStatus;
   onStart?(node: string, scene: Scene): void;
+  onKill?(node: string): void;
   /** Makes the nodes monitored. A log takes a second to read, as from a busy Docker daemon. */
   readonly readLog?: (node: string) => string;
   readonly storesData?: boolean;
@@ -99,6 +100,7 @@ export async function runScript(
         return Promise.resolve();
       },
       kill() {
+        script.onKill?.(id);
         running.delete(id);
         if (running.size === 0) counts.fullRestarts++;
         return Promise.resolve();

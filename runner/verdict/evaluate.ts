@@ -3,6 +3,7 @@ import type { Plan, Results, RunStats, RunWarning } from '../../core/run/run.ts'
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { Settling } from '../phases/settle.ts';
 import { listDelayWarnings } from '../schedule/deviations.ts';
+import { getVisibilityOptions, listProgressTimes } from '../clients/visible-updates.ts';
 import { decideRun } from './conditions.ts';
 import type { Execution } from '../execution.ts';
 import { type ExercisedOptions, summarizeExercised } from './exercised.ts';
@@ -48,10 +49,17 @@ export async function evaluateRun(
 ): Promise<Results> {
   const { history } = execution;
   const reads = workload?.reads;
-  const stats = computeStats(plan, execution);
+  const progressNs = listProgressTimes(history, getVisibilityOptions(plan, workload));
+  const stats = computeStats(plan, execution, progressNs);
   const kinds = new Set(plan.nemesis.map((name) => name.split(':')[0] ?? name));
   const isSimulated = worldTraits[plan.world].hasVirtualTime;
-  const assessment = assessFaults(execution, { nemeses, kinds: [...kinds], isSimulated, reads });
+  const assessment = assessFaults(execution, {
+    nemeses,
+    kinds: [...kinds],
+    isSimulated,
+    reads,
+    progressNs,
+  });
   const { faults } = assessment;
   const historyVerdict = await checker.check(history, context);
   const circumstances = { plan, system, nemeses, windows: listFaultWindows(history) };
@@ -109,12 +117,19 @@ function toWarning(finding: RunFinding): RunWarning | [] {
   return { summary: formatFinding(finding), log: finding.log ?? [] };
 }
 
-function computeStats({ world }: Plan, execution: Execution): RunStats {
+function computeStats(
+  { world }: Plan,
+  execution: Execution,
+  progressNs: readonly number[] | undefined,
+): RunStats {
   const { history, mainEndNs, unissued, holds, messages, shares, inDoubt } = execution;
   return {
     ...computeRunStats(history, mainEndNs, unissued),
     ...(holds && {
-      periods: computePeriods({ ...execution, holds }, worldTraits[world].hasVirtualTime),
+      periods: computePeriods(
+        { ...execution, holds, progressNs },
+        worldTraits[world].hasVirtualTime,
+      ),
     }),
     ...(messages === undefined ? {} : { messages }),
     ...(shares === undefined ? {} : { shares }),

@@ -43,6 +43,8 @@ export interface AssessmentOptions {
   readonly isSimulated: boolean;
   /** The workload's read operations, if they are not named `read`. */
   readonly reads?: readonly string[] | undefined;
+  /** When updates became visible, if the guarantee is eventual. */
+  readonly progressNs?: readonly number[] | undefined;
 }
 
 /** Assesses the effect of each fault, compared with the periods without faults. */
@@ -108,6 +110,9 @@ function assessFault(window: FaultWindow, run: RunRecord): Finding {
   if (tally?.faultedStatements === 0) {
     return 'the proxies saw no statement to which it applies. Nodes must call other roles at the addresses in `roles` or `nodes`, without TLS';
   }
+  if (hitsStalledSystem(window, run)) {
+    return 'no update had become visible since the previous fault, so the system was still down. Leave more time between the faults';
+  }
   if (tally !== null) return hasPositiveCount(tally) || haveTargetsSuffered(window, run);
   if (counter === 'cut-links' && !run.isSimulated) return assessPartition(window, run);
   if ((counter === 'cut-links' || counter === 'cut-clients') && dropped !== null) {
@@ -122,6 +127,19 @@ function assessFault(window: FaultWindow, run: RunRecord): Finding {
   if (run.isSimulated) return hasPositiveCount(measureChanges(window, run));
   const own = keepOwnEvidence(window, run);
   return hasPositiveCount(measureSymptoms(window, own)) || haveTargetsGoneSilent(window, run);
+}
+
+/** A process of a job that has yet to recover does no work, and a fault that stops it interrupts none. */
+function hitsStalledSystem({ fault, beginNs }: FaultWindow, run: RunRecord): boolean {
+  const { progressNs, windows, nemeses, isSimulated } = run;
+  if (progressNs === undefined || isSimulated) return false;
+  if (getEvidence(nemeses, fault).restartsWith !== 'intact') return false;
+  // Faults that overlap are meant to act together.
+  const previous = windows.findLast(
+    ({ activeNs, healNs = Infinity }) => activeNs !== undefined && healNs <= beginNs,
+  );
+  if (previous === undefined) return false;
+  return !progressNs.some((timeNs) => timeNs > (previous.activeNs ?? 0) && timeNs <= beginNs);
 }
 
 /** Only proxies can miss traffic between nodes. Otherwise there was none. */

@@ -45,6 +45,8 @@ export interface RecordedLoad {
   readonly mainEndNs: number;
   readonly unissued: number;
   readonly holds: readonly TimeRange[];
+  /** When updates became visible, if only that is progress. Default: every response without an error is. */
+  readonly progressNs?: readonly number[] | undefined;
 }
 
 /**
@@ -52,7 +54,7 @@ export interface RecordedLoad {
  * completed, so that the first fault leaves no error in the period before it.
  */
 export function measurePeriods(
-  { history, mainEndNs, unissued, holds }: RecordedLoad,
+  { history, mainEndNs, unissued, holds, progressNs }: RecordedLoad,
   periods: readonly (readonly TimeRange[])[],
 ): PeriodStats[] {
   const isOpenLoop = hasDueTimes(history, mainEndNs);
@@ -69,7 +71,7 @@ export function measurePeriods(
   visitMainPhase(history, mainEndNs, (invoke, complete) => {
     const atMs = Math.min(endMs, (complete?.timeNs ?? Infinity) / 1e6);
     const isServed = complete !== undefined && !isError(complete);
-    if (isServed) endGap(atMs);
+    if (isServed && progressNs === undefined) endGap(atMs);
     const sentMs = invoke.timeNs / 1e6;
     lastSentMs = Math.max(lastSentMs, sentMs);
     lastDueMs = Math.max(lastDueMs, (invoke.dueNs ?? 0) / 1e6);
@@ -77,6 +79,7 @@ export function measurePeriods(
     if (findOverlap(holds, sentMs, isServed ? atMs : sentMs) !== undefined) return;
     findOverlap(parts, atMs, atMs)?.meter.add(invoke, complete);
   });
+  for (const timeNs of progressNs ?? []) endGap(Math.min(endMs, timeNs / 1e6));
   endGap(endMs);
   // Unsent operations are dtest's doing if they all fell due in the hold that ended the run.
   const finalHold = findOverlap(holds, lastSentMs, endMs);
