@@ -5,9 +5,10 @@ import { stripVTControlCharacters } from 'node:util';
 import type { Link } from '../../core/cluster/cluster.ts';
 import { type MachineEventKind, type TimelineEvent, fileKinds } from '../../core/run/timeline.ts';
 import { type MessageCollector, describeMessage } from '../../reports/messages/collect.ts';
-import { excerptBytes, excerptText } from '../../reports/messages/excerpt.ts';
+import { excerptText } from '../../reports/messages/excerpt.ts';
 import type { TimelineFocus } from '../../reports/messages/focus.ts';
 import { Nearest } from '../../reports/messages/nearest.ts';
+import { type Excerpt, StreamExcerpts } from '../../reports/messages/stream-excerpts.ts';
 import { createValuePattern } from '../../reports/messages/timeline-log.ts';
 import { maxEventsPerSource, noteOmitted } from '../../reports/messages/timeline.ts';
 import type {
@@ -19,8 +20,9 @@ import type {
 import { RunClock } from './run-clock.ts';
 
 /** An event on the simulation's clock. */
-interface Entry extends TimelineEvent {
+interface Entry extends Omit<TimelineEvent, 'output'> {
   readonly timeNs: number;
+  readonly output?: Excerpt | undefined;
   /** A message counts as lost until it is delivered. */
   kind: TimelineEvent['kind'];
   readonly order: number;
@@ -32,7 +34,7 @@ export class TimelineRecorder extends RunClock implements Trace, ProgramObserver
   readonly filesBeforeExit = new Map<string, readonly FileCopy[]>();
   readonly #filesAtStart = new Map<string, readonly FileCopy[]>();
   readonly #focusNs: number;
-  readonly #followed: readonly RegExp[];
+  readonly #excerpts: StreamExcerpts;
   readonly #collector: MessageCollector | undefined;
   /** Each has its own limit, so that a flood of one kind does not displace the others. */
   readonly #sources = {
@@ -48,7 +50,9 @@ export class TimelineRecorder extends RunClock implements Trace, ProgramObserver
   constructor({ atNs, key, values }: TimelineFocus, collector?: MessageCollector) {
     super();
     this.#focusNs = atNs;
-    this.#followed = [...values, key ?? ''].filter(Boolean).map(createValuePattern);
+    this.#excerpts = new StreamExcerpts(
+      [...values, key ?? ''].filter(Boolean).map(createValuePattern),
+    );
     this.#collector = collector;
   }
 
@@ -63,7 +67,7 @@ export class TimelineRecorder extends RunClock implements Trace, ProgramObserver
     const collect = this.#collector?.sends({ from, to }, this.nowNs(), message);
     const watch = this.#watch({ from, to }, '', () => {
       const { kind, fields } = describeMessage(message);
-      return excerptText(`${kind} ${fields}`);
+      return { text: excerptText(`${kind} ${fields}`) };
     });
     return () => {
       collect?.(this.nowNs());
@@ -73,7 +77,7 @@ export class TimelineRecorder extends RunClock implements Trace, ProgramObserver
 
   send(link: Link, channel: string, bytes: Uint8Array): MessageWatch {
     return this.#watch(link, `, ${channel}, ${bytes.length} bytes`, () =>
-      excerptBytes(bytes, this.#followed),
+      this.#excerpts.add(`${link.from} ${link.to} ${channel}`, bytes),
     );
   }
 
@@ -91,7 +95,9 @@ export class TimelineRecorder extends RunClock implements Trace, ProgramObserver
       node,
       kind,
       text: excerptText(text),
-      output: content && excerptBytes(content, this.#followed),
+      // The text of a read or a write is its file, a comma and its range.
+      output:
+        content && this.#excerpts.add(`${node} ${kind} ${text.split(', ', 1).join()}`, content),
     }));
   }
 
@@ -102,8 +108,9 @@ export class TimelineRecorder extends RunClock implements Trace, ProgramObserver
   /** Returns the events in order, on the run's clock. */
   finish(): TimelineEvent[] {
     const { originNs = 0 } = this;
-    const toEvent = ({ order: _, ...event }: Entry): TimelineEvent => ({
+    const toEvent = ({ order: _, output, ...event }: Entry): TimelineEvent => ({
       ...event,
+      output: output?.text,
       timeNs: event.timeNs - originNs,
     });
     const sources = Object.entries(this.#sources);
@@ -114,7 +121,7 @@ export class TimelineRecorder extends RunClock implements Trace, ProgramObserver
     ];
   }
 
-  #add(source: SourceName, create: () => Omit<TimelineEvent, 'timeNs'>): Entry | undefined {
+  #add(source: SourceName, create: () => Omit<Entry, 'timeNs' | 'order'>): Entry | undefined {
     return this.#sources[source].add(this.nowNs() > this.#focusNs, () => ({
       timeNs: this.simulationNs,
       order: this.#entries++,
@@ -135,11 +142,11 @@ export class TimelineRecorder extends RunClock implements Trace, ProgramObserver
         node,
         kind: 'log',
         text: excerptText(file),
-        output: excerptText(stripVTControlCharacters(line).replaceAll('\t', '  ')),
+        output: { text: excerptText(stripVTControlCharacters(line).replaceAll('\t', '  ')) },
       }));
   }
 
-  #watch({ from, to }: Link, details: string, describe: () => string): MessageWatch {
+  #watch({ from, to }: Link, details: string, describe: () => Excerpt): MessageWatch {
     const id = `m${++this.#messages}`;
     const source = 'messages and file calls';
     const sent = this.#add(source, () => ({

@@ -16,7 +16,7 @@ it('a timeline that cannot be written is reported, and still reaches the report'
   expect(run).toHaveProperty('timeline');
 });
 
-it('a timeline that cannot be built is reported', async () => {
+it('a timeline and a story that cannot be built are reported', async () => {
   const directory = await createRunDirectory(store, 'unreadable', new Date());
   const run = { ...invalidRun(), path: directory.path };
   const events = (): never => {
@@ -26,5 +26,8 @@ it('a timeline that cannot be built is reported', async () => {
     { ...run, history: { ...run.history, events } },
     directory,
   );
-  expect(problems).toEqual(['timeline.log could not be built: the history is gone']);
+  expect(problems).toEqual([
+    'timeline.log could not be built: the history is gone',
+    'the story could not be made: the history is gone',
+  ]);
 });

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { messageOf } from '../../core/failure.ts';
 import type { Run } from '../../core/run/run.ts';
 import {
   type RunDirectory,
@@ -27,7 +28,14 @@ export async function withRecords(
   directory: RunDirectory,
   { canSimulate = true }: ExplainOptions = {},
 ): Promise<{ readonly run: Run; readonly problems: readonly string[] }> {
-  const savedTimeline = readTimeline(run);
+  const saved = readTimeline(run);
+  const warnings: string[] = [];
+  const warn =
+    (what: string) =>
+    (error: unknown): null => {
+      warnings.push(`${what} could not be made: ${messageOf(error)}`);
+      return null;
+    };
   let recording: Promise<ProtocolRecording | null> | undefined;
   const record = async (): Promise<ProtocolRecording | null> =>
     canSimulate ? (recording ??= recordProtocol(run).catch(() => null)) : null;
@@ -37,23 +45,26 @@ export async function withRecords(
     async () => (await record())?.messages ?? null,
   );
   const withMessages = { ...run, ...(messages && { messages }) };
-  const lacksTimeline = savedTimeline === undefined && needsTimeline(run.results);
+  const lacksTimeline = saved.timeline === undefined && needsTimeline(run.results);
   const traced = lacksTimeline ? await record() : null;
   const listNodeEvents = (): readonly TimelineEvent[] =>
     traced?.events ?? listSavedEvents(withMessages, [...readNodeLogs(join(run.path, historyFile))]);
   const { timeline, problems } = lacksTimeline
     ? await createTimeline(withMessages, listNodeEvents, { isProvisional: !canSimulate })
-    : { timeline: savedTimeline, problems: [] };
+    : saved;
   const recorded = { ...withMessages, ...(timeline && { timeline }) };
   const lists = ['story', 'settings', 'steps', 'nodes'];
   // Earlier versions saved no headline, and steps of another form.
-  const isOutdated = (saved: Saved): boolean => saved.headline === undefined;
+  const isOutdated = ({ headline }: Saved): boolean => headline === undefined;
   const explanation = await loadOrCreate(
     directory,
     { file: explanationFile, lists, isOutdated, isProvisional: !canSimulate },
-    () => explainRun(recorded, { canSimulate }),
+    () => explainRun(recorded, { canSimulate }).catch(warn('the story')),
   );
-  return { run: { ...recorded, ...(explanation && { explanation }) }, problems };
+  return {
+    run: { ...recorded, ...(explanation && { explanation }) },
+    problems: [...problems, ...warnings],
+  };
 }
 
 type Saved = Readonly<Record<string, unknown>>;
@@ -81,7 +92,7 @@ async function loadOrCreate<Content extends object>(
     if (!isKnown) return null;
     if (isOutdated?.(saved) !== true) return saved as Content;
   }
-  const made = await make().catch(() => null);
+  const made = await make();
   // If the disk is full, the record is created again with the next report.
   if (made !== null && !isProvisional)
     await tryWriteArtifacts(directory, [{ path: file, content: `${JSON.stringify(made)}\n` }]);

@@ -1,13 +1,12 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { messageOf } from '../../core/failure.ts';
 import { mapNodeNames } from '../../core/system/roles.ts';
 import type { Run } from '../../core/run/run.ts';
 import type { TimelineEvent } from '../../core/run/timeline.ts';
-import { splitLines } from '../../histories/formats/lines.ts';
-import { formatTimelineEvent, parseTimelineEvent } from '../../reports/messages/timeline-log.ts';
+import { formatTimeline, parseTimeline } from '../../reports/messages/timeline-log.ts';
 import { buildTimeline } from '../../reports/messages/timeline.ts';
 import { isFile } from '../../results/kinds.ts';
-import { textChunks } from '../../results/lines.ts';
 import { isLink, timelineFile, tryWriteArtifacts } from '../../results/run-directory.ts';
 
 interface CreatedTimeline {
@@ -33,19 +32,21 @@ export async function createTimeline(
 /** Resolves with a message if the file could not be written. */
 function writeTimeline(run: Run, events: readonly TimelineEvent[]): Promise<readonly string[]> {
   const names = [...mapNodeNames(run.plan)].filter(([id, name]) => id !== name);
-  const lines = [
-    "# seconds, node, kind, ID (m: message, p: client, f: fault), description | the system's data",
-    ...names.map(([id, name]) => `# ${id} is ${JSON.stringify(name)}`),
-    ...events.map(formatTimelineEvent),
-  ];
-  return tryWriteArtifacts(run, [{ path: timelineFile, content: `${lines.join('\n')}\n` }]);
+  const comments = names.map(([id, name]) => `${id} is ${JSON.stringify(name)}`);
+  return tryWriteArtifacts(run, [
+    { path: timelineFile, content: formatTimeline(events, comments) },
+  ]);
 }
 
-/** Returns undefined if the run has no timeline. */
-export function readTimeline(run: Run): TimelineEvent[] | undefined {
+/** Reads as much of a run's saved timeline as it can. It has no `timeline` if the run has none. */
+export function readTimeline(run: Run): CreatedTimeline {
   const path = join(run.path, timelineFile);
-  if (!isFile(path) || isLink(path)) return undefined;
-  return [...splitLines(textChunks(path), path)].flatMap(
-    ({ text }) => parseTimelineEvent(text) ?? [],
-  );
+  if (!isFile(path) || isLink(path)) return { problems: [] };
+  try {
+    const { events, damage } = parseTimeline(readFileSync(path, 'utf8'));
+    const problems = damage.map((each) => `${timelineFile} ${each}, so the report may lack events`);
+    return { timeline: events, problems };
+  } catch (error) {
+    return { timeline: [], problems: [`${timelineFile} could not be read: ${messageOf(error)}`] };
+  }
 }

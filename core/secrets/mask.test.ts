@@ -49,6 +49,28 @@ const places = (value: string): readonly string[] => [
 ];
 
 describe('a configured secret', () => {
+  const escapeAll = (text: string): string =>
+    text.replaceAll(
+      /./gs,
+      (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0').toUpperCase()}`,
+    );
+
+  it.each([
+    String.raw`a\u003cb\u003e/ü😀=`,
+    String.raw`a<b>\/\u00fc\ud83d\ude00\u003D`,
+    String.raw`a\\u003cb>\\\/ü😀=`,
+    escapeAll('a<b>/ü😀='),
+    escapeAll(escapeAll('a<b>/ü😀=')),
+  ])('is masked in the JSON spelling %s', (spelling) => {
+    addSecret('a<b>/ü😀=');
+    expect(maskSecrets(String.raw`{"x":"\n${spelling}\t"}`)).toBe(String.raw`{"x":"\n***\t"}`);
+  });
+
+  it('is masked in its position, with any escapes, if it is short', () => {
+    addSecret('p&q');
+    expect(maskSecrets(String.raw`{"password":"p\u0026q"}`)).toBe('{"password":"***"}');
+  });
+
   it.each(places('tulip-47'))('in %j is masked wherever it appears', (text) => {
     discoverSecrets(text);
     expect(maskSecrets('rejected tulip-47.')).toBe('rejected ***.');

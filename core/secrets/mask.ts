@@ -2,6 +2,7 @@
  * The one step through which everything passes that dtest saves or prints. Secrets are known to the
  * whole process, because an error or a log line may surface far from the run that it belongs to.
  */
+import { type Span, findDespiteEscapes } from './json-escapes.ts';
 import { type SecretPosition, findSecretPositions, isSecretName } from './positions.ts';
 
 export const mask = '***';
@@ -47,8 +48,10 @@ function hasSecrets(): boolean {
 export function maskSecrets(text: string): string {
   if (!hasSecrets()) return text;
   const { anywhere, common } = (matcher ??= createMatcher());
-  const masked = anywhere === null ? text : text.replace(anywhere, mask);
-  if (![...common, ...secretSettings].some((each) => masked.includes(each))) return masked;
+  const masked = maskSpans(text, findMatches(text, anywhere));
+  const mayHaveCommon = common.length > 0 && masked.includes('\\');
+  if (!mayHaveCommon && ![...common, ...secretSettings].some((each) => masked.includes(each)))
+    return masked;
   const positions = findSecretPositions(
     masked,
     (name) => isSecretName(name) || isSecretSetting(name),
@@ -64,18 +67,48 @@ export function maskExternalText(text: string): string {
   );
 }
 
-/** Masks bytes of an unknown format, in which a secret may have any neighbors and no name. */
+/**
+ * Masks bytes of an unknown format, in which a secret may have any neighbors and no name. They may be
+ * a part of something larger, such as a page of a file, so they can begin or end inside a secret.
+ */
 export function maskRawData(text: string): string {
-  let masked = text;
-  for (const secret of [...secrets].sort((one, other) => other.length - one.length)) {
-    const pattern = escapeRegExp(secret);
-    const isShort = secret.length < minDistinctLength;
-    masked = masked.replace(
-      new RegExp(isShort ? String.raw`(?<!\w)${pattern}(?!\w)` : pattern, 'g'),
-      mask,
-    );
+  const spans = [...findRawSecrets(text), ...findDespiteEscapes(text, findCutSecrets)];
+  return maskExternalText(maskSpans(text, spans));
+}
+
+/** Finds the whole secrets in bytes of an unknown format. */
+export function findRawSecrets(text: string): Span[] {
+  return findMatches(text, (matcher ??= createMatcher()).raw);
+}
+
+/** The longest escape of a character, `\\\\u0026` in JSON that is nested three times. */
+const maxEscapeLength = 9;
+
+/** Returns how many bytes a secret can have in any spelling, or 0 if there are no secrets. */
+export function getMaxSecretBytes(): number {
+  const { distinct, common } = (matcher ??= createMatcher());
+  return maxEscapeLength * Math.max(distinct[0]?.length ?? 0, common[0]?.length ?? 0);
+}
+
+/** Finds the end of a secret at the start of a text, and the start of a secret at its end. */
+function findCutSecrets(text: string): Span[] {
+  if (text.length < minDistinctLength) return [];
+  const spans: Span[] = [];
+  for (const secret of (matcher ??= createMatcher()).distinct) {
+    for (const at of listOffsets(secret, text.slice(0, minDistinctLength))) {
+      const rest = secret.slice(at, at + text.length);
+      if (text.startsWith(rest)) spans.push([0, rest.length]);
+    }
+    for (const at of listOffsets(secret, text.slice(-minDistinctLength))) {
+      const start = secret.slice(0, at + minDistinctLength);
+      if (text.endsWith(start)) spans.push([text.length - start.length, text.length]);
+    }
   }
-  return maskExternalText(masked);
+  return spans;
+}
+
+function* listOffsets(text: string, part: string): Generator<number> {
+  for (let at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + 1)) yield at;
 }
 
 /**
@@ -137,9 +170,7 @@ function isFencingToken({ name, value }: SecretPosition): boolean {
   return /^-*(?:fence_?|fencing_?)?token$/i.test(name) && /^(?:\d+|\{token\})$/.test(value);
 }
 
-/** The start and end of the part of a position's value that is masked. */
-type Span = readonly [number, number];
-
+/** Returns the part of a position's value that is masked. */
 function findKnownPart(
   text: string,
   { name, start, value }: SecretPosition,
@@ -151,14 +182,36 @@ function findKnownPart(
     return [0, (isQuoted ? /^(?:'\\''|[^'\n])*/.exec(text.slice(start))?.[0] : value)?.length ?? 0];
   }
   if (publicTexts.has(`${name}=${value}`.toLowerCase())) return null;
+  return findDespiteEscapes(value, (spelled) => findCommonSecret(spelled, common))[0] ?? null;
+}
+
+function findCommonSecret(value: string, common: readonly string[]): Span[] {
   for (const secret of common) {
     // It follows a user or a scheme, or precedes punctuation or prose.
     for (const at of [0, value.search(/[: ]/) + 1]) {
       const end = at + secret.length;
-      if (value.startsWith(secret, at) && !/\w/.test(value[end] ?? '')) return [at, end];
+      if (value.startsWith(secret, at) && !/\w/.test(value[end] ?? '')) return [[at, end]];
     }
   }
-  return null;
+  return [];
+}
+
+function findMatches(text: string, pattern: RegExp | null): Span[] {
+  if (pattern === null) return [];
+  return findDespiteEscapes(text, (spelled) =>
+    Array.from(spelled.matchAll(pattern), ({ index, 0: found }) => [index, index + found.length]),
+  );
+}
+
+/** Spans that overlap get one mask. */
+function maskSpans(text: string, spans: readonly Span[]): string {
+  let masked = '';
+  let done = 0;
+  for (const [from, to] of spans.toSorted(([one], [other]) => one - other)) {
+    if (from >= done) masked += text.slice(done, from) + mask;
+    done = Math.max(done, to);
+  }
+  return masked + text.slice(done);
 }
 
 function maskPositions(
@@ -180,6 +233,10 @@ function maskPositions(
 interface Matcher {
   /** Matches the spellings that are masked wherever they appear. */
   readonly anywhere: RegExp | null;
+  /** Matches the secrets in binary data, where the neighbors of a secret mean nothing. */
+  readonly raw: RegExp | null;
+  /** The spellings that are too long to occur by chance. */
+  readonly distinct: readonly string[];
   /** Those that also occur by chance, and are masked only in the position of a secret. */
   readonly common: readonly string[];
 }
@@ -191,8 +248,15 @@ function createMatcher(): Matcher {
   const spellings = [...new Set([...secrets].flatMap(listSpellings))].sort(
     (one, other) => other.length - one.length,
   );
-  const patterns = spellings
-    .filter((each) => !isCommon(each))
+  const distinct = spellings.filter((each) => !isCommon(each));
+  const rawPatterns = spellings
+    .filter((each) => secrets.has(each) || distinct.includes(each))
+    .map((each) =>
+      each.length < minDistinctLength
+        ? String.raw`(?<!\w)${escapeRegExp(each)}(?!\w)`
+        : escapeRegExp(each),
+    );
+  const patterns = distinct
     // Inside a longer word, a name or a path, a word means something else.
     .map((each) =>
       secrets.has(each) && isWord(each)
@@ -200,9 +264,15 @@ function createMatcher(): Matcher {
         : escapeRegExp(each),
     );
   return {
-    anywhere: patterns.length === 0 ? null : new RegExp(patterns.join('|'), 'g'),
+    anywhere: joinPatterns(patterns),
+    raw: joinPatterns(rawPatterns),
+    distinct,
     common: spellings.filter(isCommon),
   };
+}
+
+function joinPatterns(patterns: readonly string[]): RegExp | null {
+  return patterns.length === 0 ? null : new RegExp(patterns.join('|'), 'g');
 }
 
 export function escapeRegExp(text: string): string {

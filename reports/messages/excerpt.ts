@@ -8,6 +8,8 @@ const tailLength = 120;
 const contextLength = 60;
 /** Of more bytes, only the beginning is looked at. */
 const maxBytes = 1 << 16;
+/** A secret may cross that limit, so more is masked than is shown. */
+export const maxMaskedBytes = 2 * maxBytes;
 
 /** Masks, escapes and shortens a line of a log, or a description. */
 export function excerptText(text: string): string {
@@ -17,8 +19,7 @@ export function excerptText(text: string): string {
 /** Shows the beginning and the end of some bytes, and the surroundings of the first match of each pattern. */
 export function excerptBytes(bytes: Uint8Array, followed: readonly RegExp[] = []): string {
   const isCut = bytes.length > maxBytes;
-  // A secret may cross the limit, so the cut comes after the masking.
-  const masked = maskRawData(decode(bytes.subarray(0, 2 * maxBytes))).slice(0, maxBytes);
+  const masked = maskRawData(decode(bytes.subarray(0, maxMaskedBytes))).slice(0, maxBytes);
   const text = dropHttpHeaders(masked).replaceAll(/\0{5,}/gu, ({ length }) => `\0×${length} `);
   if (text.length <= headLength + tailLength) return escape(text) + (isCut ? '…' : '');
   const middle = text.slice(headLength - contextLength, contextLength - tailLength);
@@ -44,7 +45,12 @@ function dropHttpHeaders(text: string): string {
 const surrogateBase = 0xdc_00;
 const decoder = new TextDecoder('utf8', { ignoreBOM: true });
 
-function decode(bytes: Uint8Array): string {
+/** Returns the number of bytes from which `decode` has made a text. */
+export function countDecodedBytes(text: string): number {
+  return new TextEncoder().encode(text.replaceAll(/[\uDC80-\uDCFF]/gu, '?')).length;
+}
+
+export function decode(bytes: Uint8Array): string {
   const whole = decoder.decode(bytes);
   if (!whole.includes('\uFFFD')) return whole;
   let text = '';

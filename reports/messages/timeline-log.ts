@@ -1,5 +1,40 @@
 // The lines of `timeline.log`: time, node, kind, ID, text, and after ` | ` the system's own data.
 import { type TimelineEvent, timelineKinds } from '../../core/run/timeline.ts';
+import { plural } from '../format.ts';
+
+const legend =
+  "seconds, node, kind, ID (m: message, p: client, f: fault), description | the system's data";
+
+/** The header has the number of events, which shows whether a copy of the file is complete. */
+export function formatTimeline(
+  events: readonly TimelineEvent[],
+  comments: readonly string[],
+): string {
+  const header = [legend, `${events.length} events`, ...comments].map((line) => `# ${line}`);
+  return `${[...header, ...events.map(formatTimelineEvent)].join('\n')}\n`;
+}
+
+interface ParsedTimeline {
+  readonly events: TimelineEvent[];
+  /** What is wrong with the file, as clauses such as `is cut short`. */
+  readonly damage: readonly string[];
+}
+
+/** Skips the lines that it cannot read. The files of older versions do not state their number of events. */
+export function parseTimeline(text: string): ParsedTimeline {
+  const lines = text.replace(/^\uFEFF/u, '').split(/\r?\n/u);
+  const isCut = lines.pop() !== '';
+  const eventLines = lines.filter((line) => line !== '' && !line.startsWith('#'));
+  const [, stated = 0] = /^# (\d+) events$/u.exec(lines[1] ?? '') ?? [];
+  const unreadable = eventLines.filter((line) => !linePattern.test(line)).length;
+  return {
+    events: eventLines.flatMap((line) => parseTimelineEvent(line) ?? []),
+    damage: [
+      ...(isCut || text === '' || eventLines.length < Number(stated) ? ['is cut short'] : []),
+      ...(unreadable === 0 ? [] : [`has ${plural(unreadable, 'unreadable line')}`]),
+    ],
+  };
+}
 
 export function formatTimelineEvent({
   timeNs,

@@ -4,7 +4,14 @@ import { addSecret, forgetSecrets } from '../../core/secrets/mask.ts';
 import { invalidRun } from '../testing/invalid-run.ts';
 import { excerptBytes, excerptText } from './excerpt.ts';
 import { Nearest } from './nearest.ts';
-import { createValuePattern, formatTimelineEvent, parseTimelineEvent } from './timeline-log.ts';
+import { StreamExcerpts } from './stream-excerpts.ts';
+import {
+  createValuePattern,
+  formatTimeline,
+  formatTimelineEvent,
+  parseTimeline,
+  parseTimelineEvent,
+} from './timeline-log.ts';
 import { buildTimeline, listSavedEvents } from './timeline.ts';
 
 afterEach(forgetSecrets);
@@ -44,6 +51,49 @@ describe('an excerpt', () => {
       }
     },
   );
+});
+
+describe('the excerpts of a stream', () => {
+  it.each(['Kü&7Zq-Wm4Rt', String.raw`K\u00fc\u00267Zq-Wm4Rt`])(
+    'have no byte of the secret %s, however the stream is cut, and keep the other bytes',
+    (spelling) => {
+      addSecret('Kü&7Zq-Wm4Rt');
+      const rng = rngOf(1, 'cuts');
+      const bytes = Buffer.from(`...${spelling}..${spelling}${spelling}.`);
+      for (let turn = 0; turn < 200; turn++) {
+        const streams = new StreamExcerpts([]);
+        const excerpts = [];
+        for (let at = 0; at < bytes.length;) {
+          excerpts.push(
+            streams.add('wal', bytes.subarray(at, (at += rng.int(1, 1 + (turn % 20))))),
+          );
+          streams.add('other', Buffer.from('between'));
+        }
+        expect(excerpts.map(({ text }) => text).join('')).toMatch(/^\.{3}\*+\.\.\*+\.$/);
+      }
+    },
+  );
+
+  it('have no long part of a secret whose other part is in another stream', () => {
+    addSecret('Kx&7Zq-Wm4Rt');
+    const streams = new StreamExcerpts([]);
+    expect(streams.add('one', Buffer.from('-Wm4Rt.Kx&7Zq')).text).toBe('***.***');
+  });
+});
+
+describe('a saved timeline', () => {
+  const event = { timeNs: 1000, node: 'n1', kind: 'start', text: 'started' } as const;
+  const text = formatTimeline([event, event, event], ['n1 is "web"']);
+
+  it.each([
+    ['whole', text, 3, []],
+    ['saved on Windows', `\uFEFF${text.replaceAll('\n', '\r\n')}`, 3, []],
+    ['cut within a line', text.slice(0, -3), 2, ['is cut short']],
+    ['cut after a line', text.replace(/.*\n$/, ''), 2, ['is cut short']],
+    ['garbled', text.replace('0.000001', '\uFFFD'), 2, ['has 1 unreadable line']],
+  ])('that is %s gives the events that it has, and names its damage', (_, saved, count, damage) => {
+    expect(parseTimeline(saved)).toEqual({ events: Array(count).fill(event), damage });
+  });
 });
 
 it('a line of the timeline is read as it was written, whatever the system has sent', () => {
