@@ -5,6 +5,7 @@
 /** The start and the end of a part of a text. */
 export type Span = readonly [from: number, to: number];
 
+// cspell:ignore bfnrt
 const escapePattern = /\\(?:u[\da-fA-F]{4}|["\\/bfnrt])/g;
 /** How often JSON may be nested in a JSON string. */
 const maxDepth = 3;
