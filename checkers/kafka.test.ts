@@ -2,10 +2,15 @@ import { describe, expect, it } from 'vitest';
 import type { OpEvent } from '../core/history/event.ts';
 import { historyOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
+import { rngOf } from '../core/math/rng.ts';
+import { tries } from '../core/testing/tries.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { echo } from './echo.ts';
 import { kafka } from './kafka.ts';
+import { generateOperations, maxOffset, toEvents } from './kafka/testing/random-operations.ts';
+import { searchRuns } from './kafka/testing/reference.ts';
 import { setFull } from './set-full.ts';
+import { brief } from './testing/brief.ts';
 
 type Row = readonly [process: number, op: string, asked: Json, answer: Json, phase?: 'fail'];
 
@@ -113,6 +118,141 @@ describe('kafka', () => {
 
   it('is unknown if nothing was polled', () => {
     expect(kafka.check(historyFrom(sent))).toMatchObject({ valid: 'unknown' });
+  });
+});
+
+describe('kafka with transactions', () => {
+  const check = (text: string): Verdict => kafka.check(historyOf(brief(text))) as Verdict;
+  const polled = (process: number, logs: string, phase = 'ok'): string =>
+    `${process} invoke poll [["poll"]]\n${process} ${phase} poll [["poll",{${logs}}]]\n`;
+  const threeSends = `
+    0 invoke txn [["send","a",1],["send","a",2],["send","a",3]]
+    0 ok txn [["send","a",[0,1]],["send","a",[1,2]],["send","a",[2,3]]]
+    ${polled(9, '"a":[[0,1],[1,2],[2,3]]')}`;
+  const timedOut = `
+    0 invoke txn [["send","a",1],["send","b",2]]
+    0 info txn [["send","a",[0,1]],["send","b",[0,2]]]
+    1 invoke send [["send","b",3]]
+    1 ok send [["send","b",[1,3]]]
+  `;
+  const assigned = (op: string): string => `1 invoke ${op} ["a"]\n1 ok ${op} ["a"]\n`;
+  const firstPoll = threeSends + polled(1, '"a":[[0,1]]');
+
+  it.each([
+    [
+      'a poll proves a commit, whose other message is passed over',
+      timedOut + polled(2, '"a":[[0,1]],"b":[[1,3]]'),
+      'lost',
+    ],
+    [
+      'an aborted poll proves that commit',
+      timedOut + polled(2, '"a":[[0,1]]', 'fail') + polled(3, '"b":[[1,3]]'),
+      'lost',
+    ],
+    [
+      'half of a transaction without offsets never arrives',
+      `0 invoke txn [["send","a",1],["send","b",2]]\n${polled(2, '"a":[[0,1]]')}${polled(2, '')}`,
+      'unpolled',
+    ],
+    [
+      'an abort does not move the consumer back',
+      firstPoll + polled(1, '"a":[[1,2]]', 'fail') + polled(1, '"a":[[2,3]]'),
+      'skipped',
+    ],
+    ['an aborted poll skips a message', firstPoll + polled(1, '"a":[[2,3]]', 'fail'), 'skipped'],
+    [
+      'a consumer skips in a key that stays assigned',
+      firstPoll + assigned('assign') + polled(1, '"a":[[2,3]]'),
+      'skipped',
+    ],
+    [
+      'a transaction polls its own message',
+      '0 invoke txn [["send","a",1],["poll"]]\n0 ok txn [["send","a",[0,1]],["poll",{"a":[[0,1]]}]]',
+      'premature',
+    ],
+    [
+      'a message is polled before it is sent',
+      `${polled(1, '"a":[[0,1]]')}0 invoke send [["send","a",1]]`,
+      'premature',
+    ],
+    [
+      "two transactions poll each other's messages",
+      `0 invoke txn [["send","a",1],["poll"]]
+       1 invoke txn [["send","b",2],["poll"]]
+       0 ok txn [["send","a",[0,1]],["poll",{"b":[[0,2]]}]]
+       1 ok txn [["send","b",[0,2]],["poll",{"a":[[0,1]]}]]`,
+      'premature',
+    ],
+    [
+      'a message is polled before its transaction polls a later one',
+      `0 invoke txn [["send","a",1],["poll"]]
+       ${polled(1, '"a":[[0,1]]')}
+       2 invoke send [["send","b",2]]
+       0 ok txn [["send","a",[0,1]],["poll",{"b":[[0,2]]}]]`,
+      'premature',
+    ],
+  ])('is invalid if %s', (_name, text, kind) => {
+    expect(check(text)).toMatchObject({ valid: 'invalid', details: { worstKind: kind } });
+  });
+
+  const resent = (phase: string, answer: string): string =>
+    `0 invoke send [["send","a",3]]\n0 ${phase} send [["send","a",${answer}]]\n`;
+  it.each([
+    ['no message of an indeterminate transaction appears', timedOut + polled(2, '"b":[[1,3]]')],
+    [
+      'an abort moves the consumer back',
+      firstPoll + polled(1, '"a":[[1,2]]', 'fail') + polled(1, '"a":[[1,2]]'),
+    ],
+    ['a second send of a message fails', threeSends + resent('fail', '3')],
+    ['a second send of a message times out', threeSends + resent('info', '3')],
+    [
+      'a second send gets its own offset',
+      threeSends + resent('ok', '[3,3]') + polled(9, '"a":[[3,3]]'),
+    ],
+  ])('is valid if %s', (_name, text) => {
+    expect(check(text).valid).toBe('valid');
+  });
+
+  it('is unknown if either of two sends can have produced a message', () => {
+    const text = `1 invoke send [["send","a",3]]\n${resent('info', '3')}${polled(2, '"a":[[0,3]]')}`;
+    const verdict = check(text);
+    expect(verdict.valid).toBe('unknown');
+    expect(verdict.summary).toContain('sent more than once');
+  });
+
+  it('is unknown if only a rebalance can explain a jump within a transaction', () => {
+    const verdict = check(`${threeSends}${assigned('subscribe')}
+      1 invoke txn [["poll"],["poll"]]
+      1 ok txn [["poll",{"a":[[0,1]]}],["poll",{"a":[[2,3]]}]]`);
+    expect(verdict.valid).toBe('unknown');
+    expect(verdict.summary).toContain('skipping offset 1; this is a violation unless');
+  });
+
+  it('names the anomalies that it did not look for', () => {
+    expect(check(threeSends + assigned('subscribe')).summary).toMatch(
+      /not checked: .*G0.*poll-skip/u,
+    );
+  });
+
+  it('agrees with an exhaustive search for a run of the log', () => {
+    const firstSeed = Number(process.env.DTEST_PROPERTY_SEED ?? 1);
+    const outcomes = new Set<unknown>();
+    for (let seed = firstSeed; seed < firstSeed + tries(3000); seed++) {
+      const operations = generateOperations(rngOf(seed, 'kafka'));
+      const { valid, summary, details } = kafka.check(historyOf(toEvents(operations))) as Verdict;
+      const reference = searchRuns(operations, maxOffset);
+      outcomes.add(details?.worstKind ?? valid);
+      // The reference does not take an empty poll for the end of a log.
+      const isUndelivered =
+        details?.worstKind === 'unpolled' ||
+        (valid === 'unknown' && summary.includes('never polled'));
+      const context = `seed ${seed}: ${summary}\n${JSON.stringify(operations)}`;
+      if (valid === 'unknown' && summary.includes('sent more than once')) continue;
+      if (isUndelivered) expect(reference, context).not.toBe('complete');
+      else expect(reference, context).toBe(valid === 'invalid' ? 'impossible' : 'complete');
+    }
+    const kinds = ['lost', 'unexpected', 'conflicting', 'premature', 'backwards', 'skipped'];
+    expect([...outcomes]).toEqual(expect.arrayContaining(['valid', ...kinds]));
   });
 });
 

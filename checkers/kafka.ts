@@ -1,288 +1,123 @@
-import { type ExactNumber, compareExact } from '../core/exact-json.ts';
+import { operationsOf } from '../core/history/history.ts';
 import type { Checker } from '../core/verdict/checker.ts';
-import type { OpEvent } from '../core/history/event.ts';
-import { type Operation, operationsOf } from '../core/history/history.ts';
-import type { Json } from '../core/json.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import {
-  type Tally,
   createEventTimeFormatter,
-  createTally,
-  truncateValue,
-  outcomeOf,
-  describeUnsupportedOps,
-  successOf,
   createVerdict,
-  inconclusive,
+  describeUnsupportedOps,
   hasFindings,
-  createTallies,
-  type Tallies,
+  inconclusive,
 } from './findings.ts';
+import { type Anomalies, createAnomalies } from './kafka/anomalies.ts';
+import { checkConsumers, checkProducers } from './kafka/client-order.ts';
+import { checkCommitOrder } from './kafka/commit-order.ts';
+import { checkDelivery } from './kafka/delivery.ts';
+import { buildLog } from './kafka/log.ts';
 import {
-  type Log,
-  type Message,
-  formatKey,
-  getOrCreateLog,
-  hasPoll,
-  lacksPollResult,
-  linkOffsets,
+  type Transaction,
+  kafkaOperations,
   listPolledMessages,
-  listSentMessages,
-} from './kafka-logs.ts';
-import { valueKey, formatValue } from './models/value.ts';
-
-const kinds = ['lost', 'unexpected', 'conflicting', 'backwards', 'skipped', 'reordered'] as const;
-type Anomaly = (typeof kinds)[number];
-
-interface Analysis {
-  readonly formatTime: (event: OpEvent) => string;
-  readonly logs: Map<string, Log>;
-  readonly anomalies: Tallies<Anomaly>;
-  /** Acknowledged messages beyond the highest offset that was polled. */
-  readonly unpolled: Tally;
-  readonly unpolledKeys: Set<string>;
-}
-
-/** A message, and the event in which a client polled it or was given its offset. */
-interface Observation {
-  readonly message: Message;
-  readonly event: OpEvent;
-  readonly verb: 'sent' | 'polled';
-}
-
-const knownOps = ['send', 'poll', 'txn', 'assign', 'subscribe', 'crash', 'debug-topic-partitions'];
+  parseTransaction,
+} from './kafka/transactions.ts';
+import { valueKey } from './models/value.ts';
 
 /**
- * Checks Kafka-style logs. `send` appends `["send", key, value]` to the log of its key and returns
- * `["send", key, [offset, value]]`; `poll` returns `["poll", {key: [[offset, value], …]}]`. Each offset
- * has one value and each value one offset, no failed send is polled, no acknowledged message is passed
- * over, and the sends and the polls of each client move forward. Follows `jepsen.tests.kafka`, without
- * its dependencies between transactions.
+ * Checks the histories of `jepsen.tests.kafka` against a model of a transactional log, which is
+ * Kafka's at the isolation level `read_committed`:
+ *
+ * 1. A transaction commits all of its messages or none, each at an offset of its own (`log.ts`).
+ * 2. It commits after its polls, and only then can its messages be polled (`commit-order.ts`).
+ * 3. The messages of a producer keep their order. A consumer receives consecutive messages, and an
+ *    abort moves it back (`client-order.ts`).
+ * 4. Every committed message is delivered (`delivery.ts`).
+ *
+ * The messages of concurrent transactions may interleave. `kafka/testing/reference.ts` searches for
+ * an execution of the same model by brute force.
  */
 export const kafka: Checker = {
   name: 'kafka',
-  summary: 'logs kept what was acknowledged, each message at one offset, and were polled in order',
+  summary: 'logs kept what was committed, each message at one offset, and were polled in order',
   isIrrevocable: hasFindings('conflicting', 'backwards', 'reordered'),
   check(history) {
     const operations = operationsOf(history);
-    const problem = describeUnsupportedOps(operations, knownOps);
+    const problem = describeUnsupportedOps(operations, kafkaOperations);
     if (problem !== null) return inconclusive('kafka', problem);
-    const analysis: Analysis = {
-      formatTime: createEventTimeFormatter(operations),
-      logs: new Map(),
-      anomalies: createTallies(...kinds),
-      unpolled: createTally(),
-      unpolledKeys: new Set(),
-    };
-    const successes = operations.flatMap((operation) => successOf(operation) ?? []);
-    for (const operation of operations) recordSends(analysis, operation);
-    for (const event of successes) recordPolls(analysis, event);
-    checkSendOrder(analysis, successes);
-    checkPollOrder(analysis, operations);
-    for (const log of analysis.logs.values()) findUnpolled(analysis, log);
-    return buildKafkaVerdict(analysis, operations);
+    const transactions = operations.map(parseTransaction);
+    const anomalies = createAnomalies(createEventTimeFormatter(operations));
+    const log = buildLog(transactions, anomalies);
+    checkCommitOrder(transactions, log, anomalies);
+    checkProducers(transactions, log, anomalies);
+    checkConsumers(transactions, log, anomalies);
+    checkDelivery(transactions, log, anomalies);
+    return buildVerdict(transactions, anomalies);
   },
 };
 
-function buildKafkaVerdict(analysis: Analysis, operations: readonly Operation[]): Verdict {
-  const { logs, anomalies, unpolled, unpolledKeys } = analysis;
-  const { lost, ...others } = anomalies;
-  const polled = [...logs.values()].reduce((sum, log) => sum + log.polled.size, 0);
-  const hasAllResults = !operations.some(({ complete }) => complete && lacksPollResult(complete));
-  const isDrained = hasAllResults && hasEmptyFinalPoll(operations, unpolledKeys);
+function buildVerdict(transactions: readonly Transaction[], { tallies }: Anomalies): Verdict {
+  const { lost, unpolled, undrained, ambiguous, rebalanced, ...others } = tallies;
+  const { keys, polled } = countMessages(transactions);
+  const hasAllResults = !transactions.some(
+    ({ outcome, polls }) => outcome === 'ok' && polls.includes(null),
+  );
   const inconclusiveReasons = polled === 0 ? ['no message was polled'] : [];
-  const example = lost.worst() ?? unpolled.worst();
-  if (example !== undefined && !isDrained) {
+  const missing = lost.worst() ?? unpolled.worst() ?? undrained.worst();
+  if (missing !== undefined && (!hasAllResults || undrained.count() > 0)) {
+    const count = lost.count() + unpolled.count() + undrained.count();
     const cause = hasAllResults
       ? 'no client polled to the end of the log after the last send'
       : "some successful polls have no result in this file; Maelstrom's history.txt has them";
+    inconclusiveReasons.push(`${missing.message} (unpolled: ${count}), but ${cause}`);
+  }
+  const repeat = ambiguous.worst();
+  if (repeat !== undefined) {
+    inconclusiveReasons.push(`${repeat.message}; give each send a new value`);
+  }
+  const jump = rebalanced.worst();
+  if (jump !== undefined) {
     inconclusiveReasons.push(
-      `${example.message} (unpolled: ${lost.count() + unpolled.count()}), but ${cause}`,
+      `${jump.message}; this is a violation unless the subscriber was rebalanced during that transaction, and dtest does not read Jepsen's :rebalance-log`,
     );
   }
+  const notChecked = listUncheckedAnomalies(transactions);
+  const limits = notChecked.length > 0 ? `; not checked: ${notChecked.join(', and ')}` : '';
   return createVerdict({
     checker: 'kafka',
-    violations: { ...(hasAllResults && { lost }), ...others, ...(isDrained && { unpolled }) },
+    violations: hasAllResults ? { lost, ...others, unpolled } : others,
     inconclusiveReasons,
-    validSummary: `${polled} messages were polled, each at its offset`,
-    details: { keys: logs.size, polled, lost: lost.details(), unpolled: unpolled.details() },
+    validSummary: `${polled} messages were polled, each at its offset${limits}`,
+    details: {
+      keys,
+      polled,
+      lost: lost.details(),
+      unpolled: unpolled.details(),
+      undrained: undrained.details(),
+      notChecked,
+    },
   });
 }
 
-/** Whether a poll for one of these keys began after the last acknowledged send and was empty. */
-function hasEmptyFinalPoll(operations: readonly Operation[], keys: ReadonlySet<string>): boolean {
-  let lastSend = -1;
-  for (const operation of operations) {
-    const event = successOf(operation);
-    if (event === null || listSentMessages(event).length === 0) continue;
-    lastSend = Math.max(lastSend, event.index);
-  }
-  const pollsOtherKeys = new Map<number, boolean>();
-  for (const operation of operations) {
-    const { invoke } = operation;
-    const { op, process, value, index } = invoke;
-    if ((op === 'assign' || op === 'subscribe') && Array.isArray(value)) {
-      pollsOtherKeys.set(
-        process,
-        !(value as readonly Json[]).some((key) => keys.has(formatKey(key))),
-      );
-    }
-    if (index < lastSend || !hasPoll(invoke) || pollsOtherKeys.get(process) === true) continue;
-    const event = successOf(operation);
-    if (event !== null && listPolledMessages(event).length === 0) return true;
-  }
-  return false;
-}
-
-function recordSends(analysis: Analysis, operation: Operation): void {
-  const outcome = outcomeOf(operation);
-  const event = successOf(operation) ?? operation.invoke;
-  for (const message of listSentMessages(event)) {
-    const log = getOrCreateLog(analysis.logs, message.key);
-    log.sends.set(valueKey(message.value), { outcome, message, event });
-    recordOffset(analysis, log, { message, event, verb: 'sent' });
-  }
-}
-
-function recordPolls(analysis: Analysis, event: OpEvent): void {
-  for (const message of listPolledMessages(event)) {
-    const observation: Observation = { message, event, verb: 'polled' };
-    const log = getOrCreateLog(analysis.logs, message.key);
-    const id = valueKey(message.value);
-    const outcome = log.sends.get(id)?.outcome;
-    if (outcome === undefined) report(analysis, 'unexpected', observation, 'which was never sent');
-    if (outcome === 'fail') report(analysis, 'unexpected', observation, 'whose send failed');
-    log.polled.add(id);
-    if (message.offset !== null && compareExact(message.offset, log.highestPolled) > 0) {
-      log.highestPoll = event;
-      log.highestPolled = message.offset;
-    }
-    recordOffset(analysis, log, observation);
-  }
-}
-
-function recordOffset(analysis: Analysis, log: Log, observation: Observation): void {
-  const { offset, value } = observation.message;
-  if (offset === null) return;
-  const id = valueKey(value);
-  const otherValue = log.valueAt.get(offset);
-  const otherOffset = log.offsetOf.get(id);
-  if (otherValue !== undefined && valueKey(otherValue) !== id) {
-    report(
-      analysis,
-      'conflicting',
-      observation,
-      `which is also the offset of ${formatValue(otherValue)}`,
-    );
-  } else if (otherOffset !== undefined && otherOffset !== offset) {
-    report(analysis, 'conflicting', observation, `although it is also at offset ${otherOffset}`);
-  }
-  if (otherValue === undefined) log.valueAt.set(offset, value);
-  if (otherOffset === undefined) log.offsetOf.set(id, offset);
-}
-
-/** Jepsen's `nonmonotonic-send` and `int-nonmonotonic-send`. */
-function checkSendOrder(analysis: Analysis, successes: readonly OpEvent[]): void {
-  const lastOffsets = new Map<string, ExactNumber>();
-  for (const event of successes) {
-    for (const message of listSentMessages(event)) {
-      // A send that returned no offset has the one at which it was polled.
-      const offset =
-        message.offset ?? analysis.logs.get(message.key)?.offsetOf.get(valueKey(message.value));
-      if (offset === undefined) continue;
-      const producer = `${event.process} ${message.key}`;
-      const last = lastOffsets.get(producer) ?? -Infinity;
-      lastOffsets.set(producer, offset);
-      if (compareExact(offset, last) >= 0) continue;
-      const observation: Observation = { message: { ...message, offset }, event, verb: 'sent' };
-      const reason = `after its previous send got offset ${last}: a non-monotonic send`;
-      report(analysis, 'reordered', observation, reason);
+/** Counts the logs, and the distinct messages that were polled. */
+function countMessages(transactions: readonly Transaction[]): Record<'keys' | 'polled', number> {
+  const keys = new Set<string>();
+  const polled = new Set<string>();
+  for (const transaction of transactions) {
+    for (const { key } of transaction.sends) keys.add(key);
+    for (const { key, value } of listPolledMessages(transaction)) {
+      keys.add(key);
+      polled.add(JSON.stringify([key, valueKey(value)]));
     }
   }
+  return { keys: keys.size, polled: polled.size };
 }
 
-/**
- * Jepsen's `nonmonotonic-poll` and `poll-skip`, within one operation and between operations. A client
- * that subscribes can be rebalanced between operations, and `assign` can move its position.
- */
-function checkPollOrder(analysis: Analysis, operations: readonly Operation[]): void {
-  const nextOffsets = new Map([...analysis.logs].map(([key, log]) => [key, linkOffsets(log)]));
-  const subscribesByDefault = operations.some(({ invoke }) => invoke.op === 'subscribe');
-  const subscribes = new Map<number, boolean>();
-  const positions = new Map<number, Map<string, ExactNumber>>();
-  for (const { complete: event } of operations) {
-    if (event === undefined) continue;
-    const { process, op, phase } = event;
-    const messages = listPolledMessages(event);
-    if (op === 'assign' || op === 'subscribe') {
-      if (phase !== 'fail') subscribes.set(process, op === 'subscribe');
-      positions.delete(process);
-    }
-    if (lacksPollResult(event)) positions.delete(process);
-    if (phase !== 'ok') {
-      // An aborted transaction may or may not have moved the position.
-      if (messages.length > 0) positions.delete(process);
-      continue;
-    }
-    const own = positions.get(process) ?? new Map<string, ExactNumber>();
-    if (!(subscribes.get(process) ?? subscribesByDefault)) positions.set(process, own);
-    for (const message of messages) {
-      const { key, offset } = message;
-      if (offset === null) continue;
-      const last = own.get(key);
-      own.set(key, offset);
-      if (last === undefined) continue;
-      const observation: Observation = { message, event, verb: 'polled' };
-      const next = nextOffsets.get(key)?.get(last) ?? Infinity;
-      if (compareExact(offset, last) <= 0) {
-        report(analysis, 'backwards', observation, `after offset ${last}: a non-monotonic poll`);
-      } else if (compareExact(next, offset) < 0) {
-        report(analysis, 'skipped', observation, `after offset ${last}, skipping offset ${next}`);
-      }
-    }
+/** Names the anomalies that Jepsen would list for such a history, although Kafka allows them. */
+function listUncheckedAnomalies(transactions: readonly Transaction[]): string[] {
+  const notChecked: string[] = [];
+  if (transactions.some(({ sends, polls }) => sends.length + polls.length > 1)) {
+    notChecked.push('whether the sends of transactions interleave (G0, int-send-skip)');
   }
-}
-
-function findUnpolled({ anomalies, unpolled, unpolledKeys }: Analysis, log: Log): void {
-  const { sends, polled, highestPolled, highestPoll } = log;
-  for (const [id, { outcome, message, event }] of sends) {
-    if (outcome !== 'ok' || polled.has(id)) continue;
-    const { key, offset, value } = message;
-    const evidence = { key, offset, value: truncateValue(value) };
-    if (offset === null || compareExact(offset, highestPolled) > 0) {
-      unpolled.add({
-        severity: 0,
-        message: `${describeMessage(message)} was acknowledged and never polled`,
-        events: [event],
-        evidence,
-      });
-      unpolledKeys.add(key);
-      continue;
-    }
-    anomalies.lost.add({
-      severity: compareExact(highestPolled, offset),
-      message: `${describeMessage(message)} was acknowledged and never polled, although offset ${highestPolled} was`,
-      events: highestPoll === undefined ? [event] : [event, highestPoll],
-      evidence,
-    });
+  if (transactions.some(({ invoke }) => invoke.op === 'subscribe')) {
+    notChecked.push('whether subscribers jump between transactions (poll-skip, nonmonotonic-poll)');
   }
-}
-
-function describeMessage({ key, offset, value }: Message): string {
-  return `${formatValue(value)}${offset === null ? '' : ` at offset ${offset}`} of key ${key}`;
-}
-
-function report(
-  { anomalies, formatTime }: Analysis,
-  anomaly: Anomaly,
-  { message, event, verb }: Observation,
-  reason: string,
-): void {
-  const { key, offset, value } = message;
-  anomalies[anomaly].add({
-    severity: 0,
-    message: `process ${event.process} ${verb} ${describeMessage(message)} at ${formatTime(event)}, ${reason}`,
-    events: [event],
-    evidence: { key, offset, value: truncateValue(value), index: event.index },
-  });
+  return notChecked;
 }

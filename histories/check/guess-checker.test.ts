@@ -24,6 +24,8 @@ describe('guessChecker', () => {
     ['0 invoke generate \n 0 ok generate 7', 'unique-ids', null],
     ['0 invoke transfer 1 \n 1 invoke read', 'bank', null],
     ['0 invoke read \n 0 ok read {"0":100}', 'bank', null],
+    ['0 invoke txn [["poll"]]', 'kafka', null],
+    ['0 invoke assign [1] \n 1 invoke txn [["send",1,2]]', 'kafka', null],
     ['0 invoke txn [["append","x",1]]', 'list-append', null],
     ['0 invoke txn [["r","x",null],["w","y",1]]', 'rw-register', null],
     ['0 invoke txn [["w","y",1]] \n 1 invoke txn [["w","y",1]]', 'linearizable', 'multi-register'],

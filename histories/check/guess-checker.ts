@@ -5,6 +5,7 @@ import {
   isFaultEvent,
 } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
+import { kafkaOperations } from '../../checkers/kafka/transactions.ts';
 import { valueKey } from '../../checkers/models/value.ts';
 import { type MicroOperation, isMicroOperation } from '../events/transactions.ts';
 
@@ -20,6 +21,7 @@ export type CheckerGuess =
 export function guessChecker(events: GuessBasis): CheckerGuess {
   const traits = collectTraits(events);
   return (
+    byLogOperations(traits) ??
     byTransactions(traits) ??
     byBooleanResults(traits) ??
     bySpecialReads(traits) ??
@@ -137,6 +139,7 @@ export function createTraitCollector(): TraitCollector {
     if (!Array.isArray(event.value)) return;
     if (event.op === 'cas' && event.value[0] === null) expectsNull = true;
     if (event.op === 'write') hasListsWritten = true;
+    if (event.op === 'txn' && event.value.some(isPoll)) microOperations.add('poll');
     for (const [kind, key, value] of listMicroOperations(event)) {
       microOperations.add(kind);
       if (kind === 'w' || kind === 'write') write(key, value);
@@ -180,6 +183,17 @@ function listMicroOperations({ op, value }: OpEvent): readonly MicroOperation[] 
   return mayBe && Array.isArray(value)
     ? (value as readonly unknown[]).filter(isMicroOperation)
     : [];
+}
+
+/** A poll of Kafka's workload has no key, so it is not a `MicroOperation`. */
+function isPoll(step: unknown): boolean {
+  return Array.isArray(step) && step[0] === 'poll';
+}
+
+/** Recognizes Kafka's workload by its operations, or by the steps of its transactions. */
+function byLogOperations({ names, microOperations }: Traits): CheckerGuess | null {
+  const usesLogs = ['send', 'poll'].some((name) => names.has(name) || microOperations.has(name));
+  return usesLogs && names.isSubsetOf(new Set(kafkaOperations)) ? known('kafka') : null;
 }
 
 function byTransactions(traits: Traits): CheckerGuess | null {
@@ -232,8 +246,6 @@ const checkerRules: readonly (readonly [readonly string[], string])[] = [
   [['watch', 'change'], 'watch'],
   [['echo'], 'echo'],
   [['broadcast', 'read'], 'set-full'],
-  [['send', 'poll', 'txn', 'assign', 'subscribe', 'crash', 'debug-topic-partitions'], 'kafka'],
-  [['poll', 'txn', 'assign', 'subscribe', 'crash', 'debug-topic-partitions'], 'kafka'],
   [['transfer', 'read'], 'bank'],
   [['drain', 'enqueue', 'dequeue'], 'total-queue'],
 ];
