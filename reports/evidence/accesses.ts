@@ -61,7 +61,11 @@ export function isSameValue(one: Json, other: Json): boolean {
 
 function listMicroOperations(op: string, value: Json): (Access & { readonly isWrite: boolean })[] {
   if (op !== 'txn' || !isList(value)) return [];
-  return value.filter(isList).map(([action, key, own = null]) => ({
+  // Kafka's `["poll", {key: messages}]` is not an access to one key.
+  const steps = value
+    .filter(isList)
+    .filter(([action, key]) => key !== undefined && action !== 'poll');
+  return steps.map(([action, key, own = null]) => ({
     key: typeof key === 'string' ? key : JSON.stringify(key),
     value: own,
     isWrite: action !== 'r' && action !== 'read',

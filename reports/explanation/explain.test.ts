@@ -145,3 +145,20 @@ describe('an explanation on real processes', () => {
     expect(explainLoss(takeover)).toContain('n2 acknowledges 1 update from here to 4.500 s');
   });
 });
+
+describe('a history with unusual values', () => {
+  it('explains a transaction with a step that has no key', () => {
+    const script = operate('n1', 'txn', [['poll'], ['send', 'k', 5]], { isNamed: true });
+    expect(explainLoss(script)).toContain('txn [["poll"]');
+  });
+
+  it('keeps the verdict if the explanation fails', () => {
+    const events = (): never => {
+      throw new Error('unreadable');
+    };
+    const script = operate('n1', 'read', [], { isNamed: true });
+    expect(explainLoss(script, { history: { events } })).toContain(
+      'could not explain this verdict (unreadable). The verdict stands',
+    );
+  });
+});

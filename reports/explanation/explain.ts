@@ -1,4 +1,5 @@
 import { findMax } from '../../core/collections/arrays.ts';
+import { messageOf } from '../../core/message-of.ts';
 import { formatInstant } from '../../core/time/format-instant.ts';
 import {
   listFaultSteps,
@@ -31,8 +32,35 @@ export function getExplanation(
 /**
  * Explains the witness of an invalid verdict; null for other verdicts. Each source of records
  * proposes weighted steps, and the heaviest are kept, in chronological order.
+ *
+ * It never throws. A history may contain any value, and a verdict must not be lost because its
+ * explanation does not understand one. The explanation then has no steps, and a note says why.
  */
 export function explain(records: Records): Explanation | null {
+  try {
+    return buildExplanation(records);
+  } catch (error) {
+    const { reason, verdict } = records.results;
+    if (verdict.valid !== 'invalid') return null;
+    const notes = [
+      `dtest could not explain this verdict (${messageOf(error)}). The verdict stands, and --json shows its evidence.`,
+    ];
+    return {
+      schema: 1,
+      headline: reason ?? verdict.summary,
+      summary: verdict.summary,
+      atNs: 0,
+      steps: [],
+      notes,
+      leaders: [],
+      story: notes,
+      settings: records.settings ?? [],
+      nodes: [],
+    };
+  }
+}
+
+function buildExplanation(records: Records): Explanation | null {
   const scene = createScene(records);
   if (scene === null) return null;
   const { witness, toNs, roles, isTimed } = scene;
