@@ -147,6 +147,8 @@ function describeRequest(request: JsonObject): string {
   if (request.Type === 'leaseGrant') return `leaseGrant ${getLease(asObject(request.LeaseGrant))}`;
   if (request.Type === 'leaseRevoke')
     return `leaseRevoke ${getLease(asObject(request.LeaseRevoke))}`;
+  if (request.Type === 'compact')
+    return `compact to revision ${getNumber(asObject(request.Compact), 'Revision')}`;
   if (request.Type !== 'txn') return getString(request, 'Type');
   const txn = asObject(request.Txn);
   const conditions = getObjects(txn, 'Conditions').map((condition) => {
@@ -188,5 +190,7 @@ function describeResponse(response: JsonObject): string {
     .map((each) => `${getString(each, 'Key')} ${formatValue(plainValue(asObject(each.Value)))}`);
   const listed = found.length > maxListedKeys ? [`${found.length} keys`] : found;
   const parts = [...(txn.Failure === true ? ['not so'] : []), ...listed];
-  return [...parts, `revision ${getNumber(response, 'Revision')}`].join(', ');
+  const revision = getNumber(response, 'Revision');
+  if (revision !== noRevision) parts.push(`revision ${revision}`);
+  return parts.length === 0 ? 'done' : parts.join(', ');
 }

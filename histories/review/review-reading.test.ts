@@ -387,3 +387,36 @@ it.each<[string, Row]>([
     expect(await followChoices(record(1), { stream })).toEqual(['invalid']);
   }
 });
+
+/** The two events of an operation, with Jepsen's fields. */
+function exchange(f: string, request: unknown, response: unknown): Row[] {
+  return [
+    { process: 0, type: 'invoke', f, value: request },
+    { process: 0, type: 'ok', f, value: response },
+  ];
+}
+
+it('names the field of a response that a model can check', async () => {
+  const records = [12, 11].flatMap((lease) => [
+    ...exchange('acquire', null, { owner: 'worker', lease }),
+    ...exchange('release', null, null),
+  ]);
+  const { verdict } = await checkRecords(records);
+  expect(verdict.valid).toBe('unknown');
+  expect(verdict.summary).toMatch(/use --map output=value\.lease$/u);
+  expect((await checkRecords(records, { map: ['output=value.lease'] })).verdict.valid).toBe(
+    'invalid',
+  );
+});
+
+it.each([
+  ['held data before the history', [30, 30], 'expected an etcd that is empty'],
+  ['was empty in a later response', [30, 1], 'not linearizable'],
+  ['was empty at first', [1, 30], 'not linearizable'],
+])('judges an etcd that %s', async (_, revisions, summary) => {
+  const request = { Type: 'range', Range: { Start: 'k' } };
+  const records = revisions.flatMap((Revision) =>
+    exchange('request', request, { Range: { KVs: [], Count: 0 }, Revision }),
+  );
+  expect((await checkRecords(records)).verdict.summary).toContain(summary);
+});

@@ -1,10 +1,11 @@
 // Checks a history under each of its plausible readings, and describes the result.
+import { describeNonEmptyStart } from '../../checkers/models/etcd-start.ts';
 import { models } from '../../checkers/models/index.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import type { Explanation } from '../../reports/explanation/explanation.ts';
 import { checkHistory } from '../check/check-history.ts';
-import type { CheckOutcome, CheckRequest } from '../check/check-request.ts';
+import { type CheckOutcome, type CheckRequest, unknown } from '../check/check-request.ts';
 import { isInputError } from '../check/input-errors.ts';
 import type { OpenedHistory } from '../check/opened-history.ts';
 import { addAdvice } from '../check/unrecognized.ts';
@@ -17,6 +18,7 @@ import {
   combine,
   compareReadings,
 } from './compare-readings.ts';
+import { listResultFields } from './nested-results.ts';
 import { listFlags } from './reading-flags.ts';
 import { describeUnwrittenReads } from './unwritten-reads.ts';
 
@@ -38,6 +40,11 @@ export async function checkAndReview(
     const { findAdvice } = await import('./advice.ts');
     const isMapped = history.flags.mappingFunction !== undefined;
     return addAdvice(outcome, isMapped ? [] : findAdvice(history, request.signal));
+  }
+  if (isRejected(outcome)) return await adviseResultFields(history, request, outcome);
+  const otherStart = describeOtherStart(outcome);
+  if (otherStart !== null) {
+    return { ...outcome, verdict: unknown(otherStart, outcome.verdict.checker) };
   }
   const skipped = new Set<string>();
   const comparison = await compareReadings(first, async (reading, purpose) => {
@@ -84,15 +91,41 @@ async function tryReading(
   };
   try {
     const trial = await runTrial(history.reread(reading), { ...request, selection });
-    const { verdict, chosen } = trial.result;
-    // A search that gives up has details. A model that rejects the operations has none.
-    const isRejected =
-      chosen !== null && verdict.valid === 'unknown' && verdict.details === undefined;
-    return isRejected && reading.model !== undefined ? null : trial;
+    return isRejected(trial.result) && reading.model !== undefined ? null : trial;
   } catch (error) {
     if (isInputError(error)) return null;
     throw error;
   }
+}
+
+/** A search that gives up has details. A checker or a model that rejects the operations has none. */
+function isRejected({ chosen, verdict }: CheckOutcome): boolean {
+  return chosen !== null && verdict.valid === 'unknown' && verdict.details === undefined;
+}
+
+/** Names the fields of the results with which a rejected history could be checked. */
+async function adviseResultFields(
+  history: OpenedHistory,
+  request: CheckRequest,
+  outcome: CheckOutcome,
+): Promise<CheckOutcome> {
+  const { verdict } = outcome;
+  if (request.signal.aborted || history.flags.mappingFunction !== undefined) return outcome;
+  const budget = { maxSteps: maxHintSteps, ...request.budget };
+  const flags: string[] = [];
+  for (const reading of listResultFields(history)) {
+    const trial = await tryReading(history, { ...request, budget }, reading);
+    if (trial !== null && trial.valid !== 'unknown') flags.push(formatFlags(reading));
+  }
+  if (flags.length === 0) return outcome;
+  const summary = `${verdict.summary}; if one field of a response is the result, use ${flags.join(' or ')}`;
+  return { ...outcome, verdict: { ...verdict, summary } };
+}
+
+/** Says why a violation is no evidence, if the system did not start in the model's only initial state. */
+function describeOtherStart({ chosen, verdict, basis }: CheckOutcome): string | null {
+  if (chosen?.model !== 'etcd' || verdict.valid !== 'invalid' || basis === undefined) return null;
+  return describeNonEmptyStart(basis.events());
 }
 
 function askQuestion(
