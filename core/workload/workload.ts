@@ -133,6 +133,8 @@ export interface WorkloadOptions {
   readonly concurrency: number;
   /** Whether the run uses real time, and not the simulator's. Default: false. */
   readonly isRealTime?: boolean;
+  /** @internal The operations of the system's client, for a workload that has optional ones. */
+  readonly clientOperations?: readonly OpName[];
   /** The number of nodes, if it is known. */
   readonly nodes?: number;
   /** The system's settings. Some of them state its guarantee. */

@@ -49,7 +49,9 @@ export function createWorkloadDriver(
   const isRealTime = test.world.time === undefined;
   const listed = listPlanned(plan);
   const replayed = listed && isRealTime ? keepInStep(listed, faults.lagNs) : listed;
-  const generate = (): OpGenerator => getGenerators(context).generator({ ...plan, isRealTime });
+  const clientOperations = test.system.driver.operations;
+  const generate = (): OpGenerator =>
+    getGenerators(context).generator({ ...plan, isRealTime, clientOperations });
   const operations =
     replayed ?? paceMainPhase(plan, gate ? reportAim(generate(), gate) : generate());
   // For a simulated protocol, the order of the draws is part of what a seed reproduces.
