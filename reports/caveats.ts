@@ -10,7 +10,7 @@ export function listCaveats(run: Run): string[] {
   const { beyondExt4 } = run.facts;
   if (run.results.valid === 'invalid' && typeof beyondExt4 === 'string') {
     return [
-      `This run follows POSIX's rules: ${beyondExt4}, which left a state that ext4 cannot leave. To test only what ext4 does, remove \`fileSystem\` from the system file.`,
+      `This run follows POSIX's rules: ${beyondExt4}. Neither ext4 nor XFS can leave that state. To test only what they do, remove \`fileSystem\` from the system file.`,
     ];
   }
   const counterexample = findCounterexample(run);

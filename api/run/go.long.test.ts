@@ -95,7 +95,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     ['ambush:pause', /paused \(it [^]*its backlog arrives/],
     ['ambush:isolate', 'its backlog arrives'],
     ['ambush:stall', / stalls? .*for \d+ ms \(it /],
-    ['corrupt', /flipped a bit of byte \d+ of \/data/],
+    ['corrupt', /\/data\S+ has a flipped bit in byte \d+/],
     ['wipe', 'its data was wiped'],
     ['power:after-syncing', 'lost power (it synced'],
   ])('repeats under %s', async (nemesis, line) => {

@@ -49,5 +49,5 @@ export interface ClockConditions {
   readonly date?: string;
 }
 
-/** What a power loss can leave of a simulated program's files: only what ext4 can, or all that POSIX allows. */
+/** What a power loss can leave of a simulated program's files: only what ext4 or XFS can, or all that POSIX allows. */
 export type FileSystemRules = 'ext4' | 'posix';

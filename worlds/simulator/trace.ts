@@ -1,5 +1,6 @@
 import type { Link } from '../../core/cluster/cluster.ts';
 import type { MachineEventKind } from '../../core/run/timeline.ts';
+import type { FileDamage } from '../../core/simulation/file-damage.ts';
 
 /**
  * Observes everything that happens in a simulation, in order. Two runs of one seed must produce the
@@ -32,7 +33,13 @@ export interface ProgramObserver {
   stopped(node: string, files: readonly FileCopy[]): void;
 }
 
-export type RecordEvent = (kind: MachineEventKind, text: string, content?: Uint8Array) => void;
+/** An event of the kind `damage` has `damage`, and its `content` is the bytes that were lost. */
+export type RecordEvent = (
+  kind: MachineEventKind,
+  text: string,
+  content?: Uint8Array,
+  damage?: FileDamage,
+) => void;
 
 /** Learns what becomes of a message. It is lost unless it is `delivered` to an open socket. */
 export type MessageWatch = (

@@ -85,7 +85,7 @@ export class AddressSpace {
     // These two would fill the holes of a file with real memory.
     const flags = given & ~(mapFlags.populate | mapFlags.locked);
     const isShared =
-      opened !== undefined && hasFlag(flags, mapFlags.shared) && this.#disk.holds(opened.inode);
+      opened !== undefined && hasFlag(flags, mapFlags.shared) && this.#disk.tracks(opened.inode);
     const fd =
       opened === undefined
         ? -1

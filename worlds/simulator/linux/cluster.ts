@@ -1,5 +1,6 @@
 import type { Ambushable } from '../../../core/faults/ambush.ts';
 import type { Cluster, Quiescence } from '../../../core/cluster/cluster.ts';
+import type { JsonObject } from '../../../core/json.ts';
 import { rngOf } from '../../../core/math/rng.ts';
 import type { WorldOptions } from '../../../core/cluster/world.ts';
 import { defaultConditions, defaultElectionMs, describeConditions } from '../conditions.ts';
@@ -69,23 +70,11 @@ export async function startLinuxCluster(
     endAmbush: () => Promise.resolve(ambushes.end()),
     listAmbushSteps: () => ambushes.steps,
     facts: { ...describeConditions(conditions), ...guests.facts },
-    collectFacts() {
-      const [beyondExt4] = machines.flatMap(({ data }) => data.damageBeyondExt4);
-      const listFiles = (kind: 'sparedFiles' | 'sparedFilesInUse'): string[] =>
-        [...new Set(machines.flatMap((machine) => [...machine.data[kind]]))].slice(
-          0,
-          maxSparedFiles,
-        );
-      const sparedFiles = listFiles('sparedFiles');
-      const sparedFilesInUse = listFiles('sparedFilesInUse');
-      return {
-        ...guests.collectFacts?.(),
-        ...(sparedFiles.length > 0 && { sparedFiles }),
-        ...(sparedFilesInUse.length > 0 && { sparedFilesInUse }),
-        checksum: created.getChecksum(),
-        ...(beyondExt4 !== undefined && { beyondExt4 }),
-      };
-    },
+    collectFacts: () => ({
+      ...guests.collectFacts?.(),
+      ...collectDiskFacts(machines),
+      checksum: created.getChecksum(),
+    }),
     calm: () => network.calm(),
     atRest: () => undefined,
     [Symbol.asyncDispose]() {
@@ -96,6 +85,24 @@ export async function startLinuxCluster(
 }
 
 const maxSparedFiles = 10;
+
+function collectDiskFacts(machines: readonly LinuxMachine[]): JsonObject {
+  const [beyondExt4] = machines.flatMap(({ id, data }) =>
+    data.damages
+      .filter(({ needsPosix }) => needsPosix)
+      .map(({ description }) => `after a power loss of ${id}, ${description}`),
+  );
+  const listFiles = (kind: 'sparedFiles' | 'sparedFilesInUse'): string[] =>
+    [...new Set(machines.flatMap((machine) => [...machine.data[kind]]))].slice(0, maxSparedFiles);
+  const sparedFiles = listFiles('sparedFiles');
+  const sparedFilesInUse = listFiles('sparedFilesInUse');
+  return {
+    ...(sparedFiles.length > 0 && { sparedFiles }),
+    ...(sparedFilesInUse.length > 0 && { sparedFilesInUse }),
+    ...(beyondExt4 !== undefined && { beyondExt4 }),
+  };
+}
+
 const maxListenWaitMs = 10_000;
 const pollIntervalMs = 50;
 

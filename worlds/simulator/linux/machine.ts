@@ -45,7 +45,9 @@ import { flipBit, wipeFiles } from './disk/damage.ts';
 import { type ThreadStack, groupStacks } from '../../../core/simulation/stacks.ts';
 import type { MachineEventKind } from '../../../core/run/timeline.ts';
 import type { Debugger, RecordEvent } from '../trace.ts';
-import { copyFiles, recordDamage } from './files/snapshot.ts';
+import { copyFiles } from './files/snapshot.ts';
+import type { Damage } from './disk/describe-damage.ts';
+import type { FileDamage } from '../../../core/simulation/file-damage.ts';
 
 export interface LinuxMachineOptions extends Pick<Node, 'id' | 'addresses'> {
   readonly time: Simulation;
@@ -145,9 +147,10 @@ export class LinuxMachine
       getWallMs: () => this.#clock.nowMs() + this.#getWallOffsetMs(),
       onChange: (name) => this.observe({ kind: 'file', name }),
     });
-    this.data = new DataFiles(id, this.#files, options.includesData);
+    this.data = new DataFiles(this.#files, options.includesData);
     this.#installFiles();
     this.#files.disk.record = this.#record;
+    this.#files.disk.onDamage = (damage) => this.#noteDamage(damage);
     time.trace?.onMachine?.(this);
   }
 
@@ -245,13 +248,18 @@ export class LinuxMachine
 
   flipBit(): Promise<boolean> {
     const isData = (path: string): boolean => this.#options.includesData([path]);
-    const place = flipBit(this.#files, isData, this.#damageRng);
-    if (place !== undefined) this.note(`flipped a bit of ${place}`, 'damage');
-    return Promise.resolve(place !== undefined);
+    return Promise.resolve(flipBit(this.#files, isData, this.#damageRng));
+  }
+
+  listFileDamage(): readonly (FileDamage & { readonly agoMs: number })[] {
+    return this.data.damages.map(({ atMs, ...damage }) => ({
+      ...damage,
+      agoMs: this.#nowMs() - atMs,
+    }));
   }
 
   wipeDisk(): Promise<void> {
-    this.note('its data was wiped', 'damage');
+    this.note('its data was wiped');
     this.#livesBeforeWipe = this.#lives.length;
     this.#logCopies.watchRenamed(this.#files.root);
     wipeFiles(this.#files);
@@ -434,13 +442,21 @@ export class LinuxMachine
     host.hasPower = false;
     if (this.#process === undefined) this.#record?.('power', how);
     this.#kill(how, 'power');
-    const before = this.#record ? copyFiles(this.#files) : [];
-    for (const damage of this.data.losePower(rng.split(`power ${this.#lives.length}`)))
-      this.#log.note(damage);
-    if (this.#record === undefined) return;
-    const after = copyFiles(this.#files);
-    recordDamage(before, after, this.#record);
-    time.trace?.programs?.stopped(this.id, after);
+    this.data.losePower(rng.split(`power ${this.#lives.length}`));
+    time.trace?.programs?.stopped(this.id, copyFiles(this.#files));
+  }
+
+  #noteDamage({ lost, ...damage }: Damage): void {
+    const { cause, description, needsPosix } = damage;
+    const text = `${description}${needsPosix ? ', as only POSIX allows' : ''}`;
+    this.data.damages.push({ ...damage, atMs: this.#nowMs() });
+    this.#log.note(cause === 'power loss' ? `after the power loss, ${text}` : text);
+    this.#record?.(
+      'damage',
+      text,
+      lost.length === 0 ? undefined : Buffer.concat(lost.map(({ bytes }) => bytes)),
+      damage,
+    );
   }
 
   #change(description: string, act: () => void): Promise<void> {

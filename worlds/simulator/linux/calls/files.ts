@@ -1,7 +1,7 @@
 // The calls that change the content of a regular file, or make it durable.
 import { fileTypes, fromName, hasFlag, openFlags, pageBytes } from '../abi.ts';
 import type { Description } from '../descriptor-table.ts';
-import type { Sync } from '../disk/disk.ts';
+import type { SyncOptions } from '../disk/disk.ts';
 import { errors, fail, refuse } from '../errors.ts';
 import type { Content } from '../files/content.ts';
 import { RegularFile } from '../files/inodes.ts';
@@ -11,6 +11,10 @@ import type { CallContext, CallResult, Calls, Wait } from './context.ts';
 
 /** The limit of ext4. */
 const maxFileBytes = 2 ** 44 - pageBytes;
+/** Linux usually keeps the pages of a failed sync in its cache, but it may need the memory. */
+const oddsOfEviction = 0.25;
+/** The bit that `O_SYNC` has in addition to `O_DSYNC`. */
+const fullSyncFlag = 0o4_000_000;
 
 export function isReadable(flags: number): boolean {
   return !hasFlag(flags, openFlags.writeOnly);
@@ -99,12 +103,13 @@ export function writeFile(
     result: syncFile(context, opened, {
       call: 'write to',
       range: [offset, offset + length],
+      isDataOnly: !hasFlag(flags, fullSyncFlag),
       next: () => length,
     }),
   };
 }
 
-interface SyncOptions extends Pick<Sync, 'range'> {
+interface SyncCall extends SyncOptions {
   /** Such as `fsync of`. */
   readonly call: string;
   /** Gives the result after a success. Default: 0. */
@@ -115,17 +120,19 @@ interface SyncOptions extends Pick<Sync, 'range'> {
 export function syncFile(
   context: CallContext,
   opened: OpenFile,
-  { call, range, next }: SyncOptions,
+  { call, next, ...options }: SyncCall,
 ): Wait {
-  const { files, onEvent } = context;
+  const { files, rng, onEvent } = context;
   const { inode, knownFailures } = opened;
-  const sync = files.disk.beginSync(inode, range);
+  const sync = files.disk.beginSync(inode, options);
   const name = fromName(inode.getPath());
   onEvent({ kind: 'syncing', name });
   return {
     until: context.drawSyncMs(),
     resume() {
-      if (!files.disk.failSync(sync)) files.disk.endSync(sync);
+      if (inode instanceof RegularFile && files.disk.takeSyncFailure(inode))
+        files.disk.failSync(inode, sync, rng.float() < oddsOfEviction);
+      else files.disk.endSync(sync);
       if (inode instanceof RegularFile && inode.failedSyncs > knownFailures) {
         opened.knownFailures = inode.failedSyncs;
         injectError(context, call, opened, 'EIO');
@@ -136,9 +143,9 @@ export function syncFile(
   };
 }
 
-function syncDescriptor(context: CallContext, fd: number, call: string): CallResult {
+function syncDescriptor(context: CallContext, fd: number, call: SyncCall): CallResult {
   const { target } = getOpen(context, fd);
-  return target instanceof OpenFile ? syncFile(context, target, { call }) : errors.EINVAL;
+  return target instanceof OpenFile ? syncFile(context, target, call) : errors.EINVAL;
 }
 
 function syncAll({ files: { disk }, drawSyncMs, onEvent }: CallContext): Wait {
@@ -173,7 +180,7 @@ function allocate(context: CallContext, [fd, mode, offset, length]: Arguments): 
   if (!hasFlag(mode, punchHole)) {
     if (disk.isFullFor(file) && content.countAllocated(offset, length) < length)
       injectError(context, 'fallocate of', target, 'ENOSPC');
-    content.reserve(offset, end);
+    disk.allocate(file, [offset, end]);
   }
   if (hasFlag(mode, punchHole | zeroRange)) {
     for (const page of content.listPages(offset, Math.min(end, content.size))) {
@@ -223,11 +230,11 @@ export const fileCalls: Calls = {
     if (size < 0) fail('EINVAL');
     const { target, flags } = getOpen(context, fd);
     if (!(target instanceof OpenFile) || !isWritable(flags)) fail('EINVAL');
-    target.hasEmptied ||= size === 0;
     return resizeFile(context, target.getFile(), size);
   },
-  fsync: (context, [fd]) => syncDescriptor(context, fd, 'fsync of'),
-  fdatasync: (context, [fd]) => syncDescriptor(context, fd, 'fdatasync of'),
+  fsync: (context, [fd]) => syncDescriptor(context, fd, { call: 'fsync of' }),
+  fdatasync: (context, [fd]) =>
+    syncDescriptor(context, fd, { call: 'fdatasync of', isDataOnly: true }),
   sync: syncAll,
   syncfs: (context, [fd]) =>
     getOpen(context, fd).target instanceof OpenFile ? syncAll(context) : 0,

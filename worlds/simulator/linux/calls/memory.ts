@@ -17,6 +17,7 @@ function syncMappings(context: CallContext, [first, ...rest]: readonly Mapping[]
   return syncFile(context, opened, {
     call: 'msync of',
     range: [from - base, to - base],
+    isDataOnly: true,
     next: () => syncMappings(context, rest),
   });
 }

@@ -84,7 +84,6 @@ function openAt(context: CallContext, [at, path, given, mode]: Arguments): CallR
     );
   }
   if (!has('truncate') || created !== undefined) return fd;
-  file.hasEmptied = true;
   return resizeFile(context, inode, 0, fd);
 }
 

@@ -4,13 +4,10 @@ import { fromName, pageBytes } from '../abi.ts';
 import type { FileSystem } from '../files/file-system.ts';
 import { makeDirectories, virtualPaths } from '../files/initial-files.ts';
 import { RegularFile } from '../files/inodes.ts';
+import { readExtents } from './describe-damage.ts';
 
-/** Flips a bit in a file that the program has written, and says where. Returns undefined if there is none. */
-export function flipBit(
-  files: FileSystem,
-  isData: (path: string) => boolean,
-  rng: Rng,
-): string | undefined {
+/** Flips a bit in a file that the program has written, and returns whether there is one. */
+export function flipBit(files: FileSystem, isData: (path: string) => boolean, rng: Rng): boolean {
   syncAll(files);
   for (const file of rng.shuffle([...files.root.walk()])) {
     const { content, modified } = file;
@@ -21,20 +18,40 @@ export function flipBit(
       const used = content.read(page, pageBytes).findLastIndex((byte) => byte !== 0);
       if (used < 0) continue;
       const offset = page + rng.int(0, used);
-      content.write(
-        offset,
-        Uint8Array.of(content.read(offset, 1).readUInt8() ^ (1 << rng.int(0, 7))),
-      );
-      return `byte ${offset} of ${path}`;
+      const bytes = content.read(offset, 1);
+      content.write(offset, Uint8Array.of(bytes.readUInt8() ^ (1 << rng.int(0, 7))));
+      files.disk.onDamage?.({
+        cause: 'corruption',
+        path,
+        range: [offset, offset + 1],
+        needsPosix: false,
+        description: `${path} has a flipped bit in byte ${offset}`,
+        lost: [{ offset, bytes }],
+      });
+      return true;
     }
   }
-  return undefined;
+  return false;
 }
 
 /** Removes every file, since a program may keep its data anywhere. The initial files must be installed again. */
 export function wipeFiles(files: FileSystem): void {
+  const { root, disk } = files;
   syncAll(files);
-  files.root.reset();
+  for (const file of root.walk()) {
+    if (file.modified === undefined || !disk.tracks(file)) continue;
+    const path = fromName(file.getPath());
+    const { size } = file.content;
+    disk.onDamage?.({
+      cause: 'wipe',
+      path,
+      range: [0, size],
+      needsPosix: false,
+      description: `${path} was wiped; it had ${size} bytes`,
+      lost: disk.record && disk.holds(file) ? readExtents(file) : [],
+    });
+  }
+  root.reset();
 }
 
 /** Empties the file system in memory, as a reboot does. */

@@ -2,49 +2,23 @@ import { afterAll, describe, expect, it } from 'vitest';
 import type { FileSystemRules } from '../../../../core/simulation/conditions.ts';
 import { type Rng, rngOf } from '../../../../core/math/rng.ts';
 import { createSuiteDirectory } from '../../../../core/testing/temporary-directory.ts';
-import { createSimulation } from '../../virtual-time.ts';
 import { pageBytes } from '../abi.ts';
 import { CallError } from '../errors.ts';
 import { ContentStore } from '../files/content.ts';
-import { FileSystem } from '../files/file-system.ts';
-import { Directory, RegularFile } from '../files/inodes.ts';
-import { Disk } from './disk.ts';
-import { sectorBytes } from './unsynced-content.ts';
+import { Directory } from '../files/inodes.ts';
+import { drawLossChoices, sectorBytes } from './loss-choices.ts';
+import { drawSequence, readTree, runSequence } from './testing/crash-sequences.ts';
+import { type MountedModel, mountModel } from './testing/mount-model.ts';
 
 const store = new ContentStore(createSuiteDirectory());
-const seeds = Array.from({ length: 60 }, (_, seed) => seed);
+const seeds = Array.from({ length: 150 }, (_, seed) => seed);
 
 afterAll(() => store[Symbol.dispose]());
 
-function mount(rules: FileSystemRules) {
-  const time = createSimulation();
-  const disk = new Disk(time, rules);
-  const files = new FileSystem({ store, disk, getWallMs: () => 0, onChange: () => undefined });
-  const at = (path: string) => files.locate(files.root, path);
-  return {
-    disk,
-    files,
-    at,
-    sync: (...scope: Parameters<Disk['beginSync']>) => disk.endSync(disk.beginSync(...scope)),
-    read: (path: string) =>
-      (at(path).inode as RegularFile | undefined)?.content.read(0, Infinity).toString(),
-    create: (path: string, text = '') => {
-      const file = files.createFile(0o600);
-      files.link(at(path), file);
-      if (text !== '') disk.write(file, 0, Buffer.from(text));
-      return file;
-    },
-    wait: (seconds: number) => {
-      time.after(seconds * 1e9, () => undefined);
-      while (time.nowNs() < seconds * 1e9) time.step();
-    },
-  };
-}
-
-type Mounted = ReturnType<typeof mount>;
+const mount = (rules: FileSystemRules) => mountModel(store, rules);
 
 /** Changes a file at random. The reference is a copy of each version since the last sync began. */
-function writeAtRandom({ disk, sync, create }: Mounted, rng: Rng) {
+function writeAtRandom({ disk, sync, create }: MountedModel, rng: Rng) {
   const file = create('file');
   sync('all');
   let versions: Buffer[] = [Buffer.alloc(0)];
@@ -61,15 +35,15 @@ function writeAtRandom({ disk, sync, create }: Mounted, rng: Rng) {
 }
 
 /** Returns what `/file` can hold after a power loss, and which of that was said to be possible on ext4. */
-function listOutcomes(rules: FileSystemRules, act: (mounted: Mounted) => void) {
+function listOutcomes(rules: FileSystemRules, act: (mounted: MountedModel) => void) {
   const all = new Set<string | undefined>();
   const onExt4 = new Set<string | undefined>();
   for (const seed of seeds) {
     const mounted = mount(rules);
     act(mounted);
-    const damages = mounted.disk.losePower(rngOf(seed));
+    mounted.losePower(drawLossChoices(rngOf(seed)));
     all.add(mounted.read('file'));
-    if (damages.every(({ isPossibleOnExt4 }) => isPossibleOnExt4)) onExt4.add(mounted.read('file'));
+    if (!mounted.damages.some(({ needsPosix }) => needsPosix)) onExt4.add(mounted.read('file'));
   }
   return { all, onExt4 };
 }
@@ -86,15 +60,17 @@ function listNames(directory: Directory): string[] {
 describe.each(['ext4', 'posix'] as const)('after a power loss under the rules of %s', (rules) => {
   it('each sector is as it was at some time since the last sync began', () => {
     const outcomes = new Set();
-    for (const seed of seeds) {
+    for (const seed of seeds.slice(0, 60)) {
       const mounted = mount(rules);
       const { file, versions } = writeAtRandom(mounted, rngOf(seed));
-      mounted.disk.losePower(rngOf(seed, 'power'));
+      mounted.losePower(drawLossChoices(rngOf(seed, 'power')));
       const left = file.content.read(0, Infinity);
       expect(left.length).toBeGreaterThanOrEqual(Math.min(...versions.map(({ length }) => length)));
       for (let at = 0; at < left.length; at += sectorBytes) {
         const getSector = (bytes: Buffer) =>
-          Buffer.concat([bytes.subarray(at)], sectorBytes).toString('hex');
+          Buffer.concat([bytes.subarray(at)], Math.min(sectorBytes, left.length - at)).toString(
+            'hex',
+          );
         expect(versions.map(getSector)).toContain(getSector(left));
       }
       outcomes.add(Math.sign(versions.findIndex((version) => version.equals(left))));
@@ -106,9 +82,9 @@ describe.each(['ext4', 'posix'] as const)('after a power loss under the rules of
 
   it('the names are as they were at some time since the last sync, or the damage says otherwise', () => {
     let reordered = 0;
-    for (const seed of seeds) {
+    for (const seed of seeds.slice(0, 60)) {
       const rng = rngOf(seed);
-      const { disk, files, at, sync } = mount(rules);
+      const { files, at, sync, losePower, damages } = mount(rules);
       const pick = () => at(rng.pick(['a', 'b', 'c', 'a/x', 'b/x']));
       let versions: string[][] = [];
       for (let step = 0; step < 40; step++) {
@@ -128,45 +104,83 @@ describe.each(['ext4', 'posix'] as const)('after a power loss under the rules of
         if (step === 15) sync('all');
         versions = [...(step === 15 ? [] : versions), listNames(files.root)];
       }
-      if (disk.losePower(rng).some(({ isPossibleOnExt4 }) => !isPossibleOnExt4)) reordered++;
+      losePower(drawLossChoices(rng));
+      if (damages.some(({ needsPosix }) => needsPosix)) reordered++;
       else expect(versions).toContainEqual(listNames(files.root));
     }
     expect(reordered > 0).toBe(rules === 'posix');
   });
 });
 
-it.each<[string, (mounted: Mounted) => void, (string | undefined)[], (string | undefined)[]]>([
-  ['a new file', ({ create }) => void create('file', 'x'), [undefined, '', 'x'], ['\0']],
+/** Replaces `/file` by a synced file, without a sync of the directory, and returns a clean log. */
+function replaceFile({ create, sync, files, at, wait }: MountedModel) {
+  const log = create('log', '-');
+  create('file', 'o');
+  create('next', 'n');
+  sync('all');
+  wait(50);
+  files.rename(at('next'), at('file'), 'replace');
+  return log;
+}
+
+function syncLog(offset: number | undefined, isDataOnly: boolean, afterMs = 50) {
+  return (mounted: MountedModel): void => {
+    const log = replaceFile(mounted);
+    mounted.wait(afterMs);
+    if (offset !== undefined) mounted.disk.write(log, offset, Buffer.from('+'));
+    mounted.sync(log, { isDataOnly });
+  };
+}
+
+it.each<[string, (mounted: MountedModel) => void, (string | undefined)[], (string | undefined)[]]>([
+  ['a new file', ({ create }) => void create('file', 'x'), [undefined, '', 'x', '\0'], []],
   ['a synced file', ({ create, sync }) => sync(create('file', 'x')), ['x'], [undefined]],
-  [
-    'a file after 7 s',
-    ({ create, wait }) => {
-      create('file', 'x');
-      wait(7);
-    },
-    ['', 'x'],
-    [undefined, '\0'],
-  ],
   [
     'a file after 32 s',
     ({ create, wait }) => {
       create('file', 'x');
-      wait(32);
+      wait(32_000);
     },
     ['x'],
     [],
   ],
   [
-    'an unsynced replacement',
+    'an append within a block',
+    ({ create, sync, disk }) => {
+      const file = create('file', 'o');
+      sync('all');
+      disk.write(file, 1, Buffer.from('n'));
+    },
+    ['o', 'on', 'o\0'],
+    [],
+  ],
+  [
+    'a truncation within a block',
+    ({ create, sync, disk }) => {
+      const file = create('file', 'ab');
+      sync('all');
+      disk.resize(file, 1);
+    },
+    ['ab', 'a', 'a\0'],
+    [],
+  ],
+  [
+    'a replacement of which only the directory was synced',
     ({ create, sync, files, at }) => {
       create('file', 'o');
       sync('all');
       create('next', 'n');
       files.rename(at('next'), at('file'), 'replace');
+      sync(files.root);
     },
-    ['o', 'n'],
-    ['', '\0'],
+    ['', '\0', 'n'],
+    [],
   ],
+  ['a rename before an fsync of a clean file', syncLog(undefined, false), ['o', 'n'], []],
+  ['a rename before an fdatasync of an overwrite', syncLog(0, true), ['o', 'n'], []],
+  ['a rename before an fsync of an overwrite', syncLog(0, false), ['n'], ['o']],
+  ['a rename in the same tick as an overwrite', syncLog(0, false, 1), ['o', 'n'], []],
+  ['a rename before an fdatasync of an append', syncLog(1, true), ['n'], ['o']],
   [
     'a file after the sync of another directory',
     ({ create, sync, files, at }) => {
@@ -174,18 +188,45 @@ it.each<[string, (mounted: Mounted) => void, (string | undefined)[], (string | u
       create('file');
       sync(at('other').inode!);
     },
-    [''],
-    [undefined],
+    ['', undefined],
+    [],
   ],
-])('a power loss leaves of %s what ext4 can, and more only by POSIX', (_, act, ext4, posixOnly) => {
-  expect(listOutcomes('ext4', act)).toEqual({ all: new Set(ext4), onExt4: new Set(ext4) });
-  expect(listOutcomes('posix', act)).toEqual({
-    all: new Set([...ext4, ...posixOnly]),
-    onExt4: new Set(ext4),
+])(
+  'a power loss leaves of %s what Linux can, and more only by POSIX',
+  (_, act, linux, posixOnly) => {
+    expect(listOutcomes('ext4', act)).toEqual({ all: new Set(linux), onExt4: new Set(linux) });
+    const { all, onExt4 } = listOutcomes('posix', act);
+    expect(all).toEqual(new Set([...linux, ...posixOnly]));
+    expect(onExt4).toEqual(new Set(linux));
+  },
+);
+
+it('an append cannot survive a rename that came before it and is lost', () => {
+  const outcomes = seeds.map((seed) => {
+    const mounted = mount('ext4');
+    mounted.disk.write(replaceFile(mounted), 1, Buffer.from('+'));
+    mounted.losePower(drawLossChoices(rngOf(seed)));
+    return `${mounted.read('file')}${mounted.read('log')}`;
   });
+  expect(new Set(outcomes)).toEqual(new Set(['o-', 'n-', 'n-+', 'n-\0']));
 });
 
-function overwriteTwoPages({ create, sync, disk }: Mounted) {
+it.each([
+  [false, ['', '\0', 'x']],
+  [true, ['x']],
+])('a file that moves onto the disk is safe only if it was synced (%s)', (isSynced, outcomes) => {
+  const { all } = listOutcomes('ext4', ({ disk, files, at, create, sync }) => {
+    disk.classify = (path) => (path.startsWith('/tmp') ? 'other' : 'data');
+    files.link(at('tmp'), new Directory(0o700));
+    const file = create('tmp/next', 'x');
+    if (isSynced) sync(file);
+    files.rename(at('tmp/next'), at('file'), 'replace');
+    sync(files.root);
+  });
+  expect(all).toEqual(new Set(outcomes));
+});
+
+function overwriteTwoPages({ create, sync, disk }: MountedModel) {
   const file = create('file', 'o'.repeat(pageBytes + 1));
   sync('all');
   for (const offset of [0, pageBytes]) disk.write(file, offset, Buffer.from('n'));
@@ -194,21 +235,82 @@ function overwriteTwoPages({ create, sync, disk }: Mounted) {
 
 const getEnds = (text = '') => text.slice(0, 1) + text.slice(-1);
 
-it('the sync of a range saves no other page', () => {
+it('the sync of a range saves its whole pages, and no other', () => {
   const { all } = listOutcomes('ext4', (mounted) =>
-    mounted.sync(overwriteTwoPages(mounted), [pageBytes, 2 * pageBytes]),
+    mounted.sync(overwriteTwoPages(mounted), { range: [10, 20] }),
   );
-  expect([...all].map(getEnds).sort()).toEqual(['nn', 'on']);
+  expect([...all].map(getEnds).sort()).toEqual(['nn', 'no']);
 });
 
-it('a failed sync loses only the pages that it has covered, and the next one succeeds', () => {
-  const mounted = mount('ext4');
-  const { disk, read } = mounted;
-  const file = overwriteTwoPages(mounted);
-  const sync = disk.beginSync(file);
-  disk.write(file, pageBytes, Buffer.from('l'));
-  disk.fault = { ...disk.fault, failingSyncs: 1 };
-  expect(disk.failSync(sync)).toBe(true);
-  expect(getEnds(read('file'))).toBe('ol');
-  expect(disk.failSync(disk.beginSync(file))).toBe(false);
+describe('a failed sync', () => {
+  function failSync(evicts: boolean) {
+    const mounted = mount('ext4');
+    const file = overwriteTwoPages(mounted);
+    const sync = mounted.disk.beginSync(file);
+    mounted.disk.write(file, pageBytes, Buffer.from('l'));
+    mounted.disk.failSync(file, sync, evicts);
+    return { ...mounted, file };
+  }
+  const lostByte = {
+    cause: 'failed sync',
+    path: '/file',
+    range: [0, 1],
+    lost: [{ offset: 0, bytes: Buffer.from('n') }],
+  };
+
+  it('loses the pages that it has covered at once, if they are evicted', () => {
+    const { read, damages } = failSync(true);
+    expect(getEnds(read('file'))).toBe('ol');
+    expect(damages).toMatchObject([lostByte]);
+  });
+
+  it('leaves its pages readable until a power loss, although a later sync succeeds', () => {
+    const { read, damages, sync, losePower, wait } = failSync(false);
+    sync('all');
+    wait(40_000);
+    expect([getEnds(read('file')), damages]).toEqual(['nl', []]);
+    losePower(drawLossChoices(rngOf(1)));
+    expect(getEnds(read('file'))).toBe('ol');
+    expect(damages).toMatchObject([lostByte]);
+  });
+
+  it('loses nothing of a page that is written and synced again', () => {
+    const { disk, file, read, damages, sync, losePower } = failSync(false);
+    disk.write(file, 2000, Buffer.from('r'));
+    sync(file);
+    losePower(drawLossChoices(rngOf(1)));
+    expect([getEnds(read('file')), damages]).toEqual(['nl', []]);
+  });
+});
+
+it('the events of a power loss cover every byte that it has changed, and contain what was lost', () => {
+  for (const seed of seeds) {
+    const mounted = runSequence(store, drawSequence(store, rngOf(seed)));
+    const before = readTree(mounted);
+    mounted.disk.record = () => undefined;
+    mounted.losePower(drawLossChoices(rngOf(seed)));
+    const after = readTree(mounted);
+    for (const [path, old] of before) {
+      const now = after.get(path);
+      const inode = mounted.at(path.split('/', 2).join('/')).inode && mounted.at(path).inode;
+      // A file with several names is reported under one of them.
+      const own = mounted.damages.filter((damage) =>
+        [path, inode?.getPath()].includes(damage.path),
+      );
+      if (now === undefined || now?.length !== old?.length)
+        expect(own, `seed ${seed}`).not.toEqual([]);
+      const uncovered = old?.findIndex(
+        (byte, at) =>
+          byte !== 0 &&
+          byte !== now?.[at] &&
+          !own.some(
+            ({ range: [from, to], lost }) =>
+              from <= at &&
+              at < to &&
+              lost.some(({ offset, bytes }) => bytes[at - offset] === byte),
+          ),
+      );
+      expect(uncovered ?? -1, `seed ${seed}`).toBe(-1);
+    }
+  }
 });

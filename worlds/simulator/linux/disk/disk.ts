@@ -1,42 +1,49 @@
 import { type DiskFault, healthyDisk } from '../../../../core/cluster/cluster.ts';
 import type { FileSystemRules } from '../../../../core/simulation/conditions.ts';
-import type { Rng } from '../../../../core/math/rng.ts';
+import type { RecordEvent } from '../../trace.ts';
 import type { Simulation } from '../../virtual-time.ts';
 import { fromName } from '../abi.ts';
-import { type Inode, RegularFile } from '../files/inodes.ts';
-import { Journal, type JournalEntry, type Slot } from './journal.ts';
-import { UnsyncedContent } from './unsynced-content.ts';
-import type { RecordEvent } from '../../trace.ts';
+import { type Directory, type Inode, RegularFile } from '../files/inodes.ts';
+import {
+  type Damage,
+  type NameLoss,
+  describeContentDamage,
+  describeNameDamage,
+  getSize,
+  readExtents,
+} from './describe-damage.ts';
+import { type Commit, Journal, type JournalEntry, type Slot, undoNames } from './journal.ts';
+import type { LossChoices } from './loss-choices.ts';
+import { type Range, UnsyncedContent } from './unsynced-content.ts';
+
+export interface SyncOptions {
+  /** Default: the whole file. */
+  readonly range?: Range | undefined;
+  /** Whether it is like `fdatasync`. Default: false. */
+  readonly isDataOnly?: boolean | undefined;
+}
 
 /** A sync in progress. It covers the changes that were made before it began. */
-export interface Sync {
-  readonly scope: Inode | 'all';
-  readonly sequence: number;
-  /** Default: the whole file. */
-  readonly range?: readonly [from: number, to: number] | undefined;
-}
+export interface Sync extends Commit, Pick<SyncOptions, 'range'> {}
 
-/** Only data is on the disk. A power loss removes the files in memory. All others are durable at once, and have no faults. */
+/**
+ * Faults affect only data. A power loss removes the files in memory, and spares caches and other files.
+ * The disk still tracks the other files, because a rename can turn one into data.
+ */
 export type PathKind = 'data' | 'memory' | 'cache' | 'other';
 
-/** Something that a power loss has done. */
-export interface Damage {
-  readonly description: string;
-  readonly isPossibleOnExt4: boolean;
-}
-
-/** The defaults of ext4's `commit` and of `vm.dirty_expire_centisecs`. */
-const commitMs = 5000;
+/** The default of `vm.dirty_expire_centisecs`, and the interval at which XFS writes its journal. */
 const expiryMs = 30_000;
 const writebackIntervalNs = 1e9;
+/** A write leaves the time of modification alone if the coarse clock has not ticked since the last one. */
+const maxTickMs = 10;
 /** Beyond these, changes are written back early, as Linux may do at any time. */
 const maxBytesPerFile = 32 << 20;
 const maxEntries = 512;
 
 /**
  * The disk of a machine. Every change takes effect at once, as in the page cache, and the disk keeps
- * what undoes it until a sync or the kernel's writeback makes it durable. By default it follows ext4
- * with `data=ordered` and `auto_da_alloc`.
+ * what undoes it until a sync or the kernel's writeback makes it durable.
  */
 export class Disk {
   fault: DiskFault = healthyDisk;
@@ -44,28 +51,35 @@ export class Disk {
   classify: ((path: string) => PathKind) | undefined;
   /** Absent unless the run is recorded. */
   record: RecordEvent | undefined;
+  /** Learns of every change that the program has not made. */
+  onDamage: ((damage: Damage) => void) | undefined;
   readonly #time: Simulation;
-  readonly #isExt4: boolean;
+  readonly #isOrdered: boolean;
   readonly #journal: Journal;
   readonly #contents = new Map<RegularFile, UnsyncedContent>();
+  /** When each file with dirty pages got the first of them. */
+  readonly #dirtySinceMs = new Map<RegularFile, number>();
+  readonly #writtenMs = new WeakMap<Inode, number>();
   #sequence = 0;
   #hasTimer = false;
 
   constructor(time: Simulation, rules: FileSystemRules) {
     this.#time = time;
-    this.#isExt4 = rules === 'ext4';
-    this.#journal = new Journal(this.#isExt4, ({ file, sequence }) => {
-      const unsynced = file && this.#contents.get(file);
-      if (file === undefined || unsynced === undefined) return;
-      if (this.#isExt4) this.#save(file, { sequence });
-      else unsynced.savedOnExt4 = sequence;
+    this.#isOrdered = rules !== 'posix';
+    this.#journal = new Journal(this.#isOrdered, ({ sequence, resize }) => {
+      if (resize) this.#contents.get(resize.file)?.commitResize(sequence, resize.size);
     });
   }
 
   holds(inode: Inode): boolean {
-    if (this.classify === undefined) return true;
+    return (this.classify?.(inode.getPath()) ?? 'data') === 'data';
+  }
+
+  /** Whether the changes of a file are unsynced at first. */
+  tracks(inode: Inode): boolean {
     if (inode instanceof RegularFile && this.#contents.has(inode)) return true;
-    return this.classify(inode.getPath()) === 'data';
+    const kind = this.classify?.(inode.getPath());
+    return kind !== 'memory' && kind !== 'cache';
   }
 
   isFullFor(file: RegularFile): boolean {
@@ -76,7 +90,7 @@ export class Disk {
     if (this.record && this.holds(file))
       this.record('write', describeRange(file, offset, bytes.length), bytes);
     file.protectPages?.();
-    if (this.holds(file)) this.#prepare(file).write(++this.#sequence, offset, bytes);
+    if (this.tracks(file)) this.#prepare(file).write(offset, bytes);
     else file.content.write(offset, bytes);
   }
 
@@ -90,88 +104,136 @@ export class Disk {
 
   /** Must be called before a program stores to a mapped range. */
   prepareStore(file: RegularFile, offset: number, length: number): void {
-    this.record?.('write', `${describeRange(file, offset, length)}, through a mapping`);
+    if (this.record && this.holds(file))
+      this.record('write', `${describeRange(file, offset, length)}, through a mapping`);
     // The write also takes the real memory, for lack of which the store would get SIGBUS.
-    this.#prepare(file).write(++this.#sequence, offset, file.content.read(offset, length));
+    this.#prepare(file).write(offset, file.content.read(offset, length));
   }
 
   resize(file: RegularFile, size: number): void {
-    if (!this.holds(file)) file.content.resize(size);
+    if (!this.tracks(file)) file.content.resize(size);
     if (size === file.content.size) return;
-    this.record?.(
-      'file',
-      `resized ${fromName(file.getPath())} from ${file.content.size} to ${size} bytes`,
-    );
-    this.#prepare(file).resize(++this.#sequence, size);
-    this.#addEntry({ slots: [], file, isResize: true });
+    if (this.record && this.holds(file))
+      this.record(
+        'file',
+        `resized ${fromName(file.getPath())} from ${file.content.size} to ${size} bytes`,
+      );
+    file.protectPages?.();
+    const unsynced = this.#prepare(file);
+    unsynced.resize(this.#addEntry({ slots: [], file, resize: { file, size } }), size);
   }
 
-  /** If a rename replaces a file, ext4 writes the new one first. */
-  changeNames(path: string, slots: readonly [Slot, ...Slot[]]): void {
-    const [{ before, after }] = slots;
-    this.#sequence++;
-    this.#addEntry({
-      path,
-      slots,
-      file: before !== undefined && after instanceof RegularFile ? after : undefined,
-    });
+  /** Reserves blocks, as `fallocate` does. If the file is to grow, call `resize` next. */
+  allocate(file: RegularFile, [from, to]: Range): void {
+    const { content } = file;
+    if (this.tracks(file)) {
+      // ext4 records the end of the range as the size, if that is more than it has recorded so far.
+      if (to < content.size) this.#contents.get(file)?.allowSize(to, ++this.#sequence);
+      if (content.countAllocated(from, to - from) < to - from) this.#addEntry({ slots: [], file });
+    }
+    content.reserve(from, to);
   }
 
-  /** Lets the next commit save a file, as ext4 does when one is closed that was truncated and rewritten. */
-  startWriteback(file: RegularFile): void {
-    if (!this.#contents.has(file)) return;
-    this.#sequence++;
-    this.#addEntry({ slots: [], file });
+  changeNames(slots: readonly [Slot, ...Slot[]]): void {
+    const [{ after }] = slots;
+    this.#addEntry({ slots, file: after?.parent === undefined ? after : undefined });
   }
 
-  beginSync(scope: Sync['scope'], range?: Sync['range']): Sync {
+  beginSync(scope: Sync['scope'], { range, isDataOnly = false }: SyncOptions = {}): Sync {
     for (const file of this.#listFiles(scope)) file.protectPages?.();
-    return { scope, range, sequence: this.#sequence };
+    const writtenMs = scope === 'all' ? undefined : this.#writtenMs.get(scope);
+    const modifiedAfterMs = (writtenMs ?? -Infinity) - maxTickMs;
+    return { scope, range, isDataOnly, modifiedAfterMs, sequence: this.#sequence };
   }
 
   endSync(sync: Sync): void {
-    this.#journal.commit(sync.sequence, sync.scope);
-    for (const file of this.#listFiles(sync.scope)) this.#save(file, sync);
+    this.#journal.sync(sync);
+    for (const file of this.#listFiles(sync.scope)) {
+      const unsynced = this.#contents.get(file);
+      if (unsynced === undefined) continue;
+      this.#journal.commit(unsynced.save(sync.sequence, sync.range));
+      if (!unsynced.isDirty()) this.#dirtySinceMs.delete(file);
+      if (unsynced.isEmpty()) this.#contents.delete(file);
+    }
   }
 
-  /** Fails the sync of a file if the fault says so, and loses what it has covered. */
-  failSync({ scope, sequence }: Sync): boolean {
-    if (!(scope instanceof RegularFile) || this.fault.failingSyncs === 0 || !this.holds(scope))
-      return false;
+  /** Whether the fault makes the sync of this file fail. If so, that failure is used up. */
+  takeSyncFailure(file: RegularFile): boolean {
+    if (this.fault.failingSyncs === 0 || !this.holds(file)) return false;
     this.fault = { ...this.fault, failingSyncs: this.fault.failingSyncs - 1 };
-    scope.failedSyncs++;
-    this.#contents.get(scope)?.discard(sequence);
-    this.endSync({ scope, sequence });
     return true;
+  }
+
+  /**
+   * Ends the sync of a file without saving anything. No later sync saves the pages that it has covered.
+   * They stay readable until the next power loss, unless Linux `evicts` them.
+   */
+  failSync(file: RegularFile, { sequence, range }: Sync, evicts: boolean): void {
+    file.failedSyncs++;
+    const lostPages = this.#contents.get(file)?.fail(sequence, range, evicts) ?? [];
+    const loss = { oldSize: file.content.size, lostPages, needsPosix: false };
+    for (const damage of describeContentDamage(file, loss)) this.onDamage?.(damage);
   }
 
   hasUnsyncedData(): boolean {
     return (
-      this.#listFiles('all').some(({ links }) => links > 0) || this.#journal.entries.length > 0
+      [...this.#dirtySinceMs.keys()].some((file) => file.links > 0 && this.holds(file)) ||
+      this.#journal.entries.some(({ slots }) => slots.length > 0)
     );
   }
 
   /** Drops or tears what is not durable. No process may be running. */
-  losePower(rng: Rng): Damage[] {
-    const damages: Damage[] = [];
-    for (const { path, file, isResize, sequence, isKeptOnExt4 } of this.#journal.losePower(rng)) {
-      if (path !== undefined)
-        damages.push({
-          description: `undid an unsynced change of the name ${path}`,
-          isPossibleOnExt4: !isKeptOnExt4,
+  losePower(root: Directory, choices: LossChoices): void {
+    const lost = this.#journal.takeLost(choices);
+    const nameLosses = this.#undoNames(root, lost);
+    const tears = [...this.#contents]
+      .filter(([file]) => !file.isReleased() && this.holds(file))
+      .map(([file, unsynced]) => {
+        const oldSize = file.content.size;
+        const lostResize = lost.find(({ resize }) => resize?.file === file);
+        const { lostPages, lastKept } = unsynced.tear({
+          firstLost: (this.#isOrdered ? lost[0] : lostResize)?.sequence ?? Infinity,
+          allowsPartialBlocks: !this.#isOrdered,
+          choose: (sequences) => choices.forContent(file, sequences),
         });
-      if (this.#isExt4 && isResize && file?.isReleased() === false)
-        this.#contents.get(file)?.undoFrom(sequence);
-    }
-    for (const [file, unsynced] of this.#contents) {
-      if (file.isReleased()) continue;
-      damages.push({
-        description: `may have dropped or torn the unsynced writes to ${fromName(file.getPath())}`,
-        isPossibleOnExt4: unsynced.tear(rng, this.#isExt4),
+        this.#journal.commit(lastKept);
+        return { file, oldSize, lostPages, lostResize };
       });
-    }
     this.#contents.clear();
-    return damages;
+    this.#dirtySinceMs.clear();
+    const outOfOrder = lost.filter(({ sequence }) => sequence <= this.#journal.committed);
+    const misplaced = new Set(
+      outOfOrder.flatMap(({ slots }) => slots.flatMap(({ before, after }) => [before, after])),
+    );
+    const isMisplaced = (inode: Inode | undefined): boolean =>
+      inode !== undefined && (misplaced.has(inode) || isMisplaced(inode.parent));
+    for (const loss of nameLosses)
+      this.onDamage?.(
+        describeNameDamage(loss, isMisplaced(loss.before) || isMisplaced(loss.after)),
+      );
+    for (const { file, lostResize, ...loss } of tears) {
+      const needsPosix = lostResize !== undefined && outOfOrder.includes(lostResize);
+      for (const damage of describeContentDamage(file, { ...loss, needsPosix }))
+        this.onDamage?.(damage);
+    }
+  }
+
+  /** Returns the names whose files have changed. A temporary name that came and went is not among them. */
+  #undoNames(root: Directory, lost: readonly JournalEntry[]): NameLoss[] {
+    if (lost.every(({ slots }) => slots.length === 0)) return [];
+    const oldNames = new Map(root.walkNames());
+    for (const inode of oldNames.values()) inode.retain();
+    undoNames(lost);
+    const newNames = new Map(root.walkNames());
+    const losses = [...new Set([...oldNames.keys(), ...newNames.keys()])]
+      .filter((name) => oldNames.get(name) !== newNames.get(name))
+      .map((name) => {
+        const before = oldNames.get(name);
+        const bytes = this.record && before instanceof RegularFile ? readExtents(before) : [];
+        return { name, before, after: newNames.get(name), oldSize: getSize(before), lost: bytes };
+      });
+    for (const inode of oldNames.values()) inode.release();
+    return losses;
   }
 
   #listFiles(scope: Sync['scope']): RegularFile[] {
@@ -180,25 +242,32 @@ export class Disk {
   }
 
   #prepare(file: RegularFile): UnsyncedContent {
-    if ((this.#contents.get(file)?.bytes ?? 0) > maxBytesPerFile)
-      this.endSync(this.beginSync(file));
-    const unsynced = this.#contents.get(file) ?? new UnsyncedContent(file.content, this.#nowMs());
+    if ((this.#contents.get(file)?.bytes ?? 0) > maxBytesPerFile) this.#writeBack(file);
+    const unsynced =
+      this.#contents.get(file) ?? new UnsyncedContent(file.content, () => ++this.#sequence);
+    const nowMs = this.#nowMs();
     this.#contents.set(file, unsynced);
+    this.#writtenMs.set(file, nowMs);
+    if (!this.#dirtySinceMs.has(file)) this.#dirtySinceMs.set(file, nowMs);
     this.#scheduleWriteback();
     return unsynced;
   }
 
-  #addEntry(entry: Omit<JournalEntry, 'sequence' | 'atMs'>): void {
-    if (this.#journal.entries.length >= maxEntries) this.#journal.commit(this.#sequence - 1, 'all');
-    entry.file?.protectPages?.();
-    this.#journal.add({ ...entry, sequence: this.#sequence, atMs: this.#nowMs() });
+  /** Returns the sequence number of the entry. */
+  #addEntry(entry: Omit<JournalEntry, 'sequence' | 'atMs'>): number {
+    if (this.#journal.entries.length >= maxEntries) this.#commitJournal();
+    this.#journal.add({ ...entry, sequence: ++this.#sequence, atMs: this.#nowMs() });
     this.#scheduleWriteback();
+    return this.#sequence;
   }
 
-  #save(file: RegularFile, { sequence, range }: Omit<Sync, 'scope'>): void {
-    const unsynced = this.#contents.get(file);
-    unsynced?.save(sequence, range?.[0], range?.[1]);
-    if (unsynced?.isEmpty() === true) this.#contents.delete(file);
+  #commitJournal(): void {
+    const sequence = this.#sequence;
+    this.#journal.sync({ scope: 'all', sequence, isDataOnly: false, modifiedAfterMs: 0 });
+  }
+
+  #writeBack(file: RegularFile): void {
+    this.endSync(this.beginSync(file, { isDataOnly: true }));
   }
 
   #scheduleWriteback(): void {
@@ -207,14 +276,16 @@ export class Disk {
     this.#time.quietly.after(writebackIntervalNs, () => {
       this.#hasTimer = false;
       const nowMs = this.#nowMs();
-      const ageMs = nowMs - (this.#journal.entries[0]?.atMs ?? nowMs);
-      if (ageMs >= commitMs)
-        this.#journal.commit(this.#sequence, ageMs >= expiryMs ? 'all' : undefined);
-      for (const [file, { sinceMs }] of this.#contents) {
-        if (file.isReleased()) this.#contents.delete(file);
-        else if (nowMs - sinceMs >= expiryMs) this.endSync(this.beginSync(file));
+      if (nowMs - (this.#journal.entries[0]?.atMs ?? nowMs) >= expiryMs) this.#commitJournal();
+      for (const [file, sinceMs] of this.#dirtySinceMs) {
+        if (file.isReleased()) {
+          this.#contents.delete(file);
+          this.#dirtySinceMs.delete(file);
+        } else if (nowMs - sinceMs >= expiryMs) {
+          this.#writeBack(file);
+        }
       }
-      if (this.hasUnsyncedData()) this.#scheduleWriteback();
+      if (this.#dirtySinceMs.size + this.#journal.entries.length > 0) this.#scheduleWriteback();
     });
   }
 

@@ -1,6 +1,5 @@
-import type { Rng } from '../../../../core/math/rng.ts';
-import { powerLossOdds } from '../../drive.ts';
 import { Directory, type Inode, type RegularFile } from '../files/inodes.ts';
+import type { LossChoices } from './loss-choices.ts';
 
 /** The change of one name. */
 export interface Slot {
@@ -14,32 +13,38 @@ export interface Slot {
 export interface JournalEntry {
   readonly sequence: number;
   readonly atMs: number;
-  /** The name that changes, for the log. */
-  readonly path?: string;
   readonly slots: readonly Slot[];
-  /** On ext4, the earlier changes of this file reach the disk before the entry does. */
-  readonly file?: RegularFile | undefined;
-  readonly isResize?: true;
+  /** The file that it creates, resizes or gives blocks, which even `fdatasync` must save. */
+  readonly file?: Inode | undefined;
+  readonly resize?: { readonly file: RegularFile; readonly size: number };
 }
 
-export interface LostEntry extends JournalEntry {
-  readonly isKeptOnExt4: boolean;
+/** What a sync asks of the journal. */
+export interface Commit {
+  readonly scope: Inode | 'all';
+  /** It covers only the entries up to this sequence number. */
+  readonly sequence: number;
+  /** Whether it leaves out the names and the times of a file, as `fdatasync` does. */
+  readonly isDataOnly: boolean;
+  /** The file's time of modification was changed after the entries up to this time. */
+  readonly modifiedAfterMs: number;
 }
 
 /**
- * The changes of metadata that are not durable yet. ext4 saves them in order, and all of them at any
- * sync. POSIX promises only that the sync of a directory saves its own names.
+ * The changes of metadata that are not durable yet. ext4 and XFS commit them in order, and a sync waits
+ * only for the last one that concerns its own file or directory. POSIX promises no order, and only
+ * that the sync of a directory saves its own names.
  */
 export class Journal {
   entries: JournalEntry[] = [];
-  readonly #isExt4: boolean;
-  readonly #onCommit: (entry: JournalEntry) => void;
-  /** ext4 has committed the entries up to this sequence number, or would have. */
-  #committed = 0;
+  /** An ordered journal has committed the entries up to this sequence number, or would have. */
+  committed = 0;
+  readonly #isOrdered: boolean;
+  readonly #onSave: (entry: JournalEntry) => void;
 
-  constructor(isExt4: boolean, onCommit: (entry: JournalEntry) => void) {
-    this.#isExt4 = isExt4;
-    this.#onCommit = onCommit;
+  constructor(isOrdered: boolean, onSave: (entry: JournalEntry) => void) {
+    this.#isOrdered = isOrdered;
+    this.#onSave = onSave;
   }
 
   /** Makes a change, and keeps what undoes it. */
@@ -49,35 +54,39 @@ export class Journal {
     this.entries.push(entry);
   }
 
-  /** Commits the entries up to a sequence number. Under POSIX's rules, only the names in `scope` become durable. */
-  commit(sequence: number, scope?: Inode | 'all'): void {
+  sync({ scope, sequence, isDataOnly, modifiedAfterMs }: Commit): void {
     if (this.entries.length === 0) return;
-    this.#commitOnExt4(sequence);
-    const isCovered = ({ slots }: JournalEntry): boolean =>
-      this.#isExt4 ||
-      scope === 'all' ||
-      slots.length === 0 ||
-      slots.some(({ directory }) => directory === scope);
-    this.#save((entry) => entry.sequence <= sequence && isCovered(entry));
+    const isRequired = (entry: JournalEntry): boolean =>
+      entry.sequence <= sequence &&
+      (scope === 'all' ||
+        (entry.slots.length === 0 && entry.file === scope) ||
+        entry.slots.some(({ directory }) => directory === scope));
+    const changesInode = ({ file, slots, atMs }: JournalEntry): boolean =>
+      file === scope ||
+      (!isDataOnly &&
+        (atMs <= modifiedAfterMs ||
+          slots.some(({ before, after }) => before === scope || after === scope)));
+    const last = this.entries.findLast(
+      (entry) => isRequired(entry) || (entry.sequence <= sequence && changesInode(entry)),
+    );
+    this.commit(last?.sequence ?? 0);
+    if (!this.#isOrdered) this.#save(isRequired);
   }
 
-  /** Undoes some of the changes of names, and returns all entries that were lost. */
-  losePower(rng: Rng): LostEntry[] {
-    if (this.#isExt4)
-      this.commit(this.entries[rng.int(-1, this.entries.length - 1)]?.sequence ?? 0);
-    else this.#save(({ slots }) => slots.length > 0 && rng.float() < powerLossOdds.keptName);
-    const lost = this.entries.splice(0);
-    for (const { slots } of lost.toReversed())
-      for (const { directory, name, before } of slots) directory.set(name, before);
-    lost.forEach(release);
-    return lost.map((entry) => ({ ...entry, isKeptOnExt4: entry.sequence <= this.#committed }));
+  /** Commits an ordered journal up to a sequence number. */
+  commit(sequence: number): void {
+    if (sequence <= this.committed) return;
+    this.committed = sequence;
+    if (this.#isOrdered && this.entries.length > 0)
+      this.#save((entry) => entry.sequence <= sequence);
   }
 
-  #commitOnExt4(sequence: number): void {
-    if (sequence <= this.#committed) return;
-    for (const entry of this.entries)
-      if (entry.sequence > this.#committed && entry.sequence <= sequence) this.#onCommit(entry);
-    this.#committed = sequence;
+  /** Saves the entries that survive a power loss, and removes the others. Pass those to `undoNames`. */
+  takeLost(choices: LossChoices): JournalEntry[] {
+    if (this.#isOrdered)
+      this.commit(this.entries[choices.countCommitted(this.entries.length) - 1]?.sequence ?? 0);
+    else this.#save(() => choices.keepsEntry());
+    return this.entries.splice(0);
   }
 
   /** Makes some entries durable, and the earlier ones that they need. */
@@ -86,14 +95,24 @@ export class Journal {
     const left: JournalEntry[] = [];
     for (const entry of this.entries.toReversed())
       (isChosen(entry) || saved.some((later) => needs(later, entry)) ? saved : left).push(entry);
-    this.#commitOnExt4(saved[0]?.sequence ?? 0);
+    this.committed = Math.max(this.committed, saved[0]?.sequence ?? 0);
     this.entries = left.reverse();
-    saved.forEach(release);
+    for (const entry of saved.reverse()) {
+      this.#onSave(entry);
+      release(entry);
+    }
   }
+}
+
+export function undoNames(lost: readonly JournalEntry[]): void {
+  for (const { slots } of lost.toReversed())
+    for (const { directory, name, before } of slots) directory.set(name, before);
+  lost.forEach(release);
 }
 
 /** Whether a change could not have been made without an earlier one, or would cut a file off from the root. */
 function needs(later: JournalEntry, earlier: JournalEntry): boolean {
+  if (later.slots.length === 0) return earlier.slots.length === 0 && later.file === earlier.file;
   const isRename = later.slots.length > 1;
   return later.slots.some((one) =>
     earlier.slots.some(

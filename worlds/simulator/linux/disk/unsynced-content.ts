@@ -1,173 +1,286 @@
-import type { Rng } from '../../../../core/math/rng.ts';
-import { powerLossOdds } from '../../drive.ts';
-import { alignDown, alignUp, pageBytes } from '../abi.ts';
+import { alignDown, alignUp, noData, pageBytes } from '../abi.ts';
 import type { Content } from '../files/content.ts';
+import { type ContentChoices, type Version, sectorBytes } from './loss-choices.ts';
 
-interface Extent {
+export type Range = readonly [from: number, to: number];
+
+export interface Extent {
   readonly offset: number;
   readonly bytes: Uint8Array;
 }
 
-/** A write within one page, or a change of the file's size to `from`. */
+/** A change within one page. */
 interface Change {
-  readonly kind: 'write' | 'resize';
+  /** An `allocation` is a write to a page without a block, and a `removal` is part of a truncation. */
+  readonly kind: 'overwrite' | 'allocation' | 'removal';
   readonly sequence: number;
   readonly from: number;
   readonly to: number;
-  readonly oldSize: number;
-  /** What the range held. The rest of it was a hole, or beyond the end. */
-  readonly old: readonly Extent[];
+  /** What the range began with. The rest of it was a hole, or beyond the end. */
+  readonly old: Uint8Array;
+  /** Whether a failed sync has marked the page as clean, so that nothing will write it. */
+  hasFailed?: boolean;
 }
 
-/** A disk writes this much atomically, which real programs rely on. */
-export const sectorBytes = 512;
+/** A page of which the program can no longer read some bytes. */
+export interface LostPage extends Extent {
+  readonly hasFailedSync: boolean;
+  /** Whether a new block is only partly written, which ext4 and XFS do not allow. */
+  readonly isPartialBlock: boolean;
+}
+
+export interface TearOptions {
+  /** The journal has lost everything from this sequence number on, including new sizes and blocks. */
+  readonly firstLost: number;
+  readonly allowsPartialBlocks: boolean;
+  readonly choose: (sequences: readonly number[]) => ContentChoices;
+}
+
+export interface Tear {
+  readonly lostPages: readonly LostPage[];
+  /** The sequence number of the latest size or block that has survived, which implies a commit. */
+  readonly lastKept: number;
+}
+
 const bytesPerChange = 256;
 
-/** The changes of one file that are not durable yet, each with what undoes it. */
+/**
+ * The changes of one file that are not durable yet, each with what undoes it. Pages reach the disk
+ * independently of each other and of the size. See the README for the reasons.
+ */
 export class UnsyncedContent {
-  readonly sinceMs: number;
   /** The memory that the changes take. */
   bytes = 0;
-  /** ext4 would have saved the changes up to this sequence number, although POSIX does not require it. */
-  savedOnExt4 = 0;
   readonly #content: Content;
-  #changes: Change[] = [];
+  readonly #takeSequence: () => number;
+  /** By the offset of the page. */
+  readonly #pages = new Map<number, Change[]>();
+  #savedSize: number;
+  /** The other sizes that the disk may have recorded. */
+  #sizes: Version<number>[] = [];
 
-  constructor(content: Content, nowMs: number) {
+  constructor(content: Content, takeSequence: () => number) {
     this.#content = content;
-    this.sinceMs = nowMs;
+    this.#takeSequence = takeSequence;
+    this.#savedSize = content.size;
   }
 
   isEmpty(): boolean {
-    return this.#changes.length === 0;
+    return this.#pages.size === 0 && this.#sizes.length === 0;
   }
 
-  write(sequence: number, offset: number, bytes: Uint8Array): void {
+  /** Whether a sync would save anything. */
+  isDirty(): boolean {
+    return (
+      this.#sizes.length > 0 ||
+      [...this.#pages.values()].some((changes) => !changes.at(-1)?.hasFailed)
+    );
+  }
+
+  write(offset: number, bytes: Uint8Array): void {
     const content = this.#content;
     const end = offset + bytes.length;
     const replaced = content.read(offset, bytes.length);
-    let oldSize = content.size;
     for (let from = offset; from < end; from = alignUp(from + 1)) {
-      const to = Math.min(end, alignUp(from + 1));
-      const old = content.hasData(from)
-        ? [{ offset: from, bytes: replaced.subarray(from - offset, to - offset) }]
-        : [];
-      this.#add({ kind: 'write', sequence, from, to, oldSize, old });
-      oldSize = Math.max(oldSize, to);
+      const pageEnd = alignUp(from + 1);
+      const to = Math.min(end, pageEnd);
+      const sequence = this.#takeSequence();
+      const kind = content.hasData(from) ? 'overwrite' : 'allocation';
+      const old = kind === 'overwrite' ? replaced.subarray(from - offset, to - offset) : noData;
+      this.#add({ kind, sequence, from, to, old });
+      // The writeback of a page moves the size on the disk to the end of that page.
+      if (offset > content.size && from === offset && alignUp(content.size) < to)
+        this.#sizes.push({ sequence, value: alignUp(content.size) });
+      if (to > content.size) this.#sizes.push({ sequence, value: to });
+      else if (kind === 'allocation' && pageEnd < content.size) this.allowSize(pageEnd, sequence);
     }
     content.write(offset, bytes);
   }
 
+  /** Notes a size that the disk can record, although the file is already larger. */
+  allowSize(size: number, sequence: number): void {
+    this.#sizes.push({ sequence, value: size });
+  }
+
+  /** A truncation within a page also writes zeros to the rest of it, whether or not it is committed. */
   resize(sequence: number, size: number): void {
     const content = this.#content;
-    const oldSize = content.size;
-    const old = content
-      .listPages(size, oldSize)
-      .map((offset) => ({ offset, bytes: content.read(offset, pageBytes) }));
-    this.#add({ kind: 'resize', sequence, from: size, to: oldSize, oldSize, old });
+    for (const page of content.listPages(size, content.size)) {
+      const from = Math.max(page, size);
+      const to = page + pageBytes;
+      const kind = page < size ? 'overwrite' : 'removal';
+      this.#add({ kind, sequence, from, to, old: content.read(from, to - from) });
+    }
+    this.#sizes.push({ sequence, value: size });
     content.resize(size);
   }
 
-  /** Makes the changes up to a sequence number durable: those in a range, and the size of the file. */
-  save(sequence: number, from = 0, to = Infinity): void {
-    const lastOfSize = this.#changes.findLastIndex(
-      (change) =>
-        change.sequence <= sequence && (change.kind === 'resize' || change.to > change.oldSize),
-    );
-    this.#take(
-      (change, index) =>
-        index <= lastOfSize ||
-        (change.sequence <= sequence && change.from < to && from < change.to),
-    );
-  }
-
-  /** Undoes the changes from a sequence number on. */
-  undoFrom(sequence: number): void {
-    this.#undo(this.#take((change) => change.sequence >= sequence));
+  /** Called when the journal commits a `resize`. The commit waits for the zeros of a truncation. */
+  commitResize(sequence: number, size: number): void {
+    this.#savedSize = size;
+    this.#sizes = this.#sizes.filter((version) => version.sequence > sequence);
+    this.#rewrite((page, changes) => {
+      const own = changes.findIndex((change) => change.sequence === sequence);
+      const [first] = changes;
+      const later = changes.slice(own + 1);
+      if (own < 0 || changes[own]?.kind === 'removal' || first?.kind !== 'allocation') return later;
+      return [{ ...first, from: page, to: page + pageBytes }, ...later];
+    });
   }
 
   /**
-   * Loses the writes that a failed sync has covered. Linux marks their pages as clean, and may evict
-   * them at any time. A page that was written again is still dirty, and the file keeps its size.
+   * Makes the pages of a range durable, as they were at a sequence number. The journal must have
+   * committed the earlier resizes. Returns the sequence number up to which the journal must now commit,
+   * for the new size and the new blocks.
    */
-  discard(sequence: number): void {
-    const later = this.#changes.filter((change) => change.sequence > sequence);
-    const dirtyPages = new Set(later.map(({ from }) => alignDown(from)));
-    for (const change of listLastWrites(this.#changes).reverse())
-      if (!dirtyPages.has(alignDown(change.from))) this.#restore(change, 0, Infinity);
-    this.save(sequence);
-  }
-
-  /**
-   * Keeps the changes up to a random one, except in some sectors. Each sector then holds what it held at
-   * some time since the last sync. ext4 records a new size or a new block only after the data, so an
-   * append leaves a prefix, and a block that was a hole is whole or empty. Returns whether ext4 can leave the result.
-   */
-  tear(rng: Rng, isExt4: boolean): boolean {
-    const keptCount = rng.int(0, this.#changes.length);
-    const lost = this.#take((_, index) => index >= keptCount);
-    this.#undo(lost);
-    const writes = listLastWrites(this.#take(() => true));
-    const savedSize = writes[0]?.oldSize ?? 0;
-    const appendedFrom = this.#content.size > savedSize ? alignDown(savedSize) : Infinity;
-    const newPages = new Set(
-      writes.filter(({ old }) => old.length === 0).map(({ from }) => alignDown(from)),
-    );
-    const isLost = new Map<number, boolean>();
-    let isOrdered = true;
-    for (const change of writes.reverse()) {
-      const isAppended = change.from >= appendedFrom;
-      const isNew = newPages.has(alignDown(change.from));
-      if (isExt4 && isAppended) continue;
-      const unit = isExt4 && isNew ? pageBytes : sectorBytes;
-      for (let at = alignDown(change.from, unit); at < change.to; at += unit) {
-        if (!isLost.has(at)) isLost.set(at, rng.float() < powerLossOdds.lostSector);
-        if (isLost.get(at) !== true) continue;
-        this.#restore(change, at, at + unit);
-        lost.push(change);
-        if (!isExt4 && (isAppended || isNew)) isOrdered = false;
-      }
+  save(sequence: number, range?: Range): number {
+    let needed = 0;
+    let end = range === undefined ? Infinity : 0;
+    this.#rewrite((page, changes) => {
+      if (!overlaps(page, range)) return changes;
+      return changes.filter((change) => {
+        if (change.sequence > sequence || change.hasFailed) return true;
+        if (change.kind === 'allocation') needed = Math.max(needed, change.sequence);
+        end = Math.max(end, change.to);
+        return false;
+      });
+    });
+    for (const version of this.#sizes) {
+      const size = Math.min(version.value, end);
+      if (version.sequence > sequence || size <= this.#savedSize) continue;
+      this.#savedSize = size;
+      needed = Math.max(needed, version.sequence);
     }
-    return isOrdered && lost.every(({ sequence }) => sequence > this.savedOnExt4);
+    this.#sizes = this.#sizes.filter(
+      (version) => version.sequence > sequence || version.value > this.#savedSize,
+    );
+    return needed;
+  }
+
+  /**
+   * Marks the pages that a failed sync has covered as clean. A page that was written again is still
+   * dirty. If Linux evicts the pages, it loses their changes at once, and the file keeps its size.
+   */
+  fail(sequence: number, range: Range | undefined, evicts: boolean): LostPage[] {
+    const lost: LostPage[] = [];
+    this.#rewrite((page, changes) => {
+      const writes = listLastWrites(changes);
+      if (!overlaps(page, range) || (writes.at(-1)?.sequence ?? Infinity) > sequence)
+        return changes;
+      for (const change of writes) change.hasFailed = true;
+      if (!evicts) return changes;
+      const cached = this.#content.read(page, pageBytes);
+      const [{ value }] = listVersions(page, cached, writes) as [Version<Buffer>];
+      const saved = value.subarray(0, cached.length);
+      this.#content.write(page, saved);
+      const extent = findLostExtent(page, cached, saved);
+      if (extent) lost.push({ ...extent, hasFailedSync: true, isPartialBlock: false });
+      return changes.slice(0, -writes.length);
+    });
+    return lost;
+  }
+
+  /** Leaves the file as a power loss would. This object is of no use afterwards. */
+  tear({ firstLost, allowsPartialBlocks, choose }: TearOptions): Tear {
+    const content = this.#content;
+    const sequences = [...this.#pages.values(), this.#sizes].flat().map(({ sequence }) => sequence);
+    const choices = choose([...new Set(sequences)]);
+    const sizes = [{ sequence: 0, value: this.#savedSize }, ...this.#sizes].filter(
+      ({ sequence, value }) => sequence < firstLost && value >= this.#savedSize,
+    );
+    const size = choices.pickSize(sizes);
+    let lastKept = sizes.find(({ value }) => value >= size)?.sequence ?? 0;
+    const offsets = new Set([...this.#pages.keys(), ...content.listPages(size, content.size)]);
+    const cachedPages = [...offsets]
+      .sort((one, other) => one - other)
+      .map((page) => [page, content.read(page, pageBytes)] as const);
+    content.resize(size);
+    const lostPages: LostPage[] = [];
+    for (const [page, cached] of cachedPages) {
+      const changes = this.#pages.get(page) ?? [];
+      const [first] = changes;
+      const versions = listVersions(page, cached, changes);
+      // Whatever follows a lost truncation went to another block.
+      const unreachable = changes.findIndex(
+        ({ kind, hasFailed }) => kind === 'removal' || hasFailed,
+      );
+      if (unreachable >= 0) versions.length = unreachable + 1;
+      const isNew = first?.kind === 'allocation' && versions.length > 1 && page < size;
+      if (isNew && first.sequence < firstLost && choices.keepsBlock(page, first.sequence)) {
+        lastKept = Math.max(lastKept, first.sequence);
+      } else if (isNew) {
+        versions.length = 1;
+      }
+      const whole = isNew && versions.length > 1 ? versions.slice(1) : versions;
+      const left = Buffer.alloc(Math.max(0, Math.min(pageBytes, size - page)));
+      let isPartialBlock = false;
+      for (let at = 0; at < left.length; at += sectorBytes) {
+        const { value } = choices.pickSector(page + at, allowsPartialBlocks ? versions : whole);
+        const sector = value.subarray(at, at + sectorBytes);
+        sector.copy(left, at);
+        isPartialBlock ||=
+          allowsPartialBlocks &&
+          !whole.some((version) => sector.equals(version.value.subarray(at, at + sectorBytes)));
+      }
+      if (!left.equals(content.read(page, pageBytes))) content.write(page, left);
+      const extent = findLostExtent(page, cached, left);
+      const hasFailedSync = changes.some(({ hasFailed }) => hasFailed);
+      isPartialBlock &&= left.some((byte) => byte !== 0);
+      if (extent) lostPages.push({ ...extent, hasFailedSync, isPartialBlock });
+    }
+    return { lostPages, lastKept };
   }
 
   #add(change: Change): void {
-    this.#changes.push(change);
-    this.bytes += countBytes(change);
+    const page = alignDown(change.from);
+    const changes = this.#pages.get(page) ?? [];
+    // The whole page is dirty again, including what a sync has failed to save.
+    if (change.kind !== 'removal' && changes.at(-1)?.hasFailed)
+      for (const earlier of listLastWrites(changes)) earlier.hasFailed = false;
+    changes.push(change);
+    this.#pages.set(page, changes);
+    this.bytes += bytesPerChange + change.old.length;
   }
 
-  #take(isTaken: (change: Change, index: number) => boolean): Change[] {
-    const taken = this.#changes.filter(isTaken);
-    this.#changes = this.#changes.filter((change, index) => !isTaken(change, index));
-    for (const change of taken) this.bytes -= countBytes(change);
-    return taken;
-  }
-
-  #undo(changes: readonly Change[]): void {
-    for (const change of changes.toReversed()) {
-      this.#content.resize(change.oldSize);
-      this.#restore(change, 0, change.oldSize);
-    }
-  }
-
-  /** Undoes the part of a change that lies in a range. */
-  #restore(change: Change, start: number, end: number): void {
-    const from = Math.max(start, change.from);
-    const to = Math.min(end, change.to);
-    if (from >= to) return;
-    if (change.kind === 'write') this.#content.write(from, new Uint8Array(to - from));
-    for (const { offset, bytes } of change.old) {
-      const position = Math.max(from, offset);
-      this.#content.write(position, bytes.subarray(position - offset, to - offset));
+  #rewrite(listRemaining: (page: number, changes: Change[]) => Change[]): void {
+    this.bytes = 0;
+    for (const [page, changes] of this.#pages) {
+      const remaining = listRemaining(page, changes);
+      if (remaining.length === 0) this.#pages.delete(page);
+      else this.#pages.set(page, remaining);
+      for (const { old, hasFailed } of remaining)
+        if (!hasFailed) this.bytes += bytesPerChange + old.length;
     }
   }
 }
 
-/** A change of the size that has reached the disk cannot bring older data back. */
+function overlaps(page: number, [from, to]: Range = [0, Infinity]): boolean {
+  return page < to && from < page + pageBytes;
+}
+
+/** Lists the writes to the block that a page has now. */
 function listLastWrites(changes: readonly Change[]): Change[] {
-  return changes.slice(changes.findLastIndex(({ kind }) => kind === 'resize') + 1);
+  return changes.slice(changes.findLastIndex(({ kind }) => kind === 'removal') + 1);
 }
 
-function countBytes({ old }: Change): number {
-  return old.reduce((sum, { bytes }) => sum + bytes.length, bytesPerChange);
+/** Returns the page before the changes, and after each of them. */
+function listVersions(page: number, cached: Buffer, changes: readonly Change[]): Version<Buffer>[] {
+  const versions: Version<Buffer>[] = [];
+  let value = Buffer.concat([cached], pageBytes);
+  for (const { sequence, from, to, old } of changes.toReversed()) {
+    versions.push({ sequence, value });
+    value = Buffer.from(value).fill(0, from - page, to - page);
+    value.set(old, from - page);
+  }
+  versions.push({ sequence: 0, value });
+  return versions.reverse();
+}
+
+/** Returns the old bytes of a page, from the first that has changed to the last. */
+function findLostExtent(page: number, before: Buffer, after: Buffer): Extent | undefined {
+  if (before.equals(after)) return undefined;
+  const isLost = (byte: number, at: number): boolean => byte !== after[at];
+  const from = before.findIndex(isLost);
+  if (from < 0) return undefined;
+  return { offset: page + from, bytes: before.subarray(from, before.findLastIndex(isLost) + 1) };
 }

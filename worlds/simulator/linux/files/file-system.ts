@@ -171,7 +171,7 @@ export class FileSystem {
       fromName(`${directory === this.root ? '' : directory.getPath()}/${name}`);
     const path = locate(slots[0]);
     this.disk.record?.('file', `${verb} ${slots.map(locate).reverse().join(' to ')}`);
-    this.disk.changeNames(path, slots);
+    this.disk.changeNames(slots);
     this.#options.onChange(`${verb} ${path}`);
   }
 }

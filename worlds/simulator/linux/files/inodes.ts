@@ -167,6 +167,14 @@ export class Directory extends Inode {
     return this === other || this.parent?.isWithin(other) === true;
   }
 
+  /** Yields every name below it with its inode, except in directories that were never used. */
+  *walkNames(prefix = ''): Generator<[path: string, inode: Inode]> {
+    for (const [name, inode] of this.#entries) {
+      yield [`${prefix}/${name}`, inode];
+      if (inode instanceof Directory) yield* inode.walkNames(`${prefix}/${name}`);
+    }
+  }
+
   /** Yields the files below it, except in directories that were never used. */
   *walk(): Generator<RegularFile> {
     for (const inode of this.#entries.values()) {

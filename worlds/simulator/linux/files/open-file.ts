@@ -11,8 +11,6 @@ export class OpenFile implements Descriptor {
   knownFailures: number;
   /** The names of a directory, as they were when its listing began. */
   listing: readonly string[] | undefined;
-  /** Whether the file was truncated to nothing through this description. */
-  hasEmptied = false;
   readonly #disk: Disk;
 
   constructor(inode: Inode, disk: Disk) {
@@ -43,7 +41,6 @@ export class OpenFile implements Descriptor {
   }
 
   close(): void {
-    if (this.hasEmptied) this.#disk.startWriteback(this.getFile());
     this.inode.locks?.release(this);
     this.inode.release();
   }

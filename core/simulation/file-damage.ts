@@ -1,0 +1,13 @@
+/** A change of a file that the simulator has made, and not the program that owns the file. */
+export interface FileDamage {
+  /** After a `failed sync`, the bytes may have stayed readable until a later power loss. */
+  readonly cause: 'power loss' | 'failed sync' | 'corruption' | 'wipe';
+  /** If a power loss has undone a rename, this is the name whose file is now another one, or missing. */
+  readonly path: string;
+  /** The offsets between which the file differs from what the program could read before. */
+  readonly range: readonly [from: number, to: number];
+  /** Whether only the rules of POSIX allow it, so that neither ext4 nor XFS would do it. */
+  readonly needsPosix: boolean;
+  /** A sentence that begins with the path, such as `/data/log is gone; it had 12 bytes`. */
+  readonly description: string;
+}
