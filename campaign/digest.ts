@@ -23,7 +23,7 @@ import type { CoveredBlocks } from '../core/simulation/code-coverage.ts';
 export type Gap = 'unrepeated-failure' | 'hang' | 'harness-error' | 'incomplete-run';
 
 /** A finding that did not decide the outcome of its run, or a warning. */
-export interface Remark extends Pick<FindingGroup, 'status' | 'kind'> {
+export interface Remark extends Pick<FindingGroup, 'status' | 'kind' | 'excuse'> {
   readonly reason: string;
 }
 
@@ -122,6 +122,7 @@ function listRemarks(ended: CompletedRun, nameNodes: (text: string) => string): 
     status: finding.status,
     kind: finding.cause,
     reason: formatFinding(finding),
+    ...(finding.status === 'excused' && { excuse: classifyReason(finding.excuse) }),
   }));
   const warnings = listOwnWarnings(results).map(({ summary, log }) => ({
     status: 'warning' as const,
@@ -130,7 +131,7 @@ function listRemarks(ended: CompletedRun, nameNodes: (text: string) => string): 
   }));
   const kinds = Map.groupBy(
     [...findings, ...warnings, ...listFailedFaults(ended)],
-    ({ status, kind }) => `${status} ${kind}`,
+    ({ status, kind, excuse }: Remark) => [status, kind, excuse].join(' '),
   );
   return [...kinds.values()]
     .flatMap((group) => group.slice(0, 1))

@@ -1,4 +1,5 @@
 import type { FindingGroup, Group, Outcome } from '../reports/campaign/campaign-summary.ts';
+import type { Remark } from './digest.ts';
 import { type ResultLine, countOperations } from './result-line.ts';
 
 type CommandOf = (line: ResultLine) => string;
@@ -40,6 +41,7 @@ type Category = Outcome | FindingGroup['status'];
 interface GroupState {
   readonly category: Category;
   readonly kind: string;
+  readonly excuse: string | undefined;
   count: number;
   smallest: ResultLine[];
   readonly saved: Map<ResultLine, string>;
@@ -47,11 +49,12 @@ interface GroupState {
 
 export function createFailureGroups(): FailureGroups {
   const groups = new Map<string, GroupState>();
-  const getGroup = (category: Category, kind = ''): GroupState => {
-    const key = `${category} ${kind}`;
+  const getGroup = (category: Category, kind = '', excuse?: string): GroupState => {
+    const key = `${category} ${kind}${excuse === undefined ? '' : `; ${excuse}`}`;
     const group = groups.get(key) ?? {
       category,
       kind,
+      excuse,
       count: 0,
       smallest: [],
       saved: new Map<ResultLine, string>(),
@@ -61,7 +64,7 @@ export function createFailureGroups(): FailureGroups {
   };
   const listGroupsOf = ({ outcome, kind, otherFindings = [] }: ResultLine): GroupState[] => [
     getGroup(outcome, kind),
-    ...otherFindings.map((each) => getGroup(each.status, each.kind)),
+    ...otherFindings.map((each) => getGroup(each.status, each.kind, each.excuse)),
   ];
   const select = (category: Category): GroupState[] =>
     [...groups.values()]
@@ -77,7 +80,8 @@ export function createFailureGroups(): FailureGroups {
     sizeOf: ({ outcome, kind }) => getGroup(outcome, kind).count,
     hasNewFinding: ({ otherFindings = [] }) =>
       otherFindings.some(
-        ({ status, kind }) => status !== 'warning' && getGroup(status, kind).count === 1,
+        ({ status, kind, excuse }) =>
+          status !== 'warning' && getGroup(status, kind, excuse).count === 1,
       ),
     saved(line, path) {
       for (const group of listGroupsOf(line)) group.saved.set(line, path);
@@ -95,17 +99,23 @@ export function createFailureGroups(): FailureGroups {
       [...outcomesByStatus].flatMap(([status, outcome]) =>
         select(status)
           .filter(({ kind }) => !groups.has(`${outcome} ${kind}`))
-          .map((group) => ({ status, outcome, ...describeGroup(group, commandOf) })),
+          .map((group) => {
+            const { excuse } = group;
+            return {
+              status,
+              outcome,
+              ...describeGroup(group, commandOf),
+              ...(excuse !== undefined && { excuse }),
+            };
+          }),
       ),
   };
 }
 
 function describeGroup(group: GroupState, commandOf: CommandOf): Omit<Group, 'outcome'> {
-  const { category, kind, count, saved } = group;
+  const { kind, count, saved } = group;
   const examples = listExamples(group).map((line) => {
-    const other = line.otherFindings?.find(
-      (each) => each.status === category && each.kind === kind,
-    );
+    const other = findRemark(group, line);
     return {
       combination: line.combination,
       seed: line.seed,
@@ -117,6 +127,12 @@ function describeGroup(group: GroupState, commandOf: CommandOf): Omit<Group, 'ou
     };
   });
   return { kind, count, examples };
+}
+
+function findRemark({ category, kind, excuse }: GroupState, line: ResultLine): Remark | undefined {
+  return line.otherFindings?.find(
+    (each) => each.status === category && each.kind === kind && each.excuse === excuse,
+  );
 }
 
 /** Returns the distinct examples, smallest first. */

@@ -6,6 +6,7 @@ import { checkHistory } from '../../histories/check/check-history.ts';
 import { openSourceHistory, resolveCheckerRequest } from '../check/check-source.ts';
 import { type HistoryFileOptions, createSettings } from '../check/settings.ts';
 import { UsageError } from '../../core/failure.ts';
+import { isFile } from '../../results/kinds.ts';
 import type { ShrinkWork } from './failed-run.ts';
 import { type ShrunkHistory, shrinkFailingHistory } from './shrink-history.ts';
 import { checkAndReview } from '../../histories/review/review-reading.ts';
@@ -47,8 +48,9 @@ export async function shrinkFile(
   return await shrinkFailingHistory(failing, toShrunkPath(file), work);
 }
 
-/** `logs/history.edn.gz` becomes `logs/history.shrunk.jsonl`. */
+/** `logs/history.edn.gz` becomes `logs/history.shrunk.jsonl`, and so does the directory `logs`. */
 function toShrunkPath(file: string): string {
+  if (!isFile(file)) return join(file, 'history.shrunk.jsonl');
   const { dir, name } = parse(file.replace(/\.gz$/u, ''));
   return join(dir, `${name}.shrunk.jsonl`);
 }

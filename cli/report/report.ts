@@ -10,7 +10,6 @@ import { rejectHistoryFileOptions } from '../../api/check/settings.ts';
 import { UsageError } from '../../core/failure.ts';
 import { getNodeTraits } from '../../core/cluster/world-traits.ts';
 import { isHistoryFile } from '../../api/run/history-file.ts';
-import { isEtcdReport } from '../../histories/check/history-source.ts';
 import { reportBench } from './bench-report.ts';
 import { type HistoryReportRequest, reportHistory } from './history-report.ts';
 import { findResult } from '../../results/kinds.ts';
@@ -44,7 +43,7 @@ export async function generateReport(
   text: string,
   request: ReportRequest,
 ): Promise<CommandOutcome> {
-  if (isHistoryFile(text) || isEtcdReport(text)) return reportHistory(text, request);
+  if (isHistoryFile(text)) return reportHistory(text, request);
   rejectHistoryFileOptions(request.fileOptions, text);
   const found = await findResult(request.store, text, ['run', 'bench', 'exploration']);
   if (found.kind === 'bench') return reportBench(found.path, request);

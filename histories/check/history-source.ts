@@ -111,9 +111,9 @@ function* toJsonLines(events: Iterable<object>): Iterable<string> {
 /** The history file names in a run directory: dtest's, then Jepsen's. */
 const historyFiles = [historyFile, 'history.edn', 'history.txt'];
 
-/** Whether a path is the directory of a report of etcd's robustness tests. */
-export function isEtcdReport(path: string): boolean {
-  return listClientHistories(path).length > 0;
+/** Whether a path is a directory with a history, as those of Jepsen and of etcd's robustness tests are. */
+export function isHistoryDirectory(path: string): boolean {
+  return listClientHistories(path).length > 0 || listHistoryFiles(path).length > 0;
 }
 
 /** Lists the per-client histories in a report of etcd's robustness tests. */
@@ -142,12 +142,14 @@ async function* concatenateFiles(paths: readonly string[]): AsyncGenerator<Buffe
   }
 }
 
+function listHistoryFiles(directory: string): string[] {
+  return historyFiles
+    .flatMap((name) => [join(directory, name), join(directory, `${name}.gz`)])
+    .filter((path) => existsSync(path));
+}
+
 function findHistoryFile(argument: string): string {
-  const candidates = historyFiles.flatMap((name) => [
-    join(argument, name),
-    join(argument, `${name}.gz`),
-  ]);
-  const found = candidates.find((path) => existsSync(path));
+  const [found] = listHistoryFiles(argument);
   const text = join(argument, 'history.txt');
   if (found === join(argument, 'history.edn') && existsSync(text) && lacksFinalPolls(found))
     return text;

@@ -116,6 +116,8 @@ export interface Group {
 /** Runs that share a finding. `outcome` is the one that this finding alone would give. */
 export interface FindingGroup extends Group {
   readonly status: 'violation' | 'doubt' | 'excused' | 'warning';
+  /** Why these findings are excused, without nodes and times. Absent in older results. */
+  readonly excuse?: string;
 }
 
 export interface Example {

@@ -158,3 +158,20 @@ describe('the other campaign reports', () => {
     expect(text.match(/cause \d+/g)).toHaveLength(15);
   });
 });
+
+it('the brief text has one line for each kind of excuse, and the page has the findings', async () => {
+  const excuse = (kind: string, why: string) =>
+    ({ ...sampleCampaign.failures[0]!, status: 'excused', kind, count: 2, excuse: why }) as const;
+  const otherFindings = [
+    excuse('exit in sync', 'a call failed'),
+    excuse('exit in write', 'a call failed'),
+    excuse('outage', 'a disk was wiped'),
+  ];
+  const text = formatCampaign({ ...quiet, otherFindings }, { brief: true });
+  expect(text.match(/^excused .*/gmu)).toEqual([
+    'excused    4 findings, because a call failed',
+    'excused    2 findings, because a disk was wiped',
+  ]);
+  expect(text).not.toContain('exit in');
+  expect(await renderCampaignPage({ ...quiet, otherFindings })).toContain('exit in write');
+});

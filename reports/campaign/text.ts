@@ -6,7 +6,13 @@ import { type OverviewRow, describeFaults } from '../overview.ts';
 import { formatTextTable } from '../table.ts';
 import { formatVerdictWord } from '../verdict-marks.ts';
 import { formatRow } from '../wrap.ts';
-import type { CampaignSummary, CoverageSummary, Example, Group } from './campaign-summary.ts';
+import type {
+  CampaignSummary,
+  CoverageSummary,
+  Example,
+  FindingGroup,
+  Group,
+} from './campaign-summary.ts';
 import {
   buildCombinationTable,
   buildCampaignFaultTable,
@@ -29,10 +35,14 @@ export function formatCampaign(
 ): string {
   const { valid, failures, unknowns, combinations } = summary;
   const maxExamples = brief ? 1 : maxVerboseExamples;
+  const { excused = [], listed = [] } = Object.groupBy(summary.otherFindings ?? [], ({ status }) =>
+    brief && status === 'excused' ? 'excused' : 'listed',
+  );
   const rows: OverviewRow[] = [
     ['tested', describeScope(summary)],
     ['ran', formatTotals(summary)],
     ['faults', brief ? describeFaults(summary.faults) : ''],
+    ...listExcuses(excused),
     ...listCoverageGaps(summary, brief),
   ];
   const failing = combinations.filter(({ done, outcomes }) => outcomes.valid < done);
@@ -41,7 +51,7 @@ export function formatCampaign(
     `${formatVerdictWord(valid, color)}  ${oneLine(summary.reason, 1000)}`,
     groupList('failures', failures, maxExamples),
     groupList('inconclusive', unknowns, maxExamples),
-    groupList('other findings', summary.otherFindings ?? [], 1),
+    groupList('other findings', listed, 1),
     [
       ...rows.filter(([, text]) => text !== '').map(formatRow),
       ...formatCode(summary),
@@ -61,6 +71,20 @@ export function formatCampaign(
     ].join('\n'),
   ];
   return sections.filter((section) => section !== '').join('\n\n');
+}
+
+/** Excused findings need no action, so each kind of excuse gets one row. The report has the findings. */
+function listExcuses(groups: readonly FindingGroup[]): OverviewRow[] {
+  return [...Map.groupBy(groups, ({ excuse }) => excuse)].map(([excuse, same]) => {
+    const findings = plural(
+      same.reduce((sum, group) => sum + group.count, 0),
+      'finding',
+    );
+    return [
+      'excused',
+      excuse === undefined ? findings : `${findings}, because ${oneLine(excuse, 300)}`,
+    ];
+  });
 }
 
 function describeScope(summary: CampaignSummary): string {
