@@ -1,16 +1,21 @@
 /* Shortens the log of a process that failed. Its end is often only the bottom of a stack trace. */
+import { hasErrorLevel } from './log-line.ts';
 
 const maxWholeLines = 20;
 const linesAtFirstError = 8;
 const linesAtLastError = 3;
 const linesAtEnd = 5;
 
-/** An indented line is a stack frame or a continuation, which may name an error without being one. */
-const errorLine = /^(?=\S).*?(?:fatal|panic|error|exception|traceback|\bfailed\b|^[EF]\d{4} )/i;
+const errorWord = /fatal|panic|error|exception|traceback|\bfailed\b/i;
+
+/** A line's own level decides. An indented line is a stack frame or a continuation, which may name an error without being one. */
+function isError(line: string): boolean {
+  return /^\S/.test(line) && (hasErrorLevel(line) ?? errorWord.test(line));
+}
 
 /** Returns the first line that reports an error, if there is one. */
 export function findFirstError(lines: readonly string[]): string | undefined {
-  return lines.find((line) => errorLine.test(line));
+  return lines.find(isError);
 }
 
 /**
@@ -21,7 +26,6 @@ export function summarizeLog(log: string): string {
   const lines = log.split('\n').filter((line) => line.trim() !== '');
   if (lines.length === 0) return '(it printed nothing)';
   if (lines.length <= maxWholeLines) return lines.join('\n');
-  const isError = (line: string): boolean => errorLine.test(line);
   const first = Math.max(0, lines.findIndex(isError));
   const last = Math.max(0, lines.findLastIndex(isError));
   const isShown = (at: number): boolean =>

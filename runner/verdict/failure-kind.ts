@@ -6,6 +6,7 @@ import type { InvariantViolation } from '../../core/protocol/invariant.ts';
 import { type JsonObject, isObject } from '../../core/json.ts';
 import { type Verdict, findDecidingPart } from '../../core/verdict/verdict.ts';
 import type { Results } from '../../core/run/run.ts';
+import { dropTimestamp } from '../../core/cluster/log-line.ts';
 import { tryParseExactJson } from '../../core/exact-json.ts';
 
 /** What all failures of one kind have in common, regardless of values, nodes and times. */
@@ -135,7 +136,7 @@ export function classifyReason(text: string): string {
 
 /** Reduces a line of a node's log to its kind. A structured logger puts the message in quotes. */
 export function classifyLogLine(whole: string): string {
-  const line = extractMessage(whole) ?? whole;
+  const line = extractMessage(whole) ?? dropTimestamp(whole);
   const withoutIds = line
     // Two plain words around a slash, as in `input/output`, are no path.
     .replaceAll(/\S+/gu, (word) =>
