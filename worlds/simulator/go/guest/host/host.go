@@ -43,6 +43,9 @@ const (
 	SysStallPoint = 1 << 20
 )
 
+// Calm is the value of WatchedPoints once goroutines must no longer stall at all.
+const Calm = 255
+
 // The kinds of commands.
 const (
 	finish = iota

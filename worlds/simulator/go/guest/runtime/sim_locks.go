@@ -52,7 +52,7 @@ func simBeforeLock(pc, address uintptr) {
 	} else if randn(site.visits) >= simEagerVisits {
 		maxStallUs = 0
 	}
-	if maxStallUs > 0 && host.NowNs >= simNextStallNs {
+	if maxStallUs > 0 && host.NowNs >= simNextStallNs && host.WatchedPoints != host.Calm {
 		stallNs := simMinSleepNs + 1e3*int64(randn(uint32(maxStallUs)))
 		simNextStallNs = host.NowNs + (1+simRestFactor)*stallNs
 		timeSleep(stallNs)
