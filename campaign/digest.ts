@@ -18,6 +18,7 @@ import {
 import { messageOf } from '../core/failure.ts';
 import { NotReady } from '../runner/phases/readiness.ts';
 import type { CoveredBlocks } from '../core/simulation/code-coverage.ts';
+import type { CallKindCoverage } from '../core/simulation/storage-calls.ts';
 
 /** Why a run that may have failed has no verdict. */
 export type Gap = 'unrepeated-failure' | 'hang' | 'harness-error' | 'incomplete-run';
@@ -65,6 +66,8 @@ export interface Digest {
   readonly goals?: Readonly<Record<string, boolean>>;
   /** The program's files for which power loss could not be simulated. */
   readonly sparedFiles?: readonly string[];
+  /** The kinds of storage calls that a simulated program made, and the faults that met them. */
+  readonly storageCalls?: readonly CallKindCoverage[];
   /** Why no seed can have a verdict, for example because the program needs the real machine. */
   readonly endsCampaign?: string;
 }

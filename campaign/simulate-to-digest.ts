@@ -1,3 +1,4 @@
+import type { CallKindCoverage } from '../core/simulation/storage-calls.ts';
 import type { Plan } from '../core/run/run.ts';
 import { sameData } from '../core/collections/same-data.ts';
 import { UnsupportedUse } from '../core/simulation/unsupported-use.ts';
@@ -41,12 +42,15 @@ async function simulateOnce(plan: Plan): Promise<Digest> {
   try {
     const run = await simulate(plan, { onThrow: ({ stack }) => void (threw ??= stack) });
     const ended = { ...run, history: run.execution.history };
-    const { checksum, beyondExt4, sparedFiles } = run.execution.facts;
+    const { checksum, beyondExt4, sparedFiles, storageCalls } = run.execution.facts;
     const digest = createDigest(ended, threw ?? null);
     return {
       ...digest,
       ...(typeof checksum === 'string' && { checksum }),
       ...(Array.isArray(sparedFiles) && { sparedFiles: sparedFiles.map(String) }),
+      ...(Array.isArray(storageCalls) && {
+        storageCalls: storageCalls as unknown as CallKindCoverage[],
+      }),
       ...(run.covered && { covered: run.covered }),
       ...(Object.keys(run.goals).length > 0 && { goals: run.goals }),
       ...(beyondExt4 !== undefined &&

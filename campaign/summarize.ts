@@ -21,6 +21,7 @@ import type { Planner } from './combinations.ts';
 import type { FailureGroups } from './failure-groups.ts';
 import type { ResultLine } from './result-line.ts';
 import type { Ending } from './stop-condition.ts';
+import { listCallKinds } from './storage-calls.ts';
 import { type Tally, listBuckets, totalRuns } from './tally.ts';
 import { describeSparedFiles } from '../api/plan/unsupported.ts';
 
@@ -63,6 +64,9 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
   const others = countOtherFindings(otherFindings, valid === 'invalid' ? doubts.length : 0);
   const reason = `${unmet[0]?.reason ?? describeSuccess(facts)}${others}`;
   const untried = tally.sparedFiles ? [`not tried: ${describeSparedFiles(tally.sparedFiles)}`] : [];
+  const storageCalls = listCallKinds(
+    planners.map(({ parts }, index) => [parts.system.name, tally.combination(index).storageCalls]),
+  );
   const { dtest, node, startedAt, seeds, shard } = plan;
   return {
     schema: 1,
@@ -90,6 +94,7 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
       runsAffected: each.runsBitten,
     })),
     landmarks: listCoveragePoints(planners, tally),
+    ...(storageCalls.length > 0 && { storageCalls }),
     operations: tally.operations,
     operationsPerRun: listBuckets(tally.operationsPerRun),
     bitesPerRun: listBuckets(tally.effectiveFaultsPerRun),

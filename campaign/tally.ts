@@ -5,6 +5,7 @@ import {
   type OutcomeCounts,
   outcomes,
 } from '../reports/campaign/campaign-summary.ts';
+import { type CallKindTotal, addCallKind } from './storage-calls.ts';
 import { type ResultLine, countEffectiveFaults, countOperations } from './result-line.ts';
 import type { CoveredBlocks } from '../core/simulation/code-coverage.ts';
 import { listBlocks } from '../worlds/simulator/go/block-set.ts';
@@ -17,6 +18,8 @@ class CombinationTally {
   surveyed = 0;
   /** How many runs reached each coverage point. */
   readonly coveragePoints = new Map<string, number>();
+  /** By kind, the storage calls of a simulated program. */
+  readonly storageCalls = new Map<string, CallKindTotal>();
 
   /** The throughput per thread. */
   get seedsPerSecond(): number {
@@ -56,6 +59,8 @@ export class Tally {
     for (const name of line.reached ?? []) {
       part.coveragePoints.set(name, (part.coveragePoints.get(name) ?? 0) + 1);
     }
+    for (const kind of line.storageCalls ?? [])
+      addCallKind(part.storageCalls, { ...kind, runs: 1 });
     for (const name of ['ok', 'fail', 'info', 'mismatch'] as const) {
       this.operations[name] += line[name] ?? 0;
     }

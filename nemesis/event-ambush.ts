@@ -30,6 +30,7 @@ const eventNames: Readonly<Record<AmbushEvent, string>> = {
   file: 'changes a file',
   write: 'writes to a file',
   start: 'recovers after a start',
+  call: 'makes a storage call whose kind is due',
 };
 
 export function isEventVariant(variant: string): variant is Action {
@@ -37,14 +38,22 @@ export function isEventVariant(variant: string): variant is Action {
 }
 
 export function chooseEventAmbush(variant: Action, rng: Rng, hasPeers: boolean): Fault {
-  const moves =
-    variant === 'kill' || variant === 'power'
-      ? drawCrashes(variant, rng, hasPeers)
-      : [drawDelay(variant, rng, hasPeers)];
+  const moves = drawMoves(variant, rng, hasPeers);
   const { event, isRare } = moves.find(({ shape }) => shape === variant) as AmbushMove;
   const summary = moves.map(describeMove).join('; then ');
   const data = { event, isRare, moves: moves.map((move) => ({ ...move })) };
   return { kind: 'ambush', variant, targets: [], summary, data };
+}
+
+/** The other power losses meet messages and replies, or follow another fault. */
+const shareOfCalls = 0.6;
+
+function drawMoves(shape: Action, rng: Rng, hasPeers: boolean): AmbushMove[] {
+  if (shape !== 'kill' && shape !== 'power') return [drawDelay(shape, rng, hasPeers)];
+  if (shape === 'kill' || rng.float() >= shareOfCalls) return drawCrashes(shape, rng, hasPeers);
+  const hitsAll = hasPeers && rng.float() < 0.2;
+  const cutsMinority = hasPeers && !hitsAll && rng.float() < 0.7;
+  return [{ shape, event: 'call', isRare: true, hitsAll, cutsMinority }];
 }
 
 function drawTrigger(rng: Rng, hasPeers: boolean): Pick<AmbushMove, 'event' | 'isRare'> {
@@ -89,7 +98,7 @@ function drawDelay(shape: Action, rng: Rng, hasPeers: boolean): AmbushMove {
 function describeMove({ shape, event, isRare, hitsAll, slowPart }: AmbushMove, at: number): string {
   const usual = at === 0 ? 'the busiest node' : 'that node';
   const node = isRare ? 'a node' : usual;
-  const trigger = `${eventNames[event]}${isRare ? ' in a way that it rarely does' : ''}`;
+  const trigger = `${eventNames[event]}${isRare && event !== 'call' ? ' in a way that it rarely does' : ''}`;
   if (hitsAll === true) return `every node ${actions[shape]} when ${node} ${trigger}`;
   const part = slowPart === undefined ? '' : ` (${slowParts[slowPart]})`;
   return `${node} ${actions[shape]}${part} when it ${trigger}`;

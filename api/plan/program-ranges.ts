@@ -75,8 +75,45 @@ export function listProgramRanges(
       readRatio: 0.2,
     }),
   };
-  // An ambush interrupts what an operator has asked for, such as a transfer or a compaction.
+  const [calls, failedCalls] = listStorageRanges(long, electionMs);
+  const ranges = [mixed, mixed, crashes, crashes, disks, stalls, stalls, long, calls, failedCalls];
+  const holdsElections = nodes > 2 && driver.reportsLeader === true;
+  ranges.push(
+    ...(nodes > 1 ? listClusterRanges(mixed, electionMs, holdsElections) : [disks, failedCalls]),
+  );
   const declared = extensions?.nemeses?.map(({ name }) => name) ?? [];
+  if (declared.length > 0) ranges.push(...listOperatorRanges(mixed, electionMs, declared, nodes));
+  return ranges;
+}
+
+/** Faults go through the kinds of storage calls, of which the rare ones need many writes. */
+function listStorageRanges(
+  long: SwarmRange,
+  electionMs: number,
+): [powerLosses: SwarmRange, errors: SwarmRange] {
+  const { toMs } = createScale(electionMs);
+  const powerLosses: SwarmRange = {
+    ...long,
+    intervalsMs: [1, 2, 3].map(toMs),
+    opsPerKey: [5, 5, 200],
+    fewFaults: [anyOf('ambush:power')],
+    load: (rng) => ({
+      ...long.load(rng),
+      rate: Math.ceil((1000 * rng.pick([1000, 2000, 4000])) / (long.timeMs ?? minTimeMs)),
+    }),
+  };
+  const errors = [anyOf('disk:sync-error'), anyOf('disk:sync-error', 'disk:full')];
+  return [powerLosses, { ...powerLosses, fewFaults: [...errors, anyOf('ambush:power')] }];
+}
+
+/** An ambush interrupts what an operator has asked for, such as a transfer or a compaction. */
+function listOperatorRanges(
+  mixed: SwarmRange,
+  electionMs: number,
+  declared: readonly string[],
+  nodes: number,
+): SwarmRange[] {
+  const { toMs } = createScale(electionMs);
   const operator: SwarmRange = {
     ...mixed,
     isFocused: true,
@@ -96,12 +133,7 @@ export function listProgramRanges(
       anyOf('ambush:isolate', 'ambush:pause'),
     ],
   };
-  const ranges = [mixed, mixed, crashes, crashes, disks, stalls, stalls, long];
-  const holdsElections = nodes > 2 && driver.reportsLeader === true;
-  ranges.push(...(nodes > 1 ? listClusterRanges(mixed, electionMs, holdsElections) : [disks]));
-  if (declared.length > 0) ranges.push(operator, operator, operator);
-  if (declared.length > 0 && nodes > 1) ranges.push(blockedOperator, blockedOperator);
-  return ranges;
+  return [operator, operator, operator, ...(nodes > 1 ? [blockedOperator, blockedOperator] : [])];
 }
 
 function listClusterRanges(

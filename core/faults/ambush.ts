@@ -49,8 +49,20 @@ export function isScripted(variant: string): boolean {
   return ambushStages[variant]?.includes('real') === true;
 }
 
-/** `file` is mostly a change of a name or a size, and `start` is one of the first events of a process. */
-export const ambushEvents = ['send', 'receive', 'reply', 'sync', 'file', 'write', 'start'] as const;
+/**
+ * `file` is mostly a change of a name or a size, `start` is one of the first events of a process, and
+ * `call` is each kind of storage call in turn.
+ */
+export const ambushEvents = [
+  'send',
+  'receive',
+  'reply',
+  'sync',
+  'file',
+  'write',
+  'start',
+  'call',
+] as const;
 
 export type AmbushEvent = (typeof ambushEvents)[number];
 
@@ -73,6 +85,8 @@ export interface AmbushMove {
   readonly isRare: boolean;
   /** Whether it hits every node, and not only that of the event. Default: false. */
   readonly hitsAll?: boolean;
+  /** Whether a minority is cut off while the move waits for a `call`. Default: false. */
+  readonly cutsMinority?: boolean;
   /** What is slow until shortly after the fault. Default: nothing. */
   readonly slowPart?: SlowPart;
 }

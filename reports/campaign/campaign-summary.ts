@@ -54,6 +54,8 @@ export interface CampaignSummary {
   readonly landmarks?: readonly CoverageSummary[];
   /** The code that each simulated Go program ran. Absent for other systems. */
   readonly codeCoverage?: readonly CodeCoverageSummary[];
+  /** The kinds of storage calls of each simulated program, rarest first. Absent for other systems. */
+  readonly storageCalls?: readonly CallKindSummary[];
   /** The messages of the `Sometimes` and `Reachable` assertions that no run satisfied. */
   readonly assertionsNeverHeld?: readonly string[];
   /** The pairs of places that took the same two locks in opposite orders. They are no failure. */
@@ -75,6 +77,18 @@ export interface CampaignSummary {
   readonly effectiveFaultsPerRun?: readonly Bucket[];
   /** Other problems, such as runs that could not be saved or reproduced. */
   readonly problems: readonly string[];
+}
+
+/** The faults that met one kind of storage call in all runs of a system. */
+export interface CallKindSummary {
+  readonly system: string;
+  /** Such as `sync of /data/snapshot-*.tmp`. */
+  readonly kind: string;
+  /** The number of runs that made such a call. */
+  readonly runs: number;
+  readonly powerLosses: number;
+  /** Absent if no such call could fail. */
+  readonly errors?: number;
 }
 
 export interface CodeCoverageSummary {

@@ -11,6 +11,7 @@ import {
 } from './tables.ts';
 import { formatTotals } from './text.ts';
 import { formatCodeCoverage, formatHints } from './code-coverage.ts';
+import { formatStorageCalls, formatUntriedCalls } from './storage-calls.ts';
 
 const maxGroups = 20;
 
@@ -26,6 +27,8 @@ export function renderCampaignMarkdown(summary: CampaignSummary): string {
     ...section('Inconclusive', unknowns),
     ...section('Other findings', summary.otherFindings ?? []),
     formatMarkdownTable(buildCampaignFaultTable(summary)),
+    ...formatStorageCalls(summary).map((line) => `Storage: ${cell(line, 500)}`),
+    ...formatUntriedCalls(summary).map((line) => cell(line, 2000)),
     ...formatHints(summary).map((line) => cell(line, 500)),
     ...(summary.codeCoverage ?? []).map((each) => `Covered ${cell(formatCodeCoverage(each), 500)}`),
     summary.problems

@@ -13,6 +13,7 @@ import {
 } from './sections.ts';
 import { formatSeedRange } from './tables.ts';
 import { renderCodeSection } from './code-coverage.ts';
+import { renderStorageSection } from './storage-calls.ts';
 
 /** Renders `summary.html`: a self-contained page without scripts. */
 export function renderCampaignPage(summary: CampaignSummary): Promise<string> {
@@ -47,6 +48,7 @@ export function renderCampaignPage(summary: CampaignSummary): Promise<string> {
       ['problems', 'Notes', renderProblemSection(summary)],
       ['combinations', 'Combinations', renderCombinationSection(summary)],
       ['faults', 'Faults', faultSection(summary)],
+      ['storage', 'Storage calls', renderStorageSection(summary)],
       ['landmarks', 'Coverage', renderCoverageSection(summary)],
       ['code', 'Code coverage', renderCodeSection(summary)],
       ['distributions', 'Distributions', renderDistributionSection(summary)],

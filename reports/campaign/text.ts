@@ -20,6 +20,7 @@ import {
   labelGroup,
 } from './tables.ts';
 import { coverProfileFile, formatCodeCoverage, formatHints } from './code-coverage.ts';
+import { formatStorageCalls } from './storage-calls.ts';
 
 /** The HTML page has more. */
 const maxVerboseExamples = 3;
@@ -43,6 +44,7 @@ export function formatCampaign(
     ['ran', formatTotals(summary)],
     ['faults', brief ? describeFaults(summary.faults) : ''],
     ...listExcuses(excused),
+    ...formatStorageCalls(summary).map((line): OverviewRow => ['storage', line]),
     ...listCoverageGaps(summary, brief),
   ];
   const failing = combinations.filter(({ done, outcomes }) => outcomes.valid < done);

@@ -2,6 +2,7 @@ import type { Ambushable } from '../../../core/faults/ambush.ts';
 import type { Cluster, Quiescence } from '../../../core/cluster/cluster.ts';
 import type { JsonObject } from '../../../core/json.ts';
 import { rngOf } from '../../../core/math/rng.ts';
+import type { CallKindCoverage } from '../../../core/simulation/storage-calls.ts';
 import type { WorldOptions } from '../../../core/cluster/world.ts';
 import { defaultConditions, defaultElectionMs, describeConditions } from '../conditions.ts';
 import { createLinks } from '../links.ts';
@@ -31,7 +32,7 @@ export async function startLinuxCluster(
   const network = createLinks(time, conditions.network, rng.split('links'));
   const backlog = new Backlog(time);
   const hold = new SimulatedHold(time.clock);
-  const ambushes = new EventAmbushes({ time, backlog, electionMs, rng: rng.split('events') });
+  const ambushes = new EventAmbushes({ time, backlog, electionMs, seed, rng: rng.split('events') });
   const created = createLinuxMachines({
     time,
     nodes,
@@ -50,6 +51,7 @@ export async function startLinuxCluster(
   time.use(created);
   const { machines } = created;
   for (const machine of machines) {
+    machine.data.watchCalls((call) => ambushes.calls.observe(machine, call));
     await machine.start();
     if (launch.startIntervalMs === undefined) continue;
     await waitUntilListening(machine, time);
@@ -72,7 +74,7 @@ export async function startLinuxCluster(
     facts: { ...describeConditions(conditions), ...guests.facts },
     collectFacts: () => ({
       ...guests.collectFacts?.(),
-      ...collectDiskFacts(machines),
+      ...collectDiskFacts(machines, ambushes.calls.kinds.list()),
       checksum: created.getChecksum(),
     }),
     calm: () => network.calm(),
@@ -86,7 +88,10 @@ export async function startLinuxCluster(
 
 const maxSparedFiles = 10;
 
-function collectDiskFacts(machines: readonly LinuxMachine[]): JsonObject {
+function collectDiskFacts(
+  machines: readonly LinuxMachine[],
+  storageCalls: readonly CallKindCoverage[],
+): JsonObject {
   const [beyondExt4] = machines.flatMap(({ id, data }) =>
     data.damages
       .filter(({ needsPosix }) => needsPosix)
@@ -100,6 +105,7 @@ function collectDiskFacts(machines: readonly LinuxMachine[]): JsonObject {
     ...(sparedFiles.length > 0 && { sparedFiles }),
     ...(sparedFilesInUse.length > 0 && { sparedFilesInUse }),
     ...(beyondExt4 !== undefined && { beyondExt4 }),
+    ...(storageCalls.length > 0 && { storageCalls: storageCalls.map((kind) => ({ ...kind })) }),
   };
 }
 

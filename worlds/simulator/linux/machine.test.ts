@@ -104,6 +104,15 @@ describe.each(Object.entries(installers))('the machine of a %s program', (_, ins
   });
 });
 
+it('a spared file is in use only if the program reads what it had before the power loss', async () => {
+  const { machine, save, read } = createMachine(installers.native!);
+  for (const path of ['/tmp/dtest-rewritten', '/tmp/dtest-read']) save(path);
+  await machine.losePower();
+  save('/tmp/dtest-rewritten');
+  read('/tmp/dtest-read');
+  expect([...machine.data.sparedFilesInUse]).toEqual(['/tmp/dtest-read']);
+});
+
 it('a node starts as `wiped` until it has responded once after a wipe', async () => {
   const { machine } = createMachine(() => undefined);
   const restart = async () => {

@@ -10,6 +10,7 @@ export interface AmbushOptions {
   readonly backlog: Backlog;
   readonly rng: Rng;
   readonly electionMs: number;
+  readonly seed: number;
 }
 
 export type Target = Pick<LinuxMachine, 'id' | 'note' | 'crash' | 'suspend' | 'wake' | 'slowParts'>;

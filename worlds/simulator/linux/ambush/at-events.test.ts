@@ -11,7 +11,13 @@ import { EventAmbushes } from './at-events.ts';
 function setUp(moves: AmbushMove[], seed = 1) {
   const time = createSimulation();
   const rng = rngOf(seed);
-  const ambushes = new EventAmbushes({ time, rng, backlog: new Backlog(time), electionMs: 100 });
+  const ambushes = new EventAmbushes({
+    time,
+    rng,
+    backlog: new Backlog(time),
+    electionMs: 100,
+    seed,
+  });
   const crashes: string[] = [];
   const machines = ['n1', 'n2'].map((id) => ({
     id,

@@ -1,6 +1,7 @@
 // An ambush on a simulated program is a short chain of moves, which it repeats. Each move waits for an
 // event (triggers.ts), and then injects a fault (actions.ts), which arms the next move. Nothing here
-// needs a `leader` report, or depends on the program's language.
+// needs a `leader` report, or depends on the program's language. A move that waits for a storage
+// call is the only one of its ambush, and at-calls.ts makes it.
 import type {
   Ambush,
   AmbushMove,
@@ -10,6 +11,7 @@ import type {
 import type { NodeId } from '../../../../core/cluster/node-id.ts';
 import { type NodeEvent, describeEvent } from '../node-event.ts';
 import { AmbushActions, type AmbushOptions, type Target } from './actions.ts';
+import { CallAmbushes } from './at-calls.ts';
 import { EventTriggers } from './triggers.ts';
 
 const outcomes = {
@@ -23,6 +25,7 @@ const outcomes = {
 export class EventAmbushes {
   /** The faults of the latest ambush. */
   steps: AmbushStep[] = [];
+  readonly calls: CallAmbushes;
   readonly #options: AmbushOptions;
   readonly #triggers: EventTriggers;
   readonly #actions: AmbushActions;
@@ -40,6 +43,12 @@ export class EventAmbushes {
     this.#options = options;
     this.#triggers = new EventTriggers(options.rng);
     this.#actions = new AmbushActions(options);
+    this.calls = new CallAmbushes({
+      ...options,
+      actions: this.#actions,
+      countReceived: (node) => this.#triggers.countReceived(node),
+      onStep: (step) => this.#addStep(step),
+    });
   }
 
   begin(ambush: Ambush | EventAmbush, machines: readonly Target[]): void {
@@ -49,10 +58,12 @@ export class EventAmbushes {
     this.#machines = machines;
     this.#beginNs = this.#options.time.nowNs();
     this.steps = [];
+    if (ambush.moves[0]?.event === 'call') this.calls.begin(ambush.moves[0], machines);
   }
 
   /** Heals its faults, and returns their number. */
   end(): number {
+    this.calls.end();
     this.#actions.healAll();
     this.#moves = [];
     this.#healedNs = 0;
@@ -65,6 +76,7 @@ export class EventAmbushes {
       this.#nextMove = 0;
       this.#victim = undefined;
     }
+    this.calls.kinds.observe(machine.id, event);
     const seen = this.#triggers.record(machine.id, event, machine.id === this.#victim);
     const move = this.#moves[this.#nextMove];
     if (move !== undefined && this.#triggers.fires(move, seen, this.#victim))
@@ -74,21 +86,20 @@ export class EventAmbushes {
   #makeMove(move: AmbushMove, source: Target, event: NodeEvent): void {
     const { time, electionMs } = this.#options;
     const nowNs = time.nowNs();
-    const afterMs = Math.round((nowNs - this.#beginNs) / 1e6);
     const isLast = ++this.#nextMove === this.#moves.length;
     this.#victim = source.id;
     for (const machine of move.hitsAll === true ? this.#machines : [source]) {
       const { id: node } = machine;
       const why = describeEvent(event, machine === source ? 'it' : source.id);
       const durationMs = this.#actions.inject(move, machine, why);
-      this.steps.push({
-        afterMs,
-        step: `${node} ${outcomes[move.shape]}`,
-        node,
-        action: move.shape,
-      });
+      this.#addStep({ step: `${node} ${outcomes[move.shape]}`, node, action: move.shape });
       this.#healedNs = Math.max(this.#healedNs, nowNs + 1e6 * durationMs);
     }
     this.#repeatNs = this.#healedNs + 1e6 * (isLast ? this.#actions.drawMs('rest') : electionMs);
+  }
+
+  #addStep(step: Omit<AmbushStep, 'afterMs'>): void {
+    const afterMs = Math.round((this.#options.time.nowNs() - this.#beginNs) / 1e6);
+    this.steps.push({ afterMs, ...step });
   }
 }

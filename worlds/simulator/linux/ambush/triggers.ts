@@ -13,16 +13,17 @@ export interface Sighting {
   readonly isRecoveryStep: boolean;
 }
 
-const kindsByEvent: Readonly<Record<Exclude<AmbushEvent, 'start'>, readonly NodeEvent['kind'][]>> =
-  {
-    send: ['send'],
-    receive: ['receive'],
-    reply: ['reply'],
-    sync: ['syncing', 'synced'],
-    // A program that stores to a mapping changes files without a call.
-    write: ['write', 'synced'],
-    file: ['file', 'write', 'synced'],
-  };
+const kindsByEvent: Readonly<
+  Record<Exclude<AmbushEvent, 'start' | 'call'>, readonly NodeEvent['kind'][]>
+> = {
+  send: ['send'],
+  receive: ['receive'],
+  reply: ['reply'],
+  sync: ['syncing', 'synced'],
+  // A program that stores to a mapping changes files without a call.
+  write: ['write', 'synced'],
+  file: ['file', 'write', 'synced'],
+};
 
 /** Unless a move waits for rare events, one in this many triggers it. */
 const eventsPerFault = 8;
@@ -64,16 +65,20 @@ export class EventTriggers {
   /** `victim` is the node of the previous move. Without one, common events count only on the busiest node. */
   fires({ event, isRare }: AmbushMove, seen: Sighting, victim: NodeId | undefined): boolean {
     if (event === 'start') return seen.isRecoveryStep;
-    if (!kindsByEvent[event].includes(seen.kind)) return false;
+    if (event === 'call' || !kindsByEvent[event].includes(seen.kind)) return false;
     const draw = this.#rng.float() * (event === 'file' && seen.kind !== 'file' ? weightOfNames : 1);
     if (isRare) return draw * seen.count < oddsOfNewEvent;
     if (draw * eventsPerFault >= 1) return false;
     return victim === undefined ? this.#isBusiest(seen.node) : victim === seen.node;
   }
 
+  countReceived(node: NodeId): number {
+    return this.#recentReceivers.filter((id) => id === node).length;
+  }
+
   /** In a system with a leader, that node gets the most messages. */
   #isBusiest(node: NodeId): boolean {
-    const groups = Map.groupBy(this.#recentReceivers, (id) => id);
-    return [...groups.values()].every(({ length }) => length <= (groups.get(node)?.length ?? 0));
+    const own = this.countReceived(node);
+    return this.#recentReceivers.every((id) => this.countReceived(id) <= own);
   }
 }

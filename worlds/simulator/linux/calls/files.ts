@@ -8,6 +8,7 @@ import { RegularFile } from '../files/inodes.ts';
 import { OpenFile } from '../files/open-file.ts';
 import type { Arguments } from '../protocol.ts';
 import type { CallContext, CallResult, Calls, Wait } from './context.ts';
+import { reportCall } from './storage-faults.ts';
 
 /** The limit of ext4. */
 const maxFileBytes = 2 ** 44 - pageBytes;
@@ -70,6 +71,11 @@ export function resizeFile(
   result = 0,
 ): CallResult {
   if (size > maxFileBytes) fail('EFBIG');
+  reportCall(context, file, { verb: size > file.content.size ? 'extension of' : 'truncation of' });
+  return setSize(context, file, size, result);
+}
+
+function setSize(context: CallContext, file: RegularFile, size: number, result = 0): CallResult {
   context.files.disk.resize(file, size);
   return finishChange(context, 'resized', file, result);
 }
@@ -87,9 +93,14 @@ export function writeFile(
   if (bytes.length === 0) return { length: 0, result: 0 };
   const offset = hasFlag(flags, openFlags.append) ? file.content.size : (at ?? opened.position);
   if (offset >= maxFileBytes) fail('EFBIG');
-  const length = disk.isFullFor(file)
+  const fitting = disk.holds(file)
     ? file.content.countAllocated(offset, bytes.length)
     : bytes.length;
+  const fails = reportCall(context, file, {
+    verb: offset + bytes.length > file.content.size ? 'append to' : 'write to',
+    error: fitting < bytes.length ? 'ENOSPC' : undefined,
+  });
+  const length = fails || disk.isFullFor(file) ? fitting : bytes.length;
   context.logs.record(file, length === 0 ? bytes : bytes.subarray(0, length));
   if (length === 0) injectError(context, 'write to', opened, 'ENOSPC');
   if (length < bytes.length)
@@ -126,11 +137,14 @@ export function syncFile(
   const { inode, knownFailures } = opened;
   const sync = files.disk.beginSync(inode, options);
   const name = fromName(inode.getPath());
+  reportCall(context, inode, { verb: 'sync of', isBeginning: true });
   onEvent({ kind: 'syncing', name });
   return {
     until: context.drawSyncMs(),
     resume() {
-      if (inode instanceof RegularFile && files.disk.takeSyncFailure(inode))
+      // The sync of a directory fails only if the journal does, which ends the whole file system.
+      const error = inode instanceof RegularFile ? 'EIO' : undefined;
+      if (reportCall(context, inode, { verb: 'sync of', error }) && inode instanceof RegularFile)
         files.disk.failSync(inode, sync, rng.float() < oddsOfEviction);
       else files.disk.endSync(sync);
       if (inode instanceof RegularFile && inode.failedSyncs > knownFailures) {
@@ -178,7 +192,9 @@ function allocate(context: CallContext, [fd, mode, offset, length]: Arguments): 
   const file = target.getFile();
   const { content } = file;
   if (!hasFlag(mode, punchHole)) {
-    if (disk.isFullFor(file) && content.countAllocated(offset, length) < length)
+    const error = content.countAllocated(offset, length) < length ? 'ENOSPC' : undefined;
+    const fails = reportCall(context, file, { verb: 'extension of', error });
+    if (fails || (error !== undefined && disk.isFullFor(file)))
       injectError(context, 'fallocate of', target, 'ENOSPC');
     disk.allocate(file, [offset, end]);
   }
@@ -188,7 +204,7 @@ function allocate(context: CallContext, [fd, mode, offset, length]: Arguments): 
       disk.write(file, from, new Uint8Array(Math.min(page + pageBytes, end, content.size) - from));
     }
   }
-  return hasFlag(mode, keepSize) || end <= content.size ? 0 : resizeFile(context, file, end);
+  return hasFlag(mode, keepSize) || end <= content.size ? 0 : setSize(context, file, end);
 }
 
 const seekData = 3;

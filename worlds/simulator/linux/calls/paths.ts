@@ -11,6 +11,7 @@ import { Pipe } from '../network/pipe.ts';
 import type { Arguments } from '../protocol.ts';
 import type { CallContext, CallResult, Calls } from './context.ts';
 import { getOpen, isReadable, isWritable, resizeFile } from './files.ts';
+import { reportNameChange } from './storage-faults.ts';
 
 /** `AT_FDCWD` */
 export const workingDirectory = -100;
@@ -88,18 +89,24 @@ function openAt(context: CallContext, [at, path, given, mode]: Arguments): CallR
 }
 
 function createIfMissing(
-  { files, umask }: CallContext,
+  context: CallContext,
   given: Entry,
   flags: number,
   mode: number,
 ): Inode | undefined {
+  const { files, umask } = context;
   const follows = !hasFlag(flags, openFlags.exclusive | openFlags.noFollow);
   const entry = follows ? files.follow(given, true) : given;
   if (entry.hasTrailingSlash && !isSpecial(entry)) fail('EISDIR');
   if (entry.inode !== undefined && !hasFlag(flags, openFlags.exclusive)) return undefined;
   const file = files.createFile(mode & 0o7777 & ~umask);
-  files.link(entry, file);
+  addName(context, entry, file);
   return file;
+}
+
+function addName(context: CallContext, entry: Entry, inode: Inode): void {
+  if (entry.inode === undefined) reportNameChange(context, 'creation of', entry);
+  context.files.link(entry, inode);
 }
 
 function checkAccess(inode: Inode, flags: number): void {
@@ -177,15 +184,16 @@ export const pathCalls: Calls = {
   getdents64: listDirectory,
   mkdirat(context, [at, path, mode]) {
     const entry = locate(context, at, path);
-    context.files.link(
+    addName(
+      context,
       entry,
       new Directory((mode & 0o1777 & ~context.umask) | (entry.directory.mode & setGroupId)),
     );
     return 0;
   },
   symlinkat(context, [target, at, path]) {
-    const link = new Symlink(context.memory.loadPath(target) || fail('ENOENT'));
-    context.files.link(locate(context, at, path), link);
+    const inode = new Symlink(context.memory.loadPath(target) || fail('ENOENT'));
+    addName(context, locate(context, at, path), inode);
     return 0;
   },
   linkat(context, [fromAt, from, toAt, to, flags]) {
@@ -196,18 +204,22 @@ export const pathCalls: Calls = {
       from,
       hasFlag(flags, atFlags.follow) ? 0 : atFlags.noFollow,
     );
-    context.files.link(locate(context, toAt, to), inode);
+    addName(context, locate(context, toAt, to), inode);
     return 0;
   },
   unlinkat(context, [at, path, flags]) {
     const entry = locate(context, at, path);
+    if (entry.inode !== undefined) reportNameChange(context, 'removal of', entry);
     if (hasFlag(flags, atFlags.removeDirectory)) context.files.removeDirectory(entry);
     else context.files.unlink(entry);
     return 0;
   },
   renameat2(context, [fromAt, from, toAt, to, flags]) {
     const mode = renameModes[flags] ?? fail('EINVAL');
-    context.files.rename(locate(context, fromAt, from), locate(context, toAt, to), mode);
+    const source = locate(context, fromAt, from);
+    const target = locate(context, toAt, to);
+    if (source.inode !== undefined) reportNameChange(context, 'rename to', target);
+    context.files.rename(source, target, mode);
     return 0;
   },
   readlinkat(context, [at, path, address, length]) {

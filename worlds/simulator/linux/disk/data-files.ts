@@ -4,8 +4,16 @@ import { fromName } from '../abi.ts';
 import type { FileSystem } from '../files/file-system.ts';
 import type { RegularFile } from '../files/inodes.ts';
 import { clearMemoryFiles } from './damage.ts';
-import type { PathKind } from './disk.ts';
+import type { PathKind, StorageCall } from './disk.ts';
 import { drawLossChoices } from './loss-choices.ts';
+import { toPathPattern } from './path-pattern.ts';
+
+/** A call, with the pattern of the paths that are like its own. */
+export interface DataCall extends StorageCall {
+  readonly pattern: string;
+}
+
+const maxCachedPatterns = 1000;
 
 /** The files in which a program keeps data, and what the verdict must know about their power losses. */
 export class DataFiles {
@@ -25,6 +33,19 @@ export class DataFiles {
 
   hasAny(): boolean {
     return this.#listWritten('data').length + this.#listWritten('other').length > 0;
+  }
+
+  /** Lets a function decide which calls fail. Those on logs and PID files never do. */
+  watchCalls(onCall: (call: DataCall) => boolean): void {
+    const patterns = new Map<string, string | null>();
+    this.#files.disk.onCall = (call) => {
+      const { path } = call;
+      if (patterns.size > maxCachedPatterns) patterns.clear();
+      if (!patterns.has(path))
+        patterns.set(path, this.#includesData([path]) ? toPathPattern(path) : null);
+      const pattern = patterns.get(path);
+      return typeof pattern === 'string' && onCall({ ...call, pattern });
+    };
   }
 
   /** Drops or tears what is not durable. */

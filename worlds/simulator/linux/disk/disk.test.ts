@@ -165,6 +165,17 @@ it.each<[string, (mounted: MountedModel) => void, (string | undefined)[], (strin
     [],
   ],
   [
+    'a truncation that is followed by an extension',
+    ({ create, sync, disk }) => {
+      const file = create('file', 'ab');
+      sync('all');
+      disk.resize(file, 1);
+      disk.resize(file, 3);
+    },
+    ['ab', 'a', 'a\0', 'a\0\0'],
+    [],
+  ],
+  [
     'a replacement of which only the directory was synced',
     ({ create, sync, files, at }) => {
       create('file', 'o');

@@ -32,6 +32,27 @@ export interface Sync extends Commit, Pick<SyncOptions, 'range'> {}
  */
 export type PathKind = 'data' | 'memory' | 'cache' | 'other';
 
+/** A call of a program on its data, which is about to take effect. */
+export interface StorageCall {
+  readonly verb:
+    | 'sync of'
+    | 'append to'
+    | 'write to'
+    | 'truncation of'
+    | 'extension of'
+    | 'creation of'
+    | 'rename to'
+    | 'removal of';
+  /** That of a directory ends with a slash. */
+  readonly path: string;
+  /** How a bad disk can make it fail. */
+  readonly error?: 'EIO' | 'ENOSPC' | undefined;
+  /** Whether the disk's fault is waiting for a call to give that error. */
+  readonly isArmed: boolean;
+  /** A sync takes time, so it is reported twice: with this set, and when it completes. */
+  readonly isBeginning?: boolean;
+}
+
 /** The default of `vm.dirty_expire_centisecs`, and the interval at which XFS writes its journal. */
 const expiryMs = 30_000;
 const writebackIntervalNs = 1e9;
@@ -53,6 +74,8 @@ export class Disk {
   record: RecordEvent | undefined;
   /** Learns of every change that the program has not made. */
   onDamage: ((damage: Damage) => void) | undefined;
+  /** Returns whether a call must fail, which only an armed one may. Default: the first such call fails. */
+  onCall: ((call: StorageCall) => boolean) | undefined;
   readonly #time: Simulation;
   readonly #isOrdered: boolean;
   readonly #journal: Journal;
@@ -60,6 +83,8 @@ export class Disk {
   /** When each file with dirty pages got the first of them. */
   readonly #dirtySinceMs = new Map<RegularFile, number>();
   readonly #writtenMs = new WeakMap<Inode, number>();
+  /** The fault under which the disk has run out of space. */
+  #filledUnder: DiskFault | undefined;
   #sequence = 0;
   #hasTimer = false;
 
@@ -67,7 +92,7 @@ export class Disk {
     this.#time = time;
     this.#isOrdered = rules !== 'posix';
     this.#journal = new Journal(this.#isOrdered, ({ sequence, resize }) => {
-      if (resize) this.#contents.get(resize.file)?.commitResize(sequence, resize.size);
+      if (resize) this.#contents.get(resize.file)?.commitResize(sequence, resize);
     });
   }
 
@@ -82,8 +107,27 @@ export class Disk {
     return kind !== 'memory' && kind !== 'cache';
   }
 
+  /** Returns whether the call must fail. A failed sync uses up one of the fault's failures. */
+  reportCall(call: Omit<StorageCall, 'isArmed'>): boolean {
+    const { full, failingSyncs } = this.fault;
+    const isArmed =
+      call.error === 'EIO'
+        ? failingSyncs > 0
+        : call.error === 'ENOSPC' && full && this.#filledUnder !== this.fault;
+    const fails = this.onCall?.({ ...call, isArmed }) ?? isArmed;
+    if (fails && call.error === 'EIO')
+      this.fault = { ...this.fault, failingSyncs: failingSyncs - 1 };
+    return fails;
+  }
+
+  /** Called when the first call has failed for lack of space. */
+  fill(staysFull: boolean): void {
+    if (staysFull) this.#filledUnder = this.fault;
+    else this.fault = { ...this.fault, full: false };
+  }
+
   isFullFor(file: RegularFile): boolean {
-    return this.fault.full && this.holds(file);
+    return this.#filledUnder === this.fault && this.holds(file);
   }
 
   write(file: RegularFile, offset: number, bytes: Uint8Array): void {
@@ -111,8 +155,10 @@ export class Disk {
   }
 
   resize(file: RegularFile, size: number): void {
-    if (!this.tracks(file)) file.content.resize(size);
-    if (size === file.content.size) return;
+    if (!this.tracks(file) || size === file.content.size) {
+      file.content.resize(size);
+      return;
+    }
     if (this.record && this.holds(file))
       this.record(
         'file',
@@ -120,7 +166,8 @@ export class Disk {
       );
     file.protectPages?.();
     const unsynced = this.#prepare(file);
-    unsynced.resize(this.#addEntry({ slots: [], file, resize: { file, size } }), size);
+    const resize = { file, size, isExtension: size > file.content.size };
+    unsynced.resize(this.#addEntry({ slots: [], file, resize }), size);
   }
 
   /** Reserves blocks, as `fallocate` does. If the file is to grow, call `resize` next. */
@@ -155,13 +202,6 @@ export class Disk {
       if (!unsynced.isDirty()) this.#dirtySinceMs.delete(file);
       if (unsynced.isEmpty()) this.#contents.delete(file);
     }
-  }
-
-  /** Whether the fault makes the sync of this file fail. If so, that failure is used up. */
-  takeSyncFailure(file: RegularFile): boolean {
-    if (this.fault.failingSyncs === 0 || !this.holds(file)) return false;
-    this.fault = { ...this.fault, failingSyncs: this.fault.failingSyncs - 1 };
-    return true;
   }
 
   /**

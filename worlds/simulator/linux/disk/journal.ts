@@ -1,5 +1,6 @@
 import { Directory, type Inode, type RegularFile } from '../files/inodes.ts';
 import type { LossChoices } from './loss-choices.ts';
+import type { Resize } from './unsynced-content.ts';
 
 /** The change of one name. */
 export interface Slot {
@@ -16,7 +17,7 @@ export interface JournalEntry {
   readonly slots: readonly Slot[];
   /** The file that it creates, resizes or gives blocks, which even `fdatasync` must save. */
   readonly file?: Inode | undefined;
-  readonly resize?: { readonly file: RegularFile; readonly size: number };
+  readonly resize?: Resize & { readonly file: RegularFile };
 }
 
 /** What a sync asks of the journal. */

@@ -15,6 +15,7 @@ import {
   describeTree,
   drawSequence,
   isSameTree,
+  rareSequences,
   readTree,
   runSequence,
 } from './testing/crash-sequences.ts';
@@ -54,6 +55,7 @@ describe.each(['ext4', 'xfs'])('a crash of a real %s', (kind) => {
       const sequences = Array.from({ length: count }, (_, at) =>
         drawSequence(store, rngOf(firstSeed + at, 'crash')),
       );
+      sequences.push(...rareSequences);
       const trees = await crashImages(kind, directory, sequences);
       const crashes = sequences.map((steps, at) => ({
         seed: firstSeed + at,
@@ -64,7 +66,7 @@ describe.each(['ext4', 'xfs'])('a crash of a real %s', (kind) => {
         .filter(({ steps, tree }) => !canModelLeave(store, steps, tree))
         .map(({ seed, steps, tree }) =>
           [
-            `seed ${seed}`,
+            seed < firstSeed + count ? `seed ${seed}` : 'a rare sequence',
             ...steps.map((step) => Object.values(step).join(' ')),
             ...describeTree(tree),
           ].join('\n'),

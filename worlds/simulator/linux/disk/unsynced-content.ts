@@ -9,6 +9,11 @@ export interface Extent {
   readonly bytes: Uint8Array;
 }
 
+export interface Resize {
+  readonly size: number;
+  readonly isExtension: boolean;
+}
+
 /** A change within one page. */
 interface Change {
   /** An `allocation` is a write to a page without a block, and a `removal` is part of a truncation. */
@@ -20,6 +25,8 @@ interface Change {
   readonly old: Uint8Array;
   /** Whether a failed sync has marked the page as clean, so that nothing will write it. */
   hasFailed?: boolean;
+  /** Whether it is the zeros of a truncation that the journal has committed. */
+  readonly isCommitted?: boolean;
 }
 
 /** A page of which the program can no longer read some bytes. */
@@ -80,7 +87,7 @@ export class UnsyncedContent {
   write(offset: number, bytes: Uint8Array): void {
     const content = this.#content;
     const end = offset + bytes.length;
-    const replaced = content.read(offset, bytes.length);
+    const replaced = content.inspect(offset, bytes.length);
     for (let from = offset; from < end; from = alignUp(from + 1)) {
       const pageEnd = alignUp(from + 1);
       const to = Math.min(end, pageEnd);
@@ -109,22 +116,23 @@ export class UnsyncedContent {
       const from = Math.max(page, size);
       const to = page + pageBytes;
       const kind = page < size ? 'overwrite' : 'removal';
-      this.#add({ kind, sequence, from, to, old: content.read(from, to - from) });
+      this.#add({ kind, sequence, from, to, old: content.inspect(from, to - from) });
     }
     this.#sizes.push({ sequence, value: size });
     content.resize(size);
   }
 
-  /** Called when the journal commits a `resize`. The commit waits for the zeros of a truncation. */
-  commitResize(sequence: number, size: number): void {
+  /** Called when the journal commits a `resize`. */
+  commitResize(sequence: number, { size, isExtension }: Resize): void {
     this.#savedSize = size;
     this.#sizes = this.#sizes.filter((version) => version.sequence > sequence);
-    this.#rewrite((page, changes) => {
+    this.#rewrite((_, changes) => {
       const own = changes.findIndex((change) => change.sequence === sequence);
-      const [first] = changes;
-      const later = changes.slice(own + 1);
-      if (own < 0 || changes[own]?.kind === 'removal' || first?.kind !== 'allocation') return later;
-      return [{ ...first, from: page, to: page + pageBytes }, ...later];
+      const change = changes[own];
+      if (change === undefined) return isExtension ? hideTruncated(changes) : changes;
+      return change.kind === 'removal'
+        ? changes.slice(own + 1)
+        : changes.with(own, { ...change, isCommitted: true });
     });
   }
 
@@ -141,7 +149,7 @@ export class UnsyncedContent {
       return changes.filter((change) => {
         if (change.sequence > sequence || change.hasFailed) return true;
         if (change.kind === 'allocation') needed = Math.max(needed, change.sequence);
-        end = Math.max(end, change.to);
+        if (!change.isCommitted) end = Math.max(end, change.to);
         return false;
       });
     });
@@ -169,8 +177,8 @@ export class UnsyncedContent {
         return changes;
       for (const change of writes) change.hasFailed = true;
       if (!evicts) return changes;
-      const cached = this.#content.read(page, pageBytes);
-      const [{ value }] = listVersions(page, cached, writes) as [Version<Buffer>];
+      const cached = this.#content.inspect(page, pageBytes);
+      const [{ value }] = listVersions(page, cached, hideTruncated(writes)) as [Version<Buffer>];
       const saved = value.subarray(0, cached.length);
       this.#content.write(page, saved);
       const extent = findLostExtent(page, cached, saved);
@@ -193,11 +201,13 @@ export class UnsyncedContent {
     const offsets = new Set([...this.#pages.keys(), ...content.listPages(size, content.size)]);
     const cachedPages = [...offsets]
       .sort((one, other) => one - other)
-      .map((page) => [page, content.read(page, pageBytes)] as const);
+      .map((page) => [page, content.inspect(page, pageBytes)] as const);
     content.resize(size);
     const lostPages: LostPage[] = [];
     for (const [page, cached] of cachedPages) {
-      const changes = this.#pages.get(page) ?? [];
+      const all = this.#pages.get(page) ?? [];
+      // XFS can record the size of a later page before it has written the zeros of a truncation.
+      const changes = size > page + pageBytes ? all : hideTruncated(all);
       const [first] = changes;
       const versions = listVersions(page, cached, changes);
       // Whatever follows a lost truncation went to another block.
@@ -222,7 +232,7 @@ export class UnsyncedContent {
           allowsPartialBlocks &&
           !whole.some((version) => sector.equals(version.value.subarray(at, at + sectorBytes)));
       }
-      if (!left.equals(content.read(page, pageBytes))) content.write(page, left);
+      if (!left.equals(content.inspect(page, pageBytes))) content.write(page, left);
       const extent = findLostExtent(page, cached, left);
       const hasFailedSync = changes.some(({ hasFailed }) => hasFailed);
       isPartialBlock &&= left.some((byte) => byte !== 0);
@@ -256,6 +266,22 @@ export class UnsyncedContent {
 
 function overlaps(page: number, [from, to]: Range = [0, Infinity]): boolean {
   return page < to && from < page + pageBytes;
+}
+
+/** Rewrites the changes as if the bytes that a committed truncation has cut off had always been zeros. */
+function hideTruncated(changes: readonly Change[]): Change[] {
+  let left: Change[] = [];
+  for (const change of changes) {
+    if (change.isCommitted) left = left.map((earlier) => clip(earlier, change.from));
+    else left.push(change);
+  }
+  return left;
+}
+
+function clip(change: Change, size: number): Change {
+  const from = Math.min(change.from, size);
+  const to = Math.min(change.to, size);
+  return { ...change, from, to, old: change.old.subarray(0, to - from) };
 }
 
 /** Lists the writes to the block that a page has now. */

@@ -109,9 +109,15 @@ export class Content {
   }
 
   read(offset: number, maxBytes: number): Buffer {
+    const bytes = this.inspect(offset, maxBytes);
+    if (bytes.length > 0) this.onRead?.();
+    return bytes;
+  }
+
+  /** Reads for the simulator itself, so that `onRead` is not called. */
+  inspect(offset: number, maxBytes: number): Buffer {
     const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(maxBytes, this.size - offset)));
     if (bytes.length === 0) return bytes;
-    this.onRead?.();
     if (this.#buffer !== undefined) {
       const copied = offset < this.#buffer.length ? this.#buffer.copy(bytes, 0, offset) : 0;
       return copied < bytes.length ? bytes.fill(0, copied) : bytes;

@@ -34,6 +34,15 @@ export class Backlog {
     this.#sinceNs = this.#time.nowNs();
   }
 
+  /** Holds other flows from now on. It delivers the backlog of those that are no longer held. */
+  holdInstead(isHeld: (flow: Flow) => boolean): void {
+    const released = [...this.#queues].filter(([flow]) => !isHeld(flow));
+    this.#isHeld = isHeld;
+    for (const [flow] of released) this.#queues.delete(flow);
+    const packets = released.flatMap(([, queue]) => queue.splice(0));
+    for (const { deliver } of packets) deliver();
+  }
+
   /**
    * Delivers the backlog within about twice this time. Each flow between nodes repeats its timing,
    * compressed and with a lag of its own. The newest clients come first, because only a request that

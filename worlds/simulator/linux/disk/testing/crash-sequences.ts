@@ -49,6 +49,40 @@ const filePaths = ['a', 'b', 'c', 'd/a', 'e/a'];
 /** Longer than a tick of the clock that gives files their times. */
 const waitMs = 12;
 
+function afterSavedFile(length: number, ...steps: Step[]): Step[] {
+  return [
+    { call: 'create', path: 'a' },
+    { call: 'write', path: 'a', length, byte: 1, sync: '' },
+    { call: 'syncfs' },
+    ...steps,
+  ];
+}
+
+/** Sequences whose results are surprising, and that few seeds draw. */
+export const rareSequences: readonly Step[][] = [
+  // ext4 records the size of the first append, but not the end of the synced page.
+  afterSavedFile(
+    100,
+    { call: 'write', path: 'a', offset: 2000, length: 50, byte: 2, sync: '' },
+    { call: 'write', path: 'a', offset: 5000, length: 50, byte: 3, sync: '' },
+    { call: 'write', path: 'a', length: 50, byte: 4, sync: 'all' },
+  ),
+  // XFS commits a truncation without writing the page in which it ends.
+  afterSavedFile(
+    4000,
+    { call: 'write', path: 'a', offset: 1000, length: 2000, byte: 2, sync: '' },
+    { call: 'truncate', path: 'a', length: 2000 },
+    { call: 'commit' },
+  ),
+  // What it has cut off then returns if a later page is saved.
+  afterSavedFile(
+    4000,
+    { call: 'truncate', path: 'a', length: 2000 },
+    { call: 'commit' },
+    { call: 'write', path: 'a', offset: 5000, length: 50, byte: 2, sync: 'data' },
+  ),
+];
+
 /** Draws some calls that are made durable, and then those that the crash can affect. */
 export function drawSequence(store: ContentStore, rng: Rng): Step[] {
   const model = mountModel(store, 'ext4');

@@ -1,0 +1,152 @@
+import { expect, it } from 'vitest';
+import type { AmbushMove } from '../../../../core/faults/ambush.ts';
+import { rngOf } from '../../../../core/math/rng.ts';
+import { createSimulation } from '../../virtual-time.ts';
+import type { DataCall } from '../disk/data-files.ts';
+import { toPathPattern } from '../disk/path-pattern.ts';
+import { Backlog } from '../network/backlog.ts';
+import type { Flow } from '../network/ip.ts';
+import { SlowParts } from '../slow-parts.ts';
+import { EventAmbushes } from './at-events.ts';
+
+const electionMs = 100;
+const snapshotSteps = ['creation of', 'append to', 'sync of', 'rename to', 'removal of'] as const;
+
+/** Creates a cluster whose nodes have served for a while. The test makes their calls. */
+function setUp(seed: number, nodes = 1) {
+  const time = createSimulation();
+  const rng = rngOf(seed);
+  const backlog = new Backlog(time);
+  const ambushes = new EventAmbushes({ time, rng, backlog, electionMs, seed });
+  const crashes: string[] = [];
+  const machines = Array.from({ length: nodes }, (_, at) => ({
+    id: `n${at + 1}`,
+    slowParts: new SlowParts(time, rng),
+    crash: ({ why }: { why: string }) => void crashes.push(why),
+    note: () => undefined,
+    suspend: () => undefined,
+    wake: () => undefined,
+  }));
+  const call = (verb: DataCall['verb'], path: string, isArmed = false, node = 0): boolean =>
+    ambushes.calls.observe(machines[node]!, {
+      verb,
+      path,
+      pattern: toPathPattern(path),
+      isArmed,
+      error: verb === 'sync of' ? 'EIO' : undefined,
+    });
+  const emit = (kind: 'start' | 'reply' | 'receive', node = 0) =>
+    ambushes.observe(machines[node]!, { kind, name: '' });
+  const wait = (ms: number): void => {
+    const untilNs = time.nowNs() + 1e6 * ms;
+    time.after(1e6 * ms, () => undefined);
+    while (time.nowNs() < untilNs) time.step();
+  };
+  const begin = (more: Partial<AmbushMove> = {}) =>
+    ambushes.begin(
+      { shape: 'power', moves: [{ shape: 'power', event: 'call', isRare: true, ...more }] },
+      machines,
+    );
+  emit('start');
+  call('creation of', '/data/log');
+  emit('reply');
+  for (let count = 0; count < 500; count++) call('sync of', '/data/log');
+  return { ambushes, backlog, crashes, call, emit, wait, begin };
+}
+
+type Cluster = ReturnType<typeof setUp>;
+
+/** Takes a snapshot, unless the power fails. */
+function takeSnapshot({ call, crashes }: Cluster, number: number): void {
+  const before = crashes.length;
+  for (const verb of snapshotSteps)
+    if (crashes.length === before) call(verb, `/data/snap-${number}`);
+}
+
+const expectedCrashes = (number: number) =>
+  snapshotSteps.map((verb) => `after the ${verb} /data/snap-${number}`);
+
+it('consecutive seeds cut the power at consecutive steps of a sequence that occurs once', () => {
+  const crashes = snapshotSteps.flatMap((_, seed) => {
+    const cluster = setUp(seed);
+    cluster.begin();
+    takeSnapshot(cluster, 7);
+    return cluster.crashes;
+  });
+  expect(crashes).toEqual(expectedCrashes(7));
+});
+
+it('one run goes through every step of a sequence that is repeated', () => {
+  for (let seed = 0; seed < 12; seed++) {
+    const cluster = setUp(seed);
+    for (let number = 0; number < 10; number++) {
+      cluster.wait(electionMs);
+      cluster.begin();
+      takeSnapshot(cluster, number);
+    }
+    const rare = cluster.ambushes.calls.kinds.list().filter(({ kind }) => kind.includes('snap'));
+    expect(rare.map(({ powerLosses }) => powerLosses)).toEqual([1, 1, 1, 1, 1]);
+  }
+});
+
+it('an error waits for a rare sync once the common one has had some', () => {
+  const { ambushes, call, wait } = setUp(0);
+  const syncLog = (): boolean => {
+    wait(1);
+    return call('sync of', '/data/log', true);
+  };
+  for (let errors = 0; errors < 2;) if (syncLog()) errors++;
+  expect(Array.from({ length: electionMs }, syncLog)).not.toContain(true);
+  expect(call('sync of', '/data/snap-1', false)).toBe(false);
+  expect(call('sync of', '/data/snap-2', true)).toBe(true);
+  expect(ambushes.calls.kinds.list()).toEqual([
+    { kind: 'sync of /data/log', powerLosses: 0, errors: 2 },
+    { kind: 'sync of /data/snap-*', powerLosses: 0, errors: 1 },
+  ]);
+});
+
+it('a call of a restart is a kind of its own, and one of the first start is none', () => {
+  const { ambushes, call, emit } = setUp(0);
+  emit('start');
+  call('truncation of', '/data/log');
+  emit('reply');
+  call('truncation of', '/data/log');
+  expect(ambushes.calls.kinds.list().map(({ kind }) => kind)).toEqual([
+    'sync of /data/log',
+    'truncation of /data/log during a start',
+    'truncation of /data/log',
+  ]);
+});
+
+it('after a fault, the only majority is the damaged node and one that is behind', () => {
+  const { ambushes, backlog, call, emit, begin } = setUp(0, 3);
+  const delivered: string[] = [];
+  const send = (from: string, to: string): void => {
+    const flow = { from: { node: from, hasLinkTo: () => true }, to: { node: to } };
+    backlog.receive(flow as unknown as Flow, () => delivered.push(`${from} to ${to}`));
+  };
+  for (const node of [1, 1, 0]) emit('receive', node);
+  begin({ cutsMinority: true });
+  send('n2', 'n1');
+  send('n2', 'n3');
+  call('rename to', '/data/vote');
+  send('n2', 'n1');
+  send('n1', 'n3');
+  // n3 has not got what the leader n2 sent while it was cut off.
+  expect(delivered).toEqual(['n2 to n1', 'n1 to n3']);
+  expect(ambushes.steps.map(({ step }) => step)).toEqual([
+    'n3 cut off',
+    'n1 lost power',
+    'n2 cut off',
+  ]);
+  ambushes.end();
+  expect(delivered).toHaveLength(4);
+});
+
+it('the next ambush cuts off a healthy node for one that had an error', () => {
+  const { ambushes, call, emit, begin } = setUp(0, 3);
+  for (const node of [0, 0, 2]) emit('receive', node);
+  expect(call('sync of', '/data/vote', true)).toBe(true);
+  begin();
+  expect(ambushes.steps.map(({ step }) => step)).toEqual(['n3 cut off']);
+});

@@ -1,0 +1,155 @@
+// Injects power losses and errors at the storage calls that call-kinds.ts selects.
+//
+// Replication hides what one node loses, because a healthy replica soon repairs it. So a minority is cut
+// off beforehand, and falls behind. At the fault, those nodes change places with healthy ones. The only
+// majority then consists of the damaged node and those that are behind, and depends on what it has kept.
+import type { AmbushMove, AmbushStep } from '../../../../core/faults/ambush.ts';
+import type { NodeId } from '../../../../core/cluster/node-id.ts';
+import type { DataCall } from '../disk/data-files.ts';
+import type { AmbushActions, AmbushOptions, Target } from './actions.ts';
+import { type CallKind, CallKinds } from './call-kinds.ts';
+
+export interface CallAmbushOptions extends AmbushOptions {
+  readonly actions: AmbushActions;
+  /** Returns how many of the latest messages a node has received. A leader gets the most. */
+  readonly countReceived: (node: NodeId) => number;
+  readonly onStep: (step: Omit<AmbushStep, 'afterMs'>) => void;
+}
+
+/** The time that the new majority gets to elect a leader and serve clients. */
+const electionsToSettle = 3;
+/** A program has many kinds of calls in its start, and would otherwise be down for most of the run. */
+const maxInterruptedStarts = 2;
+
+export class CallAmbushes {
+  readonly kinds: CallKinds;
+  readonly #options: CallAmbushOptions;
+  /** Since when the disk of each node has had an error ready. */
+  readonly #armedMs = new Map<string, number>();
+  #move: AmbushMove | undefined;
+  #machines: readonly Target[] = [];
+  #cutOff: readonly Target[] = [];
+  /** The node of the last error, until healthy nodes have been cut off for it. */
+  #damaged: Target | undefined;
+  #settledMs = 0;
+  #interruptedStarts = 0;
+
+  constructor(options: CallAmbushOptions) {
+    this.#options = options;
+    this.kinds = new CallKinds(options);
+  }
+
+  begin(move: AmbushMove, machines: readonly Target[]): void {
+    this.#move = move;
+    this.#machines = machines;
+    this.#settledMs = this.#nowMs();
+    this.#interruptedStarts = 0;
+    if (this.#damaged !== undefined) this.#cutOffHealthy(this.#damaged);
+    else if (move.cutsMinority === true)
+      this.#cutOffMinority(this.#sortByActivity(machines).reverse(), 'so that it falls behind');
+  }
+
+  end(): void {
+    this.#move = undefined;
+    this.#cutOff = [];
+  }
+
+  /** Returns whether the call must fail. Errors are part of a disk fault, and need no ambush to be active. */
+  observe(machine: Target, call: DataCall): boolean {
+    const kind = this.kinds.record(machine.id, call);
+    if (kind === undefined) return false;
+    if (this.#isErrorDue(machine, call, kind)) {
+      this.kinds.recordHit(kind, 'error');
+      this.#damaged = machine;
+      if (this.#move !== undefined && this.#nowMs() >= this.#settledMs)
+        this.#cutOffHealthy(machine);
+      return true;
+    }
+    if (this.#move !== undefined && this.#isPowerLossDue(call, kind))
+      this.#cutPower(machine, call, kind);
+    return false;
+  }
+
+  #isErrorDue({ id }: Target, { error, isArmed }: DataCall, kind: CallKind): boolean {
+    if (error === undefined) return false;
+    const key = `${id} ${error}`;
+    const sinceMs = this.#armedMs.get(key) ?? this.#nowMs();
+    const isDue = isArmed && this.kinds.isDue(kind, 'error', this.#nowMs() - sinceMs);
+    if (isArmed && !isDue) this.#armedMs.set(key, sinceMs);
+    else this.#armedMs.delete(key);
+    return isDue;
+  }
+
+  #isPowerLossDue({ isBeginning }: DataCall, kind: CallKind): boolean {
+    if (kind.isDuringStart && this.#interruptedStarts >= maxInterruptedStarts) return false;
+    // The power can fail on either side of a sync.
+    if (isBeginning === true && this.#options.rng.float() < 0.5) return false;
+    return this.kinds.isDue(kind, 'power', this.#nowMs() - this.#settledMs);
+  }
+
+  #cutPower(source: Target, call: DataCall, kind: CallKind): void {
+    const { actions, onStep } = this.#options;
+    const move = this.#move as AmbushMove;
+    const hasSettled = this.#nowMs() >= this.#settledMs;
+    const moment = `${call.isBeginning === true ? 'during' : 'after'} the ${call.verb} ${call.path}`;
+    this.kinds.recordHit(kind, 'power');
+    this.#interruptedStarts = kind.isDuringStart ? this.#interruptedStarts + 1 : 0;
+    let downMs = 0;
+    for (const machine of move.hitsAll === true ? this.#machines : [source]) {
+      const why = machine === source ? moment : `${moment} on ${source.id}`;
+      downMs = Math.max(downMs, actions.inject(move, machine, why));
+      onStep({ step: `${machine.id} lost power`, node: machine.id, action: 'power' });
+    }
+    if (hasSettled && move.hitsAll !== true) this.#cutOffHealthy(source);
+    this.#settledMs = this.#nowMs() + downMs + this.#getSettlingMs();
+  }
+
+  #cutOffHealthy(damaged: Target): void {
+    const others = this.#sortByActivity(this.#machines.filter((machine) => machine !== damaged));
+    const isBehind = (machine: Target): number => Number(this.#cutOff.includes(machine));
+    this.#cutOffMinority(
+      others.sort((one, other) => isBehind(one) - isBehind(other)),
+      `so that a majority needs ${damaged.id}`,
+    );
+    this.#damaged = undefined;
+    this.#settledMs = this.#nowMs() + this.#getSettlingMs();
+  }
+
+  /** Cuts off the first candidates, in place of the nodes that are cut off now. */
+  #cutOffMinority(candidates: readonly Target[], why: string): void {
+    const { backlog, onStep } = this.#options;
+    const minority = candidates.slice(0, this.#countMinority());
+    if (minority.length === 0) return;
+    for (const machine of this.#cutOff)
+      if (!minority.includes(machine)) machine.note('reconnected');
+    for (const machine of minority.filter((each) => !this.#cutOff.includes(each))) {
+      machine.note(`cut off (${why})`);
+      onStep({ step: `${machine.id} cut off`, node: machine.id, action: 'isolate' });
+    }
+    this.#cutOff = minority;
+    backlog.holdInstead(
+      ({ from, to }) =>
+        from.hasLinkTo(to) && minority.some(({ id }) => id === from.node || id === to.node),
+    );
+  }
+
+  /** Puts the busiest node first. */
+  #sortByActivity(machines: readonly Target[]): Target[] {
+    const { rng, countReceived } = this.#options;
+    return rng
+      .shuffle(machines)
+      .sort((one, other) => countReceived(other.id) - countReceived(one.id));
+  }
+
+  #countMinority(): number {
+    return Math.floor((this.#machines.length - 1) / 2);
+  }
+
+  #getSettlingMs(): number {
+    return this.#machines.length === 1 ? 0 : electionsToSettle * this.#options.electionMs;
+  }
+
+  #nowMs(): number {
+    return this.#options.time.nowNs() / 1e6;
+  }
+}

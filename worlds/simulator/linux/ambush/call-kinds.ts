@@ -1,0 +1,141 @@
+// Groups the storage calls of a cluster by kind, and decides which call gets the next fault. Nearly all
+// calls are appends to a log and their syncs, so a fault at a random call would hardly ever meet the
+// sync of a snapshot. A run therefore gives every rare kind one fault of each sort as soon as it can,
+// and the other kinds wait for longer the more often they were hit.
+import type { NodeId } from '../../../../core/cluster/node-id.ts';
+import type { Rng } from '../../../../core/math/rng.ts';
+import type { CallKindCoverage } from '../../../../core/simulation/storage-calls.ts';
+import type { Simulation } from '../../virtual-time.ts';
+import type { DataCall } from '../disk/data-files.ts';
+import type { NodeEvent } from '../node-event.ts';
+
+export type CallFault = 'power' | 'error';
+
+export interface CallKind {
+  readonly name: string;
+  readonly isDuringStart: boolean;
+  readonly hits: Record<CallFault, number>;
+  count: number;
+  canFail: boolean;
+}
+
+export interface CallKindOptions {
+  readonly time: Simulation;
+  readonly rng: Rng;
+  readonly electionMs: number;
+  readonly seed: number;
+}
+
+/** A start ends with the first reply to a client, or after this time on a node that has no clients. */
+const maxStartMs = 2000;
+/** A kind is rare if the most common one has occurred this many times as often. */
+const rarity = 20;
+/** The usual number of steps of a snapshot or a rotation, and of those that can fail. */
+const minSequenceLength = { power: 6, error: 2 } as const;
+/** Names that look like words can still be random. */
+const maxKinds = 300;
+
+/** How many elections a kind must wait for its next fault. A program usually exits after an error. */
+const countElectionsToWait: Readonly<Record<CallFault, (hits: number) => number>> = {
+  power: (hits) => 0.1 * (1 + Math.min(hits, 10)),
+  error: (hits) => 0.1 * (3 ** hits - 1),
+};
+
+export class CallKinds {
+  readonly #options: CallKindOptions;
+  readonly #kinds = new Map<string, CallKind>();
+  /** The nodes that have yet to reply since their start. */
+  readonly #starts = new Map<NodeId, { readonly atMs: number; readonly isFirst: boolean }>();
+  readonly #started = new Set<NodeId>();
+  /** When each rare kind was passed over, since the last fault. */
+  readonly #passedMs = { power: new Map<CallKind, number>(), error: new Map<CallKind, number>() };
+  #maxCount = 0;
+  #turn: number;
+
+  constructor(options: CallKindOptions) {
+    this.#options = options;
+    this.#turn = options.seed;
+  }
+
+  observe(node: NodeId, { kind }: NodeEvent): void {
+    if (kind === 'reply') this.#starts.delete(node);
+    if (kind !== 'start') return;
+    this.#starts.set(node, { atMs: this.#nowMs(), isFirst: !this.#started.has(node) });
+    this.#started.add(node);
+  }
+
+  /** Returns undefined during the first start of a node, which no fault can reach. */
+  record(node: NodeId, { verb, pattern, error }: DataCall): CallKind | undefined {
+    const start = this.#starts.get(node);
+    const isDuringStart = start !== undefined && this.#nowMs() - start.atMs < maxStartMs;
+    if (isDuringStart && start.isFirst) return undefined;
+    const phase = isDuringStart ? ' during a start' : '';
+    let name = `${verb} ${pattern}${phase}`;
+    if (this.#kinds.size >= maxKinds && !this.#kinds.has(name))
+      name = `${verb} another file${phase}`;
+    const kind = this.#kinds.get(name) ?? {
+      name,
+      isDuringStart,
+      hits: { power: 0, error: 0 },
+      count: 0,
+      canFail: false,
+    };
+    this.#kinds.set(name, kind);
+    kind.canFail ||= error !== undefined;
+    this.#maxCount = Math.max(this.#maxCount, ++kind.count);
+    return kind;
+  }
+
+  /** Whether the latest call of a kind gets a fault, which has been waiting for this long. */
+  isDue(kind: CallKind, fault: CallFault, waitedMs: number): boolean {
+    if (this.#isUntried(kind, fault)) return this.#isNextInTurn(kind, fault);
+    const { rng, electionMs } = this.#options;
+    const share = kind.count / this.#maxCount;
+    const waitMs = electionMs * countElectionsToWait[fault](kind.hits[fault]) * (1 + share);
+    // Otherwise it would always be the first of the calls that one commit makes.
+    return waitedMs >= waitMs && rng.float() < 0.5;
+  }
+
+  recordHit(kind: CallKind, fault: CallFault): void {
+    kind.hits[fault]++;
+    this.#passedMs[fault].clear();
+    this.#turn++;
+  }
+
+  list(): CallKindCoverage[] {
+    return [...this.#kinds.values()].map(({ name, hits, canFail }) => ({
+      kind: name,
+      powerLosses: hits.power,
+      ...(canFail && { errors: hits.error }),
+    }));
+  }
+
+  #isUntried({ hits, count, isDuringStart, canFail }: CallKind, fault: CallFault): boolean {
+    const isRare = isDuringStart || count * rarity <= this.#maxCount;
+    return isRare && hits[fault] === 0 && (fault === 'power' || canFail);
+  }
+
+  /**
+   * Rare calls come in sequences, such as the steps of a snapshot, and a fault at the first step would
+   * hide the others. So the seed's number says how many untried kinds to pass over, and consecutive seeds
+   * begin with consecutive steps. If a sequence is shorter than that, its next repetition is hit.
+   */
+  #isNextInTurn(kind: CallKind, fault: CallFault): boolean {
+    const passedMs = this.#passedMs[fault];
+    const earlierMs = passedMs.get(kind);
+    if (earlierMs !== undefined) return this.#nowMs() - earlierMs > this.#options.electionMs / 2;
+    const isInPhase = ({ isDuringStart }: CallKind): boolean =>
+      isDuringStart === kind.isDuringStart;
+    const untried = [...this.#kinds.values()].filter(
+      (each) => isInPhase(each) && this.#isUntried(each, fault),
+    );
+    const toPass = this.#turn % Math.max(minSequenceLength[fault], untried.length);
+    if ([...passedMs.keys()].filter(isInPhase).length >= toPass) return true;
+    passedMs.set(kind, this.#nowMs());
+    return false;
+  }
+
+  #nowMs(): number {
+    return this.#options.time.nowNs() / 1e6;
+  }
+}

@@ -1,0 +1,35 @@
+// Reports the calls on a program's data before they take effect, so that a fault can meet them.
+import { fromName } from '../abi.ts';
+import type { StorageCall } from '../disk/disk.ts';
+import { fail } from '../errors.ts';
+import type { Entry } from '../files/file-system.ts';
+import { Directory, type Inode } from '../files/inodes.ts';
+import type { CallContext } from './context.ts';
+
+type Call = Pick<StorageCall, 'verb' | 'error' | 'isBeginning'>;
+
+/** Another process may free space right after the disk has filled up. */
+const oddsOfStayingFull = 2 / 3;
+
+/** Returns whether the call must fail. */
+export function reportCall(context: CallContext, inode: Inode, call: Call, name?: string): boolean {
+  const { disk } = context.files;
+  if (!disk.holds(inode)) return false;
+  const directory = inode instanceof Directory && inode.parent !== undefined ? '/' : '';
+  const path = fromName(`${inode.getPath()}${directory}${name ?? ''}`);
+  if (!disk.reportCall({ ...call, path })) return false;
+  if (call.error === 'ENOSPC') disk.fill(context.rng.float() < oddsOfStayingFull);
+  return true;
+}
+
+/** Reports a change of a name. A new name may need a block of its directory. */
+export function reportNameChange(
+  context: CallContext,
+  verb: 'creation of' | 'rename to' | 'removal of',
+  { directory, name }: Entry,
+): void {
+  const error = verb === 'removal of' ? undefined : 'ENOSPC';
+  if (!reportCall(context, directory, { verb, error }, name)) return;
+  context.onFailedCall(`${verb} ${fromName(`${directory.getPath()}/${name}`)} failed with ENOSPC`);
+  fail('ENOSPC');
+}
