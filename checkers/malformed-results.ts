@@ -14,6 +14,7 @@ import {
   truncateValue,
 } from './findings.ts';
 import { formatValue } from './models/value.ts';
+import { isCompaction } from './watch.ts';
 
 /** What the successful results of some operations must look like. */
 interface ResultShape {
@@ -39,6 +40,11 @@ const steps: ResultShape = {
   ops: ['txn', 'read'],
   expected: 'the steps of a transaction',
   accepts: (value) => isList(value) && value.every(isList),
+};
+const changes: ResultShape = {
+  ops: ['watch'],
+  expected: 'a list of changes',
+  accepts: (value) => steps.accepts(value) || isCompaction(value),
 };
 const listSteps: ResultShape = {
   ops: ['txn'],
@@ -73,7 +79,7 @@ const resultShapes: Readonly<Record<string, readonly ResultShape[]>> = {
   'rw-register': [steps],
   isolation: [steps],
   'long-fork': [steps],
-  watch: [{ ...steps, ops: ['watch'], expected: 'a list of changes' }],
+  watch: [changes],
   'append-list': [list],
   'whole-set': [list],
   'boolean-set': [flag],

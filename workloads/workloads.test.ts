@@ -37,7 +37,8 @@ describe.each(Object.values(workloads))('the workload $name', (workload) => {
   });
 
   it('generates exactly the operations that it declares', () => {
-    const names = new Set(proposed(workload.generator(options), 500, 1).map(({ op }) => op));
+    const generator = workload.generator({ ...options, clientOperations: workload.operations });
+    const names = new Set(proposed(generator, 500, 1).map(({ op }) => op));
     expect([...names].sort()).toEqual([...workload.operations].sort());
   });
 

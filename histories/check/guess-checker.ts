@@ -243,7 +243,7 @@ function bySpecialReads({ names, reads, hasListsWritten }: Traits): CheckerGuess
 /** The operations that each checker allows. The first one is required. */
 const checkerRules: readonly (readonly [readonly string[], string])[] = [
   [['generate'], 'unique-ids'],
-  [['watch', 'change'], 'watch'],
+  [['watch', 'change', 'delete-watched'], 'watch'],
   [['echo'], 'echo'],
   [['broadcast', 'read'], 'set-full'],
   [['transfer', 'read'], 'bank'],

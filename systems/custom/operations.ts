@@ -87,8 +87,14 @@ export interface Operations<Connection = undefined> {
    */
   change?: Operation<{ readonly key: string; readonly value: Json }, Connection>;
   /**
+   * Deletes a key that is being watched. Returns the revision of the deletion, or `null` if the key
+   * had no value. Without it, the `watch` workload deletes nothing.
+   */
+  deleteWatched?: Operation<{ readonly key: string }, Connection>;
+  /**
    * Returns the changes after revision `value` as `[revision, value]` pairs, or an empty array if
-   * there are none yet.
+   * there are none yet. The value of a deletion is `null`. If some of these changes were compacted
+   * away, it returns `{ compactedThrough: revision }`, and the next watch asks for the changes after that revision.
    */
   watch?: Operation<{ readonly key: string; readonly value: number }, Connection>;
 }

@@ -56,7 +56,13 @@ export interface Classification {
 /** Operations that find nothing if the key has no value. */
 const lookups: ReadonlySet<string> = new Set(['read', 'dequeue']);
 /** Built-in operations whose result is JSON. Those of a custom workload may have none. */
-const queries: ReadonlySet<string> = new Set([...lookups, 'add-and-get', 'acquire', 'watch']);
+const queries: ReadonlySet<string> = new Set([
+  ...lookups,
+  'add-and-get',
+  'acquire',
+  'watch',
+  'delete-watched',
+]);
 
 /**
  * Classifies a response as ok, failed or indeterminate, first by the rules in the user's system

@@ -4,6 +4,7 @@ import type { Json } from '../../../core/json.ts';
 /** The user-facing names of operations that workloads name differently. */
 const names: Readonly<Record<OpName, string>> = {
   'add-and-get': 'increment',
+  'delete-watched': 'deleteWatched',
   'guarded-write': 'guardedWrite',
   'renew-lease': 'renewLease',
 };

@@ -27,6 +27,8 @@ export interface GatewayResponse {
   readonly result?: {
     readonly TTL?: string;
     readonly canceled?: boolean;
+    /** Set if a watch was canceled because its start is older than this revision. */
+    readonly compact_revision?: string;
     readonly events?: readonly { readonly kv: KeyValue }[];
   };
 }

@@ -9,7 +9,7 @@ const isMissing = !isInstalled('etcd');
 const etcd = systems.etcd!;
 
 it.skipIf(isMissing)('etcd serves transactions, watches and locks', async () => {
-  const own = { locks: 'service', lockWaitMs: '20000' };
+  const own = { locks: 'service', lockWaitMs: '20000', compaction: 'deletions' };
   const connect: typeof etcd.driver.connect = (node, options) =>
     etcd.driver.connect(node, { ...options, settings: { ...options.settings, ...own } });
   await using cluster = await foreignCluster({ ...etcd, driver: { ...etcd.driver, connect } }, 1);
@@ -32,6 +32,25 @@ it.skipIf(isMissing)('etcd serves transactions, watches and locks', async () => 
     expect(told[1]).toBe(value);
     [revision] = told;
   }
+
+  const deletion = await ask('delete-watched', null);
+  expect(await ask('delete-watched', null)).toBeNull();
+  expect(
+    await eventually('a deletion', async () => ((await ask('watch', revision)) as Json[])[0]),
+  ).toEqual([deletion, null]);
+
+  // The client compacts at a deletion whose revision is a multiple of 8. A put changes the parity.
+  let compacted = Number(deletion);
+  while (compacted % 8 !== 0) {
+    if (compacted % 2 === 1) await ask('change', `odd ${compacted}`);
+    await ask('change', compacted);
+    compacted = Number(await ask('delete-watched', null));
+  }
+  const report = await eventually('a compaction', async () => {
+    const result = await ask('watch', 0);
+    return Array.isArray(result) ? undefined : result;
+  });
+  expect(report).toEqual({ compactedThrough: compacted - 1 });
 
   const leaseMs = 600_000;
   const first = await ask('acquire', { leaseMs });

@@ -15,6 +15,12 @@ const settings = [
     values: ['strict-serializable', 'serializable'],
     default: 'strict-serializable',
   }),
+  oneOf('compaction', {
+    summary:
+      "When the history of revisions is compacted: on etcd's own schedule, or also at some deletions of the `watch` workload.",
+    values: ['periodic', 'deletions'],
+    default: 'periodic',
+  }),
   oneOf('locks', {
     summary:
       "Whether dtest builds locks from registers, or uses etcd's lock service and its leases.",
@@ -44,7 +50,7 @@ interface Service {
 
 const baseServices: readonly Service[] = [
   { names: ['txn', 'open-accounts', 'transfer', 'read-accounts'], operations: transactions },
-  { names: ['generate', 'change', 'watch'], operations: watches },
+  { names: ['generate', 'change', 'delete-watched', 'watch'], operations: watches },
 ];
 const lockService: Service = { names: lockOperations, operations: locks };
 

@@ -21,10 +21,15 @@ interface Stream {
    */
   revision: number;
   readonly changes: [revision: number, value: unknown][];
+  /** Set if etcd has ended the watch because it had compacted the next changes. */
+  compactedThrough?: number;
 }
 
 /** etcd syncs watchers that start at a past revision every 100 ms. */
 const catchUpMs = 150;
+
+/** With `compaction=deletions`, one deletion in about this many is followed by a compaction. */
+const deletionsPerCompaction = 8;
 
 export const watches: Operations<{ stream?: Stream }> = {
   open: () => ({}),
@@ -35,9 +40,21 @@ export const watches: Operations<{ stream?: Stream }> = {
     await callGateway(node, 'kv/put', putRequest(key, value));
     return value;
   },
+  async deleteWatched({ key }, node) {
+    const { header, deleted } = await callGateway(node, 'kv/deleterange', { key: toBase64(key) });
+    if (deleted === undefined) return null;
+    const revision = Number(header.revision);
+    if (node.settings.compaction === 'deletions' && revision % deletionsPerCompaction === 0) {
+      // The deletion has happened, also if this fails because another client has compacted further.
+      await callGateway(node, 'kv/compaction', { revision }).catch(() => undefined);
+    }
+    return revision;
+  },
   async watch({ key, value: revision }, node) {
     let { stream } = node.connection;
-    if (stream?.key !== key || stream.revision !== revision || stream.closing.signal.aborted) {
+    const isBroken =
+      stream?.closing.signal.aborted === true && stream.compactedThrough === undefined;
+    if (stream?.key !== key || stream.revision !== revision || isBroken) {
       stream?.closing.abort();
       stream = { key, revision, closing: new AbortController(), changes: [] };
       node.connection.stream = stream;
@@ -45,20 +62,27 @@ export const watches: Operations<{ stream?: Stream }> = {
       await sleep(catchUpMs);
     }
     const changes = stream.changes.splice(0);
+    const { compactedThrough } = stream;
+    if (changes.length === 0 && compactedThrough !== undefined) return { compactedThrough };
     stream.revision = changes.at(-1)?.[0] ?? revision;
     return changes;
   },
 };
 
-async function listen({ key, revision, closing, changes }: Stream, node: Target): Promise<void> {
-  const from = revision > 0 ? revision + 1 : await findFirstRevision(key, node);
+async function listen(stream: Stream, node: Target): Promise<void> {
+  const { key, revision, closing, changes } = stream;
   const body = await post({ url: node.url, signal: closing.signal }, 'watch', {
-    create_request: { key: toBase64(key), start_revision: from },
+    create_request: { key: toBase64(key), start_revision: revision + 1 },
   });
+  const lines = createInterface({ input: body });
   const read = async (): Promise<void> => {
-    for await (const line of createInterface({ input: body })) {
+    for await (const line of lines) {
       const { result } = JSON.parse(line) as GatewayResponse;
+      // A watch may start at the compaction revision itself.
+      if (result?.compact_revision !== undefined)
+        stream.compactedThrough = Number(result.compact_revision) - 1;
       if (result === undefined || result.canceled === true) return;
+      // The pair of a deletion has no value.
       for (const { kv } of result.events ?? [])
         changes.push([Number(kv.mod_revision), decodeValue(kv)]);
     }
@@ -66,11 +90,6 @@ async function listen({ key, revision, closing, changes }: Stream, node: Target)
   // However the stream ends, the next operation opens a new one at the same revision.
   const close = (): void => closing.abort();
   body.on('error', close);
+  lines.on('error', close);
   read().then(close, close);
-}
-
-/** Revision 1 cannot be used, because a long run compacts it away. */
-async function findFirstRevision(key: string, node: Target): Promise<number> {
-  const { header, kvs } = await callGateway(node, 'kv/range', { key: toBase64(key) });
-  return Number(kvs?.[0]?.create_revision ?? header.revision);
 }
