@@ -12,7 +12,7 @@ import {
 } from '../core/workload/smoke-test.ts';
 import type { SectionOptions } from './critical-sections.ts';
 import { toToken } from './fencing-token.ts';
-import { describeNoSuccess, quote } from './smoke-tests.ts';
+import { required, describeNoSuccess, quote } from './smoke-tests.ts';
 
 interface LockTestOptions extends SectionOptions {
   readonly renews: boolean;
@@ -33,12 +33,16 @@ export function createLockTest(
       let result: SmokeProblem | null = null;
       let hasRival = true;
       // The lease may expire within the section: on a slow machine, or while the rival waits for the lock.
-      await session.repeat(async () => {
-        const attempt = await enterSection(session, { ...sections, renews, hasRival });
-        hasRival &&= attempt === 'acquire';
-        result = typeof attempt === 'string' ? describeNoSuccess(attempt) : attempt;
-        return typeof attempt !== 'string';
-      }, writeDeadlineMs);
+      await session.repeat(
+        async () => {
+          const attempt = await enterSection(session, { ...sections, renews, hasRival });
+          hasRival &&= attempt === 'acquire';
+          result = typeof attempt === 'string' ? describeNoSuccess(attempt) : attempt;
+          return typeof attempt !== 'string';
+        },
+        writeDeadlineMs,
+        required,
+      );
       return result;
     },
   };

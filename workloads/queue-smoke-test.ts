@@ -14,6 +14,7 @@ import {
   firstVisibilityValue,
   keysIgnored,
   quote,
+  required,
   sendUntilOk,
 } from './smoke-tests.ts';
 
@@ -58,7 +59,7 @@ async function testQueue(session: SmokeSession): Promise<SmokeProblem | null> {
   };
   for (let attempt = 0; attempt < maxElements; attempt++) {
     if ((await sendUntilOk(session, enqueue)) === undefined) return describeNoSuccess('enqueue');
-    if (await session.repeat(isTaken, readDeadlineMs / maxElements)) break;
+    if (await session.repeat(isTaken, readDeadlineMs / maxElements, required)) break;
   }
   if (isShared as boolean) return keysIgnored;
   if (last?.phase === 'ok' && last.value !== null && !elements.includes(last.value)) {

@@ -21,6 +21,9 @@ export const firstSmokeValue = 734;
 /** The updates of a visibility test follow those of the smoke test on the same object. */
 export const firstVisibilityValue = 900;
 
+/** The options of `SmokeSession.repeat` for a step without which the smoke test fails. */
+export const required = { isRequired: true } as const;
+
 /** A run would check the results for one object against the histories of several. */
 export const keysIgnored: SmokeProblem = {
   what: 'an update of one key was observed under another key',
@@ -43,11 +46,15 @@ export async function sendUntilOk(
   createOp: () => Op,
 ): Promise<Json | undefined> {
   let result: Json | undefined;
-  await session.repeat(async () => {
-    const outcome = await session.send(createOp());
-    if (outcome.phase === 'ok') result = outcome.value;
-    return outcome.phase === 'ok';
-  }, writeDeadlineMs);
+  await session.repeat(
+    async () => {
+      const outcome = await session.send(createOp());
+      if (outcome.phase === 'ok') result = outcome.value;
+      return outcome.phase === 'ok';
+    },
+    writeDeadlineMs,
+    required,
+  );
   return result;
 }
 
@@ -97,11 +104,15 @@ function fromProbe(createProbe: (value: number) => Probe): SmokeTest {
       if (written === undefined) return describeNoSuccess(probe.write.op);
       const isCertain = session.events.every(({ phase }) => phase !== 'info');
       let after: Json | undefined;
-      const isVisible = await session.repeat(async () => {
-        const read = await session.send(probe.read);
-        if (read.phase === 'ok') after = read.value;
-        return after !== undefined && !isUnwritten(after);
-      }, readDeadlineMs);
+      const isVisible = await session.repeat(
+        async () => {
+          const read = await session.send(probe.read);
+          if (read.phase === 'ok') after = read.value;
+          return after !== undefined && !isUnwritten(after);
+        },
+        readDeadlineMs,
+        required,
+      );
       if (after === undefined) return describeNoSuccess(probe.read.op);
       if (isVisible && (!isCertain || sameData(after, probe.after))) return null;
       return {
@@ -145,12 +156,14 @@ function fromGenerator(workload: Workload, given: WorkloadOptions): SmokeTest {
           }),
     async run(session) {
       const sendOneOf = (kinds: readonly OpName[]) => sendNext(session, kinds);
+      const trySending = async (kinds: readonly OpName[]): Promise<boolean> =>
+        ((await sendOneOf(kinds))?.phase ?? 'ok') === 'ok';
       const succeeds = (kinds: readonly OpName[], deadlineMs: number): Promise<boolean> =>
-        session.repeat(async () => ((await sendOneOf(kinds))?.phase ?? 'ok') === 'ok', deadlineMs);
+        session.repeat(() => trySending(kinds), deadlineMs);
       await succeeds(reads, optionalDeadlineMs);
       // The objects that a setup creates are not independent.
       const unused = keys === 1 ? await readOtherKey(session, sampleRead) : undefined;
-      if (!(await succeeds(updates, writeDeadlineMs))) {
+      if (!(await session.repeat(() => trySending(updates), writeDeadlineMs, required))) {
         return describeNoSuccess(updates.join(' or '));
       }
       const checked = session.events.filter(
@@ -158,13 +171,17 @@ function fromGenerator(workload: Workload, given: WorkloadOptions): SmokeTest {
       );
       let problem = describeNoSuccess(reads.join(' or ')) as SmokeProblem | null;
       // Only the latest read is checked, since a replica may lag.
-      await session.repeat(async () => {
-        const read = await sendOneOf(reads);
-        if (read !== null && read.phase !== 'ok') return false;
-        const events = read === null ? checked : [...checked, ...session.events.slice(-2)];
-        problem = await findRejection(workload, options, events);
-        return problem === null || read === null;
-      }, readDeadlineMs);
+      await session.repeat(
+        async () => {
+          const read = await sendOneOf(reads);
+          if (read !== null && read.phase !== 'ok') return false;
+          const events = read === null ? checked : [...checked, ...session.events.slice(-2)];
+          problem = await findRejection(workload, options, events);
+          return problem === null || read === null;
+        },
+        readDeadlineMs,
+        required,
+      );
       problem ??= await findUnclear(session, operations, succeeds);
       if (problem !== null || unused === undefined || sampleRead === undefined) return problem;
       const other = await readOtherKey(session, sampleRead);

@@ -53,7 +53,7 @@ export async function measureProgram(
         // What the simulator refuses a native program recurs in the run, whose verdict names it.
         onControlLost: () => undefined,
       });
-      await waitUntilReady({ ...parts, clock }, cluster, {});
+      await waitUntilReady({ ...parts, plan, clock }, cluster, {});
       if (system.driver.reportsLeader !== true || plan.nodes < 2) return;
       for await (const timeMs of timeElections(cluster, parts, clock)) timesMs.push(timeMs);
     });

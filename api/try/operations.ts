@@ -14,7 +14,7 @@ const retryIntervalMs = 1000;
 /** Sends each kind of operation through a node that accepts writes, and checks the responses. */
 export async function tryOperations(trial: Trial, serving: Node): Promise<readonly Finding[]> {
   const { operations } = trial.system.driver;
-  const cases = trial.hasKeys ? listProbeCases(operations) : [];
+  const cases = trial.hasKeys ? listProbeCases(operations, trial) : [];
   const findings: Finding[] = [];
   const readsNull = ({ wanted }: ProbeStep): boolean =>
     wanted.kind === 'answer' && wanted.value === null;
@@ -74,7 +74,8 @@ async function tryCase(
       return tryCase(trial, serving, probe, attempts - 1);
     }
     const mayBeStale = each.op === 'read' && steps.length > 1;
-    if (!mayBeStale || !isExpected(await readUntil(trial, [node], key, isExpected))) {
+    const patient = trial.allowsStaleReads ? { ...trial, settleMs: trial.maxLagMs } : trial;
+    if (!mayBeStale || !isExpected(await readUntil(patient, [node], key, isExpected))) {
       return { did, ...deviation, result: 'wrong', exchanges };
     }
     if (trial.allowsStaleReads) return { did, came: expected, expected, result: 'good' };

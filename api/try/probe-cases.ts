@@ -30,6 +30,13 @@ const read = (value: Json): ProbeStep => answer('read', null, value);
 const sum = (value: number): ProbeStep => answer('add-and-get', 1, value);
 const append = ['append', 0, 1];
 
+const increments = 'increment, increment again, then read';
+/** The result of an increment is only one replica's view, or no sum at all if it is queued. */
+const convergentIncrements: ProbeCase = {
+  did: increments,
+  steps: [done('add-and-get', 1), done('add-and-get', 1), read(2)],
+};
+
 const cases: readonly ProbeCase[] = [
   { did: 'write 1, then read', steps: [done('write', 1), read(1)] },
   { did: 'write 1, write 2, then read', steps: [done('write', 1), done('write', 2), read(2)] },
@@ -57,7 +64,7 @@ const cases: readonly ProbeCase[] = [
       { op: 'read', value: null, wanted: { kind: 'elements', values: [1, 2] } },
     ],
   },
-  { did: 'increment, increment again, then read', steps: [sum(1), sum(2), read(2)] },
+  { did: increments, steps: [sum(1), sum(2), read(2)] },
   {
     did: 'append 1 and read, in one transaction',
     steps: [answer('txn', [append, ['r', 0, null]], [append, ['r', 0, [1]]])],
@@ -76,8 +83,14 @@ const cases: readonly ProbeCase[] = [
  * Lists the smoke tests of `dtest try` that use only these operations. If they include `write`, a
  * new key must read as absent.
  */
-export function listProbeCases(operations: readonly OpName[]): readonly ProbeCase[] {
+export function listProbeCases(
+  operations: readonly OpName[],
+  { hasConvergentCounters = false } = {},
+): readonly ProbeCase[] {
   const unwritten = { did: 'read a key that was never written', steps: [read(null)] };
-  const all = operations.includes('write') ? [unwritten, ...cases] : cases;
+  const promised = cases.map((each) =>
+    hasConvergentCounters && each.did === increments ? convergentIncrements : each,
+  );
+  const all = operations.includes('write') ? [unwritten, ...promised] : promised;
   return all.filter(({ steps }) => steps.every(({ op }) => operations.includes(op)));
 }

@@ -2,7 +2,7 @@ import type { VisibilityTest } from '../../core/workload/smoke-test.ts';
 import { type Propagation, mustJoin, traceUpdates } from '../../runner/phases/visibility.ts';
 import { type Finding, unknownCause } from './finding.ts';
 import { type TrialWorkload, openSession, toFindingExchanges } from './smoke-tests.ts';
-import { type Trial, defaultSettleMs } from './trial.ts';
+import type { Trial } from './trial.ts';
 
 /** Sends an update of each workload through every node, and looks for it on the next one. */
 export async function tryPropagation(
@@ -11,9 +11,9 @@ export async function tryPropagation(
 ): Promise<readonly Finding[]> {
   if (trial.clientNodes.length < 2 || trial.system.traits?.asksAllNodes === true) return [];
   const findings: Finding[] = [];
-  for (const { workload, visibility } of workloads) {
+  for (const { workload, visibility, settleMs } of workloads) {
     await using session = openSession(trial, workload);
-    const results = await traceUpdates(visibility, session, trial.settleMs ?? defaultSettleMs);
+    const results = await traceUpdates(visibility, session, trial.settleMs ?? settleMs);
     trial.signal?.throwIfAborted();
     const { update, lookup } = visibility;
     findings.push({

@@ -11,7 +11,7 @@ import { waitForUpdate } from '../../runner/phases/visibility.ts';
 import { formatOutcome } from './deviation.ts';
 import { type Finding, unknownCause } from './finding.ts';
 import { type TrialWorkload, openSession, toFindingExchanges } from './smoke-tests.ts';
-import { type Trial, defaultSettleMs, whyNotReady } from './trial.ts';
+import { type Trial, whyNotReady } from './trial.ts';
 
 type Result = Omit<Finding, 'did' | 'expected'>;
 
@@ -55,7 +55,7 @@ export async function tryRestart(
       if (notReady !== null)
         return describe(each, describeNoRecovery(`the nodes did not recover: ${notReady}`));
       await session.disconnect();
-      let found = await waitForUpdate(sent, session, session.clients, defaultSettleMs);
+      let found = await waitForUpdate(sent, session, session.clients, each.settleMs);
       // Nodes may be ready long before they have a leader.
       if (found === 'refused')
         found = await waitForUpdate(sent, session, session.clients, writeDeadlineMs / 2);
@@ -65,7 +65,7 @@ export async function tryRestart(
 }
 
 async function sendUpdate(
-  { visibility }: TrialWorkload,
+  { visibility, settleMs }: TrialWorkload,
   session: OpenSession,
 ): Promise<SentUpdate | Result> {
   const { update, lookup, isRepeatable } = visibility;
@@ -78,7 +78,7 @@ async function sendUpdate(
     sent = await visibility.sendUpdate(writer, clients);
     if (typeof sent === 'string' || isRepeatable !== true) return sent !== 'refused';
     // A node that drops an update has already been reported.
-    const found = await waitForUpdate(sent, session, [writer, ...clients], defaultSettleMs);
+    const found = await waitForUpdate(sent, session, [writer, ...clients], settleMs);
     if (found !== 'visible') sent = 'unobservable';
     return found === 'visible' || attempts >= clients.length;
   }, writeDeadlineMs);
@@ -93,7 +93,7 @@ async function sendUpdate(
 
 function assess(
   trial: Trial,
-  { visibility: { update }, mayBeLate }: TrialWorkload,
+  { visibility: { update }, mayBeLate, settleMs }: TrialWorkload,
   { found, session }: { readonly found: Visibility; readonly session: OpenSession },
 ): Result {
   if (found === 'visible') return { came: 'still in effect', result: 'good' };
@@ -107,7 +107,7 @@ function assess(
   if (found === 'refused') return { ...describeNoRecovery(formatLast(session)), exchanges };
   if (mayBeLate) {
     const next = 'a run waits for it until --settle, and then reports it as lost';
-    return { came: `missing for ${defaultSettleMs / 1000} s`, result: 'unclear', next, exchanges };
+    return { came: `missing for ${settleMs / 1000} s`, result: 'unclear', next, exchanges };
   }
   const came = `the ${update} was lost`;
   return { came, result: 'wrong', concernsService: true, next: adviseOnLoss(trial), exchanges };
@@ -123,11 +123,13 @@ function formatLast({ exchanges }: OpenSession): string {
 }
 
 /**
- * Kills and restarts all nodes. Resolves with the reason if they do not become ready, otherwise
- * null.
+ * Kills and restarts all nodes but those of roles with `faults: false`, as a run does. Resolves with
+ * the reason if they do not become ready, otherwise null.
  */
 export async function restartAll(trial: Trial): Promise<string | null> {
-  const { nodes } = trial.cluster;
+  const { roles = [] } = trial.system.traits ?? {};
+  const spared = roles.flatMap((role) => (role.hasFaults ? [] : role.nodes));
+  const nodes = trial.cluster.nodes.filter(({ id }) => !spared.includes(id));
   await Promise.all(nodes.map((node) => node.kill()));
   return startAgain(trial, nodes);
 }

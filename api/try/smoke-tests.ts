@@ -13,7 +13,7 @@ import { adaptToWorkload } from '../registry/workload-support.ts';
 import { planCheckerOptions, withApplicableOptions } from '../plan/checker-options.ts';
 import { defaultRunOptions } from '../plan/options.ts';
 import type { Exchange, Finding } from './finding.ts';
-import { type Trial, highKeys } from './trial.ts';
+import { type Trial, defaultSettleMs, highKeys } from './trial.ts';
 
 const load = { keys: 1, opsPerKey: Infinity, readRatio: 0.5, concurrency: 1 };
 
@@ -49,6 +49,8 @@ export interface TrialWorkload {
   readonly isCustom: boolean;
   /** Whether an update that is missing may still arrive, although no replica lags. */
   readonly mayBeLate: boolean;
+  /** How long a lookup is repeated until it shows an update. */
+  readonly settleMs: number;
 }
 
 /**
@@ -76,7 +78,8 @@ export function listTrialWorkloads(
     );
     const isEventual = workload.guarantee?.(options).mayHoldLater !== undefined;
     const mayBeLate = isEventual && visibility.isRepeatable !== true;
-    if (!hasFailed) listed.push({ workload, visibility, isCustom, mayBeLate });
+    const settleMs = isEventual ? trial.maxLagMs : defaultSettleMs;
+    if (!hasFailed) listed.push({ workload, visibility, isCustom, mayBeLate, settleMs });
   }
   return listed;
 }

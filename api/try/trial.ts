@@ -23,6 +23,10 @@ export interface Trial {
   readonly settleMs?: number | undefined;
   /** Whether the system states that a read may miss a recent write. */
   readonly allowsStaleReads: boolean;
+  /** Whether it states that for counters, so that an increment need not return the sum. */
+  readonly hasConvergentCounters: boolean;
+  /** How long an update may take to appear if its guarantee is eventual. */
+  readonly maxLagMs: number;
   /** Why a fault cannot be injected here, as a clause, or null. */
   readonly whyUnsupported: (fault: string) => string | null;
   /** Returns an unused key, in the form that workloads use. */

@@ -6,6 +6,7 @@ import { type NodeId, nodeIds } from '../../core/cluster/node-id.ts';
 import { listClientNodes } from '../../core/system/roles.ts';
 import type { Settings } from '../../core/options/settings.ts';
 import type { System } from '../../core/system/system.ts';
+import { parseDuration } from '../durations.ts';
 import { messageOf } from '../../core/failure.ts';
 import type { World, WorldOptions } from '../../core/cluster/world.ts';
 import { findUnusedKeys } from '../../runner/clients/unused-keys.ts';
@@ -32,7 +33,7 @@ import { adviseOnStartError, explainKeySearch, explainUnreadiness } from './star
 import { withdrawUnsafeProposals } from './stopped-cluster.ts';
 import { DockerFailed } from '../run/local-fallback.ts';
 import { createRunId } from '../run/run-id.ts';
-import { type Trial, highKeys, readMissing, sortLeaderFirst } from './trial.ts';
+import { type Trial, defaultSettleMs, highKeys, readMissing, sortLeaderFirst } from './trial.ts';
 import { tryNodeHealth } from './node-health.ts';
 
 export interface ClusterTrial {
@@ -264,10 +265,7 @@ function createTrial(request: ClusterTrial, cluster: Cluster): Trial {
     clock: clockOf(world),
     settings,
     timeoutMs,
-    allowsStaleReads: listSupportedWorkloads(system).some(
-      ({ name }) =>
-        system.traits?.checkerOptions?.({ workload: name, settings })?.staleReads === 'allow',
-    ),
+    ...describeGuarantees(system, settings),
     signal,
     whyUnsupported: (fault) =>
       whyFaultUnsupported(system, fault, world.name) ??
@@ -288,6 +286,24 @@ function createTrial(request: ClusterTrial, cluster: Cluster): Trial {
   };
 }
 
+/** Reads what the system file says about its guarantees, so that no check demands more than a run. */
+function describeGuarantees(
+  system: System,
+  settings: Settings,
+): Pick<Trial, 'allowsStaleReads' | 'hasConvergentCounters' | 'maxLagMs'> {
+  const { checkerOptions, startTimeoutMs = 0 } = system.traits ?? {};
+  const getOptions = (workload: string) => checkerOptions?.({ workload, settings }) ?? {};
+  const declared = listSupportedWorkloads(system).map(({ name }) => getOptions(name));
+  const deadlinesMs = declared.flatMap(({ settle }) =>
+    settle === undefined ? [] : parseDuration(String(settle), '`settle` of `checkerOptions`'),
+  );
+  return {
+    allowsStaleReads: declared.some(({ staleReads }) => staleReads === 'allow'),
+    hasConvergentCounters: getOptions('counter').staleReads === 'allow',
+    maxLagMs: Math.max(defaultSettleMs, startTimeoutMs, ...deadlinesMs),
+  };
+}
+
 function createKeySource({ keyPrefix }: Cluster, firstKey: number): Trial['freshKey'] {
   let next = firstKey;
   return () => (keyPrefix === undefined ? next++ : `${keyPrefix}${next++}`);
@@ -298,11 +314,11 @@ function clockOf({ time }: World): Trial['clock'] {
 }
 
 async function runSetup(
-  { system, cluster, signal }: Trial,
+  { system, cluster, settings, signal }: Trial,
   onProgress: ClusterTrial['onProgress'],
 ): Promise<string | null> {
   try {
-    await system.driver.setup?.(cluster.nodes, undefined, { signal, onProgress });
+    await system.driver.setup?.(cluster.nodes, undefined, { settings, signal, onProgress });
     return null;
   } catch (error) {
     signal?.throwIfAborted();

@@ -50,6 +50,26 @@ it('finds nothing to fix in a correct definition whose nodes reject the first wr
   expect([result.valid, result.workloads[0]]).toEqual(['valid', 'register']);
 });
 
+it.each([
+  [{}, false],
+  [{ staleReads: 'allow' }, true],
+])(
+  'with the options %j, accepts increments that are only queued: %s',
+  async (checkerOptions, isAccepted) => {
+    const sums = new Map<string, number>();
+    const client: Operations<unknown> = {
+      increment({ key }) {
+        sums.set(key, (sums.get(key) ?? 0) + 1);
+        return 500;
+      },
+      read: ({ key }) => sums.get(key) ?? null,
+    };
+    const { findings } = await tried({ ...copies(), nodes: 1, client, checkerOptions });
+    const finding = findings.find(({ did }) => did.startsWith('increment, increment again'));
+    expect(finding?.result).toBe(isAccepted ? 'good' : 'wrong');
+  },
+);
+
 it('reports a node that exits at its restart, together with the other checks', async () => {
   const result = await tried(copies({ STARTS_ONCE: '1' }));
   const finding = result.findings.find(({ did }) => did.includes('which is dead'));

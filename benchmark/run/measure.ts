@@ -88,7 +88,7 @@ export async function measureRound(
     const cluster = withAdministration(started, system, realClock);
     assertFaultSupported(fault, cluster);
     context.onFacts(cluster.facts);
-    await prepareCluster(cluster, context);
+    await prepareCluster(cluster, cell, context);
     if (cell.geography !== undefined) await placeLeader(cluster, system);
     if (fault !== null) await assertFaultsWork([fault.planned], [fault.nemesis], cluster);
     const job = await createJob(cluster, { cell, round, journalDir }, context);
@@ -114,11 +114,15 @@ export async function measureRound(
 /** Sets the cluster up and waits until it is ready. It reports what a slow start is waiting for. */
 async function prepareCluster(
   cluster: Cluster,
+  { settings }: PlannedRound['cell'],
   { system, signal, onSlowStart }: MeasureContext,
 ): Promise<void> {
   const nameNodes = createNodeNamer({ nodes: cluster.nodes.length, roles: system.traits?.roles });
   const onNote = (line: string): void => onSlowStart?.(nameNodes(line));
-  await waitUntilReady({ system, clock: realClock }, cluster, { signal, onNote });
+  await waitUntilReady({ system, plan: { settings }, clock: realClock }, cluster, {
+    signal,
+    onNote,
+  });
 }
 
 /** Describes the load for the generator's threads, and pins the nodes. */

@@ -97,6 +97,8 @@ export interface Driver {
 }
 
 export interface SetupOptions {
+  /** The values of the system's settings. Default: none. */
+  readonly settings?: Settings | undefined;
   /** Aborts when the user interrupts the start. */
   readonly signal?: AbortSignal | undefined;
   /** Called with what the setup does or waits for. */

@@ -52,8 +52,15 @@ export interface SmokeSession {
   send(op: Op): Promise<Outcome>;
   /** Sends an operation through a second client of the same node. */
   sendAsRival(op: Op): Promise<Outcome>;
-  /** Repeats an attempt until it resolves with true. Resolves with false at the deadline. */
-  repeat(attempt: () => Promise<boolean>, deadlineMs: number): Promise<boolean>;
+  /**
+   * Repeats an attempt until it resolves with true. Resolves with false at the deadline. If the
+   * smoke test fails without it, set `isRequired`, so that the system's `startTimeoutMs` extends the deadline.
+   */
+  repeat(
+    attempt: () => Promise<boolean>,
+    deadlineMs: number,
+    options?: { readonly isRequired?: boolean },
+  ): Promise<boolean>;
   /** The operations so far. */
   readonly events: readonly OpEvent[];
   /** @internal Whether a run would use several keys, as far as the operations so far show. */

@@ -2,11 +2,7 @@ import type { Op, Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { sameData } from '../../core/collections/same-data.ts';
-import {
-  type SmokeProblem,
-  readDeadlineMs,
-  writeDeadlineMs,
-} from '../../core/workload/smoke-test.ts';
+import type { SmokeProblem } from '../../core/workload/smoke-test.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { Probe } from '../../core/workload/workload.ts';
 import type { Workers } from '../clients/workers.ts';
@@ -92,12 +88,12 @@ export class BaselineProbes {
     });
   }
 
-  /** Returns what the cluster has yet to show, or undefined if the baseline holds. */
-  findProblem(): Problem | undefined {
+  /** Returns what the cluster has failed to show within a deadline, or undefined if the baseline holds. */
+  findProblem(deadlineMs: number): Problem | undefined {
     const [first] = this.written;
     if (first === undefined) {
       return {
-        what: `no node acknowledged a write within ${writeDeadlineMs / 1000} s`,
+        what: `no node acknowledged a write within ${deadlineMs / 1000} s`,
         exchanges: [...this.#lastWrites.values()],
         advice: 'Check that the cluster forms, and that the client sends the right request',
       };
@@ -115,12 +111,12 @@ export class BaselineProbes {
     }
     if (this.#listReaders().length === 0) {
       return {
-        what: `no node answered a read of a written key within ${readDeadlineMs / 1000} s`,
+        what: `no node answered a read of a written key within ${deadlineMs / 1000} s`,
         exchanges: [first.write, ...first.reads.values()],
         advice: 'Check the request of the read and the field that it selects',
       };
     }
-    return this.#findVanishedWrite() ?? this.#findSplit();
+    return this.#findVanishedWrite(deadlineMs) ?? this.#findSplit(deadlineMs);
   }
 
   /** Finds a system that ignores keys, on which the run would read the values of the baseline. */
@@ -184,13 +180,13 @@ export class BaselineProbes {
   }
 
   /** Finds a node that acknowledges writes of which none can be read anywhere. */
-  #findVanishedWrite(): Problem | undefined {
+  #findVanishedWrite(deadlineMs: number): Problem | undefined {
     for (const node of this.#workers.nodes) {
       const own = this.#listWritesOf(node);
       const [first] = own;
       if (first === undefined || own.some((each) => this.#listShowing(each).length > 0)) continue;
       return {
-        what: `${node} acknowledged writes that no node returned within ${readDeadlineMs / 1000} s`,
+        what: `${node} acknowledged writes that no node returned within ${deadlineMs / 1000} s`,
         exchanges: [first.write, ...first.reads.values()],
         advice: adviceOnDroppedWrites,
       };
@@ -199,7 +195,7 @@ export class BaselineProbes {
   }
 
   /** Finds a node that serves reads, but shares no write with the others. */
-  #findSplit(): Problem | undefined {
+  #findSplit(deadlineMs: number): Problem | undefined {
     const groups = this.written.map((each) => [each.write.node, ...this.#listShowing(each)]);
     const connected = new Set(groups[0]);
     for (let size = 0; size < connected.size;) {
@@ -212,7 +208,7 @@ export class BaselineProbes {
     if (apart.length === 0) return undefined;
     const { write, reads } = this.written[0] as Written;
     return {
-      what: `the nodes do not form one cluster: ${apart.join(', ')} returned none of the writes through ${write.node} within ${readDeadlineMs / 1000} s`,
+      what: `the nodes do not form one cluster: ${apart.join(', ')} returned none of the writes through ${write.node} within ${deadlineMs / 1000} s`,
       exchanges: [write, ...apart.flatMap((node) => reads.get(node) ?? [])],
       advice: adviceOnSplit,
     };

@@ -140,3 +140,31 @@ describe('the baseline passes', () => {
     expect([run.execution.baseline?.valid, run.valid]).toEqual(['valid', 'invalid']);
   });
 });
+
+it.each([
+  ['register', undefined, 'unknown'],
+  ['register', 90_000, 'valid'],
+  ['queue', undefined, 'unknown'],
+  ['queue', 90_000, 'valid'],
+])(
+  'the baseline of %s, whose updates show only after a minute, with a startTimeoutMs of %s is %s',
+  async (workload, startTimeoutMs, valid) => {
+    const data = new Map<unknown, Json>();
+    const queues = new Map<unknown, Json[]>();
+    const respond: Script['respond'] = (_, op, { nowMs }) => {
+      const queue = queues.get(op.key) ?? [];
+      queues.set(op.key, queue);
+      if (op.op === 'enqueue') return { phase: 'ok', value: queue.push(op.value) };
+      if (op.value === null && nowMs < 60_000) return { phase: 'ok', value: null };
+      if (op.op === 'dequeue') return { phase: 'ok', value: queue.shift() ?? null };
+      return op.op === 'cas' ? rejected : apply(data, op);
+    };
+    const script: Script = {
+      respond,
+      operations: ['read', 'write', 'cas', 'enqueue', 'dequeue'],
+      system: { traits: { defaultNodes: 3, needsBaseline: true, startTimeoutMs } },
+    };
+    const { execution } = await runScript(script, { ...brief, workload });
+    expect(execution.baseline?.valid).toBe(valid);
+  },
+);

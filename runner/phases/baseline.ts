@@ -148,18 +148,21 @@ async function probeEachNode(
     { nodes, send: (worker, op) => workers.send(worker, op) },
     () => workload.probe?.(firstKey + count, 1000 + 10 * count++) as Probe,
   );
-  let endNs = clock.nowNs() + writeDeadlineMs * 1e6;
+  const { startTimeoutMs = 0 } = system.traits ?? {};
+  let startNs = clock.nowNs();
   for (let round = 0; ; round++) {
     const hadWrite = baseline.written.length > 0;
     const misread = (await baseline.writeThroughEachNode()) ?? (await baseline.readBack());
     if (misread !== undefined) return toVerdict(system, misread);
-    if (!hadWrite && baseline.written.length > 0) endNs = clock.nowNs() + readDeadlineMs * 1e6;
-    const problem = baseline.findProblem();
+    if (!hadWrite && baseline.written.length > 0) startNs = clock.nowNs();
+    const defaultMs = baseline.written.length > 0 ? readDeadlineMs : writeDeadlineMs;
+    const deadlineMs = Math.max(defaultMs, startTimeoutMs);
+    const problem = baseline.findProblem(deadlineMs);
     if (problem === undefined) break;
     const [exchange] = problem.exchanges.slice(-1).map(formatExchange);
     onUnready?.(`waiting for the baseline to write and read back; ${exchange ?? ''}`, []);
     if (signal?.aborted === true) throw new Error(interruptedMessage);
-    if (clock.nowNs() > endNs) return toVerdict(system, problem, plan);
+    if (clock.nowNs() > startNs + deadlineMs * 1e6) return toVerdict(system, problem, plan);
     await clock.sleep(Math.min(1000, 50 * 2 ** round), signal);
   }
   const shared =

@@ -7,12 +7,16 @@ import { monitorStart } from './start-monitor.ts';
 
 const exitPollIntervalMs = 250;
 
+type StartingTest = Pick<Test, 'system' | 'clock'> & {
+  readonly plan: Pick<Test['plan'], 'settings'>;
+};
+
 /**
  * Sets up a cluster that has just started, and waits until it is ready: for runs, benchmarks and
  * explorations. If a node exits, it rejects at once, whatever it was waiting for.
  */
 export async function prepareCluster(
-  test: Pick<Test, 'system' | 'clock'> & Partial<Pick<Test, 'workload'>>,
+  test: StartingTest & Partial<Pick<Test, 'workload'>>,
   cluster: Cluster,
   listener: ReadinessListener,
   onProgress: (message: string) => void,
@@ -21,7 +25,8 @@ export async function prepareCluster(
   const failed = new AbortController();
   const signal = AbortSignal.any([failed.signal, listener.signal ?? failed.signal]);
   const prepare = async (): Promise<void> => {
-    const setup = test.system.driver.setup?.(cluster.nodes, test.workload, { signal, onProgress });
+    const options = { settings: test.plan.settings, signal, onProgress };
+    const setup = test.system.driver.setup?.(cluster.nodes, test.workload, options);
     await explainInterruption(setup, listener);
     onProgress('waiting until all nodes are ready');
     if (cluster.nodes.length > 0) await waitForReadiness(test, cluster, { ...listener, signal });
@@ -39,7 +44,7 @@ export async function prepareCluster(
 
 /** Prepares a cluster that has no baseline, and reports what a slow start is waiting for. */
 export async function waitUntilReady(
-  test: Pick<Test, 'system' | 'clock'>,
+  test: StartingTest,
   cluster: Cluster,
   { signal, onNote }: RunListener,
 ): Promise<void> {

@@ -51,6 +51,8 @@ export function openSmokeSession(options: SmokeOptions): OpenSession {
   // Each error retires a worker's process.
   const processes = Array.from({ length: 2 * nodes }, (_, worker) => firstProcess + worker);
   let errors = 0;
+  // Nodes may be ready long before the first update passes through them, as those of a stream processor are.
+  const startEndNs = clock.nowNs() + (system.traits?.startTimeoutMs ?? 0) * 1e6;
 
   const sendAs = async (worker: number, op: Op): Promise<Outcome> => {
     const node = workers.nodeOf(worker);
@@ -98,7 +100,10 @@ export function openSmokeSession(options: SmokeOptions): OpenSession {
     },
     sendAsRival: (op) => sendAs(nodes + (errors % nodes), op),
     // Followers may reject a request, so every node gets one before any delay.
-    repeat: (attempt, deadlineMs) => repeat(attempt, deadlineMs, nodes),
+    repeat(attempt, deadlineMs, { isRequired = false } = {}) {
+      const minMs = isRequired ? (startEndNs - clock.nowNs()) / 1e6 : 0;
+      return repeat(attempt, Math.max(deadlineMs, minMs), nodes);
+    },
     poll: (attempt, deadlineMs) => repeat(attempt, deadlineMs, 1),
     usesKeys: () =>
       system.driver.ignoresKeys === undefined ||

@@ -97,9 +97,11 @@ export function countNodes({ nodes }: RoleDefinition): number {
   return typeof nodes === 'number' ? nodes : nodes.length;
 }
 
-/** Lists the other roles that only nodes talk to. */
+/** Lists the other roles that can hold a role's state: databases, and those that only nodes talk to. */
 function listBackends(role: RoleDefinition, { roles = {} }: Definition) {
-  return Object.entries(roles).filter(([, other]) => other !== role && other.clients === false);
+  return Object.entries(roles).filter(
+    ([, other]) => other !== role && (other.clients === false || other.database !== undefined),
+  );
 }
 
 /** Nodes are replicas if something behind them can hold their state. If in doubt, they are a quorum. */
@@ -125,6 +127,8 @@ function inferKind(role: RoleDefinition, definition: Definition): RoleKind {
 
 /** Replicas use the backends that hold state. A single node in front of replicas is their proxy. */
 function inferDependencies(role: RoleDefinition, definition: Definition): readonly string[] {
+  // Clients may write to a database that workers read, but it connects to none of them.
+  if (role.database !== undefined) return [];
   const isEntry = role.clients !== false;
   if (!isEntry && inferKind(role, definition) !== 'replicas') return [];
   const mayBeProxy = isEntry && countNodes(role) === 1;

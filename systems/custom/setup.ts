@@ -113,14 +113,14 @@ async function callUntilSuccess(
   setup: SetupFunction,
   nodes: readonly Node[],
   signal: AbortSignal,
-  { createTarget, onProgress, clock }: SetupContext,
+  { createTarget, onProgress, clock, settings = {} }: SetupContext,
 ): Promise<void> {
   const endMs = clock.nowNs() / 1e6 + retryDeadlineMs;
   const targets = nodes.map((node) => createTarget(node, signal));
   let first: string | undefined;
   for (let attempts = 1; ; attempts++) {
     try {
-      await runHook('setup', nodes[0], signal, () => setup(targets));
+      await runHook('setup', nodes[0], signal, () => setup(targets, { settings }));
       return;
     } catch (error) {
       const last = formatError(error);

@@ -79,6 +79,14 @@ describe('addresses inside the cluster', () => {
 });
 
 describe('`setup`', () => {
+  it('gets the settings', async () => {
+    await using server = await oddServer();
+    const seen: unknown[] = [];
+    const system = await createSystem({ setup: (_, { settings }) => seen.push(settings) });
+    await system.driver.setup?.([server.node], undefined, { settings: { mode: 'fast' } });
+    expect(seen).toEqual([{ mode: 'fast' }]);
+  });
+
   it('ends when the user interrupts it', async () => {
     await using server = await oddServer();
     const interruption = new AbortController();

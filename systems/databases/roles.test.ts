@@ -37,6 +37,16 @@ it('a server that the user started is no node, and the other roles get its URL',
   expect(launch.environment?.(config, {})).toEqual({ DB: url, CACHE: 'redis://127.0.0.1:7001' });
 });
 
+it('workers depend on a database that clients use too, and not the reverse', async () => {
+  const workers = { nodes: 2, clients: false, command: 'worker' };
+  const roles = { store: { ...redis(), clients: true }, workers };
+  const { traits } = await createSystemFromDefinition(defineSystem({ name: 'jobs', roles }));
+  expect(traits?.roles).toMatchObject([
+    { name: 'store', kind: 'server', dependsOn: [] },
+    { name: 'workers', kind: 'replicas', dependsOn: ['store'] },
+  ]);
+});
+
 it('a missing program has a message that says how to install it', () => {
   vi.stubEnv('PATH', '/nonexistent');
   onTestFinished(() => void vi.unstubAllEnvs());

@@ -47,6 +47,8 @@ export interface Classification {
   readonly isKeyLost?: boolean;
   /** Whether the request had a header such as `If-Match`. */
   readonly hasConditionHeader?: boolean;
+  /** Set if the response is the protocol's own value for nothing, such as a nil reply of Redis. */
+  readonly isNil?: boolean;
   /** Set if the protocol has no status for success, and the text is not a usual acknowledgment. */
   readonly isUnacknowledged?: boolean;
   /** Describes the exchange at the start of an error message. */
@@ -149,6 +151,7 @@ function applyConditions(exchange: Classification): Outcome | null {
 function applyDefaults(exchange: Classification): Outcome {
   const { op, client, response, meaning, summarize } = exchange;
   if (meaning.kind === 'not-found' && op.op === 'read') return classifyMissingKey(exchange);
+  if (exchange.isNil === true && lookups.has(op.op)) return classifyMissingKey(exchange);
   if (client.notDone?.includes(response.status) === true)
     return failOutcome('refused', summarize());
   if (meaning.kind === 'success') return classifySuccess(exchange);

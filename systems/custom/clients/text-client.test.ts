@@ -88,6 +88,24 @@ describe('the Redis protocol', () => {
     expect([outcome.phase, outcome.raw?.answeredBy]).toEqual([phase, answeredBy]);
   });
 
+  it.each([
+    ['dequeue', '$-1', { phase: 'ok', value: null }],
+    ['dequeue', '*-1', { phase: 'ok', value: null }],
+    ['dequeue', '$1\r\n8', { phase: 'ok', value: 8 }],
+    ['enqueue', ':3', { phase: 'ok' }],
+    ['enqueue', '$1\r\n3', { phase: 'info' }],
+    ['enqueue', '$-1', { phase: 'info' }],
+    ['write', ':0', { phase: 'info' }],
+    ['write', ':-1', { phase: 'info' }],
+    ['delete', ':0', { phase: 'ok' }],
+    ['add', ':0', { phase: 'ok' }],
+    ['cas', ':7', { phase: 'info' }],
+  ])('classifies the reply to %s by its type: %j', async (name, reply, expected) => {
+    const op = { op: name, key: 'k', value: name === 'cas' ? [1, 2] : 5 };
+    const node = await listen('n1', `${reply}\r\n`);
+    expect(await invoke(resp({ [name]: 'COMMAND {key}' }), op, node)).toMatchObject(expected);
+  });
+
   it('keeps its connection, unless the node sends more than one reply', async () => {
     const replies = [':1\r\n', ':2\r\n:9\r\n', ':3\r\n'];
     let connections = 0;

@@ -10,7 +10,7 @@ import { parseCommand } from '../commands.ts';
 import { createOperationDeadline } from '../deadline.ts';
 import { isAcknowledgment, isMissingKeyText, isNotLeaderText } from './failure-signals.ts';
 import { type ParsedRequest, createUniqueNumber, renderRequest } from './http-requests.ts';
-import { failOutcome, hasResult, indeterminateOutcome } from '../outcomes.ts';
+import { failOutcome, hasResult, indeterminateOutcome, isConditional } from '../outcomes.ts';
 import type { Peer } from '../peer.ts';
 import { attachExchange, excerpt } from '../raw-exchange.ts';
 import { classifyRedirect, doubtFailure } from './redirect-outcomes.ts';
@@ -234,7 +234,7 @@ function describeResponse(reply: TextResponse, { op, request, client }: Sent): C
   // A text protocol has no status that says so, and many clients exit with 0 after an error.
   const isDoubtful = hasResult(op)
     ? text === ''
-    : request.answers.length === 0 && !isAcknowledgment(text);
+    : request.answers.length === 0 && !isAcknowledgment(text) && !countsUpdate(reply, op);
   const meaning = status === 0 ? { kind: 'success' as const } : unclear;
   return {
     op,
@@ -243,9 +243,26 @@ function describeResponse(reply: TextResponse, { op, request, client }: Sent): C
     response: { status, text, body: isObject(json) ? json : {}, headers: {} },
     json,
     meaning: isAbsent ? { kind: 'not-found' } : meaning,
+    isNil: isNil(reply),
     isUnacknowledged: isDoubtful,
     summarize: () => excerpt(status === 0 ? text : formatResponse(reply)) || 'an empty response',
   };
+}
+
+function isNil({ typed }: TextResponse): boolean {
+  if (typed?.kind === 'array') return typed.items === null;
+  return typed?.kind === 'bulk' && typed.value === null;
+}
+
+/**
+ * Whether an integer reply acknowledges an update, as the new length does for `RPUSH`. Zero does so
+ * only where it means that nothing was left to do, as for `DEL` and `SADD`; for `SETNX` it is a
+ * refusal. The number of a conditional operation could mean anything, such as the current value.
+ */
+function countsUpdate({ typed }: TextResponse, op: Op): boolean {
+  if (typed?.kind !== 'integer' || isConditional(op)) return false;
+  const isIdempotent = op.op === 'delete' || op.op === 'add';
+  return typed.value >= (isIdempotent ? 0 : 1);
 }
 
 const unclear = { kind: 'indeterminate', reason: 'unclear' } as const;

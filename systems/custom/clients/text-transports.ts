@@ -19,6 +19,8 @@ export interface TextResponse {
   readonly text: string;
   /** The part that may be JSON, if it is not the whole text. */
   readonly payload?: string;
+  /** The reply with its type, if the protocol is that of Redis. */
+  readonly typed?: RespReply;
   /** Set if the connection ended in the middle of a line. */
   readonly isCloseDelimited?: boolean;
 }
@@ -191,7 +193,12 @@ function sendCommand(socket: Socket, words: readonly string[]): Promise<TextResp
       // Any further data would be mistaken for the reply to the next command.
       if (parser.isIdle()) socket.on('data', () => socket.destroy());
       else socket.destroy();
-      resolve({ kind: 'answer', status: reply.kind === 'error' ? 1 : 0, text: formatReply(reply) });
+      resolve({
+        kind: 'answer',
+        status: reply.kind === 'error' ? 1 : 0,
+        text: formatReply(reply),
+        typed: reply,
+      });
     };
     socket.removeAllListeners('data').on('close', onClose);
     socket.on('data', (chunk: Buffer) => {
