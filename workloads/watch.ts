@@ -1,6 +1,5 @@
-import { isCompaction } from '../checkers/watch.ts';
 import { type HistoryEvent, type Op, isFaultEvent } from '../core/history/event.ts';
-import type { Draw, OpGenerator } from '../core/workload/generator.ts';
+import type { OpGenerator } from '../core/workload/generator.ts';
 import type { History } from '../core/history/history.ts';
 import type { Workload, WorkloadOptions } from '../core/workload/workload.ts';
 import type { Json } from '../core/json.ts';
@@ -73,9 +72,13 @@ function traffic(options: WorkloadOptions, state: State): OpGenerator {
 
 /** Returns the revision after which a watcher continues, if the result moves it. */
 function findLastRevision(result: Json): number | undefined {
-  if (isCompaction(result)) return Number(result.compactedThrough);
   const last: unknown = Array.isArray(result) ? result.at(-1) : undefined;
-  return Array.isArray(last) ? Number(last[0]) : undefined;
+  return Array.isArray(last) ? Number(last[0]) : findCompactedRevision(result);
+}
+
+function findCompactedRevision(result: Json): number | undefined {
+  const isReport = typeof result === 'object' && result !== null && 'compactedThrough' in result;
+  return isReport ? Number(result.compactedThrough) : undefined;
 }
 
 interface Resumptions {
@@ -83,7 +86,7 @@ interface Resumptions {
   /** The workers whose watch from the start has not completed yet. */
   readonly open: readonly number[];
   /** The watches that continue after a compaction. They get no continuation themselves, so that the phase ends. */
-  readonly waiting: readonly Required<Pick<Draw, 'op' | 'worker'>>[];
+  readonly waiting: readonly { readonly op: Op; readonly worker: number }[];
 }
 
 /** Follows each of these watches that reports a compaction with a watch of the changes that remain. */
@@ -114,8 +117,9 @@ function addResumption(state: Resumptions, event: HistoryEvent): Resumptions {
   const worker = event.process % state.concurrency;
   if (!state.open.includes(worker)) return state;
   const open = state.open.filter((each) => each !== worker);
-  if (event.phase !== 'ok' || !isCompaction(event.value)) return { ...state, open };
-  const op = { op: 'watch', key: event.key ?? 0, value: event.value.compactedThrough };
+  const revision = event.phase === 'ok' ? findCompactedRevision(event.value) : undefined;
+  if (revision === undefined) return { ...state, open };
+  const op = { op: 'watch', key: event.key ?? 0, value: revision };
   return { ...state, open, waiting: [...state.waiting, { op, worker }] };
 }
 
