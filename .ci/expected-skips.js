@@ -1,5 +1,7 @@
 // The tests that a step of `.ci/run` may skip. Any other skipped test fails its step, because it means
 // that a program is missing or that a condition is wrong.
+import { readFileSync } from 'node:fs';
+
 const isQuick = (process.env.DTEST_CASES ?? 'some') === 'some';
 const isRoot = process.getuid?.() === 0;
 
@@ -14,6 +16,13 @@ const expectations = [
     reason: 'The step docker-as-root runs them.',
     appliesTo: (step) => step === 'docker' || !isRoot,
     tests: ['(needs root)'],
+  },
+  {
+    reason: 'The kernel has no XFS.',
+    appliesTo: () =>
+      process.platform !== 'linux' ||
+      !readFileSync('/proc/filesystems', 'utf8').includes('\txfs\n'),
+    tests: ['a crash of a real xfs'],
   },
   {
     reason: 'The step published runs them.',

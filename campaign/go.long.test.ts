@@ -114,6 +114,37 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     ).rejects.toThrow('a subprocess');
   });
 
+  it('gets a power loss and an error at every kind of its storage calls', async () => {
+    const {
+      valid,
+      storageCalls = [],
+      path,
+    } = await campaign({
+      systems: system,
+      workloads: 'rw',
+      set: { method: 'rename' },
+      nemesis: 'ambush:power,disk:sync-error,disk:full',
+      nemesisInterval: '300ms',
+      seeds: '1..4',
+      time: '8s',
+      rate: 50,
+      store,
+      workers: 1,
+    });
+    expect(valid).toBe('valid');
+    const hit = storageCalls.filter(
+      ({ kind, powerLosses, errors }) => !kind.includes('start') && powerLosses > 0 && errors !== 0,
+    );
+    expect(hit.map(({ kind }) => kind).sort()).toEqual([
+      'append to /data/temporary',
+      'creation of /data/temporary',
+      'rename to /data/*',
+      'sync of /data/',
+      'sync of /data/temporary',
+    ]);
+    expect(readFileSync(join(path, 'summary.html'), 'utf8')).toContain('rename to /data/*');
+  });
+
   it('has a cover profile of all shards', async () => {
     const options = {
       systems: system,
