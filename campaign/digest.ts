@@ -68,6 +68,8 @@ export interface Digest {
   readonly sparedFiles?: readonly string[];
   /** The kinds of storage calls that a simulated program made, and the faults that met them. */
   readonly storageCalls?: readonly CallKindCoverage[];
+  /** Set if a mistake in the system file made the run inconclusive. */
+  readonly concernsSystemFile?: true;
   /** Why no seed can have a verdict, for example because the program needs the real machine. */
   readonly endsCampaign?: string;
 }
@@ -112,11 +114,29 @@ export function createDigest(ended: CompletedRun, threw: string | null): Digest 
     return { outcome: 'invalid', kind, reason, ...metrics, toViolation };
   }
   if (results.valid === 'valid') return { outcome: 'valid', ...metrics };
+  const mistake = findMistakeInSystemFile(results);
+  if (mistake !== undefined) {
+    const reason = truncateReason(nameNodes(mistake));
+    const kind = classifyReason(mistake);
+    return {
+      outcome: 'unknown',
+      gap: 'incomplete-run',
+      kind,
+      reason,
+      ...metrics,
+      concernsSystemFile: true,
+    };
+  }
   // A run without a doubt only happened to exercise too little.
   const doubt = results.findings?.find(({ status }) => status === 'doubt');
   const kind = doubt?.cause ?? classifyReason(results.reason);
   const reason = truncateReason(nameNodes(doubt ? formatFinding(doubt) : results.reason));
   return { outcome: 'unknown', kind, reason, ...metrics, ...(doubt && { gap: 'incomplete-run' }) };
+}
+
+function findMistakeInSystemFile({ verdict, warnings = [] }: Results): string | undefined {
+  const part = verdict.parts?.find(({ details }) => details?.concernsSystemFile === true);
+  return (part ?? warnings.find(({ concernsSystemFile }) => concernsSystemFile))?.summary;
 }
 
 function listRemarks(ended: CompletedRun, nameNodes: (text: string) => string): Remark[] {

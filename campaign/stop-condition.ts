@@ -29,7 +29,8 @@ export interface StopCondition extends Disposable {
 }
 
 /**
- * Creates the signal that stops a campaign at its time limit, its failure limit or an interrupt.
+ * Creates the signal that stops a campaign at its time limit, its failure limit or an interrupt. A
+ * mistake in the system file stops it too, unless a conclusive run has shown that seeds can avoid it.
  */
 export function createStopCondition(
   { timeMs, failures }: CampaignLimits,
@@ -39,9 +40,14 @@ export function createStopCondition(
   const late = new AbortController();
   const cancel = timeMs === null ? undefined : startTimer(timeMs, () => late.abort());
   let failed = 0;
+  let hasConclusiveRun = false;
+  let hasMistake = false;
   return {
     signal: AbortSignal.any([enough.signal, late.signal, ...(interrupted ? [interrupted] : [])]),
-    consider({ outcome }) {
+    consider({ outcome, concernsSystemFile }) {
+      hasConclusiveRun ||= outcome !== 'unknown';
+      hasMistake ||= concernsSystemFile === true && !hasConclusiveRun;
+      if (hasMistake) enough.abort();
       if (outcome === 'invalid' || outcome === 'crashed') failed++;
       if (failures !== null && failed >= failures) enough.abort();
     },
@@ -50,6 +56,10 @@ export function createStopCondition(
         return { endedEarly: 'ended early by the user', reachedTimeLimit: false };
       if (late.signal.aborted)
         return { endedEarly: 'the time limit ran out', reachedTimeLimit: true };
+      if (hasMistake) {
+        const endedEarly = 'ended early, because the system file needs a correction';
+        return { endedEarly, reachedTimeLimit: false };
+      }
       const endedEarly =
         failures === 1 ? 'ended at the first failure' : `ended after ${failed} failures`;
       return { endedEarly, reachedTimeLimit: false };

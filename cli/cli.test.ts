@@ -216,6 +216,13 @@ describe('dtest', () => {
     expect((await pipe).stderr).toBe('0');
   });
 
+  it('does not ignore a configuration whose name has the wrong case', async () => {
+    const inside = mkdtempSync(join(directory, 'configured-'));
+    writeFileSync(join(inside, 'dtest.config.JSON'), '{ "nodes": 0 }');
+    const { exitCode, stderr } = await inProcess(inside, ['run']);
+    expect([exitCode, stderr]).toEqual([254, expect.stringContaining('dtest.config.json')]);
+  });
+
   it.each([
     ['{ nodse: 3 }', '"nodse"'],
     ['{ nodes: "three" }', 'to be an integer, got "three"'],

@@ -28,7 +28,12 @@ export function messageOf(error: unknown): string {
       messages.push(message);
     }
   }
-  return maskSecrets(messages.length > 0 ? messages.join(': ') : String(error));
+  return maskSecrets(messages.length > 0 ? messages.reduce(appendCause) : String(error));
+}
+
+/** A colon cannot follow a complete sentence. */
+function appendCause(message: string, cause: string): string {
+  return message.endsWith('.') ? `${message} Cause: ${cause}` : `${message}: ${cause}`;
 }
 
 const maxMessages = 5;

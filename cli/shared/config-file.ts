@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { readFile, readdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { UsageError, messageOf, throwUsageError } from '../../core/failure.ts';
 import { importFile } from '../../api/import-file.ts';
@@ -88,7 +88,7 @@ function toArguments(name: string, value: unknown): readonly string[] {
 
 async function readConfigFile(): Promise<{ path: string; config: object } | null> {
   const name = names.find((each) => existsSync(resolve(each)));
-  if (name === undefined) return null;
+  if (name === undefined) return await rejectMisspelledName();
   const path = resolve(name);
   if ((await readFile(path, 'utf8')).trim() === '') {
     throw new UsageError(
@@ -101,4 +101,14 @@ async function readConfigFile(): Promise<{ path: string; config: object } | null
   if (isObject(config)) return { path, config };
   const wanted = name.endsWith('.json') ? 'an object' : 'a default export with an object';
   throw new UsageError(`${path}: expected ${wanted} of flags, such as { "nodes": 3 }`);
+}
+
+/** Ignoring `dtest.config.JSON` would start another test than the user means, and only on some file systems. */
+async function rejectMisspelledName(): Promise<null> {
+  const entries = await readdir('.').catch(() => []);
+  const misspelled = entries.find((entry) => names.includes(entry.toLowerCase()));
+  if (misspelled === undefined) return null;
+  throw new UsageError(
+    `expected the name of the configuration file in lowercase, got ${misspelled}; rename it to ${misspelled.toLowerCase()}`,
+  );
 }

@@ -268,6 +268,8 @@ export interface RunWarning {
   readonly summary: string;
   /** The lines of the node's log that show it. */
   readonly log: readonly string[];
+  /** Set if a mistake in the system file is the cause, so that every run would have it. */
+  readonly concernsSystemFile?: true;
 }
 
 /** The result of a run, as saved in `results.json`. */

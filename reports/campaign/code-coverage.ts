@@ -9,7 +9,7 @@ export const coverProfileFile = 'cover.out';
 const maxNamedFunctions = 5;
 const maxNamedHints = 2;
 const maxRows = 300;
-const allRan = 'every instrumented function ran; add packages with GOFLAGS=-coverpkg=…';
+const allRan = 'libraries are not measured unless GOFLAGS=-coverpkg=… names them';
 
 /** Says in one line how much of a Go program ran, and names the largest functions that did not. */
 export function formatCodeCoverage(coverage: CodeCoverageSummary): string {
@@ -50,7 +50,10 @@ function renderHints({ title, items }: Hints): Markup {
   return renderHtmlTable({ columns, rows: items });
 }
 
+/** If nothing is left, the program is most likely a thin wrapper, and "100 %" would be read as that of its library. */
 function formatShare({ system, statements, coveredStatements }: CodeCoverageSummary): string {
+  if (coveredStatements === statements)
+    return `only ${plural(statements, 'statement')} of ${system} measured, and none missed`;
   const percent = Math.floor((100 * coveredStatements) / Math.max(1, statements));
   return `${percent} % of ${plural(statements, 'statement')} of ${system}`;
 }

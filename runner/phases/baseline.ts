@@ -189,7 +189,7 @@ export function createNotReadyVerdict(
   return toVerdict(system, problem, plan);
 }
 
-/** Takes the plan only if slow messages or disks could explain the problem. */
+/** Takes the plan only if slow messages or disks could explain the problem. Otherwise the client misreads a response. */
 function toVerdict(system: Test['system'], problem: Problem, plan?: Test['plan']): Verdict {
   const { what, exchanges } = problem;
   const advice = system.traits?.baselineAdvice ?? problem.advice;
@@ -202,7 +202,10 @@ function toVerdict(system: Test['system'], problem: Problem, plan?: Test['plan']
     checker: 'baseline',
     valid: 'unknown',
     summary: `baseline failed before any fault${delays}: ${what}${quoted && ` (${quoted})`}. ${onTimeouts}${advice}`,
-    details: { exchanges: exchanges.map(toJson) },
+    details: {
+      exchanges: exchanges.map(toJson),
+      ...(plan === undefined && { concernsSystemFile: true }),
+    },
   };
 }
 

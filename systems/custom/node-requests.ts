@@ -1,4 +1,5 @@
 import type { Node } from '../../core/cluster/cluster.ts';
+import { DefiniteFailure } from '../../core/history/definite-failure.ts';
 import type { Json } from '../../core/json.ts';
 import { discoverInHeaders, discoverSecrets } from '../../core/secrets/discover.ts';
 import type { Directory } from './directory.ts';
@@ -95,12 +96,21 @@ export function isHttpRequest(template: string): boolean {
   return /^[A-Z]+\s+\//.test(template);
 }
 
+/** A malformed request is never sent, and no repetition of `setup` can repair it. */
+function parseTemplate(template: string, parse: (text: string) => ParsedRequest): ParsedRequest {
+  try {
+    return parse(template);
+  } catch (error) {
+    throw new DefiniteFailure(formatError(error));
+  }
+}
+
 async function sendQuery(
   template: string,
   query: Query,
   { target, transport }: RequestOptions,
 ): Promise<Json | undefined> {
-  const request = { ...parseTextRequest(template), sendsStrings: false };
+  const request = { ...parseTemplate(template, parseTextRequest), sendsStrings: false };
   const { body = '', pattern } = request;
   try {
     target.signal.throwIfAborted();
@@ -119,7 +129,7 @@ async function sendTemplate(
   template: string,
   { target, transport, agent, clientHeaders, ownHeaders }: RequestOptions,
 ): Promise<Json | undefined> {
-  const request = parseRequest(template);
+  const request = parseTemplate(template, parseRequest);
   const { method, path, body } = request;
   const outgoing = { method, url: `${target.url}${path}`, body, args: {} };
   const headers = { ...resolveHeaders(clientHeaders, outgoing), ...ownHeaders };

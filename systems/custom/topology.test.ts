@@ -87,6 +87,19 @@ describe('`setup`', () => {
     expect(seen).toEqual([{ mode: 'fast' }]);
   });
 
+  it('is not repeated after a request that dtest cannot parse', async () => {
+    await using server = await oddServer();
+    let attempts = 0;
+    const system = await createSystem({
+      setup([node]) {
+        attempts++;
+        return node?.request('join the cluster');
+      },
+    });
+    await expect(system.driver.setup?.([server.node])).rejects.toThrow('join the cluster');
+    expect(attempts).toBe(1);
+  });
+
   it('ends when the user interrupts it', async () => {
     await using server = await oddServer();
     const interruption = new AbortController();
