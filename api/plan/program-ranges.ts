@@ -94,7 +94,7 @@ function listStorageRanges(
   const { toMs } = createScale(electionMs);
   const powerLosses: SwarmRange = {
     ...long,
-    intervalsMs: [1, 2, 3].map(toMs),
+    intervalsMs: [1, 3, 8].map(toMs),
     opsPerKey: [5, 5, 200],
     fewFaults: [anyOf('ambush:power')],
     load: (rng) => ({

@@ -41,6 +41,12 @@ const countElectionsToWait: Readonly<Record<CallFault, (hits: number) => number>
   error: (hits) => 0.1 * (3 ** hits - 1),
 };
 
+/**
+ * In half of the runs, a kind waits this many times as long once it has been hit. Many programs flush or
+ * compact when they start, and never do so while they serve if they are restarted every few seconds.
+ */
+const longPatience = 15;
+
 export class CallKinds {
   readonly #options: CallKindOptions;
   readonly #kinds = new Map<string, CallKind>();
@@ -49,12 +55,14 @@ export class CallKinds {
   readonly #started = new Set<NodeId>();
   /** When each rare kind was passed over, since the last fault. */
   readonly #passedMs = { power: new Map<CallKind, number>(), error: new Map<CallKind, number>() };
+  readonly #patience: number;
   #maxCount = 0;
   #turn: number;
 
   constructor(options: CallKindOptions) {
     this.#options = options;
     this.#turn = options.seed;
+    this.#patience = options.rng.split('patience').pick([1, longPatience]);
   }
 
   observe(node: NodeId, { kind }: NodeEvent): void {
@@ -91,7 +99,9 @@ export class CallKinds {
     if (this.#isUntried(kind, fault)) return this.#isNextInTurn(kind, fault);
     const { rng, electionMs } = this.#options;
     const share = kind.count / this.#maxCount;
-    const waitMs = electionMs * countElectionsToWait[fault](kind.hits[fault]) * (1 + share);
+    const hits = kind.hits[fault];
+    const patience = hits === 0 ? 1 : this.#patience;
+    const waitMs = electionMs * patience * countElectionsToWait[fault](hits) * (1 + share);
     // Otherwise it would always be the first of the calls that one commit makes.
     return waitedMs >= waitMs && rng.float() < 0.5;
   }
