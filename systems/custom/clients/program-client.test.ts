@@ -63,6 +63,19 @@ describe('a client program', () => {
     own.close();
   });
 
+  it('outlives a deadline that passes while it starts', async () => {
+    const own = createProgramPool(odd, directory);
+    const deadline = new AbortController();
+    const early = own.query('status {}', { ...options, signal: deadline.signal });
+    deadline.abort(new Error('too late'));
+    await expect(early).rejects.toThrow('too late');
+    const client = await own.connect(options);
+    // The first request that a new program sees has the ID 0.
+    expect((await client.invoke(read('echo'))).raw?.request).toContain('"id":2');
+    await client[Symbol.asyncDispose]();
+    own.close();
+  });
+
   it.each([
     [['no-such-program'], /no-such-program could not be started: .*ENOENT/],
     [[process.execPath, '-e', 'console.error("no library"); process.exit(2)'], /\(2\).*no library/],

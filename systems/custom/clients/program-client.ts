@@ -35,18 +35,30 @@ const openTimeoutMs = 30_000;
 /** What a program is told for the requests of hooks, whose own deadlines vary. */
 const queryTimeoutMs = 5000;
 
+interface Programs {
+  readonly free: Subprocess[];
+  /** Those that have missed a deadline before their first answer. */
+  readonly starting: Subprocess[];
+  readonly codec: JsonCodec;
+}
+
 /** Creates a pool that reuses the subprocesses of a client program. */
 export function createProgramPool(client: ProgramClient, directory: string): ProgramPool {
   const { command } = client;
   // Real clusters share their programs, and each simulation has its own.
-  const pools = new WeakMap<object, { readonly free: Subprocess[]; readonly codec: JsonCodec }>();
+  const pools = new WeakMap<object, Programs>();
   const openProgram = async ({ node, transport, signal }: QueryOptions, timeoutMs: number) => {
     const network = transport?.virtualNetwork;
-    const pool = pools.get(network ?? client) ?? { free: [], codec: createJsonCodec() };
+    const pool = pools.get(network ?? client) ?? {
+      free: [],
+      starting: [],
+      codec: createJsonCodec(),
+    };
     pools.set(network ?? client, pool);
-    const { free, codec } = pool;
+    const { free, starting, codec } = pool;
     const subprocess =
       free.pop() ??
+      starting.pop() ??
       startSubprocess(
         (events) =>
           network
@@ -60,7 +72,10 @@ export function createProgramPool(client: ProgramClient, directory: string): Pro
       signal,
     );
     if (opened.kind !== 'answer' || !('ok' in opened.answer)) {
-      subprocess.end();
+      // A deadline ends the request. If it also ended a program that starts slowly, none would ever answer.
+      const mayAnswer = opened.kind === 'late' && subprocess.isStarting();
+      if (mayAnswer) starting.push(subprocess);
+      else subprocess.end();
       const hint = opened.kind === 'late' ? '; does it flush its output after each line?' : '';
       throw new Error(
         `${command.join(' ')} did not open a client: ${maskExternalText(describeFailure(opened))}${hint}`,
@@ -104,7 +119,8 @@ export function createProgramPool(client: ProgramClient, directory: string): Pro
       };
     },
     close() {
-      for (const subprocess of pools.get(client)?.free.splice(0) ?? []) subprocess.end();
+      const { free = [], starting = [] } = pools.get(client) ?? {};
+      for (const subprocess of [...free.splice(0), ...starting.splice(0)]) subprocess.end();
     },
   };
 }

@@ -9,10 +9,12 @@ import { killAfterExit } from '../../../core/host/watchdog.ts';
  * A subprocess that reads requests as JSON lines on standard input, and replies on standard output.
  */
 export interface Subprocess {
-  /** Never rejects. A program that missed a deadline must not be used again. */
+  /** Never rejects. A program that missed a deadline must not be used again, unless it is starting. */
   ask(request: JsonObject, deadline: AbortSignal): Promise<Reply>;
   /** Whether it is running and has no pending request. */
   isFree(): boolean;
+  /** Whether it has yet to give its first answer, and may still do so. */
+  isStarting(): boolean;
   end(): void;
 }
 
@@ -125,11 +127,14 @@ export function startSubprocess(
       });
     },
     isFree: () => gone === null && waiting.size === 0,
+    isStarting: () => gone === null && waiting.size === count && count < maxRequestsWhileStarting,
     end: () => child.kill(),
   };
 }
 
 const maxLines = 50;
+/** Status requests have half a second each, so a program has at least half a minute to start. */
+const maxRequestsWhileStarting = 60;
 
 /**
  * Picks the most informative line. Some runtimes print the error last, and others before a long
