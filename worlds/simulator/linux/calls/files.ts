@@ -15,7 +15,7 @@ const maxFileBytes = 2 ** 44 - pageBytes;
 /** Linux usually keeps the pages of a failed sync in its cache, but it may need the memory. */
 const oddsOfEviction = 0.25;
 /** The bit that `O_SYNC` has in addition to `O_DSYNC`. */
-const fullSyncFlag = 0o4_000_000;
+export const fullSyncFlag = 0o4_000_000;
 
 export function isReadable(flags: number): boolean {
   return !hasFlag(flags, openFlags.writeOnly);

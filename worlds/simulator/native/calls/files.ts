@@ -10,7 +10,7 @@ import { OpenFile } from '../../linux/files/open-file.ts';
 import { Pipe } from '../../linux/network/pipe.ts';
 import { UdpSocket } from '../../linux/network/udp.ts';
 import type { Arguments } from '../../linux/protocol.ts';
-import type { Call, Calls, Outcome, Process } from '../kernel/state.ts';
+import type { Calls, Outcome, Process } from '../kernel/state.ts';
 import { describeInterface } from './interfaces.ts';
 
 const requests = {
@@ -114,17 +114,6 @@ function preload(process: Process, fd: number, file: RegularFile): void {
   process.image.message.add('preload', fd, status.length, data);
 }
 
-/** `preadv2` and `pwritev2` */
-function createFlaggedTransfer(name: 'readv' | 'writev'): Call {
-  return (process, args) => {
-    const [fd, , , offset, , flags] = args;
-    if (flags === 0 && getOpen(process, fd).target instanceof OpenFile)
-      return makeCall(process, offset === -1 ? name : `p${name}`, args);
-    process.noteGap(`p${name}2 with flags or on a stream`, 'not supported');
-    return errors.EOPNOTSUPP;
-  };
-}
-
 const marksOnly = 4;
 /** `F_SETOWN`, which matters only for SIGIO, and `F_SET_RW_HINT`. */
 const harmlessCommands = new Set([8, 1036]);
@@ -154,8 +143,6 @@ export const fileCalls: Calls = {
     makeCall(process, 'fchownat', [workingDirectory, path, user, group, atFlags.noFollow, 0]),
   mknod: (process, [path, mode]) => makeNode(process, workingDirectory, path, mode),
   mknodat: (process, [at, path, mode]) => makeNode(process, at, path, mode),
-  preadv2: createFlaggedTransfer('readv'),
-  pwritev2: createFlaggedTransfer('writev'),
   close_range({ descriptors }, [first, last, flags]) {
     if (first >>> 0 > last >>> 0) fail('EINVAL');
     for (const fd of descriptors

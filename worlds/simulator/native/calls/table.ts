@@ -5,9 +5,11 @@ import { Refusal, errors } from '../../linux/errors.ts';
 import type { Call, Calls } from '../kernel/state.ts';
 import { maxCalls, routeFlags } from '../protocol.ts';
 import { epollEventBytes } from '../x86-64/layout.ts';
+import { aioCalls } from './aio.ts';
 import { epollCalls } from './epoll.ts';
 import { eventCalls } from './event-counter.ts';
 import { fileCalls } from './files.ts';
+import { flaggedTransferCalls } from './flagged-transfers.ts';
 import { interfaceCalls } from './interfaces.ts';
 import { machineCalls } from './machine.ts';
 import { memoryCalls } from './memory.ts';
@@ -31,9 +33,11 @@ const inProcess = split(`
 /** Simulated by the host. */
 const simulated: Calls = {
   ...commonCalls,
+  ...aioCalls,
   ...epollCalls,
   ...eventCalls,
   ...fileCalls,
+  ...flaggedTransferCalls,
   ...interfaceCalls,
   ...machineCalls,
   ...memoryCalls,
@@ -55,7 +59,7 @@ const optional = split(`
 
 /** These fail with `ENOSYS` too, but a program that fails after one gets no verdict. */
 const missing = split(`
-  io_uring_setup io_setup inotify_init inotify_init1 perf_event_open sched_getattr sched_setattr
+  io_uring_setup inotify_init inotify_init1 perf_event_open sched_getattr sched_setattr
   name_to_handle_at adjtimex clock_adjtime seccomp landlock_create_ruleset process_vm_readv personality
   keyctl userfaultfd`);
 

@@ -10,6 +10,7 @@ import { maxFds } from '../../linux/protocol.ts';
 import type { Process } from '../kernel/state.ts';
 import type { Region } from '../loader/image.ts';
 import { readProcessorFeatures } from '../support.ts';
+import { formatSocketTable, socketTableNames } from './socket-tables.ts';
 import { addresses } from '../x86-64/layout.ts';
 
 const statFields = Array.from({ length: 52 }, (_, index) => index + 1);
@@ -22,15 +23,29 @@ const machineFiles = {
   [procPath('loadavg')]: '0.00 0.00 0.00 1/1 1',
   [procPath('mounts')]: mounts,
   [procPath('stat')]: 'cpu  1 0 1 1 0 0 0 0 0 0\ncpu0 1 0 1 1 0 0 0 0 0 0\nctxt 1\nbtime 1',
+  [procPath('swaps')]: 'Filename\tType\tSize\tUsed\tPriority',
   [procPath('version')]: 'Linux version 6.1.0',
+  [procPath('sys/fs/aio-max-nr')]: '65536',
+  [procPath('sys/fs/aio-nr')]: '0',
   [procPath('sys/fs/file-max')]: '1048576',
+  [procPath('sys/fs/file-nr')]: '1024\t0\t1048576',
+  [procPath('sys/fs/nr_open')]: '1048576',
   [procPath('sys/fs/pipe-max-size')]: '1048576',
   [procPath('sys/kernel/cap_last_cap')]: '40',
   [procPath('sys/kernel/ngroups_max')]: '65536',
   [procPath('sys/kernel/osrelease')]: '6.1.0',
+  [procPath('sys/kernel/ostype')]: 'Linux',
   [procPath('sys/kernel/pid_max')]: '4194304',
+  [procPath('sys/kernel/threads-max')]: '63000',
+  [procPath('sys/net/core/rmem_max')]: '212992',
+  [procPath('sys/net/core/wmem_max')]: '212992',
+  [procPath('sys/net/ipv4/ip_local_port_range')]: '32768\t60999',
+  [procPath('sys/net/ipv4/tcp_max_syn_backlog')]: '4096',
   [procPath('sys/vm/max_map_count')]: '65530',
   [procPath('sys/vm/overcommit_memory')]: '1',
+  [procPath('sys/vm/overcommit_ratio')]: '50',
+  [procPath('sys/vm/swappiness')]: '60',
+  [procPath('sys/vm/zone_reclaim_mode')]: '0',
   [sysPath('devices/system/clocksource/clocksource0/current_clocksource')]: 'tsc',
   [sysPath('devices/system/cpu/online')]: '0',
   [sysPath('devices/system/cpu/possible')]: '0',
@@ -48,6 +63,7 @@ export function installKernelFiles(files: FileSystem, getCaller: () => Process |
     self: () => new Symlink(String(getCaller()?.pid)),
     uptime: () => `${((getCaller()?.kernel.nowNs ?? 0) / 1e9).toFixed(2)} 0.00\n`,
     cpuinfo: describeProcessor,
+    net: () => new Symlink('self/net'),
   });
   const numbered = createNumberedSource(
     () => listProcesses()?.keys() ?? [],
@@ -114,6 +130,15 @@ function createProcessDirectory(process: Process, thread: number): Directory {
       smaps: listMappings,
       mountinfo: () => '1 1 0:1 / / rw,relatime - ext4 /dev/root rw\n',
       mounts: () => `${mounts}\n`,
+      net: () =>
+        createDirectory(
+          createSource(
+            files,
+            Object.fromEntries(
+              socketTableNames.map((name) => [name, () => formatSocketTable(process, name)]),
+            ),
+          ),
+        ),
       stat: () => formatStat(process, thread),
       statm: () => `${residentPages} ${residentPages} 0 0 0 0 0\n`,
       status: () => formatStatus(process, thread),
@@ -129,8 +154,10 @@ function createProcessDirectory(process: Process, thread: number): Directory {
 }
 
 /** Opening a device that is named after a descriptor duplicates that. */
-function linkToDescriptor({ descriptors }: Process, fd: number): Inode {
+function linkToDescriptor({ descriptors, files }: Process, fd: number): Inode {
   const target = descriptors.find(fd)?.target;
+  if (target?.inode.type === fileTypes.socket)
+    return new Symlink(`socket:[${files.getNumber(target.inode)}]`);
   return target instanceof OpenFile && target.inode.links > 0
     ? new Symlink(target.inode.getPath())
     : new Inode(fileTypes.device, 0o600);

@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <ifaddrs.h>
+#include <linux/aio_abi.h>
 #include <netinet/in.h>
 #include <poll.h>
 #include <pthread.h>
@@ -21,8 +22,10 @@
 #include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
+#include <sys/uio.h>
 #include <sys/wait.h>
 #include <sys/xattr.h>
 #include <unistd.h>
@@ -506,6 +509,67 @@ static void extended_attributes(void) {
   SHOW(syscall(1000));
 }
 
+static void kernel_aio(void) {
+  aio_context_t context = 0;
+  const int file = open(".", O_TMPFILE | O_RDWR, 0600);
+  const int counter = eventfd(0, 0);
+  struct iovec parts[] = {{"de", 2}, {"fgh", 3}};
+  struct iocb requests[] = {
+      {.aio_lio_opcode = IOCB_CMD_PWRITE,
+       .aio_buf = (long)"abc",
+       .aio_nbytes = 3,
+       .aio_rw_flags = RWF_DSYNC},
+      {.aio_lio_opcode = IOCB_CMD_PWRITEV,
+       .aio_buf = (long)parts,
+       .aio_nbytes = 2,
+       .aio_offset = 3},
+      {.aio_lio_opcode = IOCB_CMD_FDSYNC},
+      {.aio_lio_opcode = IOCB_CMD_PREAD, .aio_buf = (long)bytes, .aio_nbytes = 20, .aio_offset = 1},
+  };
+  struct io_event event;
+  SHOW(syscall(SYS_io_setup, 4, &context));
+  for (int index = 0; index < 4; index++) {
+    struct iocb *request = &requests[index];
+    request->aio_data = -index;
+    request->aio_fildes = file;
+    request->aio_flags = IOCB_FLAG_RESFD;
+    request->aio_resfd = counter;
+    SHOW(syscall(SYS_io_submit, context, 1, &request));
+    SHOW(syscall(SYS_io_getevents, context, 1, 1, &event, NULL));
+    SHOW(take_count(counter));
+    dprintf(1, "%llx %lld %d\n", event.data, event.res, event.obj == (size_t)request);
+  }
+  dprintf(1, "%s\n", bytes);
+  requests[1].aio_fildes = 999;
+  SHOW(syscall(SYS_io_submit, context, 1, (struct iocb *[]){&requests[1]}));
+  SHOW(syscall(SYS_io_submit, context, 2, (struct iocb *[]){&requests[3], &requests[1]}));
+  SHOW(syscall(SYS_io_getevents, context, 2, 2, bytes, &(struct timespec){0, 1000}));
+  SHOW(syscall(SYS_io_destroy, context));
+  SHOW(syscall(SYS_io_destroy, context));
+}
+
+static void transfer_flags(void) {
+  const int file = open(".", O_TMPFILE | O_RDWR, 0600);
+  const struct iovec part = {"abc", 3};
+  SHOW(pwritev2(file, &part, 1, -1, RWF_DSYNC));
+  SHOW(pwritev2(file, &part, 1, 0, RWF_SYNC | RWF_APPEND));
+  SHOW(pwritev2(file, &part, 1, 0, 1 << 20));
+  SHOW(preadv2(file, &(struct iovec){bytes, 9}, 1, -1, RWF_HIPRI));
+  SHOW(lseek(file, 0, SEEK_CUR));
+}
+
+static void listed_sockets(void) {
+  const int listener = bind_shared_port(SOCK_STREAM);
+  const int client = dial(SOCK_STREAM);
+  const int server = accept(listener, NULL, NULL);
+  fcntl(client, F_SETFD, FD_CLOEXEC);
+  fcntl(server, F_SETFD, FD_CLOEXEC);
+  snprintf(bytes, sizeof bytes,
+           "ss -Htanp 2>/dev/null | grep ':%d ' | grep -o '^[A-Z]*\\|\"idioms\"' | sort",
+           ntohs(address.sin_port));
+  SHOW(system(bytes));
+}
+
 static void unusual_mappings(void) {
   const int flags = MAP_PRIVATE | MAP_ANONYMOUS;
   SHOW((long)mmap(NULL, 1, PROT_READ, flags | MAP_32BIT, -1, 0) >> 31);
@@ -573,6 +637,9 @@ int main(int, char **words) {
   IDIOM(datagram_shutdown);
   IDIOM(lock_deadlock);
   IDIOM(extended_attributes);
+  IDIOM(kernel_aio);
+  IDIOM(transfer_flags);
+  IDIOM(listed_sockets);
   IDIOM(unusual_mappings);
   IDIOM(spins);
   IDIOM(introspection);

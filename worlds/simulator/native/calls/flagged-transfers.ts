@@ -1,0 +1,80 @@
+// Reads and writes of files with flags for the single call, as `pwritev2` and kernel AIO make them.
+import { hasFlag, openFlags } from '../../linux/abi.ts';
+import type { CallResult } from '../../linux/calls/context.ts';
+import {
+  fullSyncFlag,
+  getOpen,
+  isReadable,
+  isWritable,
+  writeFile,
+} from '../../linux/calls/files.ts';
+import { errors, fail } from '../../linux/errors.ts';
+import { OpenFile } from '../../linux/files/open-file.ts';
+import { type Span, countBytes } from '../../linux/guest-memory.ts';
+import type { Call, Calls, Process } from '../kernel/state.ts';
+import { streamCalls } from './streams.ts';
+
+/** The `RWF_` flags of Linux 6.1. */
+const transferFlags = { highPriority: 1, dataSync: 2, sync: 4, noWait: 8, append: 16 } as const;
+const knownFlags = Object.values<number>(transferFlags).reduce((all, flag) => all | flag);
+
+export interface FileTransfer {
+  readonly fd: number;
+  readonly isWrite: boolean;
+  readonly spans: readonly Span[];
+  /** Undefined for the position of the file. */
+  readonly offset: number | undefined;
+  readonly flags: number;
+}
+
+/** Throws the errors that Linux finds before a transfer begins, and returns a function that makes it. */
+export function prepareTransfer(process: Process, transfer: FileTransfer): () => CallResult {
+  const { fd, isWrite, spans, offset, flags } = transfer;
+  const { memory, files } = process;
+  const description = getOpen(process, fd, isWrite ? isWritable : isReadable);
+  const { target } = description;
+  const has = (name: keyof typeof transferFlags): boolean => hasFlag(flags, transferFlags[name]);
+  if (hasFlag(flags, ~knownFlags)) fail('EOPNOTSUPP');
+  if (!(target instanceof OpenFile) || (offset ?? 0) < 0) fail('EINVAL');
+  const file = target.getFile();
+  if (!isWrite) {
+    const length = countBytes(spans);
+    return () =>
+      memory.scatter(
+        spans,
+        offset === undefined ? target.read(length) : files.disk.read(file, offset, length),
+      );
+  }
+  // ext4 cannot promise that a write to the page cache will not block.
+  if (has('noWait') && !hasFlag(description.flags, openFlags.direct)) fail('EOPNOTSUPP');
+  const added =
+    (has('dataSync') ? openFlags.dataSync : 0) |
+    (has('sync') ? openFlags.dataSync | fullSyncFlag : 0) |
+    (has('append') ? openFlags.append : 0);
+  const flagged = { ...description, flags: description.flags | added };
+  return () => writeFile(process, flagged, memory.gather(spans), offset).result;
+}
+
+function createCall(name: 'readv' | 'writev'): Call {
+  return (process, args, call) => {
+    const [fd, address, count, offset, , flags] = args;
+    if (getOpen(process, fd).target instanceof OpenFile) {
+      return prepareTransfer(process, {
+        fd,
+        isWrite: name === 'writev',
+        spans: process.memory.loadSpans(address, count),
+        offset: offset === -1 ? undefined : offset,
+        flags,
+      })();
+    }
+    if (offset !== -1) return errors.ESPIPE;
+    if (flags === 0) return (streamCalls[name] as Call)(process, args, call);
+    process.noteGap(`p${name}2 with flags on a stream`, 'not supported');
+    return errors.EOPNOTSUPP;
+  };
+}
+
+export const flaggedTransferCalls: Calls = {
+  preadv2: createCall('readv'),
+  pwritev2: createCall('writev'),
+};
