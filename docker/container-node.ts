@@ -70,6 +70,7 @@ export function createContainerNode(
       await prepareToStop();
       await ignoreStatus(container().stop({ t: stopGraceMs / 1000 }), 304);
       await waitForExit(id, container());
+      await exits.recordStop();
       return (await state()).ExitCode !== killedCode;
     },
     incarnations: exits.incarnations,

@@ -18,6 +18,8 @@ export interface ExitTracker {
   ): Promise<void>;
   /** Must be called before dtest stops the container. */
   expectExit(): Promise<void>;
+  /** Must be called when the container has ended after a request to stop. */
+  recordStop(): Promise<void>;
   readonly incarnations: Monitored['incarnations'];
   readonly getStart: NonNullable<Node['getStart']>;
   readonly recordWipe: () => void;
@@ -33,6 +35,8 @@ export function trackExits(container: () => Docker.Container): ExitTracker {
   const log = createIncarnationLog();
   /** The incarnation that should be running. */
   let current: IncarnationRecord | undefined;
+  /** The incarnation that was running at the last call of `expectExit`. */
+  let ending: IncarnationRecord | undefined;
   /** Counts the calls of `expectExit`, to notice one during a start. */
   let stops = 0;
 
@@ -66,7 +70,16 @@ export function trackExits(container: () => Docker.Container): ExitTracker {
       await recordOwnExit();
       stops += 1;
       if (current !== undefined) current.endedMs = performance.now();
+      ending = current;
       current = undefined;
+    },
+    async recordStop() {
+      const record = ending;
+      if (record === undefined) return;
+      const { State: state } = await container().inspect();
+      record.endedMs = performance.now();
+      record.exitAfterStop = readExit(container(), state);
+      await record.exitAfterStop;
     },
     async incarnations() {
       await recordOwnExit();

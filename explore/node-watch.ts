@@ -4,7 +4,8 @@ import type { Problem } from '../reports/exploration/exploration.ts';
 import { createNodeNamer } from '../reports/node-names.ts';
 import { checkExcerpts } from '../runner/logs/analyze.ts';
 import { type LogSources, type Logs, readLogs } from '../runner/logs/read.ts';
-import { findCrashes, findExits, listLifetimes } from '../runner/monitor.ts';
+import { findCrashes, findExits } from '../runner/monitor.ts';
+import { listLifetimes } from '../runner/verdict/lifetimes.ts';
 import { type Crash, describeCrashKind, isViolation } from '../runner/verdict/crashes.ts';
 import { formatFinding } from '../core/verdict/finding.ts';
 

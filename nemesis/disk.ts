@@ -3,6 +3,7 @@ import type { FaultCluster } from '../core/faults/fault-cluster.ts';
 import type { JsonObject } from '../core/json.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import type { NodeId } from '../core/cluster/node-id.ts';
+import { sumTallies } from '../core/cluster/real-node.ts';
 import { chooseAmount } from './intensity.ts';
 import { requireDiskControl, hasSimulatedDisks } from './simulated-machines.ts';
 import {
@@ -56,16 +57,22 @@ export const disk: Nemesis = {
         await storage.setDiskFault(diskFault);
       return { ...data, hasData };
     }
-    for (const node of requireDiskControl(cluster, targets)) await node.setDiskFault(diskFault);
+    for (const node of requireDiskControl(cluster, targets)) {
+      // Earlier calls are not this fault's effect.
+      node.takeDiskTally?.();
+      await node.setDiskFault(diskFault);
+    }
     return data;
   },
   async heal({ targets }, cluster) {
     if (isReal(cluster)) return healReal(cluster, targets);
-    for (const node of requireDiskControl(cluster, targets)) {
+    const nodes = requireDiskControl(cluster, targets);
+    const tally = sumTallies(nodes.flatMap((node) => node.takeDiskTally?.() ?? []));
+    for (const node of nodes) {
       await node.setDiskFault(healthyDisk);
       await node.start();
     }
-    return { healthy: targets };
+    return { healthy: targets, tally };
   },
 };
 

@@ -56,6 +56,8 @@ export interface Execution extends Measurements {
   readonly outside: readonly string[];
   /** The roles that were declared or presumed to consist of a primary and standbys. */
   readonly standbyRoles?: readonly Role[];
+  /** Whether the client ignores keys, so that all operations reached one object. */
+  readonly ignoresKeys?: boolean;
   /** Set if a fault waited in vain for the system to serve. */
   readonly stall?: string | undefined;
   /** Why the main phase ended early, or null if it did not. */
@@ -63,6 +65,8 @@ export interface Execution extends Measurements {
   /** The invariant violations that the world reported. */
   readonly invariantViolations: readonly InvariantViolation[];
   readonly thrown?: readonly Thrown[] | undefined;
+  /** The time of the world's clock at which the run's clock began. Absent if it never did. */
+  readonly originNs?: number;
 }
 
 interface PhaseResults {
@@ -87,6 +91,7 @@ export function collectExecution(
     unissued: main.unissued,
     holds: main.holds,
     stall: main.stall,
+    ignoresKeys: start.ignoresKeys,
     facts: { ...collectFacts(test, cluster), ...aftermath.facts, ...start.distances },
     phases: {
       ...aftermath.phases,
@@ -106,6 +111,7 @@ export function collectExecution(
       ? 'ended at a violation (--full-run would continue)'
       : stopConditions.why(),
     invariantViolations: stopConditions.invariantViolations,
+    originNs: test.clock.nowNs() - recorder.nowNs(),
     thrown: cluster.thrown,
   };
 }

@@ -50,20 +50,26 @@ async function watchNodes(context: RunContext, signal: AbortSignal): Promise<boo
   for (;;) {
     await test.clock.sleep(nodeIntervalMs, signal);
     if (signal.aborted) return false;
-    if (await hasSilentNodeCrashed(context)) return true;
-    if ((await checkLeaderReports(context))?.valid === 'invalid') return true;
+    const isViolated =
+      (await hasSilentNodeCrashed(context)) ||
+      (await checkLeaderReports(context))?.valid === 'invalid';
+    if (isViolated && !isFaultChanging(context)) return true;
   }
+}
+
+/** A fault can be an excuse only once it has reported what its injection or its healing did. */
+function isFaultChanging({ recorder }: RunContext): boolean {
+  return listFaultWindows(recorder.history()).some(
+    ({ activeNs, healNs, endNs }) =>
+      endNs === Infinity && (activeNs === undefined || healNs !== undefined),
+  );
 }
 
 /** Asking a container for its exits is slow, so only a node that does not respond is examined. */
 async function hasSilentNodeCrashed(context: RunContext): Promise<boolean> {
   const { statuses = {} } = context.observer.statusSamples.at(-1) ?? {};
   const silent = Object.keys(statuses).filter((node) => statuses[node] === null);
-  if (silent.length === 0 || !(await hasCrashed(silent, context))) return false;
-  // A fault can excuse an exit only after its injection has been verified.
-  return listFaultWindows(context.recorder.history()).every(
-    ({ activeNs, endNs }) => activeNs !== undefined || endNs < Infinity,
-  );
+  return silent.length > 0 && (await hasCrashed(silent, context));
 }
 
 /** Open operations count as indeterminate. */

@@ -1,30 +1,28 @@
 import type { Cluster, Node } from '../core/cluster/cluster.ts';
-import { type Monitored, isMonitored } from '../core/cluster/incarnation.ts';
+import { isMonitored } from '../core/cluster/incarnation.ts';
 import type { NodeId } from '../core/cluster/node-id.ts';
 import { findExpectedExit, listExpectedExits } from './findings/expected-exits.ts';
-import { judge } from './findings/judge.ts';
+import { isRoutine, judge } from './findings/judge.ts';
 import type { Circumstances, Declarations } from './findings/observation.ts';
 import {
   type JudgedCrash,
-  type Lifetime,
-  describeExit,
   findLoggedCrashes,
   findNodesThatWentDown,
-  hasStarted,
   isViolation,
-  observeCrash,
+  observeExits,
 } from './verdict/crashes.ts';
+import { type Lifetime, hasStarted, listLifetimes } from './verdict/lifetimes.ts';
 import { listFaultWindows } from './faults/fault-windows.ts';
 import { type LinkRecord, sampleLinks } from './faults/link-use.ts';
 import { type RunContext, getCircumstances } from './run-context.ts';
 import type { Test } from './test.ts';
 import { findRefusedStarts } from './verdict/refused-starts.ts';
+import { type LogRecords, createLineLocator } from './logs/line-times.ts';
 import type { FinalLogs, Logs } from './logs/read.ts';
 import { findUncaughtExceptions } from './logs/uncaught-exceptions.ts';
 
 /** What dtest saw of processes and links. Each field is absent in worlds that cannot see it. */
-export interface Monitoring {
-  readonly lifetimes?: readonly Lifetime[] | undefined;
+export interface Monitoring extends LogRecords {
   /** Exits in the order of time, then the crashes that only a log shows. */
   readonly crashes?: readonly JudgedCrash[] | undefined;
   /** The nodes that refused connections while their process ran, with no fault to explain it. */
@@ -57,7 +55,7 @@ type MonitorContext = Pick<RunContext, 'test' | 'cluster' | 'recorder' | 'start'
  * a program may fail and be restarted until its peers are up.
  */
 export function monitorCluster(
-  context: MonitorContext,
+  context: MonitorContext & Pick<RunContext, 'logSampler'>,
   startupLogs: Logs,
   finalLogs: FinalLogs,
 ): Monitor {
@@ -74,30 +72,13 @@ export function monitorCluster(
       const history = recorder.history();
       const windows = listFaultWindows(history);
       const wentDown = [...findNodesThatWentDown(history, windows, lifetimes, test.nemeses)];
-      const seen = { lifetimes, startupLogs, logs: final, wentDown };
+      const logSamples = context.logSampler?.samples;
+      const seen = { lifetimes, logSamples, startupLogs, logs: final, wentDown };
       const found = examineNodes(seen, { ...test, nemeses: start.nemeses, windows, restarts });
-      return { links, lifetimes, wentDown, ...found };
+      return { links, lifetimes, logSamples, wentDown, ...found };
     },
     [Symbol.dispose]: () => sampler?.stop(),
   };
-}
-
-/** Lists the processes of the monitored nodes. */
-export async function listLifetimes(
-  nodes: readonly Node[],
-  nowNs: () => number,
-): Promise<Lifetime[]> {
-  const list = async (node: Node & Monitored): Promise<Lifetime[]> =>
-    (await node.incarnations()).map(({ startedAgoMs, respondedAgoMs, endedAgoMs, exit }) => ({
-      node: node.id,
-      startNs: Math.round(nowNs() - startedAgoMs * 1e6),
-      ...(respondedAgoMs === undefined
-        ? {}
-        : { respondedNs: Math.round(nowNs() - respondedAgoMs * 1e6) }),
-      endNs: endedAgoMs === undefined ? Infinity : Math.round(nowNs() - endedAgoMs * 1e6),
-      ...(exit === undefined ? {} : { exit }),
-    }));
-  return (await Promise.all(nodes.filter(isMonitored).map(list))).flat();
 }
 
 /** Lists the exits of nodes. With only declarations, as before a workload, no fault excuses one. */
@@ -123,7 +104,7 @@ export async function unlessCrashed<Result>(
     return await step;
   } catch (error) {
     const crashes = await findExits(test, cluster.nodes);
-    if (!crashes.some(isViolation)) throw error;
+    if (crashes.every(({ judgment }) => judgment.status === 'excused')) throw error;
     return { crashes };
   }
 }
@@ -151,8 +132,9 @@ export async function listExitedByDesign({
   return cluster.nodes.filter(({ id }) => {
     const last = lifetimes.findLast(({ node }) => node === id);
     if (last?.exit === undefined) return false;
-    const crash = describeExit(last, last.exit);
-    return findExpectedExit(observeCrash(crash, last), test) !== undefined;
+    return observeExits(last).some(
+      ({ seen }) => seen.isChild !== true && findExpectedExit(seen, test) !== undefined,
+    );
   });
 }
 
@@ -160,25 +142,29 @@ const disturbance = 'it was refusing to start during a fault or while a peer was
 
 function listExits(lifetimes: readonly Lifetime[], context: ExitContext): JudgedCrash[] {
   const { refused, final } = findRefusedStarts(lifetimes, context);
-  return lifetimes
-    .filter(({ endNs }) => endNs < Infinity)
-    .sort((one, other) => one.endNs - other.endNs)
-    .flatMap((each): JudgedCrash | [] => {
-      if (each.exit === undefined) return [];
-      const crash = describeExit(each, each.exit);
-      const seen = observeCrash(crash, each);
-      const isRefusal =
-        context.restarts === 'all-at-once'
-          ? each.startNs > 0 && !hasStarted(each)
-          : refused.has(each) && !final.has(each);
-      const startObstacle = seen.startObstacle ?? (isRefusal ? disturbance : undefined);
-      const wasNotRetried = final.has(each) && context.restarts === 'gives-up';
-      const judgment = judge({ ...seen, startObstacle, wasNotRetried }, context);
-      return { ...crash, judgment, ...(final.has(each) && { failedAfterHealing: true }) };
+  const exits = lifetimes.flatMap((lifetime) => {
+    const isRefusal =
+      context.restarts === 'all-at-once'
+        ? lifetime.startNs > 0 && lifetime.exit !== undefined && !hasStarted(lifetime)
+        : refused.has(lifetime) && !final.has(lifetime);
+    const isFinal = final.has(lifetime);
+    return observeExits(lifetime).flatMap((crash): JudgedCrash | [] => {
+      if (isRoutine(crash.seen)) return [];
+      const seen = {
+        ...crash.seen,
+        startObstacle: crash.seen.startObstacle ?? (isRefusal ? disturbance : undefined),
+        wasNotRetried: isFinal && context.restarts === 'gives-up',
+      };
+      const judgment = judge(seen, context);
+      // No retry can make up for a defect.
+      const isDown = isFinal && seen.manner !== 'defect';
+      return { ...crash, seen, judgment, ...(isDown && { failedAfterHealing: true }) };
     });
+  });
+  return exits.sort((one, other) => one.seen.latestNs - other.seen.latestNs);
 }
 
-interface NodeObservations {
+interface NodeObservations extends LogRecords {
   readonly lifetimes: readonly Lifetime[];
   /** The beginning of `logs` in which an exception is not a crash. */
   readonly startupLogs?: Logs | undefined;
@@ -201,22 +187,23 @@ export function examineNodes(
 }
 
 /** Returns the exits in the order of time, then the crashes that only a log shows. */
-export function findCrashes(
-  { lifetimes, startupLogs, logs, wentDown }: NodeObservations,
-  context: ExitContext,
-): JudgedCrash[] {
-  const logged = [...logs.excerpts].flatMap(([node, log]) => {
-    const known = [
-      ...findUncaughtExceptions(startupLogs?.excerpts.get(node) ?? ''),
-      ...lifetimes
-        .filter((each) => each.node === node)
-        .flatMap(({ exit }) => findUncaughtExceptions(exit?.log ?? '').slice(-1)),
-    ];
-    return findLoggedCrashes({ node, log, known, wentDown: wentDown.includes(node) });
-  });
-  const judged = logged.map((crash) => ({
-    ...crash,
-    judgment: judge(observeCrash(crash), context),
-  }));
-  return [...listExits(lifetimes, context), ...judged];
+export function findCrashes(seen: NodeObservations, context: ExitContext): JudgedCrash[] {
+  const { lifetimes, logSamples, startupLogs, logs, wentDown } = seen;
+  const exits = listExits(lifetimes, context);
+  const logged = [...logs.excerpts].flatMap(([node, log]) =>
+    findLoggedCrashes({
+      node,
+      log,
+      atStartup: findUncaughtExceptions(startupLogs?.excerpts.get(node) ?? '').map(
+        ({ message }) => message,
+      ),
+      exits: exits.filter((exit) => exit.node === node),
+      wentDown: wentDown.includes(node),
+      locate: createLineLocator(
+        { node, lines: log.split('\n') },
+        { ...context, lifetimes, logSamples },
+      ),
+    }),
+  );
+  return [...exits, ...logged.map((crash) => ({ ...crash, judgment: judge(crash.seen, context) }))];
 }

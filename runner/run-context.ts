@@ -11,6 +11,7 @@ import { type Test, type RunListener, mayHaveOneObject } from './test.ts';
 import type { Workers } from './clients/workers.ts';
 import { onSingleObject } from '../workloads/single-object.ts';
 import { listFaultWindows } from './faults/fault-windows.ts';
+import type { LogSampler } from './logs/sampler.ts';
 import type { Circumstances } from './findings/observation.ts';
 import type { RunFinding } from '../core/verdict/finding.ts';
 
@@ -41,6 +42,8 @@ export interface RunContext extends ClusterContext {
   readonly workers: Workers;
   /** Whether a user-defined system is known to answer a read of a key that was never written. */
   readonly readsAbsentKeys: boolean;
+  /** Absent in the simulator, whose logs have the time of each line. */
+  readonly logSampler?: LogSampler | undefined;
   /** Present in the phases that follow the healing of all faults. */
   readonly longWait?: LongWait | undefined;
 }

@@ -77,12 +77,12 @@ const recordedPlan = { time: '20s', nemesis: 'partition,kill,pause,power,clock,d
  * choices), replace them with what the test prints.
  */
 const recorded: Readonly<Record<string, string>> = {
-  raft: '8db5985fe3d29b12',
-  paxos: '19f96031517f30bd',
-  quorum: '8f0764faf914cc35',
-  'primary-backup': 'b90fb11d35568c32',
-  shards: 'b7017a0aac056f19',
-  chain: 'dac97882a37b3c89',
+  raft: '84c4932c01fe526f',
+  paxos: 'b574d78b65fe9189',
+  quorum: '0fe49cf2186d84d3',
+  'primary-backup': '18f34b61e39f8cd9',
+  shards: '35d2191876e8109a',
+  chain: 'b468b95dbf6c0102',
 };
 
 // These follow the runs of every system above, so they also detect state that leaks between runs.

@@ -236,12 +236,17 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     ['subprocess', String.raw`a subprocess \(true\)`],
     ['call', 'the system call inotify_init1'],
     ['option', 'the socket option SO_PASSCRED'],
-    ['proc', 'the file /proc/self/smaps'],
     ['spin', 'without ever blocking'],
   ])('is refused, with the place, for: %s', async (behavior, cause) => {
     await expect(simulateTwice({ system: defineStore(behavior) })).rejects.toThrow(
       new RegExp(`${cause}.*--world local[^]*main.misbehave`),
     );
+  });
+
+  it('is unknown if it exits at a gap in the simulator', async () => {
+    const { valid, reason } = await run({ ...defaults, system: defineStore('proc') });
+    expect(reason).toContain('because it lacks the file /proc/self/smaps');
+    expect(valid).toBe('unknown');
   });
 
   it('is refused if a hook needs a real socket', async () => {

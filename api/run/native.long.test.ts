@@ -84,8 +84,8 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc') || !exist
       ['a later refused call', '"$@" & sleep 1.5; ipcmk -Q', 'the system call msgget'],
       ['an exit at a gap', `cat ${missingFile}`, `lacks the file ${missingFile}`],
       [
-        'an exit long after a gap',
-        `cat ${missingFile}; "$@" & sleep 1.5; exit 3`,
+        'an exit after a gap that is new',
+        `"$@" & sleep 1; cat ${missingFile}; sleep 0.5; exit 3`,
         `lacks the file ${missingFile}`,
       ],
     ])('is unknown after %s', async (_, script, cause) => {

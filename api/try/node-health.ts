@@ -3,7 +3,8 @@ import { isMonitored } from '../../core/cluster/incarnation.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import { checkExcerpts } from '../../runner/logs/analyze.ts';
 import { readLogs } from '../../runner/logs/read.ts';
-import { findCrashes, listLifetimes } from '../../runner/monitor.ts';
+import { findCrashes } from '../../runner/monitor.ts';
+import { listLifetimes } from '../../runner/verdict/lifetimes.ts';
 import { type JudgedCrash, checkCrashes } from '../../runner/verdict/crashes.ts';
 import {
   logsShowNoBug,

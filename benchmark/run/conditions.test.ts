@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { decide } from '../../core/verdict/decision.ts';
 import { type RoundFacts, decideRound, roundConditions } from './conditions.ts';
 import { listDocumentedConditions } from '../../core/testing/documented-conditions.ts';
+import { createCrash } from '../../runner/testing/crashes.ts';
 
 const facts: RoundFacts = {
   counts: { ok: 90, fail: 10, info: 0 },
@@ -15,12 +16,10 @@ const facts: RoundFacts = {
   missedFault: null,
 };
 
-const exit = { node: 'n2', atNs: 1e9, code: 1, signal: null, cause: '', log: [] };
-
 const withoutEvidence: Readonly<Record<string, Partial<RoundFacts>>> = {
   'load-was-served': { counts: { ok: 0, fail: 3, info: 0 }, latencies: {} },
   'history-is-correct': { history: { valid: 'unknown', reason: 'not checked' } },
-  'no-node-crashed': { exits: [{ ...exit, judgment: { status: 'doubt' } }] },
+  'no-node-crashed': { exits: [createCrash({ status: 'doubt' })] },
   'logs-show-no-bug': { logVerdicts: [{ checker: 'logs', valid: 'unknown', summary: 'no log' }] },
   'fault-was-injected': { missedFault: 'pause' },
   'logs-were-read': { logGaps: ['it was deleted'] },

@@ -3,7 +3,8 @@ import { isMonitored } from '../../core/cluster/incarnation.ts';
 import type { JudgedVerdict } from '../../runner/findings/findings.ts';
 import { checkExcerpts } from '../../runner/logs/analyze.ts';
 import { type LogSources, type Logs, readLogs } from '../../runner/logs/read.ts';
-import { examineNodes, listLifetimes } from '../../runner/monitor.ts';
+import { examineNodes } from '../../runner/monitor.ts';
+import { listLifetimes } from '../../runner/verdict/lifetimes.ts';
 import type { Circumstances } from '../../runner/findings/observation.ts';
 import type { JudgedCrash } from '../../runner/verdict/crashes.ts';
 

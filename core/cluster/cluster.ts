@@ -55,6 +55,8 @@ export interface Cluster extends AsyncDisposable {
 export interface Thrown {
   readonly node: NodeId;
   readonly stack: string;
+  /** When it was thrown, on the simulation's clock. */
+  readonly clockNs?: number;
   /** The protocol's input in that step, as JSON. */
   readonly input: string;
 }
@@ -169,9 +171,14 @@ export interface DiskFault {
 
 export const healthyDisk: DiskFault = { slowMs: 0, full: false, failingSyncs: 0 };
 
+/** How many calls of a node a disk fault has affected. */
+export type DiskTally = Readonly<Record<'failedCalls' | 'slowCalls', number>>;
+
 /** A machine that supports disk faults. */
 export interface DiskControl {
   setDiskFault(diskFault: DiskFault): Promise<void>;
+  /** Counts the calls that faults have affected since the last call of this method. */
+  takeDiskTally?(): DiskTally;
   /**
    * Flips one bit on the disk; resolves to whether there was one. The process must not be running.
    */
@@ -200,7 +207,7 @@ export interface Administrable {
 
 /** A simulated cluster that can be brought to rest, so that its replicas can be compared. */
 export interface Quiescence {
-  /** Stops the background message loss and reordering of its links. */
+  /** Stops the background loss and reordering of its messages, and the stalls of its programs. */
   calm(): void;
   /**
    * Checks the invariants that must hold once all faults are healed and all nodes have caught up.

@@ -1,7 +1,7 @@
 import type { Node } from './cluster.ts';
 import { summarizeLog } from './log-summary.ts';
 
-/** How a node's process ended when dtest had not stopped it. */
+/** How a node's process ended, unless dtest killed it. */
 export interface NodeExit {
   /** Null if a signal ended the process and the world reports no code. */
   readonly code: number | null;
@@ -21,6 +21,12 @@ export interface Incarnation {
   readonly endedAgoMs?: number;
   /** Present if the process ended although dtest did not stop it. */
   readonly exit?: NodeExit;
+  /** Present if the process ended after dtest had asked it to stop. */
+  readonly exitAfterStop?: NodeExit;
+  /** Its child processes that a signal such as SIGSEGV ended. Only the simulator sees them. */
+  readonly childCrashes?: readonly { readonly agoMs: number; readonly exit: NodeExit }[];
+  /** What it asked the simulator for in vain, and when it first did. */
+  readonly gaps?: readonly { readonly agoMs: number; readonly what: string }[];
 }
 
 /** A node whose processes dtest starts itself, and whose exits and logs it can therefore see. */

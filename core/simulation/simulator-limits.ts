@@ -13,6 +13,19 @@ export interface SimulatorLimits {
 /** SIGSYS, with which Linux ends a process that makes a forbidden call. A refusal ends all nodes with it. */
 export const refusalSignal = 31;
 
+const maxNamed = 5;
+
+/** Joins the first few of many names. */
+export function nameSome(names: readonly string[]): string {
+  const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : '';
+  return names.slice(0, maxNamed).join(', ') + more;
+}
+
+/** Says what to do about a failure that followed these gaps, as a clause. */
+export function blameGaps(gaps: readonly string[]): string {
+  return `the simulator may be the reason, because it lacks ${nameSome(gaps)}; confirm the failure with --world local`;
+}
+
 export function getSimulatorLimits(facts: JsonObject = {}): SimulatorLimits {
   return facts;
 }

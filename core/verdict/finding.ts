@@ -36,6 +36,8 @@ export interface FindingDescription {
   /** One sentence without a full stop, with nodes, values and times. */
   readonly summary: string;
   readonly node?: NodeId;
+  /** The time by which it had happened, in nanoseconds of the run's clock. Absent if that is unknown. */
+  readonly atNs?: number;
   /** The log lines that show it. */
   readonly log?: readonly string[];
   /** How often it occurred in the run. Default: 1. */

@@ -23,12 +23,13 @@ export interface VisibilityOptions {
 export function getVisibilityOptions(
   plan: Plan,
   workload: Workload | undefined,
+  { ignoresKeys = false }: { readonly ignoresKeys?: boolean },
 ): VisibilityOptions | undefined {
   if (workload === undefined || workload.hasCustomGenerator || workload.hasCustomChecker)
     return undefined;
   const isRealTime = !worldTraits[plan.world].hasVirtualTime;
   const { mayHoldLater, keepsBacklog = false } =
-    workload.guarantee?.({ ...plan, isRealTime }) ?? {};
+    workload.guarantee?.({ ...plan, keys: ignoresKeys ? 1 : plan.keys, isRealTime }) ?? {};
   return mayHoldLater && { reads: listReads(workload.reads), keepsBacklog };
 }
 

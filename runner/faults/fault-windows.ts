@@ -42,6 +42,10 @@ export interface FaultWindow {
   readonly impaired: ImpairmentCounts | null;
   /** The counters that the fault itself reported; null if it has none. */
   readonly tally: Tally | null;
+  /** How many changes it made to stored data: bits, bytes or files. Absent if it reported no such count. */
+  readonly changedFiles?: number | undefined;
+  /** Whether a custom fault ran commands on nodes, whose effects dtest cannot see. */
+  readonly hasRunCommands?: boolean;
   /** Whether a custom fault reported its own effect, which dtest may have no other way to see. */
   readonly reportsEffect: boolean;
 }
@@ -80,6 +84,8 @@ function createWindow({ events, active, heal, end, failed }: FaultPhases): Fault
     dropped: droppedBetween(active, end),
     impaired: countImpairedBetween(active, end),
     tally: tallies.length === 0 ? null : sumTallies(tallies),
+    changedFiles: countFileChanges(events.map(readSeen)),
+    hasRunCommands: listActions(events.map(readSeen)).includes('exec'),
     reportsEffect: readSeen(active).effect !== undefined,
   };
 }
@@ -87,7 +93,29 @@ function createWindow({ events, active, heal, end, failed }: FaultPhases): Fault
 type Seen = Pick<FaultWindow, 'hasData' | 'failover'> & {
   readonly tally?: Tally;
   readonly effect?: Json;
+  /** The number of bits that the simulator flipped. */
+  readonly flipped?: number;
+  /** What the hooks of a custom fault did. */
+  readonly actions?: readonly { readonly action: string }[];
 };
+
+function listActions(reports: readonly Seen[]): string[] {
+  return reports.flatMap(({ actions = [] }) => actions.map(({ action }) => action));
+}
+
+function countFileChanges(reports: readonly Seen[]): number | undefined {
+  const counts = reports
+    .flatMap(({ tally, flipped }) => [
+      flipped,
+      tally?.damagedBytes,
+      tally?.wipedFiles,
+      tally?.fileChanges,
+    ])
+    .filter((count) => count !== undefined);
+  if (counts.length > 0) return counts.reduce((sum, count) => sum + count);
+  // The simulator does not count the files of a wipe.
+  return listActions(reports).includes('wipe') ? 1 : undefined;
+}
 
 /** Returns what the nemesis reported with this event. */
 function readSeen(event: FaultEvent | undefined): Seen {

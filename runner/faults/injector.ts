@@ -71,6 +71,7 @@ export class Injector {
     const { cluster, recorder, pace, interruption } = this.#options;
     const injected = { id, fault, nemesis: getNemesis(fault.kind, this.#options) };
     const { data, alone = false } = fault;
+    if (this.#needsLogSamples(injected)) await this.#options.logSampler?.take(id, 'begin');
     // The complete fault, so that a replay can inject the same one.
     this.#record(injected, 'begin', { data, alone });
     // An existing cluster outlives the run, so its faults are always on record first.
@@ -174,6 +175,7 @@ export class Injector {
     const mayExit = hasRealProcesses || cluster.nodes.some(isMonitored);
     const listOthers = (): ActiveFault[] => this.listActive().filter((other) => other.id !== id);
     const refusing = mayExit ? await listFailedStarts(cluster.nodes) : [];
+    if (this.#needsLogSamples(injected)) await this.#options.logSampler?.take(id, 'heal');
     this.#record(injected, 'heal', {});
     pace?.recordChange(this.#active.size - 1);
     const healed = await healBeside(injected, listOthers(), cluster);
@@ -193,6 +195,11 @@ export class Injector {
     if (nemesis.effects?.needsQuorumToHeal === true) await observer.look();
     this.#active.delete(id);
     this.lastHealed = { fault, nemesis, timeNs: recorder.nowNs(), ok: recorder.counts.ok };
+  }
+
+  #needsLogSamples({ nemesis: { effects = {} } }: ActiveFault): boolean {
+    if (this.#options.logSampler === undefined) return false;
+    return effects.mayCrashNodes === true || effects.violatesAssumption !== undefined;
   }
 
   #record({ id, fault }: ActiveFault, phase: FaultEvent['phase'], details: JsonObject): void {

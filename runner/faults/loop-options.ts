@@ -2,6 +2,7 @@ import type { Cluster, Node } from '../../core/cluster/cluster.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { PlannedFault } from '../../core/run/run.ts';
 import type { RunControl } from '../../core/faults/run-control.ts';
+import type { LogSampler } from '../logs/sampler.ts';
 import type { FailoverContext } from './failover.ts';
 import type { Pace } from './pace.ts';
 import type { UpdatesInFlight } from './updates-in-flight.ts';
@@ -21,6 +22,8 @@ export interface FaultLoopOptions extends FailoverContext {
   readonly pace?: Pace;
   /** Aims random faults at updates. Default: only the plan decides their targets. */
   readonly updates?: UpdatesInFlight;
+  /** Reads the logs around each fault that may excuse a line in them. */
+  readonly logSampler?: LogSampler | undefined;
   readonly run?: RunControl | undefined;
 }
 

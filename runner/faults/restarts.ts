@@ -3,7 +3,7 @@ import { isMonitored } from '../../core/cluster/incarnation.ts';
 import { hasCrashed } from '../monitor.ts';
 import { waitForRecovery } from '../phases/readiness.ts';
 import type { RunContext } from '../run-context.ts';
-import { minUptimeMs } from '../verdict/crashes.ts';
+import { minUptimeMs } from '../verdict/lifetimes.ts';
 
 const pollIntervalMs = 250;
 /** In a long wait, the limit rises to an eighth of the time so far. */

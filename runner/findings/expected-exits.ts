@@ -1,3 +1,4 @@
+import { findSignal } from '../logs/defects.ts';
 import type { Declarations, ProcessFailure } from './observation.ts';
 
 /** Lists the process exits that the system or the plan declares as expected. */
@@ -15,12 +16,13 @@ export function isLogText(expected: string): boolean {
 
 /** Finds the entry of `expectedExits` that covers a failure. Only text covers a line of a log. */
 export function findExpectedExit(
-  { kind, code, signal, lines }: Omit<ProcessFailure, 'node' | 'atNs'>,
+  { kind, code, signal, lines }: Pick<ProcessFailure, 'kind' | 'code' | 'signal' | 'lines'>,
   declarations: Declarations,
 ): string | undefined {
   return listExpectedExits(declarations).find((expected) => {
     if (isLogText(expected)) return lines.some((line) => line.includes(expected));
-    const isSameEnd = expected === signal || (expected !== '' && Number(expected) === code);
+    const isSameEnd =
+      expected === findSignal({ code, signal }) || (expected !== '' && Number(expected) === code);
     return kind === 'crash' && (expected === 'any' || isSameEnd);
   });
 }

@@ -44,7 +44,7 @@ export function listFindings(verdict: JudgedVerdict): readonly RunFinding[] {
   const failure = classifyFailure(verdict);
   if (failure !== null) {
     const seen = { kind: 'anomaly', cause: failure.signature, summary: verdict.summary } as const;
-    return [{ ...seen, ...judge(seen) }];
+    return [{ ...seen, ...(failure.atNs !== null && { atNs: failure.atNs }), ...judge(seen) }];
   }
   return verdict.valid === 'valid' ? listMismatches(verdict) : [reportGap(verdict.summary)];
 }
@@ -62,7 +62,7 @@ function listMismatches({ details, parts = [] }: Verdict): RunFinding[] {
   return [{ ...seen, ...judge(seen) }];
 }
 
-/** Keeps the worst finding of each cause, with their number, and sorts them by status. */
+/** Keeps the first of the worst findings of each cause, with their number, and sorts them by status. */
 export function mergeFindings(findings: readonly RunFinding[]): RunFinding[] {
   const groups = Map.groupBy(sortByStatus(findings), ({ cause }) => cause);
   return [...groups.values()].map((group) => {

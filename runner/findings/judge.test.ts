@@ -1,7 +1,8 @@
+// cspell:ignore SEGV
 import { expect, it } from 'vitest';
-import { rngOf } from '../../core/math/rng.ts';
 import type { SystemTraits } from '../../core/system/system.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
+import { observeExit } from '../testing/crashes.ts';
 import { nemeses } from '../testing/finished-run.ts';
 import { judge } from './judge.ts';
 import type { Observation } from './observation.ts';
@@ -24,14 +25,9 @@ function judgeUnder(
   return judge(seen, { plan, system: { traits }, nemeses, windows });
 }
 
-const crash = {
-  kind: 'crash',
-  node: 'n1',
-  startNs: 5e9,
-  atNs: 10e9,
-  code: 2,
-  lines: ['gap'],
-} as const;
+const crash = observeExit().seen;
+const defect = observeExit({ code: 128 + 11 }).seen;
+const untimed = { ...crash, earliestNs: -Infinity, latestNs: Infinity };
 const outage = { kind: 'outage', scope: 'node', isLasting: true } as const;
 
 it.each<[string, Observation, string, beginS: number, string]>([
@@ -40,6 +36,14 @@ it.each<[string, Observation, string, beginS: number, string]>([
   ['a crash of a later process', crash, 'disk:full', 1, 'doubt'],
   ['a crash of a later process', crash, 'limit:memory', 1, 'violation'],
   ['a crash', crash, 'wall-clock', 9, 'doubt'],
+  ['a crash before the fault', crash, 'wipe', 11, 'violation'],
+  ['a crash at an unknown time', untimed, 'wipe', 11, 'doubt'],
+  ['an exception before the fault', { kind: 'exception', atNs: 10e9 }, 'wipe', 11, 'violation'],
+  ['a defect', defect, 'limit:memory', 9, 'violation'],
+  ['an error in a mapped file', observeExit({ code: 128 + 7 }).seen, 'disk:full', 9, 'doubt'],
+  ['a defect at a start', { ...defect, startObstacle: 'no peer' }, 'partition', 9, 'violation'],
+  ['an outage after the fault', { ...outage, sinceNs: 10e9 }, 'wipe', 9, 'excused'],
+  ['an outage before the fault', { ...outage, sinceNs: 10e9 }, 'wipe', 11, 'violation'],
   ['a refused start', { ...crash, startObstacle: 'no peer' }, 'partition', 9, 'excused'],
   [
     'a panic just after a start',
@@ -57,54 +61,28 @@ it.each<[string, Observation, string, beginS: number, string]>([
   expect(judgeUnder(seen, windows, {}, false).status).toBe(status);
 });
 
-it('under random faults, a finding is excused exactly if its excuse occurred', () => {
-  const names = [...nemeses.values()].flatMap(({ name, variants }) =>
-    variants.map((variant) => `${name}:${variant}`),
-  );
-  const excused = new Set<string>();
-  for (let seed = 1; seed <= 3000; seed++) {
-    const rng = rngOf(seed, 'findings');
-    const windows = Array.from({ length: seed % 7 }, () => {
-      const window = createWindow(rng.pick(names), rng.pick(['n1', 'n2']), 14e9 * rng.float());
-      const { activeNs: _, ...notInjected } = window;
-      return rng.float() < 0.2 ? notInjected : window;
-    });
-    const mustSurvive = ['wipe', 'corrupt', 'disk', 'limit'].filter(() => rng.float() < 0.2);
-    const isSimulated = rng.float() < 0.5;
-    const failedCall = isSimulated && rng.float() < 0.5 ? 'fsync failed' : undefined;
-
-    const occurred = windows.filter(
-      (each) => 'activeNs' in each && !mustSurvive.includes(each.fault),
+it.each([
+  ['corrupt', { changedFiles: 3 }, 'excused'],
+  ['corrupt', { changedFiles: 0 }, 'violation'],
+  ['wipe', {}, 'excused'],
+  ['disk:full', {}, 'violation'],
+])('after %s with %j, a defect or a divergence is: %s', (fault, changes, status) => {
+  const windows = [{ ...createWindow(fault, 'n1', 9e9), ...changes }];
+  const divergence = { kind: 'diverged-replicas', atNs: 10e9, isLasting: true } as const;
+  for (const seen of [defect, divergence, { kind: 'exception', atNs: 10e9 } as const]) {
+    expect(judgeUnder(seen, windows, {}, false).status).toBe(status);
+    expect(judgeUnder(seen, windows, { mustSurvive: ['corrupt', 'wipe'] }, false).status).toBe(
+      'violation',
     );
-    const earlier = occurred.filter(({ beginNs }) => beginNs <= crash.atNs);
-    const losesData = ({ fault }: FaultWindow) => fault === 'wipe' || fault === 'corrupt';
-    const failsProcess = ({ fault, variant, targets, healNs }: FaultWindow) => {
-      if (targets[0] !== crash.node) return false;
-      if (fault === 'disk' && isSimulated) return failedCall !== undefined;
-      return (
-        (fault === 'limit' || (fault === 'disk' && variant !== 'slow')) && healNs! > crash.startNs
-      );
-    };
-    const mayFail = earlier.some((each) => losesData(each) || failsProcess(each));
-    const cases: [Observation, boolean][] = [
-      [{ ...crash, failedCall }, mayFail],
-      [{ ...crash, kind: 'logged-failure', failedCall }, mayFail],
-      [
-        { kind: 'two-leaders', atNs: crash.atNs, hasCommitted: false, areClaimsNew: false },
-        earlier.some(losesData),
-      ],
-      [{ kind: 'diverged-replicas', atNs: crash.atNs, isLasting: false }, earlier.some(losesData)],
-      [{ kind: 'exception' }, occurred.some(losesData)],
-      [{ ...outage, isLasting: isSimulated }, occurred.some(losesData)],
-      [{ ...outage, scope: 'cluster' }, false],
-      [{ kind: 'anomaly' }, false],
-      [{ kind: 'incomplete-check' }, false],
-    ];
-    for (const [seen, hasExcuse] of cases) {
-      const { status } = judgeUnder(seen, windows, { mustSurvive }, isSimulated);
-      expect(status === 'excused', `${seen.kind} in seed ${seed}`).toBe(hasExcuse);
-      if (hasExcuse) excused.add(seen.kind);
-    }
   }
-  expect(excused.size).toBe(6);
+});
+
+it('only a declaration excuses a defect after a failed call', () => {
+  const seen = { ...defect, failedCall: 'fsync failed' };
+  expect(judgeUnder({ ...seen, manner: 'abort' }, [], {}, true).status).toBe('excused');
+  expect(judgeUnder({ ...seen, manner: 'abort' }, [], { mustSurvive: ['disk'] }, true).status).toBe(
+    'violation',
+  );
+  expect(judgeUnder(seen, [], {}, true).status).toBe('violation');
+  expect(judgeUnder(seen, [], { expectedExits: ['SIGSEGV'] }, true).status).toBe('excused');
 });

@@ -1,13 +1,15 @@
 // Every excuse of every command is in this file. docs/reference/verdicts.md has the same rules.
+// An excuse needs a recorded cause that came before the observation, and can have led to it.
 
-import type { FindingKind, Judgment } from '../../core/verdict/finding.ts';
+import type { Judgment } from '../../core/verdict/finding.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
+import { blameGaps } from '../../core/simulation/simulator-limits.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
+import { findSignal } from '../logs/defects.ts';
 import { findExpectedExit } from './expected-exits.ts';
 import type {
   Circumstances,
   Divergence,
-  FindingWithGaps,
   Observation,
   Outage,
   ProcessFailure,
@@ -35,67 +37,130 @@ export function judge(seen: Observation, circumstances: Circumstances = noCircum
     case 'false-mismatch':
       return excuse('its response can also mean a refusal');
     case 'exception':
-      return excuseByLostData({ atNs: Infinity }, circumstances) ?? violation;
+      return excuseByLostData(seen, circumstances) ?? violation;
     case 'crash':
     case 'logged-failure':
-      return judgeProcessFailure(seen, circumstances);
+      return allowForGaps(seen, judgeProcessFailure(seen, circumstances));
     case 'two-leaders':
       return excuseByLostData(seen, circumstances) ?? judgeTwoLeaders(seen, circumstances);
     case 'diverged-replicas':
       return excuseByLostData(seen, circumstances) ?? judgeDivergence(seen, circumstances);
     case 'outage':
-      return judgeOutage(seen, circumstances);
-    case 'finding-with-gaps':
-      return judgeWithGaps(seen);
+      return allowForGaps(seen, judgeOutage(seen, circumstances));
+    case 'possible-consequence':
+      // dtest restarts a node after a crash, which a real machine might never have needed.
+      return seen.latestNs < seen.crashNs ? violation : doubt('the crash may be the reason');
   }
+}
+
+/**
+ * Whether the end of a process is no finding at all: an exit that dtest has asked for, or the abort
+ * of a child, which is for its parent to handle.
+ */
+export function isRoutine(seen: ProcessFailure): boolean {
+  if (seen.isChild === true) return seen.manner !== 'defect' && listNewGaps(seen).length === 0;
+  return seen.wasStopping === true && seen.manner === 'exit';
 }
 
 function judgeProcessFailure(seen: ProcessFailure, circumstances: Circumstances): Judgment {
   const expected = findExpectedExit(seen, circumstances);
   if (expected !== undefined) return excuse(`"${expected}" is declared as an expected exit`);
-  const faults = listFaults(circumstances, seen.atNs ?? Infinity);
-  const judgments = faults.flatMap((fault) => explainFailure(seen, fault, circumstances) ?? []);
-  const explained = judgments.findLast(({ status }) => status === 'excused') ?? judgments.at(-1);
-  if (seen.startObstacle !== undefined && explained?.status !== 'excused') {
-    return seen.hasPanickedInService === true
-      ? doubt(
-          'it had just started; if it refuses to start in this way, declare that in `expectedExits`',
-        )
-      : excuse(seen.startObstacle);
-  }
+  const judgments = [
+    ...listFaults(circumstances, seen.latestNs).map((fault) =>
+      requireOrder(seen, fault, explainByFault(seen, fault, circumstances)),
+    ),
+    seen.manner === 'defect' ? undefined : explainByProcess(seen, circumstances),
+  ].filter((judgment) => judgment !== undefined);
+  const explained = judgments.find(({ status }) => status === 'excused') ?? judgments.at(-1);
   if (explained !== undefined) return explained;
-  return seen.wasNotRetried === true ? doubt('dtest run shows whether it starts later') : violation;
+  return seen.wasNotRetried === true && seen.manner !== 'defect'
+    ? doubt('dtest run shows whether it starts later')
+    : violation;
+}
+
+/** A fault that may have begun only after a failure is no excuse for it. */
+function requireOrder(
+  { earliestNs }: ProcessFailure,
+  fault: InjectedFault,
+  judgment: Judgment | undefined,
+): Judgment | undefined {
+  if (judgment?.status !== 'excused' || fault.beginNs <= earliestNs) return judgment;
+  return doubt(`dtest cannot tell whether that came before ${nameFault(fault)}; ${advise(fault)}`);
 }
 
 /** Returns undefined if the fault cannot be the reason for the failure. */
-function explainFailure(
-  { node, atNs, startNs = -Infinity, failedCall }: ProcessFailure,
+function explainByFault(
+  seen: ProcessFailure,
   fault: InjectedFault,
   { plan }: Circumstances,
 ): Judgment | undefined {
   const { effects = {}, requires = {}, variant = '', activeNs = 0, healNs = Infinity } = fault;
-  // After a node has lost synced data, its peers may detect the contradiction and stop.
+  // After a node has lost synced data, its peers may detect the contradiction, or trip over it.
   if (destroysData(fault)) return excuse(describeAssumption(fault));
-  const ranUnderFault = startNs < healNs;
-  const undecided = doubt(
-    `${nameFault(fault)} may be the reason; declare the failure in \`expectedExits\`, or set \`mustSurvive: ['${fault.fault}']\``,
-  );
+  const ranUnderFault = (seen.startNs ?? -Infinity) < healNs;
+  const undecided = doubt(`${nameFault(fault)} may be the reason; ${advise(fault)}`);
+  const isOfDisk = requires.changes === 'disk';
+  const mayFailCalls =
+    fault.targets.includes(seen.node) &&
+    effects.mayCrashNodes === true &&
+    effects.delayingVariants?.includes(variant) !== true &&
+    // The simulator records each call that a disk fails, which is better evidence.
+    !(isOfDisk && plan.hasOpaqueNodes === true);
+  if (seen.manner === 'defect') {
+    // Linux reports an I/O error in a mapped file with this signal.
+    return mayFailCalls && isOfDisk && findSignal(seen) === 'SIGBUS' ? undecided : undefined;
+  }
   // Some systems stop when they notice that clocks disagree.
   if (requires.changes === 'wall-clock') return ranUnderFault ? undecided : undefined;
-  if (!fault.targets.includes(node)) return undefined;
-  const isOfDisk = requires.changes === 'disk';
-  if (isOfDisk && plan.hasOpaqueNodes === true) {
-    const hasFailed = effects.mayCrashNodes === true && failedCall !== undefined;
-    return hasFailed ? excuse(`${failedCall} in this process`) : undefined;
-  }
   // To tear a write, dtest makes the bundled node server exit in the middle of it.
-  if (isOfDisk && variant === 'torn' && (atNs ?? Infinity) <= activeNs)
+  const isTearing = isOfDisk && variant === 'torn' && plan.hasOpaqueNodes !== true;
+  if (isTearing && fault.targets.includes(seen.node) && seen.latestNs <= activeNs)
     return excuse(`${nameFault(fault)} ended it in the middle of a write`);
-  if (effects.mayCrashNodes !== true || effects.delayingVariants?.includes(variant) === true)
-    return undefined;
+  if (!mayFailCalls) return undefined;
   if (ranUnderFault) return excuse(`it ran under ${nameFault(fault)}`);
   // A real file system may go on failing calls after the fault, and dtest cannot see them.
   return isOfDisk ? undecided : undefined;
+}
+
+/** A program may give up after a failed call, or if it cannot start. */
+function explainByProcess(
+  { failedCall, startObstacle, hasPanickedInService }: ProcessFailure,
+  circumstances: Circumstances,
+): Judgment | undefined {
+  if (failedCall !== undefined && !mustSurviveDisk(circumstances))
+    return excuse(`${failedCall} in this process`);
+  if (startObstacle === undefined) return undefined;
+  return hasPanickedInService === true
+    ? doubt(
+        'it had just started; if it refuses to start in this way, declare that in `expectedExits`',
+      )
+    : excuse(startObstacle);
+}
+
+function mustSurviveDisk({ system }: Circumstances): boolean {
+  return system.traits?.mustSurvive?.includes('disk') === true;
+}
+
+function advise({ fault }: FaultWindow): string {
+  return `declare the failure in \`expectedExits\`, or set \`mustSurvive: ['${fault}']\``;
+}
+
+/**
+ * Lists the gaps of the simulator that may be the cause of a failure. A program that has met a gap
+ * and then passed the baseline has shown that it can do without that feature.
+ */
+export function listNewGaps({
+  gaps = [],
+  latestNs = Infinity,
+}: Pick<ProcessFailure, 'gaps'> & { readonly latestNs?: number }): string[] {
+  // The times of log lines are rounded to microseconds.
+  const met = gaps.filter(({ isOutlived, atNs }) => !isOutlived && atNs <= latestNs + 2000);
+  return [...new Set(met.map(({ what }) => what))].toReversed();
+}
+
+function allowForGaps(seen: ProcessFailure | Outage, judgment: Judgment): Judgment {
+  const gaps = listNewGaps(seen);
+  return judgment.status === 'excused' || gaps.length === 0 ? judgment : doubt(blameGaps(gaps));
 }
 
 /** A node that has forgotten a vote or an entry can mislead any other node. */
@@ -104,7 +169,7 @@ function excuseByLostData(
   circumstances: Circumstances,
 ): Judgment | undefined {
   const fault = listFaults(circumstances, atNs).find(
-    (each) => destroysData(each) || each.requires?.changes === 'files',
+    (each) => destroysData(each) || (each.changedFiles ?? 0) > 0,
   );
   if (fault !== undefined) return excuse(describeAssumption(fault));
   return wasMemoryLost ? excuse('a node had restarted, and the nodes store no data') : undefined;
@@ -135,8 +200,8 @@ function judgeDivergence(
 function judgeOutage(seen: Outage, circumstances: Circumstances): Judgment {
   if (seen.hasEndedWithUpdates === true)
     return excuse('it caught up once clients wrote again, and some systems replicate only then');
-  const faults = listFaults(circumstances, Infinity);
-  if (seen.failedCall !== undefined && faults.some(({ effects }) => effects?.mayCrashNodes))
+  const faults = listFaults(circumstances, seen.sinceNs ?? Infinity);
+  if (seen.failedCall !== undefined && !mustSurviveDisk(circumstances))
     return seen.wasNotRestarted === true
       ? doubt('if it needs a restart then, add kill to --nemesis')
       : excuse(`${seen.failedCall} in its process`);
@@ -146,7 +211,7 @@ function judgeOutage(seen: Outage, circumstances: Circumstances): Judgment {
   if (!seen.isLasting)
     return doubt('if the system needs longer, set `recoveryTimeoutMs` in its file');
   // A timer may have been set while the clock was wrong.
-  const jump = faults.find(({ assumption }) => assumption !== undefined);
+  const jump = faults.find((fault) => fault.assumption !== undefined && isOfClock(fault));
   if (jump === undefined || seen.isDeadlock === true) return violation;
   return doubt(`${nameFault(jump)} may be the reason; set \`mustSurvive: ['${jump.fault}']\``);
 }
@@ -161,21 +226,6 @@ function findReasonToStayDown(
   return last !== undefined && system.traits?.needsOperator === true
     ? `it followed ${nameFault(last)}, and the system declares \`needsOperator\``
     : undefined;
-}
-
-/** A correct program may fail in these ways if a call fails, however much later. It may not give wrong results. */
-const effectsOfGaps = new Set<FindingKind>(['crash', 'logged-failure', 'outage']);
-
-function judgeWithGaps({ finding, gaps, hasStarted, hasCrashAfterGap }: FindingWithGaps): Judgment {
-  if (finding.status === 'excused') return finding;
-  if (gaps !== undefined && (!hasStarted || effectsOfGaps.has(finding.kind)))
-    return doubt(
-      `the simulator may be the reason, because it lacks ${gaps}; confirm the failure with --world local`,
-    );
-  // A crash, and dtest's restart after it, can be the cause of any other violation.
-  return hasCrashAfterGap && finding.status === 'violation'
-    ? doubt('the crash may be the reason')
-    : finding;
 }
 
 interface InjectedFault extends FaultWindow {
@@ -204,8 +254,17 @@ function listFaults(
 }
 
 /** A wrong clock is the one fault outside a system's assumptions that is known to leave its data intact. */
-function destroysData({ assumption, requires: { changes } = {} }: InjectedFault): boolean {
-  return assumption !== undefined && changes !== 'clock' && changes !== 'wall-clock';
+function isOfClock({ requires }: InjectedFault): boolean {
+  return requires?.changes === 'clock' || requires?.changes === 'wall-clock';
+}
+
+/** A fault on files counts only if it changed some. Of any other, dtest has only the declaration. */
+function destroysData(fault: InjectedFault): boolean {
+  const { assumption, requires, changedFiles, hasRunCommands } = fault;
+  if (assumption === undefined || isOfClock(fault)) return false;
+  if (requires?.changes !== 'files' || hasRunCommands === true) return true;
+  // dtest records every action of a custom fault, so one without a count has changed nothing.
+  return changedFiles === undefined ? requires.hasManagedHooks !== true : changedFiles > 0;
 }
 
 function describeAssumption(fault: InjectedFault): string {

@@ -5,8 +5,8 @@ import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
-import type { RunFinding } from '../../core/verdict/finding.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
+import type { Gap } from '../verdict/lifetimes.ts';
 
 /** Where the user declares what is expected of the system. */
 export interface Declarations {
@@ -26,26 +26,43 @@ export type Observation =
   /** A cas failed although its key had the expected value, with a response that has two meanings. */
   | { readonly kind: 'false-mismatch' }
   /** A simulated protocol threw. */
-  | { readonly kind: 'exception' }
+  | { readonly kind: 'exception'; readonly atNs: number }
   | ProcessFailure
   | TwoLeaders
   | Divergence
   | Outage
-  | FindingWithGaps;
+  | PossibleConsequence;
 
-/** A process exited by itself, or logged a failed assertion or an error that it did not handle. */
-export interface ProcessFailure {
+/** When something happened, as exactly as dtest knows. The limits are infinite if it knows nothing. */
+export interface Occurrence {
+  readonly earliestNs: number;
+  readonly latestNs: number;
+}
+
+/** A process ended without being killed, or logged a failed assertion or an error that it did not handle. */
+export interface ProcessFailure extends Occurrence {
   readonly kind: 'crash' | 'logged-failure';
   readonly node: NodeId;
-  /** Null if only the log shows the failure. */
-  readonly atNs: number | null;
   readonly code?: number | null;
   readonly signal?: string | null;
+  /** The line, or the lines that belong to the crash. */
   readonly lines: readonly string[];
-  /** When the process started, if that is known. */
+  /**
+   * - `defect`: a memory fault or a runtime error, which no program chooses.
+   * - `abort`: an abort, an exception or a failed assertion, with which the program gave up.
+   * - `exit`: an exit code, or a signal from outside.
+   */
+  readonly manner: 'defect' | 'abort' | 'exit';
+  /** Whether dtest had asked the process to stop. */
+  readonly wasStopping?: boolean | undefined;
+  /** Whether it was a child of the node's process. */
+  readonly isChild?: boolean | undefined;
+  /** When the node's process started. If several may have failed, this is the last of them. */
   readonly startNs?: number | undefined;
-  /** A call of this process that a fault had made fail. Only the simulator sees calls. */
+  /** An earlier call of this process that a fault had made fail. Only the simulator sees calls. */
   readonly failedCall?: string | undefined;
+  /** The gaps of the simulator that this process had met. */
+  readonly gaps?: readonly Gap[] | undefined;
   /** What was in the way, if the process failed at its start, as a clause. */
   readonly startObstacle?: string | undefined;
   /** Whether it had responded, and then panicked. A program rarely refuses to start in that way. */
@@ -84,6 +101,10 @@ export interface Outage {
   readonly scope: 'cluster' | 'node';
   /** Whether it outlasted the whole wait in virtual time, where no machine is slow. */
   readonly isLasting: boolean;
+  /** When a node was first seen to be down although no fault was active, if it never came back. */
+  readonly sinceNs?: number | undefined;
+  /** The gaps of the simulator that the latest processes of the nodes have met. */
+  readonly gaps?: readonly Gap[];
   /** Whether threads wait for a lock that is never released. */
   readonly isDeadlock?: boolean;
   /** A call that a fault had made fail in a process that still runs. */
@@ -94,14 +115,10 @@ export interface Outage {
   readonly hasEndedWithUpdates?: boolean;
 }
 
-/** A finding of a simulated program, with the simulator's gaps, which are known only after the run. */
-export interface FindingWithGaps {
-  readonly kind: 'finding-with-gaps';
-  readonly finding: RunFinding;
-  /** The unsupported features that the finding's node used, or all nodes if it names none. */
-  readonly gaps: string | undefined;
-  /** Whether the workload began. */
-  readonly hasStarted: boolean;
-  /** Whether any node that has met a gap has crashed without an excuse. */
-  readonly hasCrashAfterGap: boolean;
+/** A violation in a run in which a node crashed, possibly because of a gap in the simulator. */
+export interface PossibleConsequence {
+  readonly kind: 'possible-consequence';
+  /** By when the violation was complete. Infinity if that is unknown. */
+  readonly latestNs: number;
+  readonly crashNs: number;
 }

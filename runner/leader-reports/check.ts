@@ -11,8 +11,7 @@ import {
 } from '../findings/findings.ts';
 import { judge } from '../findings/judge.ts';
 import type { Circumstances } from '../findings/observation.ts';
-import type { Lifetime } from '../verdict/crashes.ts';
-import { listLifetimes } from '../monitor.ts';
+import { type Lifetime, listLifetimes } from '../verdict/lifetimes.ts';
 import { type RunContext, getCircumstances } from '../run-context.ts';
 import type { Test } from '../test.ts';
 import { type Conflict, type Update, listConflicts, mayHaveConflicts } from './conflicts.ts';
@@ -85,7 +84,7 @@ async function judgeConflicts(
   return listConflicts(reports, { updates: listUpdates(context), lifetimes }).map((conflict) => {
     const { kind, summary, atNs } = conflict;
     const judgment = judge({ ...conflict, wasMemoryLost: memoryLostNs <= atNs }, circumstances);
-    return { kind, cause: descriptions[kind].cause, summary, ...judgment, conflict };
+    return { kind, cause: descriptions[kind].cause, summary, atNs, ...judgment, conflict };
   });
 }
 

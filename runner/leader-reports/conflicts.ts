@@ -1,6 +1,6 @@
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { Divergence, TwoLeaders } from '../findings/observation.ts';
-import type { Lifetime } from '../verdict/crashes.ts';
+import type { Lifetime } from '../verdict/lifetimes.ts';
 import type { Claim, ReportLog, ShardLog } from './report-log.ts';
 
 /** Two reports that contradict each other. */

@@ -18,14 +18,22 @@ import type { Circumstances, Declarations } from '../findings/observation.ts';
 import { type JudgedCrash, isViolation } from '../verdict/crashes.ts';
 import { classifyLogLine } from '../verdict/failure-kind.ts';
 import { parseAssertion } from './assertions.ts';
-import { createFailedCallTracker } from './failed-calls.ts';
+import { reportsDefect } from './defects.ts';
+import {
+  type LineOrigin,
+  type LogRecords,
+  createLineLocator,
+  describeOrigin,
+  identifyLine,
+  removeTimeLabel,
+} from './line-times.ts';
 import {
   type UncaughtException,
   findUncaughtExceptions,
   normalizeLine,
 } from './uncaught-exceptions.ts';
 
-export interface LogCheckerOptions extends Circumstances {
+export interface LogCheckerOptions extends Circumstances, LogRecords {
   /** Absent if dtest did not watch the nodes' processes. */
   readonly crashes?: readonly JudgedCrash[] | undefined;
   readonly wentDown?: readonly NodeId[] | undefined;
@@ -59,7 +67,8 @@ export async function analyzeLogs(
 ): Promise<LogAnalysis> {
   const logs = streams.map((log) => ({ ...log, lines: [...log.lines] }));
   const declared = listDeclaredPatterns(options);
-  const verdicts: JudgedVerdict[] = declared.length === 0 ? [] : [await search(logs, declared)];
+  const verdicts: JudgedVerdict[] =
+    declared.length === 0 ? [] : [await search(logs.map(removeTimeLabels), declared)];
   if (logs.length === 0) return { verdicts, warnings: [] };
 
   // The search for crashes tells uncaught exceptions from handled ones, which one line cannot.
@@ -78,6 +87,10 @@ export async function analyzeLogs(
     isCountedWorst ? { ...counted, details: (judged ?? counted).details ?? {}, findings } : judged,
   );
   return { verdicts, warnings: sorted.flatMap(({ warnings }) => warnings) };
+}
+
+function removeTimeLabels(log: NodeLog): NodeLog {
+  return { ...log, lines: [...log.lines].map(removeTimeLabel) };
 }
 
 async function search(
@@ -115,21 +128,27 @@ function sortLines(
   options: LogCheckerOptions,
 ): SortedLines {
   const { node, file = 'its log' } = log;
-  const crashesByLine = mapCrashLines(node, options);
-  const exceptions = findUncaughtExceptions([...log.lines].join('\n'));
+  const lines = [...log.lines];
+  const crashes = (options.crashes ?? []).filter((crash) => crash.node === node);
+  const findCrash = createCrashMatcher(crashes);
+  const exceptions = findUncaughtExceptions(lines.join('\n'));
   const isUnhandled = createUnhandledTest(node, exceptions, options);
-  const trackFailedCall = createFailedCallTracker();
+  const locate = createLineLocator({ node, lines }, options);
   const findings: RunFinding[] = [];
   const handled: { readonly name: string; readonly line: string; readonly where: string }[] = [];
-  const kept = [...log.lines].map((line, at) => {
-    const failedCall = trackFailedCall(line);
+  const kept = lines.map(removeTimeLabel).map((line, at) => {
     const assertion = parseAssertion(line);
     const name = assertion === undefined ? findLogPattern(line, patterns)?.name : undefined;
     const where = `in line ${at + 1} of ${file}`;
-    const seen = { kind: 'logged-failure', node, atNs: null, lines: [line], failedCall } as const;
-    const report = (cause: string, summary: string): boolean => {
-      const judgment = judge(seen, options);
-      findings.push({ kind: seen.kind, node, cause, summary, ...judgment });
+    const seen = { kind: 'logged-failure', node, lines: [line] } as const;
+    const report = (cause: string, summary: string, isDefect = false): boolean => {
+      const origin = describeOrigin(locate(at));
+      const judgment = judge(
+        { ...seen, ...origin, manner: isDefect ? 'defect' : 'abort' },
+        options,
+      );
+      const time = Number.isFinite(origin.latestNs) && { atNs: origin.latestNs };
+      findings.push({ kind: seen.kind, node, cause, summary, ...time, ...judgment });
       return judgment.status === 'violation';
     };
     if (assertion === 'unreadable')
@@ -143,11 +162,13 @@ function sortLines(
     }
     if (name === undefined) return '';
     const text = normalizeLine(line);
-    const crash = crashesByLine.get(text);
+    const crash = findCrash(text, () => locate(at));
     if (crash !== undefined) return isViolation(crash) ? line : '';
     if (isUnhandled(line)) {
       const cause = `a node logged a ${name}: ${classifyLogLine(text)}`;
-      return report(cause, `${node} logged a ${name} ${where}: ${text}`) ? line : '';
+      const isDefect =
+        reportsDefect(text) || exceptions.some((each) => each.at === at && each.isRuntimeError);
+      return report(cause, `${node} logged a ${name} ${where}: ${text}`, isDefect) ? line : '';
     }
     if (findExpectedExit(seen, options) === undefined) handled.push({ name, line: text, where });
     return '';
@@ -158,7 +179,8 @@ function sortLines(
     isConclusive,
     span: [at],
   } of exceptions) {
-    const isReported = isConclusive || crashesByLine.has(line) || findLogPattern(line, patterns);
+    const isCrash = crashes.some(({ cause }) => maskSecrets(cause) === line);
+    const isReported = isConclusive || isCrash || findLogPattern(line, patterns);
     if (
       !isReported &&
       findExpectedExit({ kind: 'logged-failure', lines: [line] }, options) === undefined
@@ -177,17 +199,29 @@ function sortLines(
   return { log: { ...log, lines: kept }, findings, warnings };
 }
 
-/** The lines of a crash belong to its own finding. */
-function mapCrashLines(
-  node: NodeId,
-  { crashes = [] }: LogCheckerOptions,
-): ReadonlyMap<string, JudgedCrash> {
-  return new Map(
-    crashes
-      .filter((crash) => crash.node === node)
-      .flatMap((crash) => [crash.cause, ...crash.log].map((line) => [maskSecrets(line), crash])),
+/**
+ * Creates a function that finds the crash which a line reports, and to whose finding it belongs.
+ * Each crash covers each of its lines once, so the same text at another time is a finding of its own.
+ */
+function createCrashMatcher(
+  crashes: readonly JudgedCrash[],
+): (text: string, locate: () => LineOrigin) => JudgedCrash | undefined {
+  const unmatched = crashes.flatMap((crash) =>
+    crash.report.map((line) => ({ crash, text: identifyLine(line) })),
   );
+  return (text, locate) => {
+    const at = unmatched.findIndex((each) => {
+      if (each.text !== text) return false;
+      const { earliestNs, latestNs } = locate();
+      const { startNs = -Infinity, latestNs: endNs } = each.crash.seen;
+      return each.crash.atNs === null || (latestNs >= startNs && earliestNs <= endNs + toleranceNs);
+    });
+    return at < 0 ? undefined : unmatched.splice(at, 1)[0]?.crash;
+  };
 }
+
+/** The time of an exit is not exact in every world. */
+const toleranceNs = 1e9;
 
 /** An error counts as handled only if dtest watched the node's process, and the node stayed up. */
 function createUnhandledTest(

@@ -29,7 +29,7 @@ it('a short log is unchanged, however it is chunked', () => {
 
 it('an excerpt has the findings and the tail of the whole log', () => {
   const analyze = (log: string) => ({
-    exceptions: findUncaughtExceptions(log).map((each) => ({ ...each, span: null })),
+    exceptions: findUncaughtExceptions(log).map((each) => ({ ...each, at: null, span: null })),
     matches: log.match(/ledger is off|DATA RACE/g),
     tail: log.slice(100 - maxLength),
   });

@@ -3,7 +3,7 @@ import { maskSecrets } from '../../core/secrets/mask.ts';
 import { isLogText, listExpectedExits } from '../findings/expected-exits.ts';
 import type { Declarations } from '../findings/observation.ts';
 import { parseAssertion, parseGoal } from './assertions.ts';
-import { isProcessNote } from './failed-calls.ts';
+import { isProcessNote, removeTimeLabel } from './line-times.ts';
 import { fatalReport, listDeclaredPatterns } from './analyze.ts';
 import { detectException, maxReportLines, normalizeLine } from './uncaught-exceptions.ts';
 
@@ -88,9 +88,10 @@ export class LogExcerpt {
   }
 
   #scan(normalized: readonly string[], at: number): void {
-    const line = this.#window[at]?.text ?? '';
+    const labeled = this.#window[at]?.text ?? '';
+    const line = removeTimeLabel(labeled);
     if (findLogPattern(line, this.#declared) !== undefined) this.#keep('declared', at);
-    if (isProcessNote(line) || (parseAssertion(line) ?? 'passed') !== 'passed')
+    if (isProcessNote(labeled) || (parseAssertion(line) ?? 'passed') !== 'passed')
       this.#keep('crash', at);
     if (parseGoal(line) !== undefined) this.#keep('goal', at);
     const name = findLogPattern(line, commonPatterns)?.name;

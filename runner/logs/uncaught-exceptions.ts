@@ -1,4 +1,5 @@
 import { maskSecrets } from '../../core/secrets/mask.ts';
+import { runtimeErrors } from './defects.ts';
 
 // Finds uncaught exceptions in a node's log. They are the only trace of a crash if a supervisor or a
 // shell loop restarts the program. Programs also log exceptions that they handled, with the same
@@ -7,16 +8,25 @@ import { maskSecrets } from '../../core/secrets/mask.ts';
 export interface UncaughtException {
   /** The line that names the exception. */
   readonly message: string;
+  /** The index of that line in the log. */
+  readonly at: number;
   /** The lines of the report that matter, in order. */
   readonly lines: readonly string[];
   /** False if a program that keeps running can print the same text. */
   readonly isConclusive: boolean;
+  /** Whether the report itself shows that the whole process ended, and not only one of its threads. */
+  readonly endsProcess: boolean;
+  /** Whether the language's runtime raised it, as for a null pointer, and not the program. */
+  readonly isRuntimeError: boolean;
   /** The range of the log's lines from which the same report would be detected again. */
   readonly span: readonly [from: number, to: number];
 }
 
 /** Returns the exception whose distinctive line is `lines[at]`, or null. */
-type Detector = (lines: readonly string[], at: number) => UncaughtException | null;
+type Detector = (
+  lines: readonly string[],
+  at: number,
+) => Omit<UncaughtException, 'isRuntimeError'> | null;
 
 /** A verdict shows at most this many lines of a log. */
 export const maxExcerptLines = 20;
@@ -30,13 +40,15 @@ export function findUncaughtExceptions(log: string): UncaughtException[] {
 }
 
 /** Applies every detector to one of a log's normalized lines. */
-export const detectException: Detector = (lines, at) => {
-  for (const detect of detectors) {
+export function detectException(lines: readonly string[], at: number): UncaughtException | null {
+  for (const [detect, errors] of detectors) {
     const exception = detect(lines, at);
-    if (exception !== null) return exception;
+    if (exception === null) continue;
+    const isRuntimeError = exception.lines.some((line) => errors.some((each) => each.test(line)));
+    return { ...exception, isRuntimeError };
   }
   return null;
-};
+}
 
 const colorCode = /\u001b\[[\d;]*m/g;
 /** Process managers label each line: `app_1  | ` (foreman, pm2), `[0] ` (concurrently). */
@@ -69,7 +81,8 @@ const detectNode: Detector = (lines, at) => {
   if (start < 0) return null;
   const report = before.slice(start).filter((line) => line !== '');
   const startAt = at - 1 - before.length + start;
-  return { ...reportFrom(report, 0, true), span: [startAt - 1, at + 1] };
+  const messageAt = lines.indexOf(report[0] ?? '', startAt);
+  return { ...reportFrom(report, 0, true), at: messageAt, span: [startAt - 1, at + 1] };
 };
 
 /** Go prints the panic and then its goroutine. A handler that recovers gets the stack from `debug.Stack`. */
@@ -83,8 +96,10 @@ const detectGo: Detector = (lines, at) => {
 };
 
 /** Only the JVM's default handler of uncaught exceptions prints this prefix. */
-const detectJava: Detector = (lines, at) =>
-  /^Exception in thread "[^"]*" \S/.test(lines[at] ?? '') ? reportFrom(lines, at, true) : null;
+const detectJava: Detector = (lines, at) => {
+  const thread = /^Exception in thread "([^"]*)" \S/.exec(lines[at] ?? '');
+  return thread && { ...reportFrom(lines, at, true), endsProcess: thread[1] === 'main' };
+};
 
 /** A panic ends the process only in the main thread. Since Rust 1.73 its message is on the next line. */
 const detectRust: Detector = (lines, at) => {
@@ -114,8 +129,10 @@ const detectPython: Detector = (lines, at) => {
   if (message === undefined || message.startsWith('KeyboardInterrupt')) return null;
   return {
     message,
+    at: at + end,
     lines: report.slice(0, end + 1).slice(-maxExcerptLines),
     isConclusive: false,
+    endsProcess: false,
     span: [at - 1, at + end + 1],
   };
 };
@@ -132,21 +149,29 @@ const detectHandler: Detector = (lines, at) => {
   return /^\S/.test(line) && handlerWording.test(line) ? reportFrom(lines, at, false) : null;
 };
 
-const detectors: readonly Detector[] = [
-  detectNode,
-  detectGo,
-  detectJava,
-  detectRust,
-  detectPython,
-  detectCpp,
-  detectHandler,
+const detectors: readonly (readonly [Detector, runtimeErrors: readonly RegExp[]])[] = [
+  [detectNode, [runtimeErrors.node]],
+  [detectGo, [runtimeErrors.go]],
+  [detectJava, [runtimeErrors.java]],
+  [detectRust, [runtimeErrors.rust]],
+  [detectPython, [runtimeErrors.python]],
+  [detectCpp, [runtimeErrors.cpp]],
+  [detectHandler, Object.values(runtimeErrors)],
 ];
 
 function reportFrom(
   lines: readonly string[],
   at: number,
   isConclusive: boolean,
-): UncaughtException {
+): NonNullable<ReturnType<Detector>> {
   const span = [at, at + maxExcerptLines] as const;
-  return { message: lines[at] ?? '', lines: lines.slice(...span), isConclusive, span };
+  const message = lines[at] ?? '';
+  return {
+    message,
+    at,
+    lines: lines.slice(...span),
+    isConclusive,
+    endsProcess: isConclusive,
+    span,
+  };
 }

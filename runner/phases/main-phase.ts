@@ -66,6 +66,7 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
     interruption: listener.signal,
     reads: test.workload.reads,
     traits: test.system.traits,
+    logSampler: context.logSampler,
     listExited: () => listExitedByDesign(context),
   });
   const driver = createWorkloadDriver(context, faults, run?.clients);
@@ -135,6 +136,7 @@ function trackOperations(
 /** Schedules and replays keep their times and targets. So does the simulator, which is never slow. */
 function createTrackers({
   test,
+  start,
   recorder: { nowNs },
 }: RunContext): { readonly pace: Pace; readonly updates: UpdatesInFlight } | undefined {
   const { plan, clock, world, workload } = test;
@@ -145,7 +147,7 @@ function createTrackers({
     pace: new Pace({
       nowNs,
       reads,
-      visibility: getVisibilityOptions(plan, workload),
+      visibility: getVisibilityOptions(plan, workload, start),
       deadlineMs: getRecoveryTimeoutMs(test.plan.world, test.system.traits),
     }),
     updates: new UpdatesInFlight({ clock, nowNs, reads }),

@@ -1,6 +1,8 @@
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
 import { isError } from '../../core/history/reason.ts';
+import { classifyReason } from '../verdict/failure-kind.ts';
 
 /** A node that served clients in the main phase, and has only failed since the last fault. */
 export interface FailingNode {
@@ -14,7 +16,11 @@ interface Failures {
   readonly firstNs: number;
   readonly attempts: number;
   readonly last: OpEvent;
+  readonly lastLatencyNs: number;
 }
+
+/** A slower error is more likely the node's own timeout than a redirection. */
+const maxPromptNs = 1e9;
 
 /** Tracks whether the nodes that served clients in the main phase do so after the last fault. */
 export class NodeService {
@@ -22,6 +28,9 @@ export class NodeService {
   /** Whether each node served just before the first fault, or else when it was first asked. */
   readonly #servedAtFirst = new Map<NodeId, boolean>();
   readonly #timedOutAtFirst = new Set<NodeId>();
+  /** The kinds of errors with which nodes responded before the first fault. */
+  readonly #usualErrors = new Set<string>();
+  readonly #getSample: () => StatusSample | undefined;
   readonly #expected = new Set<NodeId>();
   readonly #served = new Set<NodeId>();
   readonly #failures = new Map<NodeId, Failures>();
@@ -29,8 +38,9 @@ export class NodeService {
   readonly #invokedNs = new Map<number, number>();
   #hasFaultBegun = false;
 
-  /** `nodes` are those to which the rule applies. */
-  constructor(nodes: readonly NodeId[]) {
+  /** `nodes` are those to which the rule applies. `getSample` returns their latest reports. */
+  constructor(nodes: readonly NodeId[], getSample: () => StatusSample | undefined) {
+    this.#getSample = getSample;
     this.#nodes = nodes;
   }
 
@@ -48,6 +58,7 @@ export class NodeService {
       return;
     }
     const isServed = !isError(event);
+    if (!this.#hasFaultBegun && isErrorResponse(event)) this.#usualErrors.add(classifyError(event));
     if (!this.#hasFaultBegun || !this.#servedAtFirst.has(node)) {
       // A refusal replaces a success: the nodes may take turns at serving, without any fault.
       const hadServed = this.#servedAtFirst.get(node) === true && event.reason !== 'refused';
@@ -65,7 +76,12 @@ export class NodeService {
       this.#failures.delete(node);
       return;
     }
-    this.#failures.set(node, { firstNs, attempts: attempts + 1, last: event });
+    this.#failures.set(node, {
+      firstNs,
+      attempts: attempts + 1,
+      last: event,
+      lastLatencyNs: event.timeNs - invokedNs,
+    });
     // A node may begin to hang after its first success.
     if (hasTimedOut(event)) this.#served.delete(node);
   }
@@ -99,18 +115,46 @@ export class NodeService {
   }
 
   /**
-   * If some nodes did not serve in the healthy cluster, this one may have taken their part. A
-   * timeout counts as a refusal only if they timed out too.
+   * A node that reports that it follows, and responds promptly, need not serve. Without such a report,
+   * it may have taken the part of a node that did not serve in the healthy cluster. A timeout then
+   * counts as a refusal only if that node timed out too.
    */
   #isFollower(node: NodeId): boolean {
-    const last = this.#failures.get(node)?.last;
-    if (last === undefined) return false;
+    const failures = this.#failures.get(node);
+    if (failures === undefined) return false;
+    const { last, lastLatencyNs } = failures;
+    if (isErrorResponse(last) && lastLatencyNs <= maxPromptNs && this.#reportsFollowing(node, last))
+      return true;
     return this.#nodes.some(
       (other) =>
         this.#servedAtFirst.get(other) !== true &&
         (!hasTimedOut(last) || this.#timedOutAtFirst.has(other)),
     );
   }
+
+  #reportsFollowing(node: NodeId, response: OpEvent): boolean {
+    const statuses = this.#getSample()?.statuses ?? {};
+    const own = statuses[node];
+    const leaders = Object.values(statuses).filter((status) => status?.role === 'leader');
+    if (own == null || leaders.length === 0) return false;
+    if (own.role === 'follower')
+      return own.leader === undefined || statuses[own.leader]?.role === 'leader';
+    if (own.role !== 'other') return false;
+    // A node that never rejoined does not lead either. Only its term or its response tells it apart.
+    return leaders.some((leader) =>
+      leader?.term === 0
+        ? this.#usualErrors.has(classifyError(response))
+        : leader?.term === own.term,
+    );
+  }
+}
+
+function isErrorResponse(event: OpEvent): boolean {
+  return (event.reason === 'refused' || event.reason === 'unclear') && !hasTimedOut(event);
+}
+
+function classifyError({ error = '' }: OpEvent): string {
+  return classifyReason(error);
 }
 
 function hasTimedOut({ reason, timedOutNs }: OpEvent): boolean {

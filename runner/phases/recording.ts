@@ -6,6 +6,7 @@ import { sampleStates } from '../leader-reports/idle-states.ts';
 import { type Observer, observe } from '../observer.ts';
 import { areLinksUsed } from '../faults/link-use.ts';
 import { type Monitor, type Monitoring, monitorCluster } from '../monitor.ts';
+import { LogSampler } from '../logs/sampler.ts';
 import { createRecorder } from '../recorder.ts';
 import { countInDoubt } from '../in-doubt.ts';
 import type { RunContext } from '../run-context.ts';
@@ -63,9 +64,12 @@ export function startRecording(
     onSample: listener.onSample,
   });
   cleanup.use(observer);
-  const monitor = monitorCluster({ test, cluster, recorder, start }, ready.startupLogs, ready.logs);
+  const logSampler =
+    test.world.time === undefined ? new LogSampler(cluster.nodes, test) : undefined;
+  const watched = { test, cluster, recorder, start, logSampler };
+  const monitor = monitorCluster(watched, ready.startupLogs, ready.logs);
   cleanup.use(monitor);
-  return { ...ready, recorder, observer, monitor };
+  return { ...ready, recorder, observer, monitor, logSampler };
 }
 
 /** Saves the history and reads the counters, before the final checks disturb the cluster. */

@@ -11,8 +11,8 @@ const pollIntervalMs = 50;
 const calmAfterMs = 5000;
 
 /**
- * Stops background message loss and reordering early in the recovery period. A protocol guarantees
- * progress only once messages arrive in time (Dwork, Lynch and Stockmeyer 1988).
+ * Stops the seed's background loss, reordering and stalls early in the recovery period. A protocol
+ * guarantees progress only once messages arrive in time (Dwork, Lynch and Stockmeyer 1988).
  */
 export function stabilizeNetwork({ clock }: Test, cluster: Cluster): void {
   if (hasQuiescence(cluster)) clock.after(calmAfterMs, () => cluster.calm());

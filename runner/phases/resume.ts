@@ -67,7 +67,9 @@ export async function resumeWorkload(
 ): Promise<ResumeResult> {
   const { test, recorder, workers, stopConditions } = context;
   const tally = new Tally(sinceNs, test.workload.setup ?? []);
-  const service = new NodeService(listNodesThatMustServe(context));
+  const service = new NodeService(listNodesThatMustServe(context), () =>
+    context.observer.statusSamples.at(-1),
+  );
   for (const event of recorder.history().events()) {
     tally.add(event);
     service.add(event);

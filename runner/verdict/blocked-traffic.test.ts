@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { classifyBlockedTraffic } from './blocked-traffic.ts';
-import type { Lifetime } from './crashes.ts';
+import type { Lifetime } from './lifetimes.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import type { LinkSample } from '../faults/link-use.ts';
 

@@ -1,5 +1,5 @@
 import type { Link } from '../../core/cluster/cluster.ts';
-import type { Lifetime } from './crashes.ts';
+import type { Lifetime } from './lifetimes.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import type { LinkRecord, LinkSample } from '../faults/link-use.ts';
 

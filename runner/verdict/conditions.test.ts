@@ -6,6 +6,7 @@ import { listDocumentedConditions } from '../../core/testing/documented-conditio
 import type { Validity } from '../../core/verdict/verdict.ts';
 import type { Execution } from '../execution.ts';
 import { finishPhase, unfinished } from '../phases/outcomes.ts';
+import { createCrash } from '../testing/crashes.ts';
 import { calmPlan, emptyExecution, everyPhasePassed, nemeses } from '../testing/finished-run.ts';
 import { type RunFacts, decideRun, runConditions } from './conditions.ts';
 import { computeRunStats } from './stats.ts';
@@ -62,22 +63,7 @@ const cases: Readonly<Record<string, readonly [Validity, Change]>> = {
     'invalid',
     { invariantViolations: [{ invariant: 'order', timeNs: 1, summary: 'it went back' }] },
   ],
-  'no-node-crashed': [
-    'invalid',
-    {
-      crashes: [
-        {
-          node: 'n1',
-          atNs: 1,
-          code: 1,
-          signal: null,
-          cause: '',
-          log: [],
-          judgment: { status: 'violation' },
-        },
-      ],
-    },
-  ],
+  'no-node-crashed': ['invalid', { crashes: [createCrash({ status: 'violation' })] }],
   'leader-reports-agree': ['invalid', { leaderReports: part('invalid') }],
   'history-is-correct': ['unknown', { historyVerdict: part('unknown') }],
   'no-data-was-lost': [
@@ -145,17 +131,16 @@ it.each(ids)('a run is not valid without the evidence for %s', (id) => {
 });
 
 it.each([
-  ['a crash', 'unknown', 'n1', ['no-node-crashed']],
-  ['an anomaly after a crash', 'unknown', 'n1', ['no-node-crashed', 'invariants-hold']],
-  ['an anomaly', 'invalid', 'n1', ['invariants-hold']],
-  ['a crash of another node', 'invalid', 'n2', ['no-node-crashed']],
-  ['a run without findings', 'valid', 'n1', []],
-])('after a gap in the simulator, %s is %s', (_, valid, node, failed) => {
-  const changes = failed.flatMap((id) => Object.entries(cases[id]?.[1] ?? {}));
-  const facts = { simulatorGaps: { [node]: ['SIGIO'] } };
-  const { verdict } = decideAfter({ ...Object.fromEntries(changes), facts });
+  ['before', 9e9, 'invalid'],
+  ['after', 11e9, 'unknown'],
+])('an anomaly %s a crash that a gap may have caused is %s', (_, timeNs, valid) => {
+  const crash = createCrash({ status: 'doubt' });
+  const gaps = [{ what: 'SIGIO', atNs: 6e9, isOutlived: false }];
+  const { verdict } = decideAfter({
+    crashes: [{ ...crash, seen: { ...crash.seen, gaps } }],
+    invariantViolations: [{ invariant: 'order', timeNs, summary: 'it went back' }],
+  });
   expect(verdict.valid).toBe(valid);
-  expect(verdict.summary.includes('lacks SIGIO')).toBe(valid === 'unknown');
 });
 
 it.each([

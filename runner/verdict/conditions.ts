@@ -55,6 +55,8 @@ export interface RunFacts extends Pick<Results, 'faults' | 'stats'> {
   readonly circumstances: Circumstances;
   /** The verdict of the workload's checker on the history. */
   readonly historyVerdict: Verdict;
+  /** A time by which the history was already invalid, if that matters and is known. */
+  readonly anomalyNs?: number | undefined;
   /** The verdicts of the checkers that read the nodes' logs. */
   readonly logVerdicts: readonly Verdict[];
   /** The workload's read operations, if they are not named `read`. */
@@ -81,7 +83,7 @@ const noNodeOfRunCrashed: RunCondition = adaptCondition(
   noNodeCrashed,
   ({ plan, circumstances, execution }) =>
     countsExceptionsAsCrashes(plan)
-      ? checkExceptions(execution.thrown ?? [], circumstances)
+      ? checkExceptions(execution, circumstances)
       : checkCrashes(listOwnCrashes(execution)),
 );
 const baselinePassed: RunCondition = defineCheck(
@@ -102,8 +104,8 @@ export const runConditions: readonly RunCondition[] = [
     getNodeTraits(plan).hasVisibleState ? null : checkDataLoss(execution.history, reads),
   ),
   defineCheck('one-leader-remained', ({ execution }) => execution.splitBrain ?? null),
-  defineCheck('no-protocol-threw', ({ plan, circumstances, execution: { thrown = [] } }) =>
-    countsExceptionsAsCrashes(plan) ? null : checkExceptions(thrown, circumstances),
+  defineCheck('no-protocol-threw', ({ plan, circumstances, execution }) =>
+    countsExceptionsAsCrashes(plan) ? null : checkExceptions(execution, circumstances),
   ),
   adaptCondition(logsShowNoBug, ({ logVerdicts }) => logVerdicts),
   defineCheck('cluster-made-progress', checkProgress),
@@ -159,10 +161,12 @@ interface RunDecision {
 
 export function decideRun(facts: RunFacts): RunDecision {
   const decision = applyConditions(facts);
-  const limited = applySimulatorLimits(facts.execution, decision.findings);
+  const limited = applySimulatorLimits(facts, decision.findings);
   if (limited === null) return decision;
   const { findings = [], ...part } = limited;
-  if (part.valid === 'invalid') return { ...decision, findings };
+  const isHeadlineKept =
+    part.valid === 'invalid' && findings[0]?.cause === decision.findings[0]?.cause;
+  if (isHeadlineKept) return { ...decision, findings };
   return {
     verdict: { checker: 'run', valid: part.valid, summary: part.summary, parts: [part] },
     findings,

@@ -14,10 +14,13 @@ import {
 } from '../logs/uncaught-exceptions.ts';
 import { type JudgedVerdict, summarizeFindings } from '../findings/findings.ts';
 import type { ProcessFailure } from '../findings/observation.ts';
+import { findSignal, isHardwareFault, reportsDefect } from '../logs/defects.ts';
+import { type LineOrigin, describeOrigin } from '../logs/line-times.ts';
+import { type Lifetime, hasStarted } from './lifetimes.ts';
 import { classifyLogLine } from './failure-kind.ts';
 import { findThrowingFunction } from '../logs/stacks.ts';
 
-/** A node's process ended, or its log shows an uncaught exception, although dtest did not stop it. */
+/** A node's process ended without being killed, or its log shows an uncaught exception. */
 export interface Crash {
   readonly node: NodeId;
   /** On the run's clock. Null if only the log shows the crash. */
@@ -29,76 +32,153 @@ export interface Crash {
   readonly log: readonly string[];
   /** The process did not start although all faults had been healed. */
   readonly failedAfterHealing?: true;
+  /** dtest had asked the process to stop. */
+  readonly wasStopping?: true;
+  /** It was a child of the node's process. */
+  readonly isChild?: true;
 }
 
-export type JudgedCrash = Crash & { readonly judgment: Judgment };
-
-/** One process of a node, on the run's clock. */
-export interface Lifetime {
-  readonly node: NodeId;
-  readonly startNs: number;
-  /** When it first responded to a status request. Absent if it never did. */
-  readonly respondedNs?: number;
-  /** Infinity if it ran until the end. */
-  readonly endNs: number;
-  readonly exit?: NodeExit;
+/** A crash with the facts by which it is judged. */
+export interface ObservedCrash extends Crash {
+  readonly seen: ProcessFailure;
+  /** The lines of the log that report this crash, and are therefore no finding of their own. */
+  readonly report: readonly string[];
 }
 
-/** A program may open its port, fail to join, and exit. It has started if it survives this long. */
-export const minUptimeMs = 1000;
+export type JudgedCrash = ObservedCrash & { readonly judgment: Judgment };
 
-/** Whether a process got past its start. */
-export function hasStarted({ respondedNs, endNs, exit }: Lifetime): boolean {
-  if (respondedNs === undefined) return false;
-  return exit === undefined || endNs - respondedNs > minUptimeMs * 1e6;
+/** How a process or one of its children ended. */
+interface Ending extends Pick<Crash, 'wasStopping' | 'isChild'> {
+  readonly exit: NodeExit;
+  readonly atNs: number;
 }
 
-/** Builds a crash report from a node's exit status and log. */
-export function describeExit(
-  { node, respondedNs, endNs }: Lifetime,
-  { code, signal, log }: NodeExit,
-): Crash {
-  const lines = splitLog(log).filter((line) => line !== '');
-  const exceptions = findUncaughtExceptions(log);
-  // An exception that the process may have survived is the cause only if the log ends with it.
-  const exception =
-    exceptions.findLast(({ isConclusive }) => isConclusive) ??
-    exceptions.findLast((each) => each.lines.includes(lines.at(-1) ?? ''));
+/** States the facts about the end of a process and of its children, in the order of time. */
+export function observeExits(lifetime: Lifetime): ObservedCrash[] {
+  const { exit, exitAfterStop, endNs: atNs, childCrashes = [] } = lifetime;
+  // A shell passes on the status of its last command, which is then one crash and not two.
+  const isPassedOn = childCrashes.at(-1)?.exit.code === (exit ?? exitAfterStop)?.code;
+  const endings: Ending[] = [
+    ...childCrashes
+      .slice(0, isPassedOn ? -1 : undefined)
+      .map((each) => ({ ...each, isChild: true as const })),
+    ...(exit === undefined ? [] : [{ exit, atNs }]),
+    ...(exitAfterStop === undefined
+      ? []
+      : [{ exit: exitAfterStop, atNs, wasStopping: true as const }]),
+  ];
+  return endings.map((ending) => observeEnding(lifetime, ending));
+}
+
+function observeEnding(lifetime: Lifetime, { exit, ...ending }: Ending): ObservedCrash {
+  const { node, startNs, respondedNs, gaps } = lifetime;
+  const { code, signal, failedCall } = exit;
+  const lines = splitLog(exit.log).filter((line) => line !== '');
   const own = lines.filter((line) => !line.includes('[dtest] '));
+  const exception = findFatalException(exit.log, own, ending);
   // Unless it ends with its cause, the log of a failed start names that before a stack trace or a usage text.
   const firstError =
     respondedNs === undefined ? (findFirstError(own.slice(-1)) ?? findFirstError(own)) : undefined;
-  return {
+  const cause = exception?.message ?? firstError ?? own.at(-1) ?? '';
+  const log = exception?.lines ?? lines.slice(-maxExcerptLines);
+  const crash = { node, ...ending, code, signal, cause, log };
+  const manner = classifyEnd(crash, exception);
+  const lacksPort = failedToBind(crash, lifetime);
+  const seen: ProcessFailure = {
+    kind: 'crash',
     node,
-    atNs: endNs,
+    earliestNs: ending.atNs,
+    latestNs: ending.atNs,
     code,
     signal,
-    cause: exception?.message ?? firstError ?? own.at(-1) ?? '',
-    log: exception?.lines ?? lines.slice(-maxExcerptLines),
+    lines: [cause, ...log],
+    manner,
+    wasStopping: ending.wasStopping,
+    isChild: ending.isChild,
+    startNs,
+    failedCall,
+    gaps,
+    startObstacle: lacksPort ? portInUse : undefined,
+    hasPanickedInService:
+      !lacksPort && respondedNs !== undefined && findThrowingFunction(log) !== undefined,
   };
+  const report = exception === undefined ? [cause] : listReportLines(exception, own);
+  return { ...crash, seen, report: omitOtherDefects(report, seen) };
+}
+
+/** The report of a defect is a finding of its own, also if it is next to that of a deliberate exit. */
+function omitOtherDefects(lines: readonly string[], { manner }: ProcessFailure): readonly string[] {
+  return manner === 'defect' ? lines : lines.filter((line) => !reportsDefect(line));
+}
+
+/** An exception that the process may have survived is the cause only if the log ends with it. */
+function findFatalException(
+  log: string,
+  lines: readonly string[],
+  { wasStopping }: Pick<Ending, 'wasStopping'>,
+): UncaughtException | undefined {
+  const exceptions = findUncaughtExceptions(log);
+  const fatal = exceptions.findLast(({ endsProcess }) => endsProcess);
+  // Programs commonly log the cancellation of their tasks as they shut down.
+  if (fatal !== undefined || wasStopping) return fatal;
+  const lastHeading = lines.findLast((line) => !/^(?:\s|Caused by: )/.test(line));
+  return exceptions.findLast((each) =>
+    each.isConclusive ? each.message === lastHeading : each.lines.includes(lines.at(-1) ?? ''),
+  );
+}
+
+/** A logger may print the message of a panic just before the runtime does. */
+function listReportLines(exception: UncaughtException, lines: readonly string[]): string[] {
+  const text = exception.message.replace(/^panic: /, '');
+  const before = lines.slice(0, lines.lastIndexOf(exception.message)).slice(-maxExcerptLines);
+  const announcement = before.findLast((line) => text !== '' && line.includes(text));
+  return [...(announcement === undefined ? [] : [announcement]), ...exception.lines];
+}
+
+function classifyEnd(crash: Crash, exception?: UncaughtException): ProcessFailure['manner'] {
+  if (isHardwareFault(crash) || exception?.isRuntimeError === true) return 'defect';
+  const isAbort = ['SIGABRT', 'SIGTRAP'].includes(findSignal(crash) ?? '');
+  // The allocator aborts after it has reported a damaged heap.
+  if (isAbort && reportsDefect(crash.cause)) return 'defect';
+  return isAbort || exception !== undefined ? 'abort' : 'exit';
 }
 
 export interface LoggedCrashOptions {
   readonly node: NodeId;
   readonly log: string;
-  /** Exceptions that are accounted for: those from before the run, and those that ended a process. */
-  readonly known: readonly UncaughtException[];
+  /** The messages of exceptions from before the workload, which are not crashes. */
+  readonly atStartup: readonly string[];
+  /** The crashes of the node that its exits have shown. */
+  readonly exits: readonly ObservedCrash[];
   /** Whether the node refused connections at a time when no fault explains it. */
   readonly wentDown: boolean;
+  readonly locate: (at: number) => LineOrigin;
 }
 
-/** Finds the crashes of a program that a supervisor or a shell loop restarted inside the node. */
-export function findLoggedCrashes({ node, log, known, wentDown }: LoggedCrashOptions): Crash[] {
-  const knownMessages = known.map(({ message }) => message);
-  const crashes: Crash[] = [];
-  for (const { message, lines, isConclusive } of findUncaughtExceptions(log)) {
-    const at = knownMessages.indexOf(message);
-    if (at >= 0) knownMessages.splice(at, 1);
-    else if (isConclusive || wentDown) {
-      crashes.push({ node, atNs: null, code: null, signal: null, cause: message, log: lines });
-    }
-  }
-  return crashes;
+/** Finds the crashes of threads, and of a program that a supervisor or a shell loop restarted inside the node. */
+export function findLoggedCrashes(options: LoggedCrashOptions): ObservedCrash[] {
+  const { node, log, exits, wentDown, locate } = options;
+  const atStartup = [...options.atStartup];
+  const unmatched = exits.map(({ cause }) => cause);
+  const remove = (messages: string[], message: string): boolean => {
+    const at = messages.indexOf(message);
+    return at >= 0 && messages.splice(at, 1).length > 0;
+  };
+  return findUncaughtExceptions(log).flatMap((exception): ObservedCrash | [] => {
+    const { message: cause, lines, isConclusive, isRuntimeError } = exception;
+    if (remove(atStartup, cause) || remove(unmatched, cause)) return [];
+    if (!isConclusive && !wentDown) return [];
+    const seen: ProcessFailure = {
+      kind: 'crash',
+      node,
+      ...describeOrigin(locate(exception.at)),
+      lines: [cause, ...lines],
+      manner: isRuntimeError ? 'defect' : 'abort',
+      startObstacle: addressInUse.test(cause) ? portInUse : undefined,
+    };
+    const report = omitOtherDefects(lines, seen);
+    return { node, atNs: null, code: null, signal: null, cause, log: lines, seen, report };
+  });
 }
 
 /** Finds the nodes that responded to a client and later refused a connection, with no fault to explain it. */
@@ -144,31 +224,13 @@ function mayAffect({ targets }: FaultWindow, node: NodeId): boolean {
 
 const maxReportedCrashes = 16;
 
-/** States the facts about a crash. `lifetime` is unknown if only the log shows it. */
-export function observeCrash(crash: Crash, lifetime?: Lifetime): ProcessFailure {
-  const { node, atNs, code, signal, cause, log } = crash;
-  const lacksPort = failedToBind(crash, lifetime);
-  return {
-    kind: 'crash',
-    node,
-    atNs,
-    code,
-    signal,
-    lines: [cause, ...log],
-    startNs: lifetime?.startNs,
-    failedCall: lifetime?.exit?.failedCall,
-    startObstacle: lacksPort ? 'its port was in use' : undefined,
-    hasPanickedInService:
-      !lacksPort && lifetime?.respondedNs !== undefined && findThrowingFunction(log) !== undefined,
-  };
-}
+const portInUse = 'its port was in use';
 
 /** Matches the errors of C, Go, Java, Node.js, Python and Rust for a port that is taken. */
 const addressInUse = /EADDRINUSE|address already in use/i;
 
 /** Whether a start failed because another process, or a connection in TIME_WAIT, held a port. */
-function failedToBind({ cause, log }: Crash, lifetime: Lifetime | undefined): boolean {
-  if (lifetime === undefined) return addressInUse.test(cause);
+function failedToBind({ cause, log }: Crash, lifetime: Lifetime): boolean {
   if (lifetime.respondedNs === undefined)
     return addressInUse.test([cause, ...log.slice(-5)].join());
   // After a restart, a node may respond on one port just before it fails to open another.
@@ -182,7 +244,8 @@ export function isViolation({ judgment }: JudgedCrash): boolean {
 /** Returns the verdict on the crashes of a run, or null if it had none. */
 export function checkCrashes(crashes: readonly JudgedCrash[]): JudgedVerdict | null {
   // A later crash may be a consequence of the first.
-  const getTime = ({ atNs }: Crash): number => atNs ?? Number.MAX_SAFE_INTEGER;
+  const getTime = ({ seen }: JudgedCrash): number =>
+    Math.min(seen.latestNs, Number.MAX_SAFE_INTEGER);
   const all = crashes.toSorted((one, other) => getTime(one) - getTime(other));
   const findings = all.map(toFinding);
   const violations = all.filter(isViolation);
@@ -192,24 +255,29 @@ export function checkCrashes(crashes: readonly JudgedCrash[]): JudgedVerdict | n
   const verdict = summarizeFindings('crashes', findings, {
     crashes: violations
       .slice(0, maxReportedCrashes)
-      .map(({ judgment, ...crash }) => ({ ...crash, summary: describeEnd(crash, judgment) })),
+      .map(({ judgment, seen: _seen, report: _report, ...crash }) => ({
+        ...crash,
+        summary: describeEnd(crash, judgment),
+      })),
     witness: { anomaly: 'node crash', node, ...(atNs !== null && { atNs: Math.max(0, atNs) }) },
   });
   const total = violations.length > 1 ? ` (crashes: ${violations.length})` : '';
   return verdict && { ...verdict, summary: `node crash: ${verdict.summary}${total}` };
 }
 
-function toFinding({ judgment, ...crash }: JudgedCrash): RunFinding {
+function toFinding({ judgment, seen, ...crash }: JudgedCrash): RunFinding {
   const { node, cause, log } = crash;
   const place = findThrowingFunction(log);
   // The last line before a signal is whatever the node happened to log.
-  const isAnnounced = crash.signal === null || findUncaughtExceptions(log.join('\n')).length > 0;
+  const hasLastWords = crash.signal === null && !isHardwareFault(crash);
+  const isAnnounced = hasLastWords || findUncaughtExceptions(log.join('\n')).length > 0;
   const reason = isAnnounced && cause !== '' ? classifyLogLine(cause) : describeCrashKind(crash);
   return {
     kind: 'crash',
     node,
     cause: `a node crashed${place === undefined ? '' : ` in ${place}`}: ${reason}`,
     summary: `${describeEnd(crash, judgment)}${cause === '' ? '' : `: ${cause}`}`,
+    ...(Number.isFinite(seen.latestNs) && { atNs: seen.latestNs }),
     log,
     ...judgment,
   };
@@ -219,14 +287,17 @@ function toFinding({ judgment, ...crash }: JudgedCrash): RunFinding {
 export function describeCrashKind({ atNs, code, signal }: Crash): string {
   if (atNs === null) return 'logged an uncaught exception';
   if (code === null) return `was terminated by ${signal ?? 'a signal'}`;
-  return `exited with code ${code}${signal === null ? '' : ` (${signal})`}`;
+  const name = findSignal({ code, signal });
+  return `exited with code ${code}${name === undefined ? '' : ` (${name})`}`;
 }
 
 function describeEnd(crash: Crash, { status }: Judgment): string {
-  const { node, atNs } = crash;
+  const { atNs } = crash;
+  const node = crash.isChild === true ? `a child process of ${crash.node}` : crash.node;
   const how = describeCrashKind(crash);
   if (atNs === null) return `${node} ${how}`;
   const when = atNs > 0 ? `at ${(atNs / 1e9).toFixed(3)} s` : 'before the workload began,';
+  if (crash.wasStopping === true) return `${node} ${how} ${when} while it was shutting down`;
   if (status !== 'violation') return `${node} ${how} ${when.replace(/,$/, '')}`;
   if (crash.failedAfterHealing === true)
     return `${node} ${how} ${when} and did not start again after all faults were healed`;

@@ -13,6 +13,7 @@ import { computePeriods } from './periods.ts';
 import { computeRunStats } from './stats.ts';
 import { checkThreshold, parseThreshold } from './thresholds.ts';
 import { assessFaults } from './fault-effects.ts';
+import { findAnomalyBeforeGap } from './simulator-limits.ts';
 import { describeDivergence } from './divergence.ts';
 import type { NodeLog } from '../../checkers/log-patterns.ts';
 import { type RunFinding, formatFinding } from '../../core/verdict/finding.ts';
@@ -47,9 +48,9 @@ export async function evaluateRun(
     ...context
   }: EvaluationContext,
 ): Promise<Results> {
-  const { history } = execution;
+  const { history, crashes, wentDown, lifetimes, logSamples } = execution;
   const reads = workload?.reads;
-  const progressNs = listProgressTimes(history, getVisibilityOptions(plan, workload));
+  const progressNs = listProgressTimes(history, getVisibilityOptions(plan, workload, execution));
   const stats = computeStats(plan, execution, progressNs);
   const kinds = new Set(plan.nemesis.map((name) => name.split(':')[0] ?? name));
   const isSimulated = worldTraits[plan.world].hasVirtualTime;
@@ -62,11 +63,15 @@ export async function evaluateRun(
   });
   const { faults } = assessment;
   const historyVerdict = await checker.check(history, context);
+  const anomalyNs =
+    historyVerdict.valid === 'invalid'
+      ? await findAnomalyBeforeGap(execution, checker, context)
+      : undefined;
   const circumstances = { plan, system, nemeses, windows: listFaultWindows(history) };
   // If the nodes' state is visible, invariants replace the search of their logs.
   const { verdicts: logVerdicts, warnings: logWarnings } = await analyzeLogs(
     getNodeTraits(plan).hasVisibleState ? [] : [...logs],
-    { ...circumstances, crashes: execution.crashes, wentDown: execution.wentDown },
+    { ...circumstances, crashes, wentDown, lifetimes, logSamples },
   );
 
   const facts = { plan, nemeses, execution, stats, faults, reads, historyVerdict, logVerdicts };
@@ -74,7 +79,7 @@ export async function evaluateRun(
     verdict,
     findings,
     decidedBy = 'history-is-correct',
-  } = decideRun({ ...facts, circumstances });
+  } = decideRun({ ...facts, circumstances, anomalyNs });
   const thresholds = plan.thresholds.map((text) => checkThreshold(parseThreshold(text), stats));
   const areThresholdsMet = thresholds.every(({ met }) => met);
   const warnings = [

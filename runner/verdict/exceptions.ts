@@ -1,5 +1,5 @@
-import type { Thrown } from '../../core/cluster/cluster.ts';
 import type { RunFinding } from '../../core/verdict/finding.ts';
+import type { Execution } from '../execution.ts';
 import { type JudgedVerdict, summarizeFindings } from '../findings/findings.ts';
 import { judge } from '../findings/judge.ts';
 import type { Circumstances } from '../findings/observation.ts';
@@ -9,16 +9,16 @@ export const exceptionsChecker = 'exceptions';
 
 /** Reports the exceptions of a simulated protocol, even if the cluster continued without that node. */
 export function checkExceptions(
-  thrown: readonly Thrown[],
+  { thrown = [], originNs = 0 }: Pick<Execution, 'thrown' | 'originNs'>,
   circumstances: Circumstances,
 ): JudgedVerdict | null {
-  const findings = thrown.map(({ node, stack }): RunFinding => ({
+  const findings = thrown.map(({ node, stack, clockNs = Infinity }): RunFinding => ({
     kind: 'crash',
     node,
     cause: classifyException(stack),
     summary: `${node} threw ${stack.split('\n')[0] ?? ''}`,
-    ...judge({ kind: 'exception' }, circumstances),
+    ...judge({ kind: 'exception', atNs: clockNs - originNs }, circumstances),
   }));
-  const details = { thrown: thrown.map((each) => ({ ...each })) };
+  const details = { thrown: thrown.map(({ node, stack, input }) => ({ node, stack, input })) };
   return summarizeFindings(exceptionsChecker, findings, details);
 }

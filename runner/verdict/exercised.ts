@@ -7,7 +7,7 @@ import type { Workload } from '../../core/workload/workload.ts';
 import { type FaultKinds, getEvidence } from '../../core/faults/fault-evidence.ts';
 import { listReads } from '../clients/operation-kinds.ts';
 import type { Execution } from '../execution.ts';
-import type { Lifetime } from './crashes.ts';
+import type { Lifetime } from './lifetimes.ts';
 import { findResponder, observeFailovers } from './failovers.ts';
 import { type FaultWindow, listFaultWindows } from '../faults/fault-windows.ts';
 import { findIdleNodes } from './idle-nodes.ts';

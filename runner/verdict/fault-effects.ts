@@ -110,6 +110,9 @@ function assessFault(window: FaultWindow, run: RunRecord): Finding {
   if (tally?.faultedStatements === 0) {
     return 'the proxies saw no statement to which it applies. Nodes must call other roles at the addresses in `roles` or `nodes`, without TLS';
   }
+  if (tally?.failedCalls === 0 && tally.slowCalls === 0) {
+    return 'the node made no call that it could fail or delay. Raise --rate, or --nemesis-interval for longer faults';
+  }
   if (hitsStalledSystem(window, run)) {
     return 'no update had become visible since the previous fault, so the system was still down. Leave more time between the faults';
   }

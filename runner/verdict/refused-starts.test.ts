@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import type { Circumstances } from '../findings/observation.ts';
-import type { Lifetime } from './crashes.ts';
+import type { Lifetime } from './lifetimes.ts';
 import { findRefusedStarts } from './refused-starts.ts';
 
 const second = 1e9;

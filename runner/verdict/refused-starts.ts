@@ -1,7 +1,7 @@
 /* Tells a node that refused to start while the cluster was disturbed from one that cannot recover. */
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import type { Circumstances } from '../findings/observation.ts';
-import { type Lifetime, hasStarted } from './crashes.ts';
+import { type Lifetime, hasStarted } from './lifetimes.ts';
 
 export interface RefusedStarts {
   /** Processes that exited at their start during a fault, or during the retries that followed. */

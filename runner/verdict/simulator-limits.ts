@@ -1,6 +1,14 @@
 // What the simulator lacks must neither be taken for a program's bug, nor hide one.
+import { historyOf } from '../../core/history/history.ts';
+import type { CheckContext, Checker } from '../../core/verdict/checker.ts';
 import { type RunFinding, formatFinding } from '../../core/verdict/finding.ts';
-import { getSimulatorLimits, refusalSignal } from '../../core/simulation/simulator-limits.ts';
+import {
+  blameGaps,
+  getSimulatorLimits,
+  nameSome,
+  refusalSignal,
+} from '../../core/simulation/simulator-limits.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { Execution } from '../execution.ts';
 import {
   type JudgedVerdict,
@@ -8,10 +16,9 @@ import {
   sortByStatus,
   summarizeFindings,
 } from '../findings/findings.ts';
-import { judge } from '../findings/judge.ts';
+import { judge, listNewGaps } from '../findings/judge.ts';
 import type { JudgedCrash } from './crashes.ts';
-
-const maxNamed = 5;
+import { getFailureSignature } from './failure-kind.ts';
 
 export function wasRefused({ facts }: Execution): boolean {
   return getSimulatorLimits(facts).simulatorRefusal !== undefined;
@@ -25,40 +32,74 @@ export function listOwnCrashes(execution: Execution): readonly JudgedCrash[] {
     : crashes;
 }
 
-/** Has a run's findings judged with the simulator's gaps, and adds its refusal. Returns null if nothing changes. */
-export function applySimulatorLimits(
+/** Returns when a node first crashed in a way that a gap in the simulator may have caused. */
+function findCrashAfterGapNs(execution: Execution): number | undefined {
+  const times = listOwnCrashes(execution)
+    .filter(({ judgment, seen }) => judgment.status === 'doubt' && listNewGaps(seen).length > 0)
+    .map(({ seen }) => seen.earliestNs);
+  return times.length === 0 ? undefined : Math.min(...times);
+}
+
+/**
+ * Checks the part of an invalid history that precedes such a crash, since few checkers say when an
+ * anomaly was complete. Returns the end of that part if it is invalid too.
+ */
+export async function findAnomalyBeforeGap(
   execution: Execution,
+  checker: Checker,
+  context: CheckContext,
+): Promise<number | undefined> {
+  const crashNs = findCrashAfterGapNs(execution);
+  if (crashNs === undefined || checker.isIrrevocable === undefined) return undefined;
+  const earlier = [...execution.history.events()].filter(({ timeNs }) => timeNs < crashNs);
+  const verdict = await checker.check(historyOf(earlier), { ...context, isPrefix: true });
+  return verdict.valid === 'invalid' && checker.isIrrevocable(verdict) ? crashNs - 1 : undefined;
+}
+
+interface LimitedRun {
+  readonly execution: Execution;
+  readonly historyVerdict: Verdict;
+  readonly anomalyNs?: number | undefined;
+}
+
+/** Adds what the simulator's gaps and its refusal mean for a whole run. Returns null if nothing changes. */
+export function applySimulatorLimits(
+  run: LimitedRun,
   findings: readonly RunFinding[],
 ): JudgedVerdict | null {
-  const { simulatorRefusal } = getSimulatorLimits(execution.facts);
-  const judged = judgeAgain(execution, findings);
+  const { simulatorRefusal } = getSimulatorLimits(run.execution.facts);
+  const judged = findings.map((finding) =>
+    nameGapsOfStart(judgeOrder(finding, run), run.execution),
+  );
   if (simulatorRefusal === undefined) {
     const before = new Set(findings.map(formatFinding));
-    const isUnchanged = judged.every((each) => before.has(formatFinding(each)));
-    return isUnchanged ? null : summarizeFindings('simulator', sortByStatus(judged));
+    if (judged.every((each) => before.has(formatFinding(each)))) return null;
+    // The crash comes first, since it may explain the other doubts.
+    const crashesFirst = new Set([...judged.filter(({ kind }) => kind === 'crash'), ...judged]);
+    return summarizeFindings('simulator', sortByStatus([...crashesFirst]));
   }
   // The refusal is the reason for any missing evidence.
   const seen = judged.filter(({ kind }) => kind !== 'incomplete-check');
   return summarizeFindings('simulator', sortByStatus([reportGap(simulatorRefusal), ...seen]));
 }
 
-/** Puts a crash after a gap first, since it may explain the other findings. */
-function judgeAgain({ facts, baseline }: Execution, findings: readonly RunFinding[]): RunFinding[] {
+/** A crash that a gap may have caused can in turn be the cause of any later violation. */
+function judgeOrder(finding: RunFinding, run: LimitedRun): RunFinding {
+  const crashNs = findCrashAfterGapNs(run.execution);
+  if (crashNs === undefined || finding.status !== 'violation') return finding;
+  const isOfHistory = finding.cause === getFailureSignature(run.historyVerdict);
+  const latestNs = (isOfHistory ? run.anomalyNs : undefined) ?? finding.atNs ?? Infinity;
+  return { ...finding, ...judge({ kind: 'possible-consequence', latestNs, crashNs }) };
+}
+
+/** A cluster that never passed the baseline has outlived none of its gaps. */
+function nameGapsOfStart(finding: RunFinding, { facts, baseline }: Execution): RunFinding {
   const { simulatorGaps = {} } = getSimulatorLimits(facts);
-  const nameGaps = ({ node }: RunFinding): string | undefined => {
-    const gaps = new Set(
-      node === undefined ? Object.values(simulatorGaps).flat() : simulatorGaps[node],
-    );
-    return gaps.size === 0 ? undefined : nameSome([...gaps].toReversed());
-  };
-  const crashes = findings.filter(
-    (each) => each.kind === 'crash' && each.status !== 'excused' && nameGaps(each) !== undefined,
-  );
-  const run = { hasStarted: baseline?.valid !== 'unknown', hasCrashAfterGap: crashes.length > 0 };
-  return [...new Set([...crashes, ...findings])].map((finding) => ({
-    ...finding,
-    ...judge({ kind: 'finding-with-gaps', finding, gaps: nameGaps(finding), ...run }),
-  }));
+  const gaps = [...new Set(Object.values(simulatorGaps).flat())].toReversed();
+  const isAffected = baseline?.valid === 'unknown' && finding.kind === 'incomplete-check';
+  return isAffected && gaps.length > 0
+    ? { ...finding, status: 'doubt', remedy: blameGaps(gaps) }
+    : finding;
 }
 
 /** Describes the data that a power loss should have put at risk, if there is any. */
@@ -68,9 +109,4 @@ export function findSparedData({ facts }: Execution): string[] {
   return [
     `a node read ${nameSome(sparedFilesInUse)} after a power loss, which does not reach that place, so durability was not tested; keep data in dataDir, and have the command remove temporary files before each start`,
   ];
-}
-
-function nameSome(names: readonly string[]): string {
-  const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : '';
-  return names.slice(0, maxNamed).join(', ') + more;
 }

@@ -152,14 +152,18 @@ async function listIncarnations(
   deployedMs: number,
 ): Promise<Incarnation[]> {
   const exits = await Promise.all(
-    runs.map(async (run) => (isCrash(run, deployedMs) ? readExit(run) : undefined)),
+    runs.map(async (run): Promise<Pick<Incarnation, 'exit' | 'exitAfterStop'>> => {
+      if (isCrash(run, deployedMs)) return { exit: await readExit(run) };
+      const wasStopped = run.endedBy === 'deletion' && run.termination !== undefined;
+      return wasStopped ? { exitAfterStop: await readExit(run) } : {};
+    }),
   );
   const nowMs = performance.now();
   return runs.map(({ start: { respondedMs }, startedMs, endedMs }, index) => ({
     startedAgoMs: nowMs - startedMs,
     ...(respondedMs === undefined ? {} : { respondedAgoMs: nowMs - respondedMs }),
     ...(endedMs === undefined ? {} : { endedAgoMs: nowMs - endedMs }),
-    ...(exits[index] === undefined ? {} : { exit: exits[index] }),
+    ...exits[index],
   }));
 }
 

@@ -18,6 +18,8 @@ export interface IncarnationRecord {
   endedMs?: number;
   /** Set if dtest did not stop the process. It is a promise because the log has to be read first. */
   exit?: Promise<NodeExit>;
+  /** Set instead if dtest had asked it to stop. */
+  exitAfterStop?: Promise<NodeExit>;
 }
 
 /** Creates a log of the starts and exits of one node's processes. */
@@ -37,7 +39,12 @@ export function createIncarnationLog(): IncarnationLog {
     },
     getStart: () => records.at(-1)?.start,
     async list() {
-      const exits = await Promise.all(records.map(({ exit }) => exit ?? Promise.resolve(null)));
+      const exits = await Promise.all(
+        records.map(async ({ exit, exitAfterStop }) => ({
+          ...(exit && { exit: await exit }),
+          ...(exitAfterStop && { exitAfterStop: await exitAfterStop }),
+        })),
+      );
       const nowMs = performance.now();
       return exits.map((exit, at) => {
         const { start, startedMs = nowMs, endedMs } = records[at] ?? {};
@@ -46,7 +53,7 @@ export function createIncarnationLog(): IncarnationLog {
           startedAgoMs: nowMs - startedMs,
           ...(respondedMs === undefined ? {} : { respondedAgoMs: nowMs - respondedMs }),
           ...(endedMs === undefined ? {} : { endedAgoMs: nowMs - endedMs }),
-          ...(exit === null ? {} : { exit }),
+          ...exit,
         };
       });
     },

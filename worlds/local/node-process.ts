@@ -21,6 +21,8 @@ export interface NodeProcess {
   readonly ended: Promise<string>;
   /** Resolves on exit with its status, or with null if dtest stopped it or could not spawn it. */
   readonly ownExit: Promise<Omit<NodeExit, 'log'> | null>;
+  /** Resolves on exit with its status if `terminate` had asked for that, and otherwise with null. */
+  readonly exitAfterStop: Promise<Omit<NodeExit, 'log'> | null>;
   hasExited(): boolean;
   /** Sends SIGTERM to its group, and resolves with whether the whole group exited in time. */
   terminate(): Promise<boolean>;
@@ -85,9 +87,8 @@ export function spawnNodeProcess({
   });
   gone.catch(() => undefined);
   let isStopped = group === undefined;
-  const ownExit = child.then(({ exitCode = null, signal = null }) =>
-    isStopped ? null : { code: exitCode, signal },
-  );
+  let isTerminated = false;
+  const status = child.then(({ exitCode = null, signal = null }) => ({ code: exitCode, signal }));
   const { stdin, stdout } = child;
   return {
     group,
@@ -97,9 +98,11 @@ export function spawnNodeProcess({
         : createLineStreams(stdin, stdout),
     identity: group === undefined ? Promise.resolve(null) : processTable.look(group),
     ended: child.then(describeExit),
-    ownExit,
+    ownExit: status.then((exit) => (isStopped ? null : exit)),
+    exitAfterStop: status.then((exit) => (isTerminated ? exit : null)),
     hasExited: () => hasExited,
     terminate: () => {
+      isTerminated ||= !hasExited;
       isStopped ||= !hasExited;
       terminated = terminateGroup(hasExited ? undefined : group);
       return terminated;

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../../core/cluster/cluster.ts';
 import type { Exchange, ExchangeMember } from '../../core/system/exchange.ts';
-import { ExitedAtStart } from '../../core/cluster/incarnation.ts';
+import { ExitedAtStart, type NodeExit } from '../../core/cluster/incarnation.ts';
 import { summarizeLog } from '../../core/cluster/log-summary.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { StartKind } from '../../core/cluster/node-start.ts';
@@ -169,12 +169,14 @@ async function recordLifetime(
   { incarnations, kind, logPath, logStart }: SpawnRecords,
 ): Promise<void> {
   const record = incarnations.recordStart(kind);
-  const status = await child.ownExit;
+  const [own, afterStop] = await Promise.all([child.ownExit, child.exitAfterStop]);
   record.endedMs = performance.now();
-  if (status === null) return;
-  record.exit = readOwnLog(options, logPath, logStart)
-    .catch(() => '')
-    .then((log) => ({ ...status, log }));
+  const addLog = async (status: Omit<NodeExit, 'log'>): Promise<NodeExit> => ({
+    ...status,
+    log: await readOwnLog(options, logPath, logStart).catch(() => ''),
+  });
+  if (own !== null) record.exit = addLog(own);
+  if (afterStop !== null) record.exitAfterStop = addLog(afterStop);
 }
 
 /**

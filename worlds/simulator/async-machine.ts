@@ -1,6 +1,7 @@
 import type { SimulatedMachine } from '../../bundled/async-node/simulated/machine.ts';
 import type { Rng } from '../../core/math/rng.ts';
 import { sampleMs } from './conditions.ts';
+import { delaySyncMs } from './mounted-disk.ts';
 import { createFileSystem } from './file-system.ts';
 import { type MachineState, unlessHung, whileUp } from './machine-state.ts';
 
@@ -33,7 +34,7 @@ export function createAsyncMachine(
     afterFileDelay(kind, act) {
       const isSync = kind === 'sync';
       const delayMs = isSync
-        ? sampleMs(conditions.disk.syncMs, rng) + health.fault.slowMs
+        ? sampleMs(conditions.disk.syncMs, rng) + delaySyncMs(health)
         : sampleMs(fileCallMs, rng);
       simulation.quietly.after(
         1e6 * delayMs,

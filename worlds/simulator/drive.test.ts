@@ -207,7 +207,7 @@ function mounted(of: Drive, syncs: number): Parameters<typeof openWal>[0]['disk'
   return mountDisk({
     drive: of,
     rng: rngOf(1),
-    health: { fault: healthyDisk },
+    health: { fault: healthyDisk, failedCalls: 0, slowCalls: 0 },
     onAppend: () => undefined,
     onSync: () => undefined,
     isOver: () => left < 0,
@@ -280,7 +280,7 @@ describe('the write-ahead log on a drive', () => {
     const view = mountDisk({
       drive: disk,
       rng: rngOf(1),
-      health: { fault: healthyDisk },
+      health: { fault: healthyDisk, failedCalls: 0, slowCalls: 0 },
       onAppend: () => undefined,
       conditions: { syncMs: [0, 0], segmentBytes: 200 },
       isOver: () => isOver,

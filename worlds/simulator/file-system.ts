@@ -9,7 +9,7 @@ import type {
 } from '../../bundled/async-node/simulated/machine.ts';
 import type { Rng } from '../../core/math/rng.ts';
 import type { Drive } from './drive.ts';
-import { type DiskHealth, type FileChange, syncFile } from './mounted-disk.ts';
+import { type DiskHealth, type FileChange, rejectsWrite, syncFile } from './mounted-disk.ts';
 
 export interface FileSystemOptions {
   readonly drive: Drive;
@@ -123,7 +123,7 @@ function openFile(options: FileSystemOptions, path: string, { truncates }: OpenM
   const { drive, health, rng } = options;
   const file = drive.open(path);
   const write = (position: number, bytes: Uint8Array): void => {
-    if (health.fault.full) fail('ENOSPC', path, InjectedDiskError);
+    if (rejectsWrite(health)) fail('ENOSPC', path, InjectedDiskError);
     drive.write(file, position, bytes);
     options.onWrite(bytes);
   };

@@ -6,7 +6,7 @@ import type { CoverageCollector } from './go/coverage.ts';
 import { createGoGuest } from './go/guest.ts';
 import { type LockSites, chooseLockSites } from './go/lock-sites.ts';
 import type { Guest, Guests } from './linux/guest.ts';
-import { Limits } from './native/gaps.ts';
+import { Limits } from './native/limits.ts';
 import { createNativeGuest } from './native/guest.ts';
 import { ProgramFiles } from './native/program-files.ts';
 

@@ -56,7 +56,7 @@ export function createMachine(options: MachineOptions): Machine {
   const state: MachineState = {
     options,
     drive: createDrive(),
-    health: { fault: healthyDisk },
+    health: { fault: healthyDisk, failedCalls: 0, slowCalls: 0 },
     log: [],
     process: null,
     incarnation: 0,
@@ -100,6 +100,11 @@ export function createMachine(options: MachineOptions): Machine {
         if (rate === 1) state.clock.synchronize();
       }),
     setDiskFault: (fault) => asPromise(() => void (state.health.fault = fault)),
+    takeDiskTally() {
+      const { failedCalls, slowCalls } = state.health;
+      Object.assign(state.health, { failedCalls: 0, slowCalls: 0 });
+      return { failedCalls, slowCalls };
+    },
     flipBit: () => Promise.resolve(state.drive.flipBit(rng.split(`flip ${state.incarnation}`))),
     wipeDisk: () => asPromise(() => state.drive.wipe()),
     receive: (from, payload) => receive(state, from, payload),

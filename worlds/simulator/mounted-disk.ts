@@ -28,9 +28,23 @@ export interface MountOptions {
 /** A file operation other than an append. */
 export type FileChange = 'created' | 'truncated' | 'renamed' | 'removed';
 
-/** The disk's current fault. */
+/** The disk's current fault, and the calls that faults have affected. */
 export interface DiskHealth {
   fault: DiskFault;
+  failedCalls: number;
+  slowCalls: number;
+}
+
+/** Returns whether the disk's fault makes a write fail, and counts that. */
+export function rejectsWrite(health: DiskHealth): boolean {
+  if (health.fault.full) health.failedCalls++;
+  return health.fault.full;
+}
+
+/** Returns by how much the disk's fault delays a sync, and counts that. */
+export function delaySyncMs(health: DiskHealth): number {
+  if (health.fault.slowMs > 0) health.slowCalls++;
+  return health.fault.slowMs;
 }
 
 /**
@@ -70,7 +84,7 @@ function openFile(options: MountOptions, name: string): DiskFile {
   return {
     append: (bytes) =>
       runNow(options, () => {
-        if (health.fault.full) throw new Error('ENOSPC: no space left on device');
+        if (rejectsWrite(health)) throw new Error('ENOSPC: no space left on device');
         drive.append(file, bytes);
         options.onAppend(bytes);
       }),
@@ -96,6 +110,7 @@ export function syncFile(drive: Drive, file: FileId, health: DiskHealth): boolea
     return true;
   }
   health.fault = { ...fault, failingSyncs: fault.failingSyncs - 1 };
+  health.failedCalls++;
   drive.failSync(file);
   return false;
 }
@@ -114,7 +129,7 @@ function runNow<Result>({ isOver }: MountOptions, act: () => Result): Promise<Re
 function runAfterSyncDelay(options: MountOptions, act: () => void): Promise<void> {
   const { conditions, health, rng } = options;
   return new Promise((resolve, reject) => {
-    options.after(sampleMs(conditions.syncMs, rng) + health.fault.slowMs, () => {
+    options.after(sampleMs(conditions.syncMs, rng) + delaySyncMs(health), () => {
       try {
         act();
         resolve();

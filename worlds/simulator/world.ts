@@ -123,7 +123,7 @@ async function start(
       send: createSender(id, path),
       ...createHooks(id, { time, invariantWatch, ambushes }),
       onThrow(each) {
-        if (thrown.length < maxThrown) thrown.push(each);
+        if (thrown.length < maxThrown) thrown.push({ ...each, clockNs: time.nowNs() });
         onThrow?.(each);
       },
       onDeath: coverage.killed,

@@ -8,11 +8,14 @@ import { findExits } from '../../monitor.ts';
 import { type RunContext, getCircumstances } from '../../run-context.ts';
 import { sampleWithoutStandbys } from '../../standbys.ts';
 import { isViolation } from '../../verdict/crashes.ts';
+import { listLifetimes } from '../../verdict/lifetimes.ts';
+import { covers } from '../../faults/fault-windows.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { mayLoseNodes } from '../readiness.ts';
 import type { ThreadStack } from '../../../core/simulation/stacks.ts';
 
 /** How a healed cluster failed to serve. */
-export interface OutageReport extends Pick<Outage, 'scope'> {
+export interface OutageReport extends Pick<Outage, 'scope' | 'sinceNs'> {
   readonly summary: string;
   /** Default: that of its scope. */
   readonly cause?: string;
@@ -45,13 +48,22 @@ export async function reportOutage(
 
 async function createFinding(
   context: RunContext,
-  { scope, summary, cause = causes[scope] }: OutageReport,
+  { scope, sinceNs, summary, cause = causes[scope] }: OutageReport,
   isLasting: boolean,
 ): Promise<RunFinding> {
   const dumps = await dumpStacks(context);
   const log = summarizeStacks(dumps);
   const deadlock = isLasting ? await findDeadlock(context, dumps) : undefined;
-  const seen = { kind: 'outage', scope, isLasting, isDeadlock: deadlock !== undefined } as const;
+  const lifetimes = await listLifetimes(context.cluster.nodes, context.recorder.nowNs);
+  const latest = new Map(lifetimes.map((each) => [each.node, each]));
+  const seen: Outage = {
+    kind: 'outage',
+    scope,
+    sinceNs,
+    isLasting,
+    isDeadlock: deadlock !== undefined,
+    gaps: [...latest.values()].flatMap(({ gaps = [] }) => gaps),
+  };
   return {
     kind: 'outage',
     cause: deadlock === undefined ? cause : 'a node hangs at a lock that is never released',
@@ -79,7 +91,22 @@ async function findMissingNodes(context: RunContext): Promise<OutageReport | und
   });
   const missing = Object.keys(statuses).filter((node) => statuses[node] === null);
   if (missing.length === 0) return undefined;
-  return { scope: 'node', summary: `${missing.join(', ')} did not respond at the end of the run` };
+  return {
+    scope: 'node',
+    sinceNs: Math.min(...missing.map((node) => findSilenceNs(node, context))),
+    summary: `${missing.join(', ')} did not respond at the end of the run`,
+  };
+}
+
+/** Returns when a node that never responded again was first silent although no fault was active. */
+function findSilenceNs(node: NodeId, context: RunContext): number {
+  const { statusSamples } = context.observer;
+  const { windows } = getCircumstances(context);
+  const lastResponse = statusSamples.findLastIndex(({ statuses }) => statuses[node] !== null);
+  const first = statusSamples
+    .slice(lastResponse + 1)
+    .find(({ timeNs }) => !windows.some((window) => covers(window, timeNs)));
+  return first?.timeNs ?? Infinity;
 }
 
 /** Such an outage is a part of the crash, and no finding of its own. */

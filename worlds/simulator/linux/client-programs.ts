@@ -30,6 +30,7 @@ export function createClientPrograms(
   });
   guest.install(files, { ...options.installation, hostname: clientHostname });
   let count = 0;
+  const gaps = new Set<string>();
   return ({ program = virtualPaths.program, args }, events) => {
     const rng = options.rng.split(`process ${count++}`);
     const input = new Pipe();
@@ -47,7 +48,7 @@ export function createClientPrograms(
         host,
         files,
         rng,
-        logs: new LogCopies([]),
+        logs: new LogCopies(time, []),
         drawSyncMs: () => stepMs,
         drawStallMs: () => 0,
         onEvent: ignore,
@@ -60,6 +61,11 @@ export function createClientPrograms(
       onOutput(bytes, fd) {
         const copy = Buffer.from(bytes);
         time.after(0, () => events.output(copy, fd));
+      },
+      onGap(what) {
+        if (gaps.has(what)) return;
+        gaps.add(what);
+        time.after(0, () => events.output(Buffer.from(`[dtest] the simulator lacks ${what}\n`), 2));
       },
       onExit: (code) => time.after(0, () => events.exit(code)),
     });

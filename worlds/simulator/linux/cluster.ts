@@ -3,6 +3,7 @@ import type { Cluster, Quiescence } from '../../../core/cluster/cluster.ts';
 import type { JsonObject } from '../../../core/json.ts';
 import { rngOf } from '../../../core/math/rng.ts';
 import type { CallKindCoverage } from '../../../core/simulation/storage-calls.ts';
+import type { SimulatorLimits } from '../../../core/simulation/simulator-limits.ts';
 import type { WorldOptions } from '../../../core/cluster/world.ts';
 import { defaultConditions, defaultElectionMs, describeConditions } from '../conditions.ts';
 import { createLinks } from '../links.ts';
@@ -75,9 +76,13 @@ export async function startLinuxCluster(
     collectFacts: () => ({
       ...guests.collectFacts?.(),
       ...collectDiskFacts(machines, ambushes.calls.kinds.list()),
+      ...collectGaps(machines),
       checksum: created.getChecksum(),
     }),
-    calm: () => network.calm(),
+    calm() {
+      network.calm();
+      for (const { slowParts } of machines) slowParts.isCalm = true;
+    },
     atRest: () => undefined,
     [Symbol.asyncDispose]() {
       for (const machine of machines) machine.shutDown();
@@ -107,6 +112,13 @@ function collectDiskFacts(
     ...(beyondExt4 !== undefined && { beyondExt4 }),
     ...(storageCalls.length > 0 && { storageCalls: storageCalls.map((kind) => ({ ...kind })) }),
   };
+}
+
+function collectGaps(machines: readonly LinuxMachine[]): Pick<SimulatorLimits, 'simulatorGaps'> {
+  const gaps = machines
+    .map((machine) => [machine.id, machine.listGaps()] as const)
+    .filter(([, names]) => names.length > 0);
+  return gaps.length === 0 ? {} : { simulatorGaps: Object.fromEntries(gaps) };
 }
 
 const maxListenWaitMs = 10_000;

@@ -36,6 +36,10 @@ export interface ProgramOptions extends Invocation {
   readonly afterTurn?: () => void;
   readonly getWallOffsetMs: () => number;
   readonly onOutput: (bytes: Uint8Array, fd: 1 | 2) => void;
+  /** Called whenever it asks in vain for something that Linux usually has. */
+  readonly onGap?: (what: string) => void;
+  /** Called if a signal such as SIGSEGV ends one of its child processes, with the code of `onExit`. */
+  readonly onChildCrash?: (code: number) => void;
   /** Called if the program exits by itself. As in a shell, a signal adds its number to 128. */
   readonly onExit: (code: number) => void;
 }

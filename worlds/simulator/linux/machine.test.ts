@@ -100,7 +100,7 @@ describe.each(Object.entries(installers))('the machine of a %s program', (_, ins
     await machine.wipeDisk();
     const chunks = [];
     for await (const chunk of machine.streamLogs()) chunks.push(chunk);
-    expect(chunks).toContain('\nmodified');
+    expect(chunks).toContainEqual(expect.stringMatching(/^[\d.]+ \| modified$/));
   });
 });
 

@@ -2,6 +2,7 @@ import type {
   ClockControl,
   DiskControl,
   DiskFault,
+  DiskTally,
   Node,
   Pausable,
   PowerControl,
@@ -82,14 +83,20 @@ interface Life {
   readonly startedMs: number;
   readonly logPosition: number;
   readonly ended: AbortController;
+  /** When it first met each gap of the simulator. */
+  readonly gapsMs: Map<string, number>;
+  readonly childCrashes: { readonly atMs: number; readonly exit: NodeExit }[];
   isStopping?: true;
   endedMs?: number;
+  /** How it ended, unless it was killed. */
   exit?: NodeExit;
 }
 
 /** Programs seed themselves from the clock, so nodes that started in one instant would act alike. */
 const bootMs = [1, 20] as const;
 const sigterm = 15;
+/** A supervisor may restart a child that crashes at once for the whole run. */
+const maxChildCrashes = 20;
 
 /** A simulated machine that runs one program. */
 export class LinuxMachine
@@ -122,6 +129,7 @@ export class LinuxMachine
   #process: Program | undefined;
   #suspended: Program | undefined;
   #wallAheadMs = 0;
+  #diskTally = { failedCalls: 0, slowCalls: 0 };
   /** Undefined until the first wipe. */
   #livesBeforeWipe: number | undefined;
   #failing: { readonly moment: PowerMoment; readonly share: number } | undefined;
@@ -140,7 +148,7 @@ export class LinuxMachine
     this.#log = new NodeLog(time);
     const observer = time.trace?.programs;
     this.#record = observer && ((...event) => observer.record(id, ...event));
-    this.#logCopies = new LogCopies(options.logFiles, this.#record);
+    this.#logCopies = new LogCopies(time, options.logFiles, this.#record);
     this.#files = new FileSystem({
       store,
       disk: new Disk(time, options.fileSystem),
@@ -169,12 +177,15 @@ export class LinuxMachine
       this.#nowMs(),
     );
     this.note('started', 'start');
-    this.#lives.push({
+    const life: Life = {
       start,
       startedMs: this.#nowMs(),
       logPosition: this.#log.getPosition(),
       ended: new AbortController(),
-    });
+      gapsMs: new Map(),
+      childCrashes: [],
+    };
+    this.#lives.push(life);
     this.#process = guest.start({
       time,
       launcher,
@@ -192,6 +203,11 @@ export class LinuxMachine
         onOutput(bytes);
         this.#log.write(bytes);
         this.#record?.('log', '', bytes);
+      },
+      onGap: (what) => this.#recordGap(life, what),
+      onChildCrash: (code) => {
+        if (life.childCrashes.length < maxChildCrashes)
+          life.childCrashes.push({ atMs: this.#nowMs(), exit: this.#describeExit(life, code) });
       },
       onExit: (code) => this.#recordEnd(`exited with code ${code}`, 'exit', code),
     });
@@ -244,6 +260,12 @@ export class LinuxMachine
   setDiskFault(fault: DiskFault): Promise<void> {
     this.#files.disk.fault = fault;
     return Promise.resolve();
+  }
+
+  takeDiskTally(): DiskTally {
+    const tally = this.#diskTally;
+    this.#diskTally = { failedCalls: 0, slowCalls: 0 };
+    return tally;
   }
 
   flipBit(): Promise<boolean> {
@@ -340,7 +362,7 @@ export class LinuxMachine
     return this.#lives.at(-1)?.start;
   }
 
-  /** Returns how the latest process ended, if it did so by itself. */
+  /** Returns how the latest process ended, unless it was killed. */
   getExit(): NodeExit | undefined {
     return this.#lives.at(-1)?.exit;
   }
@@ -348,13 +370,23 @@ export class LinuxMachine
   incarnations(): Promise<readonly Incarnation[]> {
     const nowMs = this.#nowMs();
     return Promise.resolve(
-      this.#lives.map(({ start: { respondedMs }, startedMs, endedMs, exit }) => ({
+      this.#lives.map(({ start: { respondedMs }, startedMs, endedMs, exit, ...life }) => ({
         startedAgoMs: nowMs - startedMs,
         ...(respondedMs === undefined ? {} : { respondedAgoMs: nowMs - respondedMs }),
         ...(endedMs === undefined ? {} : { endedAgoMs: nowMs - endedMs }),
-        ...(exit === undefined ? {} : { exit }),
+        ...(exit && (life.isStopping ? { exitAfterStop: exit } : { exit })),
+        childCrashes: life.childCrashes.map((each) => ({
+          agoMs: nowMs - each.atMs,
+          exit: each.exit,
+        })),
+        gaps: [...life.gapsMs].map(([what, atMs]) => ({ what, agoMs: nowMs - atMs })),
       })),
     );
+  }
+
+  /** Lists what any of its processes has asked the simulator for in vain. */
+  listGaps(): string[] {
+    return [...new Set(this.#lives.flatMap(({ gapsMs }) => [...gapsMs.keys()]))];
   }
 
   note(message: string, kind: MachineEventKind = 'machine'): void {
@@ -424,15 +456,18 @@ export class LinuxMachine
       rng,
       files: this.#files,
       logs: this.#logCopies,
-      drawSyncMs: () =>
-        sampleMs(conditions.disk.syncMs, rng) +
-        this.#files.disk.fault.slowMs +
-        slowParts.drawHoldMs('sync'),
-      drawStallMs: (change) => drawStallMs(change) + slowParts.drawHoldMs('file'),
+      drawSyncMs: () => {
+        const { slowMs } = this.#files.disk.fault;
+        if (slowMs > 0) this.#diskTally.slowCalls++;
+        return sampleMs(conditions.disk.syncMs, rng) + slowMs + slowParts.drawHoldMs('sync');
+      },
+      drawStallMs: (change) =>
+        (slowParts.isCalm ? 0 : drawStallMs(change)) + slowParts.drawHoldMs('file'),
       onEvent: (event) => this.observe(event),
       onFailedCall: (description) => {
         if (start.failedCall === undefined) this.note(`injected error: ${description}`);
         start.failedCall = description;
+        this.#diskTally.failedCalls++;
       },
     };
   }
@@ -474,18 +509,23 @@ export class LinuxMachine
       this.#options.time.trace?.programs?.stopped(this.id, copyFiles(this.#files));
   }
 
+  #recordGap({ gapsMs }: Life, what: string): void {
+    if (gapsMs.has(what)) return;
+    if (!this.listGaps().includes(what)) this.note(`the simulator lacks ${what}`);
+    gapsMs.set(what, this.#nowMs());
+  }
+
+  #describeExit({ logPosition, start: { failedCall } }: Life, code: number): NodeExit {
+    return { code, signal: null, log: this.#log.getTail(logPosition), failedCall };
+  }
+
   #recordEnd(description: string, kind: MachineEventKind, code?: number): void {
     const life = this.#lives.at(-1) as Life;
     this.#process = undefined;
     life.endedMs = this.#nowMs();
-    if (code !== undefined && !life.isStopping)
-      life.exit = {
-        code,
-        signal: null,
-        log: this.#log.getTail(life.logPosition),
-        failedCall: life.start.failedCall,
-      };
-    this.note(description, kind === 'exit' && life.isStopping ? 'kill' : kind);
+    if (code !== undefined) life.exit = this.#describeExit(life, code);
+    const isOrderly = life.isStopping === true && (code === 0 || code === 128 + sigterm);
+    this.note(description, isOrderly ? 'kill' : kind);
     this.#options.time.markPromisesPending();
     life.ended.abort();
   }

@@ -7,6 +7,7 @@ import { DescriptorTable } from './descriptor-table.ts';
 import { CallError, Refusal, refuse } from './errors.ts';
 import { drawBytes, openStandardStreams } from './files/devices.ts';
 import { makeDirectories, virtualPaths } from './files/initial-files.ts';
+import { Gaps } from './gaps.ts';
 import { GuestMemory } from './guest-memory.ts';
 import type { Program, ProgramOptions } from './guest.ts';
 import type { Channel } from './launcher.ts';
@@ -14,6 +15,7 @@ import {
   Message,
   type Request,
   blocked,
+  calmPoints,
   dumpSignal,
   maxEvents,
   refused,
@@ -51,6 +53,7 @@ const seedBytes = 16;
 export class GuestProcess implements Program {
   readonly #options: ProcessOptions;
   readonly #context: CallContext;
+  readonly #gaps: Gaps;
   readonly #message = new Message();
   /** The reasons why the process is paused. It runs only if there is none. */
   readonly #pauses = new Set<'fault' | 'ambush'>();
@@ -68,8 +71,6 @@ export class GuestProcess implements Program {
   #timerMs = Infinity;
   #nextTurn: { readonly atNs: number; readonly cancel: () => void } | undefined;
   #refusal: { readonly what: string; output: string } | undefined;
-  /** What the machine lacks, if the program has achieved nothing since it asked for that. */
-  #gap: { readonly what: string; readonly symptom: string; output: string } | undefined;
 
   constructor(options: ProcessOptions) {
     const { machine, channel, input } = options;
@@ -78,6 +79,7 @@ export class GuestProcess implements Program {
     const pid = rng.int(100, 30_000);
     const descriptors = new DescriptorTable(pid, () => this.schedule());
     this.#options = options;
+    this.#gaps = new Gaps(options.onGap);
     this.#context = {
       ...machine,
       pid,
@@ -89,7 +91,7 @@ export class GuestProcess implements Program {
       cwd: makeDirectories(files, virtualPaths.cwd),
       umask: 0o22,
       signal: (number) => this.signal(number),
-      noteGap: (what, symptom) => void (this.#gap = { what, symptom, output: '' }),
+      noteGap: (what, symptom) => this.#gaps.suspect(what, symptom),
     };
     openStandardStreams(descriptors, input, rng, (bytes, fd) => this.#print(bytes, fd));
     this.#busyUntilMs = options.clock.nowMs() + options.bootMs;
@@ -164,7 +166,6 @@ export class GuestProcess implements Program {
     this.#nextTurn = undefined;
     if (!this.#isRunnable()) return;
     this.#state = 'running';
-    this.#gap = undefined;
     addressSpace.protectCleanPages();
     message.add('setClock', Math.ceil(clock.nowMs() * 1e6), Math.round(getWallOffsetMs() * 1e3));
     if (this.#signals.length > 0) message.add('raise', this.#signals.shift() as number);
@@ -178,7 +179,8 @@ export class GuestProcess implements Program {
   #watchStallPoints(): void {
     const { slowParts, memory } = this.#context;
     const part = slowParts?.current;
-    const kind = part === 'lock' || part === 'channel' ? stallPoints.indexOf(part) : 0;
+    const noPoints = slowParts?.isCalm === true ? calmPoints : 0;
+    const kind = part === 'lock' || part === 'channel' ? stallPoints.indexOf(part) : noPoints;
     if (kind === this.#watched.kind || this.#watched.address === 0) return;
     this.#watched.kind = kind;
     memory.store(this.#watched.address, Uint8Array.of(kind));
@@ -203,6 +205,7 @@ export class GuestProcess implements Program {
     let request = channel.read();
     while (request !== null && request.op !== 'wait' && !isExit(request)) {
       const result = this.#tryAnswer(request);
+      this.#gaps.finishCall(result);
       if (result !== undefined && this.#isHalted && this.#refusal === undefined) return;
       if (result !== undefined) this.#finish(result);
       request = channel.read();
@@ -225,8 +228,7 @@ export class GuestProcess implements Program {
   }
 
   #exit(code: number): void {
-    const gap = this.#gap;
-    if (code !== 0 && gap?.output.includes(gap.symptom) === true) throw this.#createRefusal(gap);
+    if (code !== 0) this.#gaps.noteFailure();
     this.kill();
     this.#options.onExit(code);
   }
@@ -283,7 +285,6 @@ export class GuestProcess implements Program {
     while (typeof result !== 'number' && thread === 0)
       result = result.resume?.() ?? refuse(`a blocking ${name} in assembly`);
     if (typeof result !== 'number') return this.#block(thread, result);
-    if (result >= 0 && name !== 'write') this.#gap = undefined;
     return result;
   }
 
@@ -299,9 +300,12 @@ export class GuestProcess implements Program {
   }
 
   #print(bytes: Uint8Array, fd: 1 | 2): void {
-    const problem = this.#refusal ?? this.#gap;
-    if (problem !== undefined) problem.output += Buffer.from(bytes).toString();
-    if (this.#refusal === undefined) this.#options.onOutput(bytes, fd);
+    if (this.#refusal !== undefined) {
+      this.#refusal.output += Buffer.from(bytes).toString();
+      return;
+    }
+    this.#gaps.recordOutput(bytes);
+    this.#options.onOutput(bytes, fd);
   }
 
   #createRefusal({ what, output }: Readonly<Record<'what' | 'output', string>>): UnsupportedUse {

@@ -89,6 +89,8 @@ export const descriptorStates = {
 
 /** The kinds of points at which the machine can hold a thread, by number. 0 stands for none. */
 export const stallPoints = [undefined, 'lock', 'channel'] as const;
+/** Takes the place of such a number once threads must no longer stall at all. */
+export const calmPoints = 255;
 /** The number of the call with which a thread reports such a point. Its argument is the kind. */
 export const stallPointCall = 1 << 20;
 

@@ -14,6 +14,8 @@ export interface Slowdown {
 
 /** Holds some threads of a machine at one kind of place, while the others go on. */
 export class SlowParts {
+  /** Whether the stalls that the seed adds in the background have ended too. */
+  isCalm = false;
   readonly #time: Simulation;
   readonly #rng: Rng;
   #slowdown: Slowdown | undefined;

@@ -141,14 +141,15 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
 
   it.each([
     [['./unusual', 'queue'], /the system call msgget, which .*unusual on n1 needs/],
-    [
-      ['sh', '-c', './unusual watch; true'],
-      /unusual on n1 crashed, .* the system call inotify_init/,
-    ],
     [['./unusual', 'spin'], /a thread that spins .*spin_forever at .*unusual\+0x/],
     [['./missing'], /to name an executable file, got ".\/missing"/],
   ])('refuses %s by name', (command, message) => {
     expect(() => simulate(command)).toThrow(message);
+  });
+
+  it('names the gap that a child process has met', () => {
+    const { log } = simulate(['sh', '-c', './unusual watch; true']);
+    expect(log).toContain('the simulator lacks the system call inotify_init');
   });
 
   it('says where a program has crashed', () => {

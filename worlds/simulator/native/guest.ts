@@ -16,12 +16,12 @@ import { buildGuest } from './build.ts';
 import { classifyPath } from './files/data-paths.ts';
 import { installKernelFiles } from './files/kernel-files.ts';
 import { showRealFiles } from './files/real-files.ts';
-import { Limits } from './gaps.ts';
+import { Limits } from './limits.ts';
 import type { Kernel } from './kernel/state.ts';
 import { type Executable, findExecutable } from './loader/executable.ts';
 import { ProgramFiles } from './program-files.ts';
 import { NativeProgram } from './program.ts';
-import { type StallOptions, createThreadStalls } from './stalls.ts';
+import { type StallOptions, createThreadStalls, noStall } from './stalls.ts';
 
 export interface NativeGuestOptions extends Partial<Pick<Kernel, 'programFiles'>> {
   /** A program that dtest has built, which the command calls `program`. */
@@ -74,13 +74,14 @@ export function createNativeGuest({
       const { time, machine } = given;
       const cwd = makeDirectories(machine.files, cwdPath);
       const options = { ...given, environment: { ...inherited, ...given.environment } };
+      const drawStall = createThreadStalls(time, machine.rng.split('threads'), stalls);
       return new NativeProgram({
         ...options,
         guestPath,
         programFiles,
         cwd,
         limits,
-        stalls: createThreadStalls(time, machine.rng.split('threads'), stalls),
+        stalls: (site) => (machine.slowParts?.isCalm === true ? noStall : drawStall(site)),
         findExecutable: () => searchPath(options, cwd),
         onTurn: (kernel) => void (running = kernel),
       });

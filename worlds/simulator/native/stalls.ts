@@ -14,7 +14,7 @@ export interface StallOptions extends GoroutineConditions {
 const eagerVisits = 30;
 /** A stall is followed by this many times its length without one, so that the program still works. */
 const restFactor = 3;
-const never = { stallNs: 0, visitsToSkip: Number.MAX_SAFE_INTEGER };
+export const noStall = { stallNs: 0, visitsToSkip: Number.MAX_SAFE_INTEGER };
 
 /** A yield is not enough, because computation takes no virtual time, and so two requests are rarely in progress together. */
 export function createThreadStalls(
@@ -25,9 +25,9 @@ export function createThreadStalls(
   const visits = new Map<number, number>();
   let nextStallNs = 0;
   return (site) => {
-    if (options === undefined) return never;
+    if (options === undefined) return noStall;
     if (!visits.has(site) && options.sites.split(String(site)).float() >= options.stallingLocks)
-      return never;
+      return noStall;
     const count = (visits.get(site) ?? 0) + 1;
     const visitsToSkip = Math.floor(rng.exponential(count / eagerVisits));
     visits.set(site, count + visitsToSkip);

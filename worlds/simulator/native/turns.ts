@@ -2,11 +2,11 @@
 import type { Simulation } from '../virtual-time.ts';
 import { encodeLongs } from '../linux/abi.ts';
 import { getCallName } from '../linux/calls/numbers.ts';
-import { CallError, errors, refuse } from '../linux/errors.ts';
+import { CallError, refuse } from '../linux/errors.ts';
 import { type Request, blocked, stallPoints } from '../linux/protocol.ts';
 import { setHeldSignals } from './calls/signals.ts';
 import { findCall } from './calls/table.ts';
-import type { Gaps } from './gaps.ts';
+import type { Gaps } from '../linux/gaps.ts';
 import { endProcess } from './kernel/lifecycle.ts';
 import { createCall, forgetCall, interruptCall, suspendCall } from './kernel/pending-calls.ts';
 import { encodeSignal } from './kernel/signals.ts';
@@ -192,7 +192,7 @@ export class Turns {
     } finally {
       process.descriptors.held = undefined;
     }
-    this.#options.gaps.finishCall(outcome === errors.ENOENT || outcome === errors.EACCES);
+    this.#options.gaps.finishCall(outcome);
     if (typeof outcome === 'number') return outcome;
     suspendCall(process, call, outcome, this.#options.time);
     return blocked;

@@ -19,7 +19,7 @@ function sendSignal({ pid, signal }: CallContext, to: number, number: number): n
   return 0;
 }
 
-/** Callers of a recent call fall back to older ones. If one exits instead, the call is refused. */
+/** Callers of a recent call fall back to older ones. The verdict names the gap if one fails instead. */
 function omit(name: string): Calls[string] {
   return ({ noteGap }) => {
     noteGap(`the system call ${name}`, 'not implemented');

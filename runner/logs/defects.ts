@@ -1,0 +1,52 @@
+// cspell:ignore SEGV ABRT egmentation munmap newosproc
+// Tells a defect from a deliberate exit. A program may answer a failed call with any exit code, an
+// abort or an exception of its own, but it does not choose to be stopped by the hardware or its runtime.
+
+/** Linux's numbers. A shell, Docker and the simulator report a signal as its number plus 128. */
+const signalsByCode: ReadonlyMap<number, string> = new Map([
+  [128 + 4, 'SIGILL'],
+  [128 + 5, 'SIGTRAP'],
+  [128 + 6, 'SIGABRT'],
+  [128 + 7, 'SIGBUS'],
+  [128 + 8, 'SIGFPE'],
+  [128 + 11, 'SIGSEGV'],
+]);
+
+interface ExitStatus {
+  readonly code?: number | null | undefined;
+  readonly signal?: string | null | undefined;
+}
+
+/** Returns the signal that ended a process, also if only its exit code shows that it crashed. */
+export function findSignal({ code, signal }: ExitStatus): string | undefined {
+  return signal ?? signalsByCode.get(code ?? 0);
+}
+
+/** Whether the processor stopped a process at an instruction that it could not execute. */
+export function isHardwareFault(status: ExitStatus): boolean {
+  return ['SIGSEGV', 'SIGBUS', 'SIGFPE', 'SIGILL'].includes(findSignal(status) ?? '');
+}
+
+/** The reports of sanitizers, shells and the checks of glibc's heap and stack. */
+const memoryReport =
+  /WARNING: DATA RACE|Sanitizer|\bruntime error: |\bSIGSEGV\b|[Ss]egmentation fault|double free|^(?:free|malloc|realloc|munmap_chunk)\(\): |^corrupted (?:size|double-linked)|^\*\*\* .* detected \*\*\*/;
+
+/** Whether a single line of a log reports a memory error, a data race or undefined behavior. */
+export function reportsDefect(line: string): boolean {
+  return memoryReport.test(line);
+}
+
+/**
+ * For each language, the errors that the runtime itself raises for a wrong program. They are matched
+ * against each line of an uncaught exception, and so find one that another exception wraps. A lack of
+ * memory or threads is not among them, because a fault can cause that.
+ */
+export const runtimeErrors = {
+  go: /^\t?panic: (?:runtime error: |interface conversion: |assignment to entry in nil map|(?:close of|send on) \w+ channel|sync: )|^fatal error: (?!.*(?:out of memory|cannot allocate|newosproc))/,
+  // `fetch` reports a network error as a TypeError.
+  node: /^(?:TypeError(?!: (?:fetch failed|terminated))|RangeError|ReferenceError)\b/,
+  java: /^(?:Exception in thread "[^"]*"|Caused by:) java\.(?:lang|util)\.(?:NullPointer|\w*IndexOutOfBounds|ClassCast|Arithmetic|NegativeArraySize|ConcurrentModification|StackOverflow)/,
+  rust: /index out of bounds|out of range for slice|slice index starts at|`Option::unwrap\(\)` on a `None`|attempt to .*(?:overflow|by zero|divisor of zero)|already (?:mutably )?borrowed|has overflowed its stack/,
+  python: /^(?:Attribute|Type|Index|Key|Name|UnboundLocal|ZeroDivision|Recursion)Error\b/,
+  cpp: /instance of 'std::(?:out_of_range|length_error|bad_(?:optional_access|variant_access|any_cast|cast|function_call|weak_ptr))'/,
+} as const;
