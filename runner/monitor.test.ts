@@ -51,6 +51,15 @@ it.each([
   expect(exits.map(({ judgment }) => judgment.status === 'excused')).toEqual([isExcused]);
 });
 
+it('an exception that a supervisor has survived does not make its stop a crash', async () => {
+  const log = 'Exception in thread "main" java.net.ConnectException\nrestarting\nstopping';
+  const exitAfterStop = { code: 1, signal: null, log };
+  const incarnations = () => [{ startedAgoMs: 3, endedAgoMs: 1, exitAfterStop }];
+  expect(await findExits({ plan: {}, system: {} } as never, [{ incarnations }] as never)).toEqual(
+    [],
+  );
+});
+
 it.each([1, 2])('a run is unknown if read %i of its log fails', async (failingRead) => {
   let reads = 0;
   const readLog = (node: string): string => {

@@ -44,6 +44,8 @@ export interface FaultWindow {
   readonly tally: Tally | null;
   /** How many changes it made to stored data: bits, bytes or files. Absent if it reported no such count. */
   readonly changedFiles?: number | undefined;
+  /** Whether it made the first of them only while it was healed, as a rollback to an earlier copy does. */
+  readonly hasChangedFilesAtEnd?: boolean;
   /** Whether a custom fault ran commands on nodes, whose effects dtest cannot see. */
   readonly hasRunCommands?: boolean;
   /** Whether a custom fault reported its own effect, which dtest may have no other way to see. */
@@ -85,6 +87,9 @@ function createWindow({ events, active, heal, end, failed }: FaultPhases): Fault
     impaired: countImpairedBetween(active, end),
     tally: tallies.length === 0 ? null : sumTallies(tallies),
     changedFiles: countFileChanges(events.map(readSeen)),
+    hasChangedFilesAtEnd:
+      (countFileChanges([readSeen(active)]) ?? 0) === 0 &&
+      (countFileChanges([readSeen(end)]) ?? 0) > 0,
     hasRunCommands: listActions(events.map(readSeen)).includes('exec'),
     reportsEffect: readSeen(active).effect !== undefined,
   };

@@ -64,6 +64,7 @@ it.each<[string, Observation, string, beginS: number, string]>([
 it.each([
   ['corrupt', { changedFiles: 3 }, 'excused'],
   ['corrupt', { changedFiles: 0 }, 'violation'],
+  ['corrupt', { changedFiles: 3, hasChangedFilesAtEnd: true }, 'violation'],
   ['wipe', {}, 'excused'],
   ['disk:full', {}, 'violation'],
 ])('after %s with %j, a defect or a divergence is: %s', (fault, changes, status) => {

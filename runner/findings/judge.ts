@@ -241,7 +241,8 @@ function listFaults(
   untilNs: number,
 ): InjectedFault[] {
   return windows.flatMap((window) => {
-    const { fault, activeNs, beginNs } = window;
+    const { fault, activeNs, healNs, hasChangedFilesAtEnd } = window;
+    const beginNs = (hasChangedFilesAtEnd === true ? healNs : undefined) ?? window.beginNs;
     if (activeNs === undefined || beginNs > untilNs) return [];
     if (system.traits?.mustSurvive?.includes(fault) === true) return [];
     const { effects, requires } = nemeses.get(fault) ?? {};
@@ -249,7 +250,7 @@ function listFaults(
       effects?.violatesAssumption ??
       system.constraints?.violatedAssumption?.(fault, plan.settings) ??
       undefined;
-    return { ...window, effects, requires, assumption };
+    return { ...window, beginNs, effects, requires, assumption };
   });
 }
 

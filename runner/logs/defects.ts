@@ -27,6 +27,11 @@ export function isHardwareFault(status: ExitStatus): boolean {
   return ['SIGSEGV', 'SIGBUS', 'SIGFPE', 'SIGILL'].includes(findSignal(status) ?? '');
 }
 
+/** Whether a process ended itself with `abort` or a trap. */
+export function isAbort(status: ExitStatus): boolean {
+  return ['SIGABRT', 'SIGTRAP'].includes(findSignal(status) ?? '');
+}
+
 /** The reports of sanitizers, shells and the checks of glibc's heap and stack. */
 const memoryReport =
   /WARNING: DATA RACE|Sanitizer|\bruntime error: |\bSIGSEGV\b|[Ss]egmentation fault|double free|^(?:free|malloc|realloc|munmap_chunk)\(\): |^corrupted (?:size|double-linked)|^\*\*\* .* detected \*\*\*/;

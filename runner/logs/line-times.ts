@@ -12,6 +12,8 @@ export interface LogSample {
   readonly node: NodeId;
   readonly faultId: number;
   readonly phase: 'begin' | 'heal';
+  /** Whether all of its log could be read, so that a line which is missing came later. */
+  readonly isWhole: boolean;
   /** How often it had printed each line that may become a finding, by `identifyLine`. */
   readonly counts: ReadonlyMap<string, number>;
 }
@@ -123,7 +125,7 @@ function locateBySamples(
       : lines.slice(0, at).filter((line) => normalizeLine(line) === text).length;
   let earliestNs = -Infinity;
   let latestNs = Infinity;
-  for (const { faultId, phase, counts } of samples) {
+  for (const { faultId, phase, isWhole, counts } of samples) {
     const window = windows.find((each) => each.faultId === faultId);
     const timeNs = phase === 'begin' ? window?.beginNs : window?.healNs;
     if (timeNs === undefined) continue;
@@ -131,7 +133,7 @@ function locateBySamples(
       latestNs = timeNs - 1;
       break;
     }
-    earliestNs = timeNs;
+    if (isWhole) earliestNs = timeNs;
   }
   const lifetime = lifetimes.findLast(({ startNs }) => startNs <= latestNs);
   return { earliestNs, latestNs, lifetime };

@@ -16,13 +16,19 @@ export class LogSampler {
     this.#sources = sources;
   }
 
-  /** Never rejects. A log that cannot be read has no sample, and its lines get a less exact time. */
+  /** Never rejects. The lines of a log that cannot be read to its end get a less exact time. */
   async take(faultId: number, phase: LogSample['phase']): Promise<void> {
     const reads = this.#nodes.map(async (node) => {
       const { excerpts, isWhole } = await readLogs([node], this.#sources);
       const log = excerpts.get(node.id);
-      if (log === undefined || !isWhole) return;
-      this.samples.push({ node: node.id, faultId, phase, counts: countSuspiciousLines(log) });
+      if (log === undefined) return;
+      this.samples.push({
+        node: node.id,
+        faultId,
+        phase,
+        isWhole,
+        counts: countSuspiciousLines(log),
+      });
     });
     await Promise.all(reads);
   }

@@ -14,7 +14,7 @@ import {
 } from '../logs/uncaught-exceptions.ts';
 import { type JudgedVerdict, summarizeFindings } from '../findings/findings.ts';
 import type { ProcessFailure } from '../findings/observation.ts';
-import { findSignal, isHardwareFault, reportsDefect } from '../logs/defects.ts';
+import { findSignal, isAbort, isHardwareFault, reportsDefect } from '../logs/defects.ts';
 import { type LineOrigin, describeOrigin } from '../logs/line-times.ts';
 import { type Lifetime, hasStarted } from './lifetimes.ts';
 import { classifyLogLine } from './failure-kind.ts';
@@ -75,7 +75,10 @@ function observeEnding(lifetime: Lifetime, { exit, ...ending }: Ending): Observe
   const { code, signal, failedCall } = exit;
   const lines = splitLog(exit.log).filter((line) => line !== '');
   const own = lines.filter((line) => !line.includes('[dtest] '));
-  const exception = findFatalException(exit.log, own, ending);
+  // After a stop, any exit code may be orderly, and an exception in the log may be an old one that a
+  // supervisor has survived. The search of the whole log finds it either way.
+  const isOrderly = ending.wasStopping === true && !isHardwareFault(exit) && !isAbort(exit);
+  const exception = isOrderly ? undefined : findFatalException(exit.log, own);
   // Unless it ends with its cause, the log of a failed start names that before a stack trace or a usage text.
   const firstError =
     respondedNs === undefined ? (findFirstError(own.slice(-1)) ?? findFirstError(own)) : undefined;
@@ -112,15 +115,10 @@ function omitOtherDefects(lines: readonly string[], { manner }: ProcessFailure):
 }
 
 /** An exception that the process may have survived is the cause only if the log ends with it. */
-function findFatalException(
-  log: string,
-  lines: readonly string[],
-  { wasStopping }: Pick<Ending, 'wasStopping'>,
-): UncaughtException | undefined {
+function findFatalException(log: string, lines: readonly string[]): UncaughtException | undefined {
   const exceptions = findUncaughtExceptions(log);
   const fatal = exceptions.findLast(({ endsProcess }) => endsProcess);
-  // Programs commonly log the cancellation of their tasks as they shut down.
-  if (fatal !== undefined || wasStopping) return fatal;
+  if (fatal !== undefined) return fatal;
   const lastHeading = lines.findLast((line) => !/^(?:\s|Caused by: )/.test(line));
   return exceptions.findLast((each) =>
     each.isConclusive ? each.message === lastHeading : each.lines.includes(lines.at(-1) ?? ''),
@@ -137,10 +135,9 @@ function listReportLines(exception: UncaughtException, lines: readonly string[])
 
 function classifyEnd(crash: Crash, exception?: UncaughtException): ProcessFailure['manner'] {
   if (isHardwareFault(crash) || exception?.isRuntimeError === true) return 'defect';
-  const isAbort = ['SIGABRT', 'SIGTRAP'].includes(findSignal(crash) ?? '');
   // The allocator aborts after it has reported a damaged heap.
-  if (isAbort && reportsDefect(crash.cause)) return 'defect';
-  return isAbort || exception !== undefined ? 'abort' : 'exit';
+  if (isAbort(crash) && reportsDefect(crash.cause)) return 'defect';
+  return isAbort(crash) || exception !== undefined ? 'abort' : 'exit';
 }
 
 export interface LoggedCrashOptions {

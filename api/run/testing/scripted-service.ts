@@ -82,6 +82,8 @@ function write(key: string, value: number): void {
   if (behavior === 'copies-writes') for (const peer of peers) void ping(peer);
 }
 
+// A wipe explains a failure only if it has erased something.
+if (behavior === 'fails-to-restart') appendFileSync(join(dataDir, 'identity'), id);
 if (behavior === 'fails-to-restart' && id === 'n2' && !isFirstTime()) {
   throw new Error('the lock file exists');
 }
