@@ -1,0 +1,23 @@
+import org.apache.storm.Config;
+import org.apache.storm.StormSubmitter;
+import org.apache.storm.topology.TopologyBuilder;
+
+/**
+ * Submits a topology that copies each record "KEY:VALUE" of the Redis list "in" to the list
+ * "out:KEY". The argument says whether acking is "on".
+ */
+public class Job {
+  public static void main(String[] args) throws Exception {
+    var builder = new TopologyBuilder();
+    builder.setSpout("read", new ListSpout());
+    // Each of the two workers gets a share of the records.
+    builder.setBolt("write", new ListBolt(), 2).fieldsGrouping("read", ListSpout.FIELDS);
+
+    var config = new Config();
+    config.setNumWorkers(2);
+    config.setMessageTimeoutSecs(5);
+    // Without ackers, Storm acknowledges a tuple as soon as the spout emits it.
+    config.setNumAckers(args[0].equals("on") ? 1 : 0);
+    StormSubmitter.submitTopology("copy", config, builder.createTopology());
+  }
+}
