@@ -42,7 +42,7 @@ async function simulateOnce(plan: Plan): Promise<Digest> {
   try {
     const run = await simulate(plan, { onThrow: ({ stack }) => void (threw ??= stack) });
     const ended = { ...run, history: run.execution.history };
-    const { checksum, beyondExt4, sparedFiles, storageCalls } = run.execution.facts;
+    const { checksum, sparedFiles, storageCalls } = run.execution.facts;
     const digest = createDigest(ended, threw ?? null);
     return {
       ...digest,
@@ -53,10 +53,6 @@ async function simulateOnce(plan: Plan): Promise<Digest> {
       }),
       ...(run.covered && { covered: run.covered }),
       ...(Object.keys(run.goals).length > 0 && { goals: run.goals }),
-      ...(beyondExt4 !== undefined &&
-        digest.outcome === 'invalid' && {
-          kind: `${digest.kind ?? 'failure'}, after a power loss that POSIX allows but ext4 does not`,
-        }),
     };
   } catch (error) {
     if (error instanceof UnsupportedUse)

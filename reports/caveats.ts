@@ -3,14 +3,16 @@ import type { Run } from '../core/run/run.ts';
 import { shellQuote } from '../core/host/shell-quote.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { worldTraits } from '../core/cluster/world-traits.ts';
+import { getExplanation } from './explanation/explain.ts';
 import { findCounterexample } from './evidence/witness.ts';
 
 /** Lists the ways in which a violation may come from the test's setup rather than from a bug. */
 export function listCaveats(run: Run): string[] {
-  const { beyondExt4 } = run.facts;
-  if (run.results.valid === 'invalid' && typeof beyondExt4 === 'string') {
+  const posixDamage =
+    run.facts.beyondExt4 === undefined ? undefined : getExplanation(run)?.posixDamage;
+  if (posixDamage !== undefined) {
     return [
-      `This run follows POSIX's rules: ${beyondExt4}. Neither ext4 nor XFS can leave that state. To test only what they do, remove \`fileSystem\` from the system file.`,
+      `This run follows POSIX's rules: ${posixDamage}. Neither ext4 nor XFS can leave that state. To test only what they do, remove \`fileSystem\` from the system file.`,
     ];
   }
   const counterexample = findCounterexample(run);

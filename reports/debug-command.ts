@@ -1,10 +1,12 @@
 import { type Operation, findRespondingNode } from '../core/history/history.ts';
 import type { Run } from '../core/run/run.ts';
-import type { TimelineEvent } from '../core/run/timeline.ts';
 import { shellQuote } from '../core/host/shell-quote.ts';
 import type { AnomalyName } from '../core/verdict/anomaly.ts';
 import { countOccurrences } from './evidence/accesses.ts';
-import { type Counterexample, findCounterexample } from './evidence/witness.ts';
+import type { Counterexample } from './evidence/witness.ts';
+import { listEvidence } from './explanation/links/evidence.ts';
+import { type TimedEvent, listTimedEvents } from './explanation/links/incidents.ts';
+import { createScene } from './explanation/scene.ts';
 import { type TimelineFocus, findFocus } from './messages/focus.ts';
 import { hasTimeline } from './records.ts';
 
@@ -12,8 +14,6 @@ import { hasTimeline } from './records.ts';
 interface WithDebugMoment {
   readonly debugMoment?: string | undefined;
 }
-
-type TimedEvent = TimelineEvent & { readonly timeNs: number };
 
 /** A crash or a file call must still lie ahead. */
 const leadNs = 1e6;
@@ -38,10 +38,16 @@ export function formatDebugCommand(run: Run & WithDebugMoment): string | null {
 
 /** Returns a moment such as `n2@1.5s`, just before the first thing that is known to have gone wrong. */
 export function findDebugMoment(run: Run): string | undefined {
-  const counterexample = run.plan.hasOpaqueNodes === true ? findCounterexample(run) : null;
+  const counterexample = run.plan.hasOpaqueNodes === true ? createScene(run) : null;
   if (counterexample === null) return undefined;
-  const timeline = hasTimeline(run) ? run.timeline : [];
-  const events = timeline.filter((event): event is TimedEvent => event.timeNs !== null);
+  const [first] = listEvidence(counterexample);
+  // The violation that the verdict quotes may only be a consequence of an earlier one.
+  if (first?.finding !== undefined && first.atNs < counterexample.fromNs)
+    return formatMoment(
+      first.nodes.at(-1) ?? 'n1',
+      (first.kind === 'reports' ? first.fromNs : first.atNs) - leadNs,
+    );
+  const events = listTimedEvents(hasTimeline(run) ? run.timeline : []);
   const focus = findFocus(run);
   const operation = findFirstOperation(counterexample, events);
   const stop =

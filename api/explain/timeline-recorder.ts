@@ -3,9 +3,10 @@
 import { StringDecoder } from 'node:string_decoder';
 import { stripVTControlCharacters } from 'node:util';
 import type { Link } from '../../core/cluster/cluster.ts';
-import { type MachineEventKind, type TimelineEvent, fileKinds } from '../../core/run/timeline.ts';
+import { type TimelineEvent, fileKinds } from '../../core/run/timeline.ts';
 import { type MessageCollector, describeMessage } from '../../reports/messages/collect.ts';
 import { excerptText } from '../../reports/messages/excerpt.ts';
+import { formatDamage } from '../../reports/messages/file-events.ts';
 import type { TimelineFocus } from '../../reports/messages/focus.ts';
 import { Nearest } from '../../reports/messages/nearest.ts';
 import { type Excerpt, StreamExcerpts } from '../../reports/messages/stream-excerpts.ts';
@@ -15,6 +16,7 @@ import type {
   FileCopy,
   MessageWatch,
   ProgramObserver,
+  RecordEvent,
   Trace,
 } from '../../worlds/simulator/trace.ts';
 import { RunClock } from './run-clock.ts';
@@ -81,7 +83,7 @@ export class TimelineRecorder extends RunClock implements Trace, ProgramObserver
     );
   }
 
-  record(node: string, kind: MachineEventKind, text: string, content?: Uint8Array): void {
+  record(node: string, ...[kind, text, content, damage]: Parameters<RecordEvent>): void {
     if (kind === 'log') {
       this.#print(node, text, content ?? '');
       return;
@@ -94,7 +96,7 @@ export class TimelineRecorder extends RunClock implements Trace, ProgramObserver
     this.#add(isFrequent ? 'messages and file calls' : 'events of machines', () => ({
       node,
       kind,
-      text: excerptText(text),
+      text: excerptText(damage === undefined ? text : formatDamage(damage)),
       // The text of a read or a write is its file, a comma and its range.
       output:
         content && this.#excerpts.add(`${node} ${kind} ${text.split(', ', 1).join()}`, content),

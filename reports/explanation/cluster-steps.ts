@@ -7,30 +7,18 @@ import {
 import { type Operation, findRespondingNode } from '../../core/history/history.ts';
 import { isObject } from '../../core/json.ts';
 import { isRead } from '../evidence/accesses.ts';
-import { filterItems, isFiniteNumber, isList, isString } from '../evidence/json.ts';
+import { filterItems, isFiniteNumber, isString } from '../evidence/json.ts';
 import { visitOperations } from '../evidence/witness.ts';
 import { plural } from '../format.ts';
 import { type Candidate, decay, formatSeconds, weights } from './explanation.ts';
+import { getRestartNs, getSuccessor } from './links/fault-links.ts';
+import { type Links, countPassesWithout } from './links/links.ts';
 import { findRolesAt, isSoleLeader } from './roles.ts';
 import type { Scene } from './scene.ts';
-
-/** When healing restarted the fault's targets; undefined if the fault did not stop them. */
-function getRestartNs({ heal, end }: FaultSpan): number | undefined {
-  const seen = end === undefined ? undefined : readFaultField(end, 'seen');
-  return isObject(seen) && isList(seen.running) ? heal?.timeNs : undefined;
-}
 
 function isTriggered({ begin }: FaultSpan): boolean {
   const variant = readFaultField(begin, 'variant');
   return variant === 'after-sending' || variant === 'after-syncing';
-}
-
-/** The node that took over while dtest kept the leader isolated; undefined for any other fault. */
-function getSuccessor({ end }: FaultSpan): string | undefined {
-  const seen = end === undefined ? undefined : readFaultField(end, 'seen');
-  return isObject(seen) && isObject(seen.failover) && isString(seen.failover.to)
-    ? seen.failover.to
-    : undefined;
 }
 
 const maxAmbushSteps = 3;
@@ -51,31 +39,14 @@ function describeAmbushSteps({ active, end }: FaultSpan, untilNs: number): strin
 /** An injection that takes longer than this has two times, because operations can succeed meanwhile. */
 const slowInjectionNs = 5e6;
 
-/** Replicas keep their state in other roles. */
-function mayHoldData({ plan }: Scene, node: string): boolean {
-  return plan?.roles?.find(({ nodes }) => nodes.includes(node))?.kind !== 'replicas';
-}
-
-/**
- * The faults that shrinking found necessary, those of the witness, and the earlier forced failovers
- * and restarts of nodes with data, which may leave damage behind.
- */
-export function listFaultSteps(scene: Scene): Candidate[] {
-  const { faults, toNs, witness, facts, plan } = scene;
-  // Older versions called a fault necessary without these counts.
-  const passes = typeof facts?.passesWithoutFault === 'number' ? facts.passesWithoutFault : 0;
-  const steps = faults.flatMap((span): Candidate | [] => {
+/** A step for each linked fault. */
+export function listFaultSteps(scene: Scene, { faults }: Links): Candidate[] {
+  const { toNs } = scene;
+  const steps = faults.map((span): Candidate => {
     const { begin, active, heal } = span;
-    const targets = listFaultTargets(span);
-    const isOnData = targets.length === 0 || targets.some((node) => mayHoldData(scene, node));
-    // The restart of the recovery check is not a planned fault.
-    const isNecessary = passes > 0 && begin.faultId in (plan?.faults ?? []);
+    const passes = countPassesWithout(span, scene);
     const isRestart = getRestartNs(span) !== undefined;
-    const isNear = isNecessary || witness.faults.some(({ faultId }) => faultId === begin.faultId);
     const successor = getSuccessor(span);
-    const isLasting = (isOnData && isRestart) || successor !== undefined;
-    if (begin.timeNs > toNs || !(isNear || isLasting)) return [];
-    const ownWeight = successor === undefined ? weights.context : weights.suspect;
     const isSlow = active !== undefined && active.timeNs - begin.timeNs > slowInjectionNs;
     // After a triggered power loss, the node restarts without waiting for the end of the fault.
     const endsWithRestart = isRestart && !isTriggered(span);
@@ -85,7 +56,7 @@ export function listFaultSteps(scene: Scene): Candidate[] {
       successor === undefined ? '' : `; ${successor} took over`,
       ...describeAmbushSteps(span, toNs),
       heal ? `; ${endsWithRestart ? 'restarted' : 'healed'} at ${formatSeconds(heal.timeNs)}` : '',
-      isNecessary
+      passes > 0
         ? `; shrinking found this fault necessary (0 of ${passes} runs failed without it)`
         : '',
     ];
@@ -94,12 +65,12 @@ export function listFaultSteps(scene: Scene): Candidate[] {
       timeNs: begin.timeNs,
       endNs: heal?.timeNs ?? null,
       who: 'fault',
-      nodes: targets,
+      nodes: listFaultTargets(span),
       label: begin.fault,
       caption: endsWithRestart ? 'until the restart' : describeFault(begin),
       text: clauses.join(''),
       events: [begin, active, heal].flatMap((each) => each?.index ?? []),
-      weight: isNecessary || (isNear && isOnData) ? weights.cause : ownWeight,
+      weight: weights.cause,
     };
   });
   // Repetitions of one fault must not displace another.

@@ -67,7 +67,7 @@ describe('an explanation on real processes', () => {
     expect(explainLoss(restart, { plan, facts: { passesWithoutFault: 4 } })).toContain('necessary');
   });
 
-  it("keeps the kill of another node among many faults of the client's node, and lists the rest", () => {
+  it("keeps the kill of another node among many faults of the client's node, and counts the rest", () => {
     const faults = Array.from({ length: 15 }, (_, faultId) => {
       const [fault, node] = faultId === 2 ? ['kill', 'n2'] : ['pause', 'n1'];
       const value = { summary: `${fault} of ${node}`, targets: [node] };
@@ -75,7 +75,8 @@ describe('an explanation on real processes', () => {
     });
     const text = explainLoss([...restart.slice(0, 2), ...faults.flat(), ...restart.slice(-2)]);
     expect(text).toContain('kill fault: kill of n2');
-    expect(text.match(/pause of n1/gu)).toHaveLength(14);
+    expect(text).not.toContain('pause of n1');
+    expect(text).toContain('do not link 14 other faults');
   });
 
   it('says what an ambush did before the violation', () => {
@@ -87,7 +88,7 @@ describe('an explanation on real processes', () => {
       ...event,
       value: { summary: 'pauses', seen: { steps } },
     }));
-    const text = explainLoss([...restart.slice(0, 2), ...ambush, ...restart.slice(-2)]);
+    const text = explainLoss([restart[0]!, ...ambush, restart[1]!, ...restart.slice(-2)]);
     expect(text).toContain('; n2 paused at ');
     expect(text).not.toContain('n3 paused');
   });

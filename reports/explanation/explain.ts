@@ -1,4 +1,4 @@
-import { findMax } from '../../core/collections/arrays.ts';
+import { findMax, findMin } from '../../core/collections/arrays.ts';
 import { messageOf } from '../../core/message-of.ts';
 import { formatInstant } from '../../core/time/format-instant.ts';
 import {
@@ -20,7 +20,9 @@ import { listAftermathSteps, listStallSteps, listOperationSteps } from './operat
 import { findRolesAt, listLeaders } from './roles.ts';
 import { type Records, createScene, isLocated } from './scene.ts';
 import { findLastStates, listTraceSteps } from './trace-steps.ts';
-import { listMachineSteps, listStackSteps } from './machine-steps.ts';
+import { parseDamage } from '../messages/file-events.ts';
+import { findLinks } from './links/links.ts';
+import { listEarlierEvidence, listMachineSteps, listStackSteps } from './machine-steps.ts';
 
 /** Returns the explanation that a run carries, or else builds one from its records. */
 export function getExplanation(
@@ -30,8 +32,9 @@ export function getExplanation(
 }
 
 /**
- * Explains the witness of an invalid verdict; null for other verdicts. Each source of records
- * proposes weighted steps, and the heaviest are kept, in chronological order.
+ * Explains the witness of an invalid verdict; null for other verdicts. `findLinks` chooses the
+ * faults and incidents. Each source of records then proposes weighted steps, and the heaviest are kept,
+ * in chronological order.
  *
  * It never throws. A history may contain any value, and a verdict must not be lost because its
  * explanation does not understand one. The explanation then has no steps, and a note says why.
@@ -66,28 +69,37 @@ function buildExplanation(records: Records): Explanation | null {
   const { witness, toNs, roles, isTimed } = scene;
   const hasLeaders = roles.some(({ role }) => role.startsWith('leader'));
   const operations = listOperationSteps(scene);
+  const links = findLinks(scene);
+  const causes = isTimed
+    ? [...listFaultSteps(scene, links), ...listMachineSteps(links), ...listEarlierEvidence(links)]
+    : [];
   const timedSources = [
-    listFaultSteps,
     hasLeaders ? listLeaderSteps : listWriterSteps,
     listTraceSteps,
-    listMachineSteps,
     listAftermathSteps,
     listStallSteps,
     listStackSteps,
   ];
-  const candidates = [
-    ...operations,
-    ...listCrashSteps(scene),
-    ...listReportSteps(scene),
+  const core = [...operations, ...causes, ...listCrashSteps(scene), ...listReportSteps(scene)];
+  const context = [
     // Without times, operations cannot be related to anything else.
     ...(isTimed ? timedSources.flatMap((list) => list(scene)) : []),
-    ...listLogSteps(scene),
+    ...listLogSteps(scene, links),
+  ];
+  // A story begins with its cause. What merely precedes that would push it out of sight.
+  const startNs = causes.length === 0 ? -Infinity : findMin(core.map(({ timeNs }) => timeNs));
+  const candidates = [
+    ...core,
+    ...context.filter(({ kind, timeNs }) => timeNs >= startNs || kind === 'trace'),
   ];
   const steps = isLocated(scene) ? chooseSteps(candidates, isTimed) : [];
+  const posixDamage = links.incidents
+    .flatMap(({ damage }) => damage)
+    .find((each) => parseDamage(each).needsPosix);
   const hidden = operations.filter(({ weight }) => weight >= weights.named).length - maxSteps;
   const notes = [
     ...(hidden > 0 ? [`The witness has ${hidden} more operations; --json lists them.`] : []),
-    ...listNotes(scene, steps),
+    ...listNotes(scene, links, steps),
   ];
   const states =
     records.trace === undefined
@@ -107,6 +119,9 @@ function buildExplanation(records: Records): Explanation | null {
       ...notes,
     ],
     settings: records.settings ?? [],
+    ...(posixDamage && {
+      posixDamage: `on ${posixDamage.node}, ${parseDamage(posixDamage).description}`,
+    }),
     nodes: states
       .filter(([node]) => named.has(node) || states.length <= maxSteps)
       .map(([node, held]) => ({ node, held }))

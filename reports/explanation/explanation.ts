@@ -20,6 +20,8 @@ export interface Explanation {
   readonly story: readonly string[];
   /** The settings that differ from the system's defaults, as `name=value`. */
   readonly settings: readonly string[];
+  /** Linked damage to a file that only the rules of POSIX allow, as a clause. Absent if there is none. */
+  readonly posixDamage?: string;
   /** The state of the nodes that the steps name, at the violation. */
   readonly nodes: readonly { readonly node: string; readonly held: StateSummary }[];
 }

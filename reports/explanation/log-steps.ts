@@ -2,6 +2,7 @@ import type { Thrown } from '../../core/cluster/cluster.ts';
 import { filterItems, isString, listOf, objectOf } from '../evidence/json.ts';
 import { shorten } from '../markup/visible.ts';
 import { type Candidate, decay, weights } from './explanation.ts';
+import type { Links } from './links/links.ts';
 import type { Scene } from './scene.ts';
 import { dropLabel, readLogTime } from './log-times.ts';
 
@@ -21,8 +22,20 @@ const isCrash = objectOf({ cause: isString, summary: isString, log: listOf(isStr
 
 /** The first crash of each cause that the verdict reports. */
 export function listCrashes({ part }: Scene): { summary: string; log: readonly string[] }[] {
-  const byCause = Map.groupBy(filterItems(part.details?.crashes, isCrash), ({ cause }) => cause);
-  return [...byCause.values()].slice(0, maxCrashes).flatMap(([first]) => first ?? []);
+  const byCause = Map.groupBy(filterItems(part.details?.crashes, isCrash), ({ cause }) =>
+    toKind(cause),
+  );
+  return [...byCause.values()]
+    .slice(0, maxCrashes)
+    .flatMap(([first]) => first ?? [])
+    .map(({ summary, cause, log }) => ({
+      summary,
+      // The end of a long report of a crash may be only a dump of registers.
+      log:
+        cause === '' || log.some((line) => line.includes(cause))
+          ? log
+          : [cause, '…', ...log.slice(-2)],
+    }));
 }
 
 /** The crashes and exceptions that the verdict reports, with their logs and stack traces. */
@@ -55,6 +68,9 @@ const maxNodes = 3;
 /** How long before the first operation, and after the violation, a line may be. */
 const leadNs = 1e9;
 const trailNs = 0.3e9;
+const outageTrailNs = 5e9;
+/** How long a process takes to report its crash. */
+const reportNs = 1e6;
 
 interface Line {
   readonly text: string;
@@ -65,7 +81,12 @@ interface Line {
 }
 
 /** The few lines of each node's log that are unusual for this run. */
-export function listLogSteps(scene: Scene): Candidate[] {
+export function listLogSteps(whole: Scene, { evidence }: Links): Candidate[] {
+  // dtest waits for minutes before it calls an outage lasting, but only its beginning tells why.
+  const outage = evidence.find(({ kind }) => kind === 'outage');
+  const scene = outage
+    ? { ...whole, fromNs: outage.fromNs, toNs: outage.atNs + outageTrailNs }
+    : whole;
   const { logs = [], facts } = scene;
   const shown = new Set(listCrashes(scene).flatMap(({ log }) => log.map(toKind)));
   const all = logs.map(({ node, lines }) => ({
@@ -80,7 +101,11 @@ export function listLogSteps(scene: Scene): Candidate[] {
         ({ text, kind }) => /^(?!\[dtest\])\S.*\p{L}{3}/u.test(dropLabel(text)) && !shown.has(kind),
       ),
   }));
-  const steps = all.flatMap(({ node, lines }): Candidate[] => {
+  const crash = evidence.find(({ kind }) => kind === 'crash');
+  const steps = all.flatMap(({ node, lines: own }): Candidate[] => {
+    // The step of a crash quotes its report.
+    const endNs = crash?.nodes[0] === node ? crash.atNs - reportNs : Infinity;
+    const lines = own.filter(({ timeNs }) => timeNs === null || timeNs < endNs);
     const isDated = lines.filter(({ timeNs }) => timeNs !== null).length > lines.length / 2;
     const unusual = isDated ? findNewLines(lines, scene) : findProblemLines(lines);
     const about = lines.filter(({ text }) => namesValue(text, scene)).slice(-2);

@@ -1,10 +1,12 @@
+import { describeFault } from '../../core/faults/fault-spans.ts';
 import { labelInvariant } from '../../core/protocol/display-labels.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { Member } from '../evidence/dependencies.ts';
 import { filterItems, isString } from '../evidence/json.ts';
-import { jsonText } from '../format.ts';
+import { jsonText, plural } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
-import { type ExplainedStep, formatSeconds } from './explanation.ts';
+import { type ExplainedStep, formatNodes, formatSeconds } from './explanation.ts';
+import type { Links } from './links/links.ts';
 import { listCrashes } from './log-steps.ts';
 import { type Scene, isLocated } from './scene.ts';
 
@@ -30,13 +32,14 @@ function isFalseMismatch({ relevance, record: { complete } }: Member): boolean {
 }
 
 /** Sentences about the run as a whole, which rule causes in or out. */
-export function listNotes(scene: Scene, steps: readonly ExplainedStep[]): string[] {
+export function listNotes(scene: Scene, links: Links, steps: readonly ExplainedStep[]): string[] {
   const { part, violation, rule, settings = [], results } = scene;
   const invariant = violation.kind === 'invariant' ? violation.brokenInvariant.invariant : '';
   return [
     ...(rule === undefined ? [] : [`The invariant "${labelInvariant(invariant)}" states: ${rule}`]),
     ...describeVerdict(scene),
-    ...(isLocated(scene) ? describeOtherFaults(scene, steps) : describeUnlocated(scene)),
+    ...describeTrail(links),
+    ...(isLocated(scene) ? describeOtherFaults(scene, links, steps) : describeUnlocated(scene)),
     ...describeFaultFreedom(scene),
     ...describeReportedFailure(scene),
     ...(isString(part.details?.advice) ? [part.details.advice] : []),
@@ -67,17 +70,43 @@ function describeFaultFreedom({ faults, toNs, fromNs, members, plan }: Scene): s
   return wasCalm ? [`No fault had been active since ${formatSeconds(calmNs)}.`] : [];
 }
 
-/** The faults for which the steps had no room. Any of them may be the cause. */
+/** Counts the faults without a link, and lists the linked ones for which the steps had no room. */
 function describeOtherFaults(
-  { witness, isTimed }: Scene,
+  { isTimed }: Scene,
+  { faults, incidents, unlinked }: Links,
   steps: readonly ExplainedStep[],
 ): string[] {
-  const others = witness.faults
-    .filter(
-      ({ beginNs }) => !steps.some((step) => step.kind === 'fault' && step.timeNs === beginNs),
-    )
-    .map(({ summary, beginNs }) => `${summary} at ${formatSeconds(beginNs)}`);
-  return others.length === 0 || !isTimed ? [] : [`Further faults: ${others.join('; ')}.`];
+  if (!isTimed) return [];
+  const isShown = (timeNs: number): boolean =>
+    steps.some((step) => step.kind === 'fault' && step.timeNs === timeNs);
+  const hidden = [
+    ...faults.map(({ begin }) => ({ timeNs: begin.timeNs, text: describeFault(begin) })),
+    ...incidents.map(({ incident: { node, timeNs, end } }) => ({
+      timeNs,
+      text: `${node} ${end?.text ?? 'had a disk error'}`,
+    })),
+  ]
+    .filter(({ timeNs }) => !isShown(timeNs))
+    .map(({ text, timeNs }) => `${text} at ${formatSeconds(timeNs)}`);
+  const counted =
+    faults.length + incidents.length === 0
+      ? `The records link no fault to the violation, although ${plural(unlinked.length, 'fault')} came before it.`
+      : `The records do not link ${plural(unlinked.length, 'other fault')} to the violation.`;
+  return [
+    ...(hidden.length === 0 ? [] : [`Further linked faults: ${hidden.join('; ')}.`]),
+    ...(unlinked.length === 0 ? [] : [counted]),
+  ];
+}
+
+/** Says where a lost value has been, if the recording shows it as text. */
+function describeTrail({ loss }: Links): string[] {
+  if (loss?.trail.isText !== true) return [];
+  const { name, files, receivers } = loss.trail;
+  const places = [...files].map(
+    ([node, paths]) => `${[...paths].slice(0, 3).join(', ')} on ${node}`,
+  );
+  const reached = receivers.size === 0 ? '' : `, and sent to ${formatNodes([...receivers].sort())}`;
+  return [`The value ${name} was written to ${places.join('; ')}${reached}.`];
 }
 
 /** What the headline leaves out for brevity. */

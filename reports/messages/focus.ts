@@ -20,7 +20,9 @@ export interface TimelineFocus {
   readonly values: readonly string[];
 }
 
-export function findFocus(run: Pick<ReportInput, 'history' | 'results'>): TimelineFocus {
+export function findFocus(
+  run: Pick<ReportInput, 'history'> & { readonly results: Pick<Results, 'verdict'> },
+): TimelineFocus {
   const { witness, followed = [] } = findCounterexample(run) ?? {};
   const values = followed.map(({ value }) =>
     typeof value === 'string' ? value : JSON.stringify(value),

@@ -1,0 +1,55 @@
+import type { TimelineEvent } from '../../../core/run/timeline.ts';
+import { parseFailedCall } from '../../messages/file-events.ts';
+
+export type TimedEvent = TimelineEvent & { readonly timeNs: number };
+
+/**
+ * What has happened to one simulated machine at one moment. The timeline has several lines for it,
+ * such as a failed sync, the bytes that it has dropped and the exit that follows, but a story has one step.
+ */
+export interface Incident {
+  readonly node: string;
+  readonly timeNs: number;
+  readonly failedCalls: TimedEvent[];
+  readonly damage: TimedEvent[];
+  /** The end of the process: an exit, a kill or a power loss. */
+  end?: TimedEvent;
+}
+
+/** `timeline.log` rounds times to this. */
+export const resolutionNs = 1000;
+/** A program needs a moment to log an error and exit. */
+const maxIncidentNs = 5e6;
+
+export function listTimedEvents(timeline: readonly TimelineEvent[]): TimedEvent[] {
+  return timeline.filter((event): event is TimedEvent => event.timeNs !== null);
+}
+
+export function listIncidents(events: readonly TimedEvent[]): Incident[] {
+  const incidents: Incident[] = [];
+  const open = new Map<string, Incident>();
+  for (const event of events) {
+    const { node, kind, timeNs } = event;
+    if (kind === 'start') open.delete(node);
+    const isEnd = kind === 'exit' || kind === 'kill' || kind === 'power';
+    if (!isEnd && kind !== 'damage' && parseFailedCall(event) === undefined) continue;
+    let incident = open.get(node);
+    if (
+      incident === undefined ||
+      timeNs - incident.timeNs > maxIncidentNs ||
+      (isEnd && incident.end)
+    ) {
+      incident = { node, timeNs, failedCalls: [], damage: [] };
+      open.set(node, incident);
+      incidents.push(incident);
+    }
+    if (isEnd) incident.end = event;
+    else (kind === 'damage' ? incident.damage : incident.failedCalls).push(event);
+  }
+  return incidents;
+}
+
+/** Whether one of an incident's failed calls was on one of these files. */
+export function hasFailedOn({ failedCalls }: Incident, paths: Iterable<string>): boolean {
+  return [...paths].some((path) => failedCalls.some(({ text }) => text.includes(` ${path} `)));
+}

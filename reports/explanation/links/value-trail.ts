@@ -1,0 +1,117 @@
+// Follows a written value through the files and messages of a recording.
+//
+// A value is found where it is text. If no file has it as text, as in a binary or compressed format,
+// the bytes that a node wrote while the operation was in progress stand for it.
+import type { FollowedValue } from '../../evidence/dependencies.ts';
+import {
+  type FileRange,
+  applyFileCall,
+  overlapsRange,
+  parseAccess,
+  parseDamage,
+} from '../../messages/file-events.ts';
+import { createValuePattern } from '../../messages/timeline-log.ts';
+import { getEndNs } from '../scene.ts';
+import type { TimedEvent } from './incidents.ts';
+
+export interface ValueTrail {
+  /** The value as a story names it. */
+  readonly name: string;
+  /** Whether it was found as text in a file. */
+  readonly isText: boolean;
+  /** By node, the files that have held it. */
+  readonly files: ReadonlyMap<string, ReadonlySet<string>>;
+  /** By node, when it last wrote the value to a file. */
+  readonly writtenNs: ReadonlyMap<string, number>;
+  /** The damage that has destroyed a copy. */
+  readonly damage: readonly TimedEvent[];
+  /** For each node that has dropped its last copy by itself, the call that did so. */
+  readonly drops: readonly TimedEvent[];
+  readonly receivers: ReadonlySet<string>;
+  /** For each node that was sent the value in vain, the first message. */
+  readonly undelivered: readonly TimedEvent[];
+}
+
+export function followValue(
+  followed: FollowedValue,
+  events: readonly TimedEvent[],
+  untilNs: number,
+): ValueTrail {
+  const { key, value, write } = followed;
+  const endNs = getEndNs(write);
+  const later = events.filter(({ timeNs }) => timeNs >= write.invoke.timeNs && timeNs <= untilNs);
+  const valuePattern = createValuePattern(
+    typeof value === 'string' ? value : JSON.stringify(value),
+  );
+  const keyPattern = createValuePattern(key);
+  // After the operation, a small number alone could be anything.
+  const hasValue = ({ output = '', timeNs }: TimedEvent): boolean =>
+    valuePattern.test(output) && (timeNs <= endNs || key === '' || keyPattern.test(output));
+  const isText = later.some((event) => event.kind === 'write' && hasValue(event));
+  const isCopy = (event: TimedEvent): boolean => (isText ? hasValue(event) : event.timeNs <= endNs);
+  const ofNodes = [...Map.groupBy(later, ({ node }) => node)].map(
+    ([node, own]) => [node, followCopies(own, isCopy, isText ? valuePattern : undefined)] as const,
+  );
+  const receivers = new Set(
+    later.filter((event) => event.kind === 'receive' && hasValue(event)).map(({ node }) => node),
+  );
+  const sent = later.filter((event) => ['send', 'lost'].includes(event.kind) && hasValue(event));
+  return {
+    name: JSON.stringify(value),
+    isText,
+    files: new Map(ofNodes.flatMap(([node, { paths }]) => (paths.size > 0 ? [[node, paths]] : []))),
+    writtenNs: new Map(ofNodes.map(([node, { writtenNs }]) => [node, writtenNs])),
+    damage: ofNodes.flatMap(([, { damage }]) => damage),
+    drops: isText ? ofNodes.flatMap(([, { drop }]) => drop ?? []) : [],
+    receivers,
+    undelivered: [...Map.groupBy(sent, getReceiver)].flatMap(([node, messages]) =>
+      receivers.has(node) ? [] : messages.slice(0, 1),
+    ),
+  };
+}
+
+export function getReceiver({ text }: TimedEvent): string {
+  return /^to ([^,]+)/u.exec(text)?.[1] ?? '';
+}
+
+interface Copies {
+  readonly paths: Set<string>;
+  /** The damage since the last copy was written. The value has survived any earlier damage. */
+  damage: TimedEvent[];
+  drop: TimedEvent | undefined;
+  writtenNs: number;
+}
+
+/** Tracks the bytes that hold the value on one node. `pattern` is absent unless the value is text. */
+function followCopies(
+  events: readonly TimedEvent[],
+  isCopy: (write: TimedEvent) => boolean,
+  pattern: RegExp | undefined,
+): Copies {
+  const found: Copies = { paths: new Set(), damage: [], drop: undefined, writtenNs: -Infinity };
+  let copies: FileRange[] = [];
+  for (const event of events) {
+    const { kind, output, timeNs } = event;
+    if (kind === 'damage') {
+      const damaged = parseDamage(event);
+      // A write can have several values, of which a power loss takes only the last.
+      const isKnown = pattern !== undefined && output !== undefined && !output.endsWith('…');
+      if (
+        (isKnown && !pattern.test(output)) ||
+        !copies.some((copy) => overlapsRange(copy, damaged))
+      )
+        continue;
+      copies = copies.filter((copy) => !overlapsRange(copy, damaged));
+      found.damage.push(event);
+      continue;
+    }
+    const kept = applyFileCall(copies, event);
+    const written = kind === 'write' && isCopy(event) ? parseAccess(event) : undefined;
+    if (written !== undefined)
+      Object.assign(found, { damage: [], drop: undefined, writtenNs: timeNs });
+    else if (kept.length === 0 && copies.length > 0) found.drop = event;
+    copies = written === undefined ? kept : [...kept, written];
+    for (const { path } of copies) found.paths.add(path);
+  }
+  return found;
+}
