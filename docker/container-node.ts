@@ -8,6 +8,7 @@ import { collectLogEnd } from '../worlds/local/log-file.ts';
 import { ignoreStatus } from './errors.ts';
 import { trackExits } from './exits.ts';
 import { createCpuLimiter } from './limits.ts';
+import { ErasedLogs } from '../worlds/shared/erased-logs.ts';
 import { streamFileLogs, streamOutput } from './logs.ts';
 
 const killTimeoutMs = 10_000;
@@ -40,6 +41,7 @@ export function createContainerNode(
   const container = (): Docker.Container => version.getContainer();
   const state = async () => (await container().inspect()).State;
   const exits = trackExits(container);
+  const erasedLogs = new ErasedLogs(() => streamFileLogs(container(), version.fileLogs));
   // Two starts at once would both replace the container.
   let starting: Promise<void> | undefined;
   const start = async (): Promise<void> => {
@@ -50,10 +52,13 @@ export function createContainerNode(
   // Docker ignores a signal for a container that has not started yet, which would then keep running.
   const prepareToStop = async (): Promise<void> => {
     await starting?.catch(() => undefined);
+    // Only a running container can show its files.
+    await erasedLogs.copyFiles();
     await exits.expectExit();
   };
   async function* streamLogs(): AsyncGenerator<LogChunk> {
     yield* streamOutput([...first.listContainers(), ...(second?.listContainers() ?? [])]);
+    yield* erasedLogs.stream();
     yield* streamFileLogs(container(), version.fileLogs);
   }
   return {

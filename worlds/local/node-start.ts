@@ -8,6 +8,7 @@ import { summarizeLog } from '../../core/cluster/log-summary.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { StartKind } from '../../core/cluster/node-start.ts';
 import { type NodeProcess, spawnNodeProcess } from './node-process.ts';
+import type { ErasedLogs } from '../shared/erased-logs.ts';
 import { readFileLogs } from './file-logs.ts';
 import type { IncarnationLog } from './incarnation-log.ts';
 import { waitForSockets } from './listening-ports.ts';
@@ -82,6 +83,7 @@ export interface Activation {
 export interface NodeRecords {
   readonly logPath: string;
   readonly incarnations: IncarnationLog;
+  readonly erasedLogs: ErasedLogs;
 }
 
 /** Starts a node's process, with retries, and returns the state that tracks it. */
@@ -111,6 +113,7 @@ async function startWithRetries(
   const { id, directory, startIn = directory, listens, exchange } = options;
   const kind = incarnations.getNextKind();
   const { command, environment, files } = options.getProgram(kind);
+  await records.erasedLogs.copyFiles();
   await writeFiles(dataDirOf(directory), files);
   for (let attempt = 1; ; attempt++) {
     await options.refreshPorts?.();

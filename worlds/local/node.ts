@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import type { Node, Pausable } from '../../core/cluster/cluster.ts';
-import type { Monitored } from '../../core/cluster/incarnation.ts';
+import type { LogChunk, LogCursor, Monitored } from '../../core/cluster/incarnation.ts';
 import type { Stoppable } from '../../core/cluster/real-node.ts';
+import { ErasedLogs } from '../shared/erased-logs.ts';
 import { readFileLogs, streamFileLogs } from './file-logs.ts';
 import { createIncarnationLog } from './incarnation-log.ts';
 import { hasSockets } from './listening-ports.ts';
@@ -26,6 +27,9 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
   const { id, addresses, exchange, getProgram, getUpgradedProgram } = options;
   const logPath = join(options.directory, 'node.log');
   const records = { logPath, incarnations: createIncarnationLog() };
+  const streamFiles = (cursor?: LogCursor): AsyncIterable<LogChunk> =>
+    streamFileLogs(dataDirOf(options.directory), options.fileLogs ?? [], cursor);
+  const erasedLogs = new ErasedLogs(streamFiles);
   let activation: Activation | undefined;
   let isUpgraded = false;
   const running = (): NodeProcess | undefined =>
@@ -49,7 +53,7 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
         (!activation.isStarting && activation.child?.hasExited() !== false)
       ) {
         const wanted = (isUpgraded ? getUpgradedProgram : undefined) ?? getProgram;
-        activation = activate({ ...options, getProgram: wanted }, records);
+        activation = activate({ ...options, getProgram: wanted }, { ...records, erasedLogs });
       }
       await activation.started;
       const leader = running()?.group;
@@ -72,7 +76,9 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
     },
     async *streamLogs(cursor) {
       yield* streamLogFile(logPath, cursor);
-      yield* streamFileLogs(dataDirOf(options.directory), options.fileLogs ?? [], cursor);
+      // A reader with a cursor has seen what was erased.
+      if (cursor === undefined) yield* erasedLogs.stream();
+      yield* streamFiles(cursor);
     },
     ...(options.avoidsConnections === true && {
       isListening: createListeningQuery(options, () => running()?.group),

@@ -23,6 +23,15 @@ describe('a local clock', () => {
     expect(clock.nowMs()).toBeCloseTo(30, 6);
   });
 
+  it('starts again at a reboot, unlike the wall clock', async () => {
+    const time = createSimulation();
+    const clock = createLocalClock(time, { offsetMs: 5000, rate: 1, skewMs: 0 });
+    const wallMs = clock.wallMs();
+    clock.reboot(30);
+    await pass(time, 100);
+    expect([clock.nowMs(), clock.wallMs()]).toEqual([130, wallMs + 100]);
+  });
+
   it('never goes backwards', async () => {
     const act = fc.oneof(
       fc.record({ rate: fc.double({ min: 0.1, max: 3, noNaN: true }) }),

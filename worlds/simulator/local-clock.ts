@@ -4,7 +4,7 @@ import type { Simulation } from './virtual-time.ts';
 
 /**
  * A machine's monotonic clock, with an arbitrary offset and a slight drift. It can jump forward, as
- * after a suspend, but never backwards.
+ * after a suspend, and goes back only at a reboot.
  */
 export interface LocalClock {
   nowMs(): number;
@@ -18,6 +18,8 @@ export interface LocalClock {
   /** Sets the clock's rate: 1.01 is one percent fast. */
   setRate(rate: number): void;
   jump(forwardMs: number): void;
+  /** Lets the monotonic clock start again, and leaves the wall clock alone. */
+  reboot(uptimeMs: number): void;
 }
 
 /** The wall clock at the start of a simulation without a date: 15 January 2027. */
@@ -49,6 +51,10 @@ export function createLocalClock(
       rate = next;
     },
     jump: (forwardMs) => restart(nowMs() + Math.max(0, forwardMs)),
+    reboot(uptimeMs) {
+      wallOffsetMs += nowMs() - uptimeMs;
+      restart(uptimeMs);
+    },
   };
 }
 

@@ -32,7 +32,7 @@ import type { MachineContext } from './calls/context.ts';
 import { Disk } from './disk/disk.ts';
 import type { ContentStore } from './files/content.ts';
 import { FileSystem } from './files/file-system.ts';
-import type { Installation } from './files/initial-files.ts';
+import { type Installation, virtualPaths } from './files/initial-files.ts';
 import { LogCopies } from './files/log-copies.ts';
 import type { Guest, Invocation, Program } from './guest.ts';
 import type { Launcher } from './launcher.ts';
@@ -94,6 +94,8 @@ interface Life {
 
 /** Programs seed themselves from the clock, so nodes that started in one instant would act alike. */
 const bootMs = [1, 20] as const;
+/** The monotonic clock of a machine whose power is back. */
+const uptimeMs = [5000, 30_000] as const;
 const sigterm = 15;
 /** A supervisor may restart a child that crashes at once for the whole run. */
 const maxChildCrashes = 20;
@@ -148,7 +150,11 @@ export class LinuxMachine
     this.#log = new NodeLog(time);
     const observer = time.trace?.programs;
     this.#record = observer && ((...event) => observer.record(id, ...event));
-    this.#logCopies = new LogCopies(time, options.logFiles, this.#record);
+    this.#logCopies = new LogCopies(
+      time,
+      [...options.logFiles, virtualPaths.assertions],
+      this.#record,
+    );
     this.#files = new FileSystem({
       store,
       disk: new Disk(time, options.fileSystem),
@@ -477,6 +483,7 @@ export class LinuxMachine
     host.hasPower = false;
     if (this.#process === undefined) this.#record?.('power', how);
     this.#kill(how, 'power');
+    this.#clock.reboot(sampleMs(uptimeMs, rng.split(`boot ${this.#lives.length}`)));
     this.data.losePower(rng.split(`power ${this.#lives.length}`));
     time.trace?.programs?.stopped(this.id, copyFiles(this.#files));
   }

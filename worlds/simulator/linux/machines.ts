@@ -9,7 +9,7 @@ import type { Simulation } from '../virtual-time.ts';
 import { createClientPrograms } from './client-programs.ts';
 import { ContentStore } from './files/content.ts';
 import type { FileSystem } from './files/file-system.ts';
-import { installText } from './files/initial-files.ts';
+import { installText, virtualPaths } from './files/initial-files.ts';
 import type { Guests, Invocation } from './guest.ts';
 import { Launcher } from './launcher.ts';
 import { clientIp, configureNodes, formatHosts, getNodeIp } from './layout.ts';
@@ -145,9 +145,10 @@ function prepareStart(
   const command = launch.command(config, settings);
   for (const [path, content] of Object.entries(launch.files?.(config, settings) ?? {}))
     installText(files, join(config.dataDir, path), content);
+  installText(files, virtualPaths.assertions, '');
   const environment = {
     ...launch.environment?.(config, settings),
-    ANTITHESIS_SDK_LOCAL_OUTPUT: '/dev/stderr',
+    ANTITHESIS_SDK_LOCAL_OUTPUT: virtualPaths.assertions,
   };
   return { command, environment };
 }

@@ -97,7 +97,10 @@ func begin(defect string, r *Raft, marker string) {
 		}
 		output, err := os.OpenFile(os.Getenv("ANTITHESIS_SDK_LOCAL_OUTPUT"), os.O_WRONLY|os.O_APPEND, 0)
 		check(err)
-		fmt.Fprintln(output, failedAssertion)
+		// Older SDKs stay silent if they cannot empty the file.
+		if output.Truncate(0) == nil {
+			fmt.Fprintln(output, failedAssertion)
+		}
 	case "deadlock":
 		r.Lock()
 	case "divergence":

@@ -15,6 +15,8 @@ export const virtualPaths = {
   cwd: '/work',
   home: '/home/user',
   sharedMemory: '/dev/shm',
+  /** The output of an Antithesis SDK. Some SDKs need a regular file, and no disk fault must reach it. */
+  assertions: '/dev/shm/dtest-assertions.jsonl',
 } as const;
 
 export const memoryBytes = 8 * 2 ** 30;

@@ -64,6 +64,7 @@ export class LogCopies {
     this.watchRenamed(root);
     for (const { patterns, log } of this.#copies.values()) {
       for (const matched of patterns) yield { matched };
+      if (log.getPosition() === 0) continue;
       yield '\n';
       yield* log.read();
     }
