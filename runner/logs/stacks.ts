@@ -1,4 +1,5 @@
 import {
+  type StackFrame,
   type ThreadStack,
   groupStacks,
   listProgramFrames,
@@ -6,12 +7,29 @@ import {
 } from '../../core/simulation/stacks.ts';
 
 const ofRuntime = /^(?:runtime[./]|sync\.|internal\/|log\.|panic$)/;
+/** The file of a dependency has the version of its module in its path. */
+const ofDependency = /@v\d|\/vendor\//;
+/** By Go's convention, a logger's methods that end the program have these names. */
+const reportsFailure = /\.D?(?:Panic|Fatal)\w*$/;
 
-/** Names the function in which a Go program panicked, if the report of its crash shows that. */
+/**
+ * Names the place at which a Go program panicked, if the report of its crash shows that. The frames of
+ * a logger do not count, because all crashes have them. If a dependency panicked, the program's own
+ * caller is named too.
+ */
 export function findThrowingFunction(report: readonly string[]): string | undefined {
-  return parseGoStacks(report, (name) => (ofRuntime.test(name) ? 'runtime' : 'own'))
-    .flatMap(({ frames }) => frames)
-    .find(({ origin }) => origin === 'own')?.name;
+  const classify = (name: string, location: string): StackFrame['origin'] => {
+    if (ofRuntime.test(name)) return 'runtime';
+    return ofDependency.test(location) ? 'library' : 'own';
+  };
+  const [stack = []] = parseGoStacks(report, classify)
+    .map(({ frames }) => frames.filter(({ origin }) => origin !== 'runtime'))
+    .filter((frames) => frames.length > 0);
+  const frames = stack.slice(stack.findLastIndex(({ name }) => reportsFailure.test(name)) + 1);
+  // A report may be cut short within the logger.
+  const [first = stack.at(-1)] = frames;
+  const own = frames.find(({ origin }) => origin === 'own');
+  return own === undefined || own === first ? first?.name : `${own.name}, at ${first?.name}`;
 }
 
 /**
