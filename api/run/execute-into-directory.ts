@@ -109,6 +109,8 @@ async function executeInVirtualTime(
     const execution = await time.run(() =>
       executeTest(test, { ...noSink, append }, { ...listener, onLog: keepLog }),
     );
+    // A run that fails to start has no events, and states its origin itself.
+    if (typeof execution.facts.originNs === 'number') ({ originNs } = execution.facts);
     return originNs === undefined
       ? execution
       : { ...execution, facts: { ...execution.facts, originNs } };

@@ -1,13 +1,13 @@
 // cspell:words ipcmk msgget
 import { once } from 'node:events';
-import { existsSync, readdirSync, readlinkSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { procPath } from '../../core/host/platform.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
-import { defineSystem, program, run } from '../../index.ts';
+import { defineSystem, program, run, tcp } from '../../index.ts';
 import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
 
 const simulator = join(import.meta.dirname, '../../worlds/simulator');
@@ -56,6 +56,27 @@ function listProcessesIn(directory: string): string[] {
 describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc') || !existsSync(python))(
   'a program with child processes in the simulator',
   () => {
+    it('that crashes before the workload has one clock in its verdict and its timeline', async () => {
+      const script = [
+        'import socket',
+        'server = socket.create_server(("", 7000))',
+        'while not (client := server.accept()[0]).recv(99).startswith(b"PUT"):',
+        '  client.send(b"null\\n"); client.close()',
+        'exit(3)',
+      ].join('\n');
+      const system = defineSystem({
+        name: 'early',
+        nodes: 1,
+        port: 7000,
+        fixedPorts: true,
+        command: [python, '-c', script],
+        client: tcp({ read: 'GET {key}', write: 'PUT {key} {value}' }),
+      });
+      const { path, witness } = await run({ system, store, world: 'sim', nemesis: 'none' });
+      const [, seconds] = /(\S+) n1 exit /.exec(readFileSync(join(path, 'timeline.log'), 'utf8'))!;
+      expect(Number(seconds)).toBeCloseTo(witness!.atNs! / 1e9, 3);
+    });
+
     it('keeps its synced data in a power loss, and the result lists other files that it has only written', async () => {
       const script = 'echo >> /tmp/log; echo > /tmp/settings; cat /tmp/settings; exec "$@"';
       const result = await runStore('{dataDir}/registers', 'sync', script);

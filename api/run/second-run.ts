@@ -26,6 +26,7 @@ export async function recordSecondRun(
 ): Promise<string | undefined> {
   if (facts.checksum === undefined || !needsTimeline(run.results)) return undefined;
   const recorder = new TimelineRecorder(findFocus(run));
+  if (typeof facts.originNs === 'number') recorder.originNs = facts.originNs;
   const { execution } = await simulate(plan, { parts, trace: recorder });
   if (execution.facts.checksum !== facts.checksum) {
     if (run.results.valid !== 'invalid') return undefined;

@@ -92,7 +92,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('the run of a simulated progra
     const result = await run(options);
     const summary = formatSummary(result.run, { brief: true });
     expect(summary).toMatch(
-      /n1 lost power\n +- \/data\/[^]*✗.* n1 exited with code 2[^]*\ndebug +dtest replay \S+ --debug n1@/,
+      /n1 lost power;[^]*? +- \/data\/[^]*✗.* n1 exited with code 2[^]*\ndebug +dtest replay \S+ --debug n1@/,
     );
     const timeline = readFileSync(join(result.path, 'timeline.log'), 'utf8');
     const [, seconds, path] = /(\S+) n1 log +- \| panic: (\S+) is damaged/.exec(timeline)!;
