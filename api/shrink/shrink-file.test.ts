@@ -16,6 +16,8 @@ it("shrinks the history in another tool's directory, which check accepts too", a
     `{:process 0, :type :ok, :f ${f}, :value ${output}}`,
   ]);
   writeFileSync(join(directory, 'history.edn'), lines.join('\n'));
-  expect((await shrink({ run: directory })).reason).toContain('stale read');
+  expect(await shrink({ run: directory })).toMatchObject({
+    reason: expect.stringContaining('stale read') as string,
+  });
   expect(existsSync(join(directory, 'history.shrunk.jsonl'))).toBe(true);
 });

@@ -73,7 +73,9 @@ async function reportRun(
   const { run, problems: unrecorded } = await withRecords(sampled, saved.directory, {
     canSimulate,
   });
-  const problems = [...unrecorded, ...(await renderReports(run, saved.directory))];
+  // Without a story or a timeline, the rest of the report is still of use.
+  const warnings = unrecorded.map((problem) => `warning: ${problem}`);
+  const problems = await renderReports(run, saved.directory);
   const lacksTrace =
     !canSimulate &&
     getNodeTraits(run.plan).hasVisibleState &&
@@ -85,7 +87,7 @@ async function reportRun(
   // The exit code reflects the rendering of the report, not the verdict.
   const exitCode = problems.length === 0 ? exitCodes.valid : exitCodes.error;
   return {
-    text: [formatSummary(run), ...notes, ...problems].join('\n'),
+    text: [formatSummary(run), ...notes, ...warnings, ...problems].join('\n'),
     json: runJson(run),
     exitCode,
   };

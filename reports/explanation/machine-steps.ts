@@ -39,7 +39,7 @@ function describeIncident(
 ): Candidate | undefined {
   const main = same.find(({ damage }) => damage.length > 0) ?? same[0];
   if (main === undefined) return undefined;
-  const { timeNs, node, failedCalls, end } = main.incident;
+  const { timeNs, failedCalls, end } = main.incident;
   const nodes = same.map(({ incident }) => incident.node);
   // The crash of the evidence has its own step.
   const isEvidence = evidence.some(

@@ -73,7 +73,8 @@ export function applyFileCall(ranges: readonly FileRange[], event: TimelineEvent
   // The bytes of a store to a mapping are not recorded, and may be the same as before.
   const written =
     event.kind === 'write' && event.output !== undefined ? parseAccess(event) : undefined;
-  const { dropped = written, movedFrom } = (event.kind === 'file' && parseFileChange(event)) || {};
+  const change = event.kind === 'file' ? parseFileChange(event) : undefined;
+  const { dropped = written, movedFrom } = change ?? {};
   return ranges
     .filter((range) => dropped === undefined || !overlapsRange(range, dropped))
     .map((range) =>
