@@ -2,6 +2,7 @@ import type { Thrown } from '../../core/cluster/cluster.ts';
 import { filterItems, isString, listOf, objectOf } from '../evidence/json.ts';
 import { shorten } from '../markup/visible.ts';
 import { type Candidate, decay, weights } from './explanation.ts';
+import type { Recording } from './links/incident-links.ts';
 import type { Links } from './links/links.ts';
 import type { Scene } from './scene.ts';
 import { dropLabel, readLogTime } from './log-times.ts';
@@ -68,7 +69,7 @@ const maxNodes = 3;
 /** How long before the first operation, and after the violation, a line may be. */
 const leadNs = 1e9;
 const trailNs = 0.3e9;
-const outageTrailNs = 5e9;
+const outageTrailNs = 4e9;
 /** How long a process takes to report its crash. */
 const reportNs = 1e6;
 
@@ -81,25 +82,21 @@ interface Line {
 }
 
 /** The few lines of each node's log that are unusual for this run. */
-export function listLogSteps(whole: Scene, { evidence }: Links): Candidate[] {
+export function listLogSteps(whole: Scene, { evidence, recording }: Links): Candidate[] {
   // dtest waits for minutes before it calls an outage lasting, but only its beginning tells why.
   const outage = evidence.find(({ kind }) => kind === 'outage');
   const scene = outage
     ? { ...whole, fromNs: outage.fromNs, toNs: outage.atNs + outageTrailNs }
     : whole;
-  const { logs = [], facts } = scene;
   const shown = new Set(listCrashes(scene).flatMap(({ log }) => log.map(toKind)));
-  const all = logs.map(({ node, lines }) => ({
+  const all = readLogs(scene, recording).map(({ node, lines }) => ({
     node,
-    lines: [...lines]
-      .map((text): Line => ({
-        text,
-        kind: toKind(dropLabel(text)),
-        timeNs: readLogTime(text, facts, scene.toNs),
-      }))
-      .filter(
-        ({ text, kind }) => /^(?!\[dtest\])\S.*\p{L}{3}/u.test(dropLabel(text)) && !shown.has(kind),
-      ),
+    lines: lines.filter(
+      ({ text, kind }, at) =>
+        !isStackFrame(lines, at) &&
+        /^(?!\[dtest\])\S.*\p{L}{3}/u.test(dropLabel(text)) &&
+        !shown.has(kind),
+    ),
   }));
   const crash = evidence.find(({ kind }) => kind === 'crash');
   const steps = all.flatMap(({ node, lines: own }): Candidate[] => {
@@ -133,9 +130,39 @@ export function listLogSteps(whole: Scene, { evidence }: Links): Candidate[] {
   return decay(steps, 10).slice(0, maxNodes);
 }
 
+/** In a stack trace of Go, the name of each function stands between two indented locations. */
+function isStackFrame(lines: readonly Line[], at: number): boolean {
+  return [lines[at - 1], lines[at + 1]].every((line) => /^\s/u.test(dropLabel(line?.text ?? '')));
+}
+
+/** A saved log may have only its end, while a recording has the lines around the violation. */
+function readLogs(
+  { logs = [], facts, toNs }: Scene,
+  { events }: Recording,
+): { node: string; lines: Line[] }[] {
+  if (!events.some(({ kind }) => kind === 'start')) {
+    return logs.map(({ node, lines }) => ({
+      node,
+      lines: Array.from(lines, (text) => ({
+        text,
+        kind: toKind(dropLabel(text)),
+        timeNs: readLogTime(text, facts, toNs),
+      })),
+    }));
+  }
+  const printed = events.filter(({ kind }) => kind === 'log');
+  return Array.from(
+    Map.groupBy(printed, ({ node }) => node),
+    ([node, own]) => ({
+      node,
+      lines: own.map(({ output: text = '', timeNs }) => ({ text, kind: toKind(text), timeNs })),
+    }),
+  );
+}
+
 const problem = /\b(?:warn(?:ing)?|error|fatal|panic|severe|critical)\b/iu;
 
-/** The last line of each kind around the damage, unless the node logged that kind while all was well. */
+/** The first line of each kind around the damage, unless the node logged that kind while all was well. */
 function findNewLines(lines: readonly Line[], { faults, fromNs, toNs }: Scene): Line[] {
   const overlapping = faults.find(({ end }) => (end?.timeNs ?? Infinity) >= fromNs - leadNs);
   const startNs = Math.max(0, Math.min(fromNs - leadNs, overlapping?.begin.timeNs ?? Infinity));
@@ -147,7 +174,7 @@ function findNewLines(lines: readonly Line[], { faults, fromNs, toNs }: Scene): 
     ({ timeNs, kind }) =>
       timeNs !== null && timeNs > startNs && timeNs <= toNs + trailNs && !usual.has(kind),
   );
-  return [...new Map(near.map((line) => [line.kind, line])).values()];
+  return [...Map.groupBy(near, ({ kind }) => kind).values()].flatMap((same) => same.slice(0, 1));
 }
 
 /** Without times, nothing relates a line to the violation, so only one of each kind of problem counts. */

@@ -116,7 +116,8 @@ function listLastCalls(
 ): string[] {
   const { node, timeNs } = incident;
   const damaged = damage.map(parseDamage);
-  const isRelevant = damaged.length > 0 || evidence[0]?.kind === 'crash';
+  const isRelevant =
+    damaged.length > 0 || evidence.some(({ kind }) => kind === 'crash' || kind === 'outage');
   if (!isRelevant || damaged.some(({ isOfFailedSync }) => isOfFailedSync)) return [];
   const paths = new Set(damaged.map(({ path }) => path));
   const calls: string[] = [];

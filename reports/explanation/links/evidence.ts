@@ -20,6 +20,11 @@ export interface Evidence {
   readonly finding?: RunFinding;
 }
 
+/** The last success can precede the fault that began an outage by this much, if another fault is active. */
+const onsetNs = 0.1e9;
+/** A node that recovers from a fault can be hit again before it serves. */
+const recoveryNs = 1e9;
+
 /** Lists the earliest violation if the verdict quotes a later one, and then the one that it quotes. */
 export function listEvidence(scene: Scene): Evidence[] {
   const quoted = describeQuoted(scene);
@@ -44,8 +49,17 @@ function describeQuoted(scene: Scene): Evidence {
   if (!isStall(scene)) return { kind: 'result', nodes, fromNs, atNs: toNs };
   // The cause of an outage is what followed the last success, and not what precedes the verdict.
   const { atNs: lastSuccessNs } = findFocus(scene);
-  const fault = scene.faults.find(({ end }) => (end?.timeNs ?? Infinity) >= lastSuccessNs);
-  return { kind: 'outage', nodes, fromNs: lastSuccessNs, atNs: fault?.end?.timeNs ?? Infinity };
+  const later = scene.faults.filter(({ end }) => (end?.timeNs ?? Infinity) >= lastSuccessNs);
+  const beginNs = Math.max(lastSuccessNs, later[0]?.begin.timeNs ?? 0);
+  const ends = later
+    .filter(({ begin }) => begin.timeNs <= beginNs + onsetNs)
+    .map(({ end }) => end?.timeNs ?? Infinity);
+  return {
+    kind: 'outage',
+    nodes,
+    fromNs: lastSuccessNs,
+    atNs: Math.max(beginNs, ...ends) + recoveryNs,
+  };
 }
 
 function describeReports({ results, statusSamples = [] }: Scene, atNs: number): Evidence {

@@ -183,11 +183,11 @@ function linkProcess(node: string | undefined, atNs: number, recording: Recordin
 const periodReasons: Readonly<Record<Evidence['kind'], string>> = {
   result: 'the node served an operation of the violation',
   reports: 'it came after the last equal reports of these nodes',
-  outage: 'the outage began with it',
+  outage: 'it came at the beginning of the outage',
   crash: '',
 };
 
-/** Links the first restart and the last damage of each involved node while things went wrong. */
+/** Links the first restart of each involved node while things went wrong, and the damage nearest to the symptom. */
 export function linkPeriod(
   { kind, nodes, fromNs, atNs }: Evidence,
   recording: Recording,
@@ -201,7 +201,9 @@ export function linkPeriod(
   );
   const linked = new Set([
     ...listFirstEnds(incidents),
-    ...[...Map.groupBy(harmful, ({ node }) => node).values()].flatMap((own) => own.slice(-1)),
+    ...[...Map.groupBy(harmful, ({ node }) => node).values()].flatMap((own) =>
+      kind === 'outage' ? own.slice(0, 1) : own.slice(-1),
+    ),
   ]);
   return [...linked].map((incident) => linkWhole(incident, periodReasons[kind]));
 }
