@@ -118,6 +118,25 @@ it('a call of a restart is a kind of its own, and one of the first start is none
   ]);
 });
 
+it('the calls of a start get power losses in rounds, but the node is not kept down', () => {
+  const { crashes, call, emit, wait, begin } = setUp(0);
+  const restart = (): void => {
+    const before = crashes.length;
+    wait(electionMs);
+    emit('start');
+    for (const verb of snapshotSteps) if (crashes.length === before) call(verb, '/data/log');
+  };
+  begin();
+  for (let count = 0; count < 10; count++) restart();
+  expect(crashes).toHaveLength(2);
+  for (let count = 0; count < 40; count++) {
+    begin();
+    restart();
+  }
+  for (const verb of snapshotSteps)
+    expect(crashes.filter((why) => why.includes(verb)).length).toBeGreaterThan(1);
+});
+
 it('after a fault, the only majority is the damaged node and one that is behind', () => {
   const { ambushes, backlog, call, emit, begin } = setUp(0, 3);
   const delivered: string[] = [];

@@ -57,6 +57,8 @@ export class CallKinds {
   readonly #passedMs = { power: new Map<CallKind, number>(), error: new Map<CallKind, number>() };
   readonly #patience: number;
   #maxCount = 0;
+  #kindsOfStarts = 0;
+  #interruptedStarts = 0;
   #turn: number;
 
   constructor(options: CallKindOptions) {
@@ -89,6 +91,7 @@ export class CallKinds {
       canFail: false,
     };
     this.#kinds.set(name, kind);
+    if (isDuringStart && kind.count === 0) this.#kindsOfStarts++;
     kind.canFail ||= error !== undefined;
     this.#maxCount = Math.max(this.#maxCount, ++kind.count);
     return kind;
@@ -108,6 +111,7 @@ export class CallKinds {
 
   recordHit(kind: CallKind, fault: CallFault): void {
     kind.hits[fault]++;
+    if (kind.isDuringStart && fault === 'power') this.#interruptedStarts++;
     this.#passedMs[fault].clear();
     this.#turn++;
   }
@@ -121,8 +125,14 @@ export class CallKinds {
   }
 
   #isUntried({ hits, count, isDuringStart, canFail }: CallKind, fault: CallFault): boolean {
+    if (isDuringStart && fault === 'power') return hits.power <= this.#countRoundsOfStarts();
     const isRare = isDuringStart || count * rarity <= this.#maxCount;
     return isRare && hits[fault] === 0 && (fault === 'power' || canFail);
+  }
+
+  /** Every power loss causes a start, and one hit may leave no damage, so a run goes through its calls repeatedly. */
+  #countRoundsOfStarts(): number {
+    return Math.floor(this.#interruptedStarts / this.#kindsOfStarts);
   }
 
   /**
