@@ -1,6 +1,8 @@
 import type { Node } from '../../../core/cluster/cluster.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { countMinority, listFailoverRoles } from '../../../core/system/roles.ts';
+import type { StatusSample } from '../../../core/faults/nemesis.ts';
+import { listFaultWindows } from '../../faults/fault-windows.ts';
 import { recoverWithRestarts } from '../../faults/restarts.ts';
 import { findLeader, isSettledByMajority } from '../../observer.ts';
 import type { RunContext } from '../../run-context.ts';
@@ -81,10 +83,19 @@ async function waitForRejoin({ test: { plan, clock }, observer }: RunContext): P
 }
 
 /** A system with a fixed primary, or a shard without replicas, cannot serve without every node. */
-function failsOver({ test, observer: { statusSamples } }: RunContext): boolean {
-  const leaders = new Set(statusSamples.flatMap((sample) => findLeader(sample) ?? []));
-  const elects = leaders.size > 1 || test.system.traits?.leaderReports?.term === 'election';
+function failsOver({ test, recorder, observer: { statusSamples } }: RunContext): boolean {
+  const [firstFault] = listFaultWindows(recorder.history());
+  const elects =
+    hasChangedLeaderSince(firstFault?.beginNs ?? Infinity, statusSamples) ||
+    test.system.traits?.leaderReports?.term === 'election';
   return elects && !statusSamples.some(isSharded);
+}
+
+/** Healthy nodes may take turns at leading, which does not show that they can replace one that has failed. */
+export function hasChangedLeaderSince(sinceNs: number, samples: readonly StatusSample[]): boolean {
+  const led = samples.filter((sample) => findLeader(sample) !== undefined);
+  const lastBefore = led.findLastIndex(({ timeNs }) => timeNs < sinceNs);
+  return new Set(led.slice(Math.max(0, lastBefore)).map(findLeader)).size > 1;
 }
 
 /** A quorum claims to survive the loss of a node if it saves its data, and elects or was restarted. */
