@@ -77,7 +77,7 @@ export function describeNameDamage(loss: NameLoss, needsPosix: boolean): Damage 
   const { before, after, oldSize, lost } = loss;
   const path = fromName(loss.name);
   const size = getSize(after);
-  let change = `has ${size} bytes instead of ${oldSize}, and is an earlier file (an unsynced change of its name was undone)`;
+  let change = `is an earlier file again, with ${size} bytes (an unsynced change of that name was undone)`;
   if (after === undefined)
     change = `is gone${before instanceof Directory ? '' : `; it had ${oldSize} bytes`}`;
   else if (after instanceof Directory) change = 'is an earlier directory again';
