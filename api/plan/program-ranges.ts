@@ -76,11 +76,10 @@ export function listProgramRanges(
     }),
   };
   const [calls, failedCalls] = listStorageRanges(long, electionMs);
-  const ranges = [mixed, mixed, crashes, crashes, disks, stalls, stalls, long, calls, failedCalls];
+  const ranges = [mixed, mixed, crashes, crashes, disks, stalls, stalls, long, calls];
+  ranges.push(failedCalls, failedCalls);
   const holdsElections = nodes > 2 && driver.reportsLeader === true;
-  ranges.push(
-    ...(nodes > 1 ? listClusterRanges(mixed, electionMs, holdsElections) : [disks, failedCalls]),
-  );
+  ranges.push(...(nodes > 1 ? listClusterRanges(mixed, electionMs, holdsElections) : [disks]));
   const declared = extensions?.nemeses?.map(({ name }) => name) ?? [];
   if (declared.length > 0) ranges.push(...listOperatorRanges(mixed, electionMs, declared, nodes));
   return ranges;
@@ -102,8 +101,17 @@ function listStorageRanges(
       rate: Math.ceil((1000 * rng.pick([1000, 2000, 4000])) / (long.timeMs ?? minTimeMs)),
     }),
   };
-  const errors = [anyOf('disk:sync-error'), anyOf('disk:sync-error', 'disk:full')];
-  return [powerLosses, { ...powerLosses, fewFaults: [...errors, anyOf('ambush:power')] }];
+  // A disk fault gives only one kind its error, so a run needs many.
+  const errors: SwarmRange = {
+    ...powerLosses,
+    intervalsMs: [0.5, 1, 3].map(toMs),
+    fewFaults: [
+      anyOf('disk:sync-error'),
+      anyOf('disk:sync-error', 'disk:full'),
+      anyOf('ambush:power'),
+    ],
+  };
+  return [powerLosses, errors];
 }
 
 /** An ambush interrupts what an operator has asked for, such as a transfer or a compaction. */
