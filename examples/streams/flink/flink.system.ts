@@ -43,7 +43,7 @@ function createConfig({ host, port, dataDir, nodes, settings }: StartingNode): o
     'parallelism.default': 2,
     // By default, Flink notices a silent TaskManager only after 50 s.
     'heartbeat.interval': '500ms',
-    'heartbeat.timeout': '4s',
+    'heartbeat.timeout': '10s',
     'restart-strategy.type': 'fixed-delay',
     'restart-strategy.fixed-delay.attempts': 1000,
     ...(settings.checkpoints === 'on' && {
