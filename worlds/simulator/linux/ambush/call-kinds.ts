@@ -45,7 +45,7 @@ const countElectionsToWait: Readonly<Record<CallFault, (hits: number) => number>
  * In half of the runs, a kind waits this many times as long once it has been hit. Many programs flush or
  * compact when they start, and never do so while they serve if they are restarted every few seconds.
  */
-const longPatience = 15;
+const longWaitFactor = 15;
 
 export class CallKinds {
   readonly #options: CallKindOptions;
@@ -55,7 +55,7 @@ export class CallKinds {
   readonly #started = new Set<NodeId>();
   /** When each rare kind was passed over, since the last fault. */
   readonly #passedMs = { power: new Map<CallKind, number>(), error: new Map<CallKind, number>() };
-  readonly #patience: number;
+  readonly #waitFactor: number;
   #maxCount = 0;
   #kindsOfStarts = 0;
   #interruptedStarts = 0;
@@ -64,7 +64,7 @@ export class CallKinds {
   constructor(options: CallKindOptions) {
     this.#options = options;
     this.#turn = options.seed;
-    this.#patience = options.rng.split('patience').pick([1, longPatience]);
+    this.#waitFactor = options.rng.split('wait factor').pick([1, longWaitFactor]);
   }
 
   observe(node: NodeId, { kind }: NodeEvent): void {
@@ -103,8 +103,8 @@ export class CallKinds {
     const { rng, electionMs } = this.#options;
     const share = kind.count / this.#maxCount;
     const hits = kind.hits[fault];
-    const patience = hits === 0 ? 1 : this.#patience;
-    const waitMs = electionMs * patience * countElectionsToWait[fault](hits) * (1 + share);
+    const factor = hits === 0 ? 1 : this.#waitFactor;
+    const waitMs = electionMs * factor * countElectionsToWait[fault](hits) * (1 + share);
     // Otherwise it would always be the first of the calls that one commit makes.
     return waitedMs >= waitMs && rng.float() < 0.5;
   }
