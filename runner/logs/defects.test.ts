@@ -51,6 +51,13 @@ it('an exit does not cover a report that merely precedes it', () => {
   expect(observeExit({ log: 'WARNING: DATA RACE' }).report).toEqual([]);
 });
 
+it('a panic with a long message is still the cause of its exit', () => {
+  const log = go(`panic: save failed${'\n\twraps: another error'.repeat(60)}`);
+  const crash = observeExit({ log });
+  expect(crash.cause).toBe('panic: save failed');
+  expect(crash.log).toContain('main.save()');
+});
+
 it('a panic covers the line with which a logger announced it', () => {
   const announcement = '{"level":"panic","msg":"lost the lease"}';
   const { report } = observeExit({ log: `${announcement}\n${go('panic: lost the lease')}` });

@@ -85,14 +85,21 @@ const detectNode: Detector = (lines, at) => {
   return { ...reportFrom(report, 0, true), at: messageAt, span: [startAt - 1, at + 1] };
 };
 
+/** The rest of an excerpt is left for the stack. */
+const maxMessageLines = 6;
+
 /** Go prints the panic and then its goroutine. A handler that recovers gets the stack from `debug.Stack`. */
 const detectGo: Detector = (lines, at) => {
   if (!/^(?:panic|fatal error): /.test(lines[at] ?? '')) return null;
-  const report = lines.slice(at, at + maxExcerptLines);
+  // Go indents the further lines of a message, which may be a whole chain of errors with their stacks.
+  const rest = lines.slice(at + 1, at + maxReportLines - maxExcerptLines);
+  const messageLines = 1 + rest.findIndex((line) => !line.startsWith('\t'));
+  const omitted = Math.max(0, messageLines - maxMessageLines);
+  const end = at + omitted + maxExcerptLines;
+  const report = lines.slice(at, end).toSpliced(maxMessageLines, omitted);
   const header = report.findIndex((line) => /^goroutine \d+ .*\[.*\]:$/.test(line));
-  if (header < 0) return null;
-  const isRecovered = report[header + 1]?.startsWith('runtime/debug.') === true;
-  return isRecovered ? null : reportFrom(lines, at, report[header - 1] === '');
+  if (header < 0 || report[header + 1]?.startsWith('runtime/debug.') === true) return null;
+  return { ...reportFrom(report, 0, report[header - 1] === ''), at, span: [at, end] };
 };
 
 /** Only the JVM's default handler of uncaught exceptions prints this prefix. */
