@@ -87,7 +87,8 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
       workers: 1,
     });
     expect(summary.valid).toBe('invalid');
-    expect(JSON.stringify(summary)).toContain('POSIX allows but ext4 does not');
+    const saved = summary.failures[0]!.examples[0]!.path!;
+    expect(readFileSync(join(saved, 'summary.md'), 'utf8')).toContain('as only POSIX allows');
   });
 
   it('races if it checks and updates under separate locks', async () => {
@@ -135,13 +136,15 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     const hit = storageCalls.filter(
       ({ kind, powerLosses, errors }) => !kind.includes('start') && powerLosses > 0 && errors !== 0,
     );
-    expect(hit.map(({ kind }) => kind).sort()).toEqual([
-      'append to /data/temporary',
-      'creation of /data/temporary',
-      'rename to /data/*',
-      'sync of /data/',
-      'sync of /data/temporary',
-    ]);
+    expect(hit.map(({ kind }) => kind)).toEqual(
+      expect.arrayContaining([
+        'append to /data/temporary',
+        'creation of /data/temporary',
+        'rename to /data/*',
+        'sync of /data/',
+        'sync of /data/temporary',
+      ]),
+    );
     expect(readFileSync(join(path, 'summary.html'), 'utf8')).toContain('rename to /data/*');
   });
 

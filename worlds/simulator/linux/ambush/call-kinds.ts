@@ -30,8 +30,8 @@ export interface CallKindOptions {
 const maxStartMs = 2000;
 /** A kind is rare if the most common one has occurred this many times as often. */
 const rarity = 20;
-/** The usual number of steps of a snapshot or a rotation, and of those that can fail. */
-const minSequenceLength = { power: 6, error: 2 } as const;
+/** The usual number of steps of a snapshot or a rotation. Often only one of them can give the armed error. */
+const minSequenceLength = { power: 6, error: 1 } as const;
 /** Names that look like words can still be random. */
 const maxKinds = 300;
 

@@ -13,7 +13,7 @@ import { reportCall } from './storage-faults.ts';
 /** The limit of ext4. */
 const maxFileBytes = 2 ** 44 - pageBytes;
 /** Linux usually keeps the pages of a failed sync in its cache, but it may need the memory. */
-const oddsOfEviction = 0.25;
+const oddsOfEviction = 0.4;
 /** The bit that `O_SYNC` has in addition to `O_DSYNC`. */
 export const fullSyncFlag = 0o4_000_000;
 
