@@ -237,8 +237,9 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))(
         [
           'beside a second defect',
           (rng: Rng) => [
-            draw(rng, ['new-gap', 'race'], 2, 2.1),
-            draw(rng, defects, 2.2, 2.3),
+            // A crash after a gap can put other findings in doubt, so it must occur often.
+            `2 ${rng.pick(['new-gap', 'new-gap', 'race'])} n3`,
+            `2.2 ${rng.pick(['segfault', 'abort', 'exit'])} n3`,
             draw(rng, defects, 2.4, 3),
           ],
         ],
