@@ -2,17 +2,8 @@ import { availableParallelism } from 'node:os';
 import { join, matchesGlob, relative } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { beyondGate, suites } from './scripts/repository/tiers.ts';
 
-// The suites, by file name suffix. Other tests take about a second each and need only Node.js.
-const suites: Readonly<Record<string, string>> = {
-  compute: 'seed searches and other long computations',
-  long: 'real clusters, browsers and simulated programs; some need Chromium, Go or cc',
-  matrix: 'a correct and a broken service for each workload and shape; needs redis-server',
-  databases: 'needs database servers, and Java for some of them',
-  docker: 'needs a Docker daemon',
-  kubernetes: 'needs the cluster of .ci/kube',
-  package: 'the installed package and the tutorials; needs the npm registry, Chromium, Go and Rust',
-};
 const toGlob = (suite: string): string => `**/*.${suite}.test.ts`;
 const every = '**/*.test.ts';
 
@@ -56,7 +47,12 @@ class SlowFilesFirst extends BaseSequencer {
 export default defineConfig({
   test: {
     include: chosen.flatMap(({ include }) => include),
-    exclude: ['node_modules/**', 'dist/**', ...chosen.flatMap(({ exclude }) => exclude)],
+    exclude: [
+      'node_modules/**',
+      'dist/**',
+      ...chosen.flatMap(({ exclude }) => exclude),
+      ...(process.env.DTEST_TIER === 'gate' ? beyondGate : []),
+    ],
     // Files share a process, because loading the same modules for each took half of the time.
     isolate: false,
     // Node.js loads the modules, as it does for the program: that is several times faster.

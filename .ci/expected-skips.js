@@ -13,7 +13,7 @@ const expectations = [
     tests: ['(skipped without the corpus)', '(skipped when absent)'],
   },
   {
-    reason: 'The step docker-as-root runs them.',
+    reason: 'The step docker-as-root of .ci/run all runs them.',
     appliesTo: (step) => step === 'docker' || !isRoot,
     tests: ['(needs root)'],
   },

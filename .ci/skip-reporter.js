@@ -11,7 +11,10 @@ const requirements = [
   [/^worlds\/local\/wall-clock/, 'Linux on x86-64'],
   [/^worlds\/local\/proxy-bypass/, 'lsof'],
   [/\.browser\./, 'Chromium'],
-  [/\/go\b|^api\/run\/(findings|timeline)\.long/, 'Linux and go, and one needs go1.24'],
+  [
+    /\/go\b|^api\/run\/(findings|timeline)\.long/,
+    'Linux and go, and some need other releases of Go',
+  ],
   [/\/native\b/, 'Linux on x86-64 and cc, and some need python3, gdb or clang-tidy'],
 ];
 

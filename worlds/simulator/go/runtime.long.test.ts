@@ -1,5 +1,5 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { buildOrdinaryProgram, findToolchain } from '../../../core/host/go-build.ts';
@@ -9,6 +9,7 @@ import { createSuiteDirectory } from '../../../core/testing/temporary-directory.
 import { buildForSimulator } from './build.ts';
 import { createGoGuest } from './guest.ts';
 import { createOverlay } from './overlay.ts';
+import { expectConformance } from './testing/conformance.ts';
 import { sequences } from '../linux/testing/call-scripts.ts';
 import { compareWithLinux } from '../linux/testing/compare-with-linux.ts';
 import { runAlone } from '../linux/run-alone.ts';
@@ -21,37 +22,10 @@ const scratch = createSuiteDirectory();
 
 afterEach(() => void vi.unstubAllEnvs());
 
-let observed: Promise<string> | undefined;
-
-/** One ordinary build is enough, since the program prints nothing that depends on the release. */
-function observeOnLinux(): Promise<string> {
-  observed ??= execa('go', ['run', './conformance'], { cwd: directory }).then(
-    ({ stdout }) => stdout,
-  );
-  return observed;
-}
-
-const toolchains = [{ go: 'go' }, { go: 'go1.24' }, { go: 'go', release: 'go1.27.3' }];
-
-for (const { go, release } of toolchains) {
-  it.skipIf(!isLinux() || !isInstalled(go))(
-    `with ${release ?? go}, a program observes the same on Linux and in the simulator`,
-    async () => {
-      const real = await observeOnLinux();
-      if (release !== undefined) vi.stubEnv('GOTOOLCHAIN', release);
-      const { stdout: root } = await execa(go, ['env', 'GOROOT']);
-      vi.stubEnv('PATH', [join(root, 'bin'), process.env.PATH].join(delimiter));
-      expect(real).toContain('connection reset by peer');
-      const { path } = buildForSimulator({ directory, path: './conformance' });
-      for (const seed of [1, 2]) {
-        const { code, log } = runAlone(createGoGuest(path), seed);
-        expect(log.replaceAll(/^[\d.]+ \| /gm, '').trimEnd()).toBe(real);
-        expect(code).toBe(0);
-        expect(runAlone(createGoGuest(path), seed).log).toBe(log);
-      }
-    },
-  );
-}
+it.skipIf(!isLinux() || !isInstalled('go'))(
+  'a program observes the same on Linux and in the simulator',
+  () => expectConformance('go'),
+);
 
 describe.skipIf(!isLinux() || !isInstalled('go'))('random system calls', () => {
   const source = { directory, path: './calls' };

@@ -1,0 +1,15 @@
+// Even a patch release can change a file that the overlay edits, so each supported Go is tested with an
+// early and a late one. `.ci/conda` installs the commands. Only one release of Go 1.27 is available to CI.
+import { it } from 'vitest';
+import { isLinux } from '../../../core/host/platform.ts';
+import { isInstalled } from '../../../core/testing/programs.ts';
+import { expectConformance } from './testing/conformance.ts';
+
+const title = 'a program observes the same on Linux and in the simulator';
+
+for (const go of ['go1.24.1', 'go1.24', 'go1.25.1', 'go1.25', 'go1.26.0', 'go1.26.3'])
+  it.skipIf(!isLinux() || !isInstalled(go))(`with ${go}, ${title}`, () => expectConformance(go));
+
+it.skipIf(!isLinux() || !isInstalled('go'))(`with go1.27.3, ${title}`, () =>
+  expectConformance('go', 'go1.27.3'),
+);

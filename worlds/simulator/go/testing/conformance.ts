@@ -1,0 +1,37 @@
+import { delimiter, join } from 'node:path';
+import { execa } from 'execa';
+import { expect, onTestFinished, vi } from 'vitest';
+import { runAlone } from '../../linux/run-alone.ts';
+import { buildForSimulator } from '../build.ts';
+import { createGoGuest } from '../guest.ts';
+
+const directory = import.meta.dirname;
+let observed: Promise<string> | undefined;
+
+/** One ordinary build is enough, since the program prints nothing that depends on the release. */
+function observeOnLinux(): Promise<string> {
+  observed ??= execa('go', ['run', './conformance'], { cwd: directory }).then(
+    ({ stdout }) => stdout,
+  );
+  return observed;
+}
+
+/**
+ * Expects a program to observe the same on Linux and in the simulator, if it is built with the command
+ * `go`. That command downloads `release`, if one is given.
+ */
+export async function expectConformance(go: string, release?: string): Promise<void> {
+  const real = await observeOnLinux();
+  onTestFinished(() => void vi.unstubAllEnvs());
+  if (release !== undefined) vi.stubEnv('GOTOOLCHAIN', release);
+  const { stdout: root } = await execa(go, ['env', 'GOROOT']);
+  vi.stubEnv('PATH', [join(root, 'bin'), process.env.PATH].join(delimiter));
+  expect(real).toContain('connection reset by peer');
+  const { path } = buildForSimulator({ directory, path: './conformance' });
+  for (const seed of [1, 2]) {
+    const { code, log } = runAlone(createGoGuest(path), seed);
+    expect(log.replaceAll(/^[\d.]+ \| /gm, '').trimEnd()).toBe(real);
+    expect(code).toBe(0);
+    expect(runAlone(createGoGuest(path), seed).log).toBe(log);
+  }
+}
