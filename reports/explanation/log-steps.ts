@@ -155,7 +155,12 @@ function readLogs(
     Map.groupBy(printed, ({ node }) => node),
     ([node, own]) => ({
       node,
-      lines: own.map(({ output: text = '', timeNs }) => ({ text, kind: toKind(text), timeNs })),
+      lines: own.map(({ output = '', timeNs }) => ({
+        // The program's own timestamps are on another clock.
+        text: `${(timeNs / 1e9).toFixed(4)} | ${output}`,
+        kind: toKind(output),
+        timeNs,
+      })),
     }),
   );
 }

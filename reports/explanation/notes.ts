@@ -6,6 +6,7 @@ import { filterItems, isString } from '../evidence/json.ts';
 import { jsonText, plural } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import { type ExplainedStep, formatNodes, formatSeconds } from './explanation.ts';
+import { resolutionNs } from './links/incidents.ts';
 import type { Links } from './links/links.ts';
 import { listCrashes } from './log-steps.ts';
 import { type Scene, isLocated } from './scene.ts';
@@ -78,7 +79,7 @@ function describeOtherFaults(
 ): string[] {
   if (!isTimed) return [];
   const isShown = (timeNs: number): boolean =>
-    steps.some((step) => step.kind === 'fault' && step.timeNs === timeNs);
+    steps.some((step) => step.kind === 'fault' && Math.abs(step.timeNs - timeNs) <= resolutionNs);
   const hidden = [
     ...faults.map(({ begin }) => ({ timeNs: begin.timeNs, text: describeFault(begin) })),
     ...incidents.map(({ incident: { node, timeNs, end } }) => ({

@@ -171,19 +171,21 @@ function linkProcess(node: string | undefined, atNs: number, recording: Recordin
         return {
           incident,
           damage,
-          reason: `the process that crashes reads ${isNew ? 'this file' : 'these damaged bytes'}`,
+          reason: `a later process reads ${isNew ? 'this file' : 'these damaged bytes'}, and crashes`,
         };
       if (!isNew || !isStarting || (incident.end === undefined && incident.damage.length === 0))
         return [];
       return linkWhole(incident, 'the process that crashes is the next one to start');
     });
-  return [...failed.slice(-maxFailedCalls), ...inherited.slice(-maxInherited)];
+  // A failed call explains more than a restart that left the files intact.
+  const relevant = inherited.filter(({ damage }) => failed.length === 0 || damage.length > 0);
+  return [...failed.slice(-maxFailedCalls), ...relevant.slice(-maxInherited)];
 }
 
 const periodReasons: Readonly<Record<Evidence['kind'], string>> = {
   result: 'the node served an operation of the violation',
   reports: 'it came after the last equal reports of these nodes',
-  outage: 'it came at the beginning of the outage',
+  outage: 'it came during the faults with which the outage began',
   crash: '',
 };
 

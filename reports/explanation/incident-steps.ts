@@ -1,0 +1,137 @@
+// The steps for the linked incidents of simulated machines: failed calls, damage and ends of processes.
+import { shorten } from '../markup/visible.ts';
+import {
+  parseAccess,
+  parseDamage,
+  parseFailedCall,
+  parseFileChange,
+} from '../messages/file-events.ts';
+import { type Candidate, decay, formatNodes, formatSeconds, weights } from './explanation.ts';
+import type { IncidentLink, Recording } from './links/incident-links.ts';
+import { type Incident, type TimedEvent, resolutionNs } from './links/incidents.ts';
+import type { Links } from './links/links.ts';
+
+const maxDetails = 4;
+const maxLostLength = 120;
+const maxCalls = 7;
+
+export function listIncidentSteps(links: Links): Candidate[] {
+  // A power loss of several nodes is one event.
+  const events = Map.groupBy(links.incidents, ({ incident: { timeNs, node, end, failedCalls } }) =>
+    failedCalls.length === 0 ? `${timeNs} ${end?.text}` : `${timeNs} ${node}`,
+  );
+  return decay(
+    [...events.values()].flatMap((same) => describeIncident(same, links) ?? []),
+    4,
+  );
+}
+
+function describeIncident(same: readonly IncidentLink[], links: Links): Candidate | undefined {
+  const main = same.find(({ damage }) => damage.length > 0) ?? same[0];
+  if (main === undefined) return undefined;
+  const { events } = links.recording;
+  const { node, timeNs, failedCalls } = main.incident;
+  // The crash of the evidence has its own step, which must follow this one although times are rounded.
+  const crash = links.evidence.find(
+    ({ kind, atNs }) =>
+      kind === 'crash' && Math.abs(atNs - (main.incident.end?.timeNs ?? Infinity)) <= resolutionNs,
+  );
+  const end = crash === undefined ? main.incident.end : undefined;
+  const restart =
+    end &&
+    events.find((each) => each.kind === 'start' && each.node === node && each.timeNs >= end.timeNs);
+  const nodes = same.map(({ incident }) => incident.node);
+  const damage = same.flatMap((link) => link.damage);
+  return {
+    kind: 'fault',
+    timeNs: Math.min(timeNs, crash?.atNs ?? Infinity),
+    nodes,
+    label: failedCalls.length > 0 ? 'failed call' : (endLabels[end?.kind ?? ''] ?? 'damage'),
+    text: [
+      `${formatNodes(nodes)}${describeEvents(main.incident, end)}`,
+      ...(restart ? [`restarted at ${formatSeconds(restart.timeNs)}`] : []),
+      main.reason,
+    ].join('; '),
+    details: [
+      ...damage.slice(0, maxDetails).map((each) => describeDamage(each, nodes.length > 1)),
+      ...(damage.length > maxDetails
+        ? [`and ${damage.length - maxDetails} more, in timeline.log`]
+        : []),
+      ...(end?.kind === 'power' || end?.kind === 'kill' ? describeLastCalls(main, links) : []),
+    ],
+    ...(end?.kind === 'exit' && { log: listLastWords(end, links.recording) }),
+    weight: damage.length + failedCalls.length > 0 ? weights.named - 1 : weights.cause,
+  };
+}
+
+const endLabels: Readonly<Record<string, string>> = {
+  power: 'power loss',
+  kill: 'kill',
+  exit: 'exit',
+};
+
+/** Returns the words that follow the name of the node. */
+function describeEvents({ failedCalls, damage }: Incident, end: TimedEvent | undefined): string {
+  const failures = [...new Set(failedCalls.flatMap((each) => parseFailedCall(each) ?? []))].join(
+    ', and ',
+  );
+  if (failures !== '')
+    return `: ${failures}${end === undefined ? '' : `, and the process ${end.text}`}`;
+  if (end !== undefined) return ` ${end.text}`;
+  return damage.some((each) => parseDamage(each).isOfFailedSync)
+    ? ' drops the data of a failed sync from its page cache'
+    : ' has its files damaged';
+}
+
+function describeDamage(event: TimedEvent, namesNode: boolean): string {
+  const lost = shorten(event.output ?? '', maxLostLength);
+  return [namesNode && event.node, parseDamage(event).description, lost].filter(Boolean).join(': ');
+}
+
+function listLastWords({ node, timeNs }: TimedEvent, { events }: Recording): string[] {
+  return events
+    .filter((each) => each.kind === 'log' && each.node === node && each.timeNs === timeNs)
+    .slice(0, maxDetails)
+    .map(({ output = '' }) => output);
+}
+
+/** Shows how the damaged files were written, or else the change that the end of a process may have interrupted. */
+function describeLastCalls(
+  { incident, damage }: IncidentLink,
+  { evidence, recording }: Links,
+): string[] {
+  const { node, timeNs, end } = incident;
+  const damaged = damage.map(parseDamage);
+  const isRelevant =
+    damaged.length > 0 || evidence.some(({ kind }) => kind === 'crash' || kind === 'outage');
+  if (!isRelevant || damaged.some(({ isOfFailedSync }) => isOfFailedSync)) return [];
+  const own = recording.events.filter((each) => each.node === node && each.timeNs <= timeNs);
+  const earlier = own.slice(0, end && own.indexOf(end));
+  const calls = listLastCalls(earlier, new Set(damaged.map(({ path }) => path)));
+  const subject = damaged.length > 0 ? 'the damaged files' : 'its files';
+  return calls.length === 0 ? [] : [`the last calls of ${node} on ${subject}: ${calls.join('; ')}`];
+}
+
+/** Follows some files back through their renames. Without any paths, it lists the calls on all files. */
+function listLastCalls(events: readonly TimedEvent[], paths: Set<string>): string[] {
+  const isAboutAll = paths.size === 0;
+  const calls: string[] = [];
+  for (const event of events.toReversed()) {
+    const { kind, text } = event;
+    const words = ` ${text.replaceAll(',', '')} `;
+    const isOnFile = isAboutAll || [...paths].some((path) => words.includes(` ${path} `));
+    if (kind !== 'start' && !(['write', 'file', 'sync'].includes(kind) && isOnFile)) continue;
+    const { movedFrom } = parseFileChange(event) ?? {};
+    if (movedFrom !== undefined) paths.add(movedFrom);
+    // Only a sync that has not completed needs its beginning.
+    if (text.startsWith('began') && calls[0]?.startsWith('synced') === true) continue;
+    const call = nameCall(event);
+    if (call !== calls[0] && calls.unshift(call) === maxCalls) break;
+  }
+  return calls;
+}
+
+function nameCall(event: TimedEvent): string {
+  if (event.kind === 'start') return '(a new process starts)';
+  return event.kind === 'write' ? `wrote to ${parseAccess(event)?.path}` : event.text;
+}
