@@ -42,9 +42,12 @@ describe('a history from another tool', () => {
 
   it("gets a report if it is a directory of etcd's robustness tests", async () => {
     const Input = { Type: 'range', Range: { Start: 'k' }, Txn: null, LeaseGrant: null };
-    const Output = { Range: {}, Revision: 5, 'member-id': 'a1' };
-    const operation = { ClientId: 1, Input, Output, Call: 1, Return: 2 };
-    write('robustness/client-1/operations.json', JSON.stringify(operation));
+    // The revision grows although nothing is written.
+    const operations = [1, 5].map((Revision) => {
+      const Output = { Range: {}, Revision, 'member-id': 'a1' };
+      return JSON.stringify({ ClientId: 1, Input, Output, Call: Revision, Return: Revision + 1 });
+    });
+    write('robustness/client-1/operations.json', operations.join('\n'));
     expect((await dtest('report', 'robustness')).stdout).toMatch(/^INVALID robustness/u);
     expect(read('robustness.report.html')).toContain('✗ Invalid');
   });

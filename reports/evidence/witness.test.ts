@@ -173,7 +173,7 @@ it.each([
   ['one', 'restarted'],
   ['after-sending', 'healed'],
 ])('the fault power:%s ends with "%s"', (variant, verb) => {
-  const value = { variant, summary: 'power cut', seen: { running: ['n1'] } };
+  const value = { variant, summary: 'power cut', targets: ['n1'], seen: { running: ['n1'] } };
   const fault = { process: 'nemesis', fault: 'power', faultId: 2, value };
   const phases = ['begin', 'active', 'heal', 'end'].map(
     (phase, at) => ({ ...fault, phase, index: 6 + at, timeNs: (6 + at) * 1e9 }) as HistoryEvent,
