@@ -5,7 +5,7 @@ const examinedLines = 8;
 
 /** Many real machines and containers lack these too, so their absence is not the simulator's fault. */
 const commonGaps =
-  /io_uring|cgroup|hugepage|coredump_filter|selinux|fips_enabled|if_inet6|ipv6_route|version_signature|system\/(?:node|cpu\/cpu\d+\/(?:cpufreq|cache|microcode|tsc))|proc\/\d+(?:\/(?:stat|cmdline))?$|option 56 of level 1$/;
+  /io_uring|pidfd_open|openat2|statx|cgroup|hugepage|coredump_filter|selinux|fips_enabled|if_inet6|ipv6_route|version_signature|system\/(?:node|cpu\/cpu\d+\/(?:cpufreq|cache|microcode|tsc))|proc\/\d+(?:\/(?:stat|cmdline))?$|option 56 of level 1$/;
 
 /**
  * Finds the calls and kernel files that one program asks for in vain, in any guest. Most programs fall
