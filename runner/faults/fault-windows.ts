@@ -50,6 +50,8 @@ export interface FaultWindow {
   readonly hasRunCommands?: boolean;
   /** Whether a custom fault reported its own effect, which dtest may have no other way to see. */
   readonly reportsEffect: boolean;
+  /** How often an ambush in the simulator met the event that it waited for. */
+  readonly struck?: number | undefined;
 }
 
 /** The effects of a fault outlast its healing: elections, retransmissions, reconnects. */
@@ -92,10 +94,11 @@ function createWindow({ events, active, heal, end, failed }: FaultPhases): Fault
       (countFileChanges([readSeen(end)]) ?? 0) > 0,
     hasRunCommands: listActions(events.map(readSeen)).includes('exec'),
     reportsEffect: readSeen(active).effect !== undefined,
+    struck: readSeen(end).struck,
   };
 }
 
-type Seen = Pick<FaultWindow, 'hasData' | 'failover'> & {
+type Seen = Pick<FaultWindow, 'hasData' | 'failover' | 'struck'> & {
   readonly tally?: Tally;
   readonly effect?: Json;
   /** The number of bits that the simulator flipped. */

@@ -69,6 +69,29 @@ describe('the effect of faults', () => {
   });
 
   it.each([
+    [0, 0, 0],
+    [0, 4, 1],
+    [2, 0, 1],
+  ])(
+    'with %d strikes and %d dropped messages, credits an ambush with %d slow periods',
+    (struck, dropped, bit) => {
+      const slow = reads((atMs) =>
+        atMs > 6000 && atMs < 7000 ? { timeNs: atMs * 1e6 + 9e6 } : {},
+      );
+      const ambush = partition(dropped).map((event) => ({
+        ...event,
+        fault: 'ambush',
+        value: { ...(event.value as object), ...(event.phase === 'end' && { seen: { struck } }) },
+      }));
+      const { faults } = assessFaults(
+        { history: historyOf([...slow, ...ambush]), statusSamples: [] },
+        { nemeses, kinds: ['ambush'], isSimulated: true },
+      );
+      expect(faults).toMatchObject([{ injected: 1, bit }]);
+    },
+  );
+
+  it.each([
     [0, 'n2', 0],
     [0, 'n1', 1],
     [3, 'n2', 1],
