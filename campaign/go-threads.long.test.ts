@@ -37,7 +37,7 @@ function search(defect: string, nemesis: string, seeds: string) {
 
 describe.skipIf(!isLinux() || !isInstalled('go'))('a campaign of a Go program', () => {
   it('lists harmless opposite lock orders, and the assertions that never held', async () => {
-    const summary = await search('none', 'ambush:stall', '1..4');
+    const summary = await search('none', 'none', '1..4');
     expect(summary).toMatchObject({
       valid: 'valid',
       assertionsNeverHeld: ['a value is long'],
@@ -52,8 +52,9 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a campaign of a Go program', 
 
   it('finds a race that needs a goroutine to stall after it has read a channel', async () => {
     expect((await search('write-back', 'none', '1..4')).valid).toBe('valid');
-    expect((await search('write-back', 'ambush:stall', '1..40')).reason).toContain(
-      'not linearizable',
-    );
+    const { reason, failures } = await search('write-back', 'ambush:stall', '1..40');
+    expect(reason).toContain('not linearizable');
+    const seed = failures[0]?.examples[0]?.seed;
+    expect((await search('none', 'ambush:stall', `${seed}..${seed}`)).valid).toBe('valid');
   });
 });

@@ -36,7 +36,7 @@ func simTrackLock(site *simSite, address uintptr) (isNested bool) {
 			simRecordOrder(site, held.address, address)
 		}
 	}
-	// A lock that another goroutine has released would stay here forever.
+	// A lock that is never released would stay here forever.
 	if simHeldCount == len(simHeldLocks) {
 		simHeldCount = 0
 	}
@@ -45,14 +45,22 @@ func simTrackLock(site *simSite, address uintptr) (isNested bool) {
 	return isNested
 }
 
+// simBeforeUnlock forgets the lock. Go lets any goroutine release it, as when one begins a transaction
+// and another commits it. The first would otherwise seem to hold the lock during all its later work.
+//
 //go:linkname simBeforeUnlock sync.simBeforeUnlock
 func simBeforeUnlock(address uintptr) {
-	own := simHeldLock{address, getg().goid}
-	for i := simHeldCount - 1; i >= 0; i-- {
-		if simHeldLocks[i] == own {
-			simHeldCount--
-			simHeldLocks[i] = simHeldLocks[simHeldCount]
-			return
+	holder := -1
+	for i, held := range simHeldLocks[:simHeldCount] {
+		// Among other goroutines, the first to arrive holds the lock, and the rest wait for it.
+		if held.address == address && (holder < 0 || held.goroutine == getg().goid) {
+			holder = i
+		}
+	}
+	if holder >= 0 {
+		simHeldCount--
+		for i := holder; i < simHeldCount; i++ {
+			simHeldLocks[i] = simHeldLocks[i+1]
 		}
 	}
 }
