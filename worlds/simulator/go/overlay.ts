@@ -133,7 +133,7 @@ function listRuntimeEdits({ minor, arch }: GoToolchain): Edits {
   };
 }
 
-function listLibraryEdits({ minor, arch }: GoToolchain): Edits {
+function listLibraryEdits({ root, minor, arch }: GoToolchain): Edits {
   return {
     'sync/mutex.go': watchLocks(['Lock'], ['Unlock']),
     'sync/rwmutex.go': watchLocks(['Lock', 'RLock'], ['Unlock', 'RUnlock']),
@@ -141,7 +141,7 @@ function listLibraryEdits({ minor, arch }: GoToolchain): Edits {
     'internal/coverage/cfile/hooks.go': disable('InitHook'),
     // FIPS mode gathers entropy from the jitter of the clock, and a virtual clock has none.
     ...(minor >= 26 && {
-      'crypto/internal/fips140/drbg/entropy_fips140.go': [
+      [findEntropyFile(root)]: [
         importAs('simRandom', 'crypto/internal/sysrand'),
         prepend(
           'getEntropy',
@@ -190,6 +190,13 @@ const addedPackages = {
   sync: 'sync',
   net: 'net',
 };
+
+/** A patch release of Go 1.26 moved `getEntropy` to a file of its own. */
+function findEntropyFile(root: string): string {
+  const directory = 'crypto/internal/fips140/drbg';
+  const own = `${directory}/entropy_fips140.go`;
+  return existsSync(join(root, 'src', own)) ? own : `${directory}/rand.go`;
+}
 
 /**
  * Returns the content of each file by its path in GOROOT/src, or null for one that is left out.
