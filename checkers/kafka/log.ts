@@ -39,7 +39,7 @@ interface SendGroup {
   readonly unplaced: Send[];
 }
 
-/** Builds the log, and reports polled messages that nobody committed and offsets that conflict. */
+/** Builds the log, and reports polled messages that no producer committed and offsets that conflict. */
 export function buildLog(transactions: readonly Transaction[], anomalies: Anomalies): Log {
   const sources = findSources(transactions, anomalies);
   const commits = findCommits(transactions, sources);

@@ -1,4 +1,3 @@
-import type { FileDamage } from '../simulation/file-damage.ts';
 import type { Json } from '../json.ts';
 import type { NodeId } from './node-id.ts';
 import type { NodeStart } from './node-start.ts';
@@ -185,8 +184,6 @@ export interface DiskControl {
   flipBit(): Promise<boolean>;
   /** Deletes everything on the disk. The process must not be running. */
   wipeDisk(): Promise<void>;
-  /** Lists every change that faults have made to the files of a simulated program, oldest first. */
-  listFileDamage?(): readonly (FileDamage & { readonly agoMs: number })[];
 }
 
 export function hasDiskControl(node: Node): node is Node & DiskControl {

@@ -48,7 +48,6 @@ import type { MachineEventKind } from '../../../core/run/timeline.ts';
 import type { Debugger, RecordEvent } from '../trace.ts';
 import { copyFiles } from './files/snapshot.ts';
 import type { Damage } from './disk/describe-damage.ts';
-import type { FileDamage } from '../../../core/simulation/file-damage.ts';
 
 export interface LinuxMachineOptions extends Pick<Node, 'id' | 'addresses'> {
   readonly time: Simulation;
@@ -279,13 +278,6 @@ export class LinuxMachine
     return Promise.resolve(flipBit(this.#files, isData, this.#damageRng));
   }
 
-  listFileDamage(): readonly (FileDamage & { readonly agoMs: number })[] {
-    return this.data.damages.map(({ atMs, ...damage }) => ({
-      ...damage,
-      agoMs: this.#nowMs() - atMs,
-    }));
-  }
-
   wipeDisk(): Promise<void> {
     this.note('its data was wiped');
     this.#livesBeforeWipe = this.#lives.length;
@@ -491,7 +483,7 @@ export class LinuxMachine
   #noteDamage({ lost, ...damage }: Damage): void {
     const { cause, description, needsPosix } = damage;
     const text = `${description}${needsPosix ? ', as only POSIX allows' : ''}`;
-    this.data.damages.push({ ...damage, atMs: this.#nowMs() });
+    this.data.damages.push(damage);
     this.#log.note(cause === 'power loss' ? `after the power loss, ${text}` : text);
     this.#record?.(
       'damage',

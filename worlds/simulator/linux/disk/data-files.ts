@@ -18,7 +18,7 @@ const maxCachedPatterns = 1000;
 /** The files in which a program keeps data, and what the verdict must know about their power losses. */
 export class DataFiles {
   /** Every change of a file that the simulator has made, in order. */
-  readonly damages: (FileDamage & { readonly atMs: number })[] = [];
+  readonly damages: FileDamage[] = [];
   /** The files that may hold data, but that power losses have not reached. */
   readonly sparedFiles = new Set<string>();
   /** Those that the program has read afterwards. */

@@ -192,7 +192,7 @@ export abstract class IpSocket extends Socket {
     return this.#covers(this.local.host, ip);
   }
 
-  /** Whether it is connected to this sender, or to nobody. */
+  /** Whether it is unconnected, or connected to this sender. */
   listensTo(sender: Address): boolean {
     const { host, port } = this.remote ?? sender;
     return host === sender.host && port === sender.port;

@@ -9,7 +9,7 @@ import { type MountedModel, mountModel } from './mount-model.ts';
 
 /**
  * One call of crash-images.py. `writeback` and `commit` provoke what the kernel may do at any time, so
- * the model is not told of them.
+ * they are not applied to the model.
  */
 export interface Step {
   readonly call: keyof typeof weights | 'syncfs';
