@@ -127,6 +127,20 @@ it.each([
   expect(wrong).toEqual([]);
 });
 
+it('the simulated kernel imports no guest, and no guest imports another', () => {
+  const [kernel, ...guests] = ['linux', 'go', 'native'].map((name) => `worlds/simulator/${name}/`);
+  const wrong = [kernel ?? '', ...guests].flatMap((directory) =>
+    sources(join(root, directory))
+      .filter(isProduct)
+      .flatMap((path) =>
+        importsOf(path)
+          .filter((target) => guests.some((each) => each !== directory && target.startsWith(each)))
+          .map((target) => `${relative(root, path)} imports ${target}`),
+      ),
+  );
+  expect(wrong).toEqual([]);
+});
+
 /** Circles of files that import each other, types included: `a.ts → b.ts → a.ts`. */
 function findCycles(imports: ReadonlyMap<string, readonly string[]>): string[] {
   const [cycles, done]: [string[], Set<string>] = [[], new Set()];

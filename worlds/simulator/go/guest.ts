@@ -5,7 +5,7 @@ import { parseGoStacks } from '../../../core/simulation/stacks.ts';
 import { UnsupportedUse } from '../../../core/simulation/unsupported-use.ts';
 import { installFiles, virtualPaths } from '../linux/files/initial-files.ts';
 import type { Guest } from '../linux/guest.ts';
-import { GuestProcess, type Runtime } from '../linux/process.ts';
+import { GoProcess, type Runtime } from './process.ts';
 import type { CoverageDump } from './coverage.ts';
 import type { LockSites } from './lock-sites.ts';
 import { type GoSources, prepareDelve } from './delve.ts';
@@ -45,7 +45,7 @@ export function createGoGuest(executable: string, options: GoGuestOptions = {}):
         GOMAXPROCS: '1',
       };
       const channel = given.launcher.start({ executable, args, environment });
-      return new GuestProcess({ ...given, runtime, channel });
+      return new GoProcess({ ...given, runtime, channel });
     },
   };
 }

@@ -7,6 +7,8 @@ export const isArm64 = getArch() === 'arm64';
 export const pageBytes = 4096;
 /** The only user, who owns every file. It is also the ID of its group. */
 export const userId = 1000;
+/** `epoll_event` is packed on x86-64, the only architecture whose programs can use `epoll`. */
+export const epollEventBytes = 12;
 
 export const openFlags = {
   writeOnly: 1,

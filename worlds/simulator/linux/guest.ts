@@ -10,6 +10,9 @@ import type { Launcher } from './launcher.ts';
 import type { ThreadStack } from '../../../core/simulation/stacks.ts';
 import type { Debugger } from '../trace.ts';
 
+/** The time from an event to the turn that handles it. Events within it share the turn. */
+export const wakeUpNs = 20_000;
+
 /** A way to run programs on one machine, so that they speak `protocol.ts`. */
 export interface Guest {
   /** Creates the files that the machine starts with. */

@@ -89,18 +89,12 @@ export const descriptorStates = {
 
 /** The kinds of points at which the machine can hold a thread, by number. 0 stands for none. */
 export const stallPoints = [undefined, 'lock', 'channel'] as const;
-/** Takes the place of such a number once threads must no longer stall at all. */
-export const calmPoints = 255;
-/** The number of the call with which a thread reports such a point. Its argument is the kind. */
-export const stallPointCall = 1 << 20;
 
 export const maxFds = 1 << 14;
-/** The result that makes a program print its stack and exit. */
-export const refused = -4095;
 /** The result that makes a thread wait for `resume`. */
 export const blocked = -4094;
-/** The signal that makes a program print its stacks, and wait again. */
-export const dumpSignal = -1;
+/** The result of an interrupted call that `SA_RESTART` repeats. */
+export const restartable = -512;
 export const requestHeaderBytes = 80;
 /** A guest has fixed buffers, for which these limits suffice. */
 export const maxDataBytes = 1 << 16;

@@ -13,17 +13,19 @@ import {
 import type { Directory } from '../linux/files/inodes.ts';
 import type { Guest, ProgramOptions } from '../linux/guest.ts';
 import { buildGuest } from './build.ts';
-import { classifyPath } from './files/data-paths.ts';
-import { installKernelFiles } from './files/kernel-files.ts';
-import { showRealFiles } from './files/real-files.ts';
+import { classifyPath } from '../linux/files/data-paths.ts';
+import { installKernelFiles } from '../linux/processes/kernel-files.ts';
+import { showRealFiles } from '../linux/files/real-files.ts';
 import { Limits } from './limits.ts';
-import type { Kernel } from './kernel/state.ts';
-import { type Executable, findExecutable } from './loader/executable.ts';
+import type { Kernel } from '../linux/processes/state.ts';
+import type { Executable } from '../linux/processes/loader.ts';
+import { findExecutable } from './loader/executable.ts';
 import { ProgramFiles } from './program-files.ts';
 import { NativeProgram } from './program.ts';
 import { type StallOptions, createThreadStalls, noStall } from './stalls.ts';
 
-export interface NativeGuestOptions extends Partial<Pick<Kernel, 'programFiles'>> {
+export interface NativeGuestOptions {
+  readonly programFiles?: ProgramFiles;
   /** A program that dtest has built, which the command calls `program`. */
   readonly executable?: string | undefined;
   readonly limits?: Limits;

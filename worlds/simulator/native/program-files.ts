@@ -5,7 +5,7 @@ import { relative, resolve } from 'node:path';
 import type { Json, JsonObject } from '../../../core/json.ts';
 import { isReadable, virtualPaths } from '../linux/files/initial-files.ts';
 import type { RegularFile } from '../linux/files/inodes.ts';
-import { readProcessorFeatures } from './support.ts';
+import { readProcessorFeatures } from '../linux/processor.ts';
 
 /** These can have thousands of files. */
 const packageDirectories = /\/(?:node_modules|site-packages|__pycache__)\//;

@@ -55,9 +55,6 @@ export const ownRequests = [
   'close',
 ] as const;
 
-/** The result of an interrupted call that `SA_RESTART` repeats. */
-export const restartable = -512;
-
 export const maxCalls = 512;
 
 export const routeFlags = { inProcess: 1, deferred: 2, reads: 4, stalls: 8, hasPath: 16 } as const;

@@ -1,17 +1,8 @@
-import { readFileSync } from 'node:fs';
-import { getArch, getOs, isLinux, procPath } from '../../../core/host/platform.ts';
+import { getArch, getOs, isLinux } from '../../../core/host/platform.ts';
 
 /** Why the native guest cannot run on this machine, as a clause; null if it can. */
 export function whyMachineUnsupported(): string | null {
   return isLinux() && getArch() === 'x64'
     ? null
     : `the simulator runs external programs only on Linux for x86-64, not on ${getOs()} for ${getArch()}; use --world local or docker`;
-}
-
-let features: string | undefined;
-
-/** Libraries choose their code by these, so a seed depends on them. */
-export function readProcessorFeatures(): string {
-  features ??= /^flags\s*: (.*)/m.exec(readFileSync(procPath('cpuinfo'), 'utf8'))?.[1] ?? '';
-  return features;
 }

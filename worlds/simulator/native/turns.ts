@@ -4,13 +4,19 @@ import { encodeLongs } from '../linux/abi.ts';
 import { getCallName } from '../linux/calls/numbers.ts';
 import { CallError, refuse } from '../linux/errors.ts';
 import { type Request, blocked, stallPoints } from '../linux/protocol.ts';
-import { setHeldSignals } from './calls/signals.ts';
-import { findCall } from './calls/table.ts';
+import { setHeldSignals } from '../linux/processes/calls/signals.ts';
+import { findCall } from '../linux/processes/calls/index.ts';
 import type { Gaps } from '../linux/gaps.ts';
-import { endProcess } from './kernel/lifecycle.ts';
-import { createCall, forgetCall, interruptCall, suspendCall } from './kernel/pending-calls.ts';
-import { encodeSignal } from './kernel/signals.ts';
-import type { Outcome, PendingCall, Process } from './kernel/state.ts';
+import { endProcess } from '../linux/processes/lifecycle.ts';
+import {
+  createCall,
+  forgetCall,
+  interruptCall,
+  suspendCall,
+} from '../linux/processes/pending-calls.ts';
+import { encodeSignal } from '../linux/processes/signals.ts';
+import type { Outcome, PendingCall, Process } from '../linux/processes/state.ts';
+import { getImage } from './loader/image.ts';
 import { ownRequests } from './protocol.ts';
 import type { Stalls } from './stalls.ts';
 
@@ -46,7 +52,8 @@ export class Turns {
 
   /** The guest stays asleep if the calls that were woken block again. */
   take(process: Process): void {
-    const { kernel, image } = process;
+    const { kernel } = process;
+    const image = getImage(process);
     kernel.current = process;
     this.#advanceCalls(process);
     if (this.isHalted || (!hasNews(process) && process.wakeNs > kernel.nowNs)) return;
@@ -57,7 +64,8 @@ export class Turns {
   }
 
   #serve(process: Process): void {
-    const { kernel, image } = process;
+    const { kernel } = process;
+    const image = getImage(process);
     let request = image.channel.read();
     while (request !== null && request.op !== 'wait' && request.op !== 'exit') {
       const result = this.#answer(process, request);
@@ -82,7 +90,9 @@ export class Turns {
       call.deadlineNs ??= nowNs + (call.sleep?.timeoutNs ?? Infinity);
   }
 
-  #reply({ image, descriptors, results, signals, slowParts }: Process, result: number): void {
+  #reply(process: Process, result: number): void {
+    const { descriptors, results, signals, slowParts } = process;
+    const image = getImage(process);
     const { message } = image;
     const part = slowParts?.current;
     image.setSlowPoint(part === 'lock' || part === 'channel' ? stallPoints.indexOf(part) : 0);
@@ -154,11 +164,11 @@ export class Turns {
         process.ignoresChildren = first !== 0;
         break;
       case 'crash':
-        this.#options.note(`signal ${second} in ${process.image.locate(first)}`);
+        this.#options.note(`signal ${second} in ${getImage(process).locate(first)}`);
         break;
       case 'spin':
         return refuse(
-          `a thread that spins or computes for 10 s without a system call (in ${process.image.locate(first)}; try a sleep in its loop)`,
+          `a thread that spins or computes for 10 s without a system call (in ${getImage(process).locate(first)}; try a sleep in its loop)`,
         );
       case 'badPointer':
         return refuse(`an invalid pointer or stack, during or after ${getCallName(first)}`);

@@ -8,7 +8,6 @@ import { alignDown, readLong } from '../../linux/abi.ts';
 import { getCallName } from '../../linux/calls/numbers.ts';
 import { allowDebugger } from '../../linux/debugging.ts';
 import type { Debugger } from '../../trace.ts';
-import type { Process } from '../kernel/state.ts';
 import { analyzeBinary } from '../loader/binaries.ts';
 import { segmentTypes } from '../loader/elf.ts';
 import type { Image } from '../loader/image.ts';
@@ -63,9 +62,9 @@ export function listSymbolCommands({ regions }: Image): string[] {
 }
 
 /** Writes the commands for a user's session into the cluster's directory, and returns GDB's command line. */
-export function prepareGdb({ image, kernel }: Process): Debugger {
+export function prepareGdb(image: Image, directory: string): Debugger {
   const { threads, threadsEnd, threadBytes, shownThread, waitPoint, crashPoint } = image.symbols;
-  const script = join(kernel.launcher.directory, 'gdb-commands');
+  const script = join(directory, 'gdb-commands');
   writeFileSync(
     script,
     `set confirm off

@@ -3,8 +3,8 @@ import { execaSync } from 'execa';
 import type { StackFrame, ThreadStack } from '../../../../core/simulation/stacks.ts';
 import { fromName } from '../../linux/abi.ts';
 import { allowDebugger } from '../../linux/debugging.ts';
-import type { Process } from '../kernel/state.ts';
-import type { Image } from '../loader/image.ts';
+import type { Process } from '../../linux/processes/state.ts';
+import { type Image, getImage } from '../loader/image.ts';
 import { listSymbolCommands, listThreads } from './gdb.ts';
 
 const maxFrames = 64;
@@ -25,7 +25,8 @@ const runtimeNames = /^(?:<?(?:std|core|alloc)::|__|_start$)/;
 const lockNames = /pthread_(?:mutex|rwlock)_\w*lock|::(?:lock|read|write)_contended/;
 
 /** `project` is the directory of the user's own code. */
-export function readStacks({ image, executable }: Process, project: string): ThreadStack[] {
+export function readStacks(guest: Process, project: string): ThreadStack[] {
+  const image = getImage(guest);
   const threads = listThreads(image);
   const commands = [
     ...settings,
@@ -51,7 +52,7 @@ export function readStacks({ image, executable }: Process, project: string): Thr
   const [, ...traces] = exitCode === undefined ? [] : stdout.split(`\n${separator}`);
   const unknown: StackFrame = {
     name: 'its functions need GDB and ptrace',
-    location: fromName(executable.program.file.getPath()),
+    location: fromName(guest.executable.program.file.getPath()),
     origin: 'library',
   };
   return threads.map(({ id, call }, index) => {

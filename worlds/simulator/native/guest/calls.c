@@ -1,4 +1,4 @@
-// Routes each system call as ../calls/table.ts says.
+// Routes each system call as ../routes.ts says.
 //
 // A forwarded call usually gets its result at once. Otherwise its thread sleeps until the host
 // completes the call at the start of a later turn. A call that is likely to block is deferred: it

@@ -1,7 +1,7 @@
 import { fromName } from '../../linux/abi.ts';
-import type { CallContext } from '../../linux/calls/context.ts';
 import { fail, refuse } from '../../linux/errors.ts';
 import { RegularFile, permissions } from '../../linux/files/inodes.ts';
+import type { Executable, Place } from '../../linux/processes/loader.ts';
 import { type Binary, analyzeBinary } from './binaries.ts';
 import { elfMagic } from './elf.ts';
 
@@ -10,15 +10,11 @@ export interface BinaryFile {
   readonly binary: Binary;
 }
 
-/** What an `execve` runs. */
-export interface Executable {
+export interface ElfExecutable extends Executable {
   readonly program: BinaryFile;
   /** The dynamic linker. */
   readonly interpreter: BinaryFile | undefined;
-  readonly args: readonly string[];
 }
-
-type Place = Pick<CallContext, 'files' | 'cwd'>;
 
 const maxFirstLineBytes = 256;
 const maxNestedScripts = 4;
@@ -29,7 +25,7 @@ export function findExecutable(
   path: string,
   args: readonly string[],
   depth = 0,
-): Executable {
+): ElfExecutable {
   const file = findFile(place, path);
   const start = file.content.read(0, maxFirstLineBytes).toString('latin1');
   const [, runner, argument = ''] = /^#![ \t]*([^ \t\n]+)([^\n]*)/.exec(start) ?? [];

@@ -14,6 +14,8 @@ import type { RegularFile } from '../../linux/files/inodes.ts';
 import { GuestMemory } from '../../linux/guest-memory.ts';
 import type { Channel, Launcher } from '../../linux/launcher.ts';
 import { type Arguments, Message } from '../../linux/protocol.ts';
+import type { ProcessImage, Region } from '../../linux/processes/loader.ts';
+import type { Process } from '../../linux/processes/state.ts';
 import type { ProgramFiles } from '../program-files.ts';
 import { type Symbols, symbolNames } from '../protocol.ts';
 import type { Patch } from '../x86-64/patches.ts';
@@ -27,22 +29,17 @@ export interface ImageOptions {
   readonly programFiles: ProgramFiles;
 }
 
-/** Code, or without a file the main stack. */
-export interface Region {
-  readonly from: number;
-  readonly to: number;
-  readonly offset: number;
-  readonly protection: number;
-  readonly file?: RegularFile;
+/** Returns the image of a process of the native guest, whose loader creates no other kind. */
+export function getImage({ image }: Process): Image {
+  return image as Image;
 }
 
-/** A real process with the guest in it. It lasts from a `fork` or an `execve` until the next `execve`. */
-export class Image {
+/** A real process with the guest in it. */
+export class Image implements ProcessImage {
   readonly channel: Channel;
   readonly symbols: Symbols;
   readonly message = new Message();
   readonly memory: GuestMemory;
-  /** It has only the shared mappings. */
   readonly addressSpace: AddressSpace;
   readonly regions: Region[] = [];
   readonly #options: ImageOptions;
@@ -76,7 +73,6 @@ export class Image {
     return new Image(options, channel, Object.fromEntries(symbols) as Symbols);
   }
 
-  /** Returns the copy that the guest makes after the reply to its current call. */
   prepareFork(): Image {
     const { memory } = this;
     const open = (path: string, flags: number): number => {
@@ -94,6 +90,10 @@ export class Image {
     child.#hasLockHooks = this.#hasLockHooks;
     child.#opened = this.#opened;
     return child;
+  }
+
+  readNowNs(): number {
+    return readLong(this.memory.load(this.symbols.now, 8), 0);
   }
 
   /** Tells the guest which of `stallPoints` to report. */

@@ -6,11 +6,11 @@ import { refuse } from '../../linux/errors.ts';
 import { drawBytes } from '../../linux/files/devices.ts';
 import { addresses, hardwareCapabilities, platformName } from '../x86-64/layout.ts';
 import { type Segment, recordBytes, segmentTypes } from './elf.ts';
-import type { BinaryFile, Executable } from './executable.ts';
+import type { BinaryFile, ElfExecutable } from './executable.ts';
 import type { Image } from './image.ts';
 import { createVdso } from './vdso.ts';
 
-export interface LoadOptions extends Executable {
+interface ProgramLayout extends ElfExecutable {
   readonly environment: readonly string[];
   readonly stackBytes: number;
   readonly rng: Rng;
@@ -43,7 +43,7 @@ const auxiliaryTypes = {
 
 export function loadProgram(
   image: Image,
-  options: LoadOptions,
+  options: ProgramLayout,
 ): Record<'entry' | 'stackPointer', number> {
   const { program, interpreter, stackBytes } = options;
   const base = mapBinary(image, program, addresses.program);
@@ -100,7 +100,7 @@ function getProtection({ flags }: Segment): number {
 /** Stores the arguments, the environment and the auxiliary vector. Returns the stack pointer. */
 function fillStack(
   { memory }: Image,
-  { program, interpreter, args, environment, rng }: LoadOptions,
+  { program, interpreter, args, environment, rng }: ProgramLayout,
   base: number,
 ): number {
   const strings = [

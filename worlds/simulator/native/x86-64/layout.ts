@@ -13,5 +13,3 @@ export const elfMachine = 62;
 export const platformName = 'x86_64';
 /** `AT_HWCAP`: the features of `cpuid` leaf 1 that every x86-64 processor has. */
 export const hardwareCapabilities = 0x078b_fbff;
-/** `epoll_event` is packed only on this architecture. */
-export const epollEventBytes = 12;

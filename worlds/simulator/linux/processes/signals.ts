@@ -1,5 +1,5 @@
 // Sends signals. The guest has the handlers and masks, and so decides what a signal does.
-import { encodeIntegers, noData, userId } from '../../linux/abi.ts';
+import { encodeIntegers, noData, userId } from '../abi.ts';
 import type { Process, Signal } from './state.ts';
 
 export const signalNumbers = { pipe: 13, alarm: 14, child: 17 } as const;

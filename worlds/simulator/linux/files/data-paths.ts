@@ -1,7 +1,7 @@
 // Which files of a node are its data. Runtimes and build tools never sync their caches, and a torn one
 // would look like a bug of the program.
-import type { PathKind } from '../../linux/disk/disk.ts';
-import { virtualPaths } from '../../linux/files/initial-files.ts';
+import type { PathKind } from '../disk/disk.ts';
+import { virtualPaths } from './initial-files.ts';
 
 /** Only tools write to these. */
 const caches =

@@ -1,16 +1,16 @@
 // The calls on files and descriptors that C libraries make, and Go does not.
-import { encodeIntegers, fileTypes, hasFlag, openFlags } from '../../linux/abi.ts';
-import { getOpen, isWritable } from '../../linux/calls/files.ts';
-import { makeCall } from '../../linux/calls/index.ts';
-import { encodeStat } from '../../linux/calls/metadata.ts';
-import { atFlags, findInode, locate, workingDirectory } from '../../linux/calls/paths.ts';
-import { errors, fail, refuse } from '../../linux/errors.ts';
-import { Directory, RegularFile, permissions } from '../../linux/files/inodes.ts';
-import { OpenFile } from '../../linux/files/open-file.ts';
-import { Pipe } from '../../linux/network/pipe.ts';
-import { UdpSocket } from '../../linux/network/udp.ts';
-import type { Arguments } from '../../linux/protocol.ts';
-import type { Calls, Outcome, Process } from '../kernel/state.ts';
+import { encodeIntegers, fileTypes, hasFlag, openFlags } from '../../abi.ts';
+import { getOpen, isWritable } from '../../calls/files.ts';
+import { makeCall } from '../../calls/index.ts';
+import { encodeStat } from '../../calls/metadata.ts';
+import { atFlags, findInode, locate, workingDirectory } from '../../calls/paths.ts';
+import { errors, fail, refuse } from '../../errors.ts';
+import { Directory, RegularFile, permissions } from '../../files/inodes.ts';
+import { OpenFile } from '../../files/open-file.ts';
+import { Pipe } from '../../network/pipe.ts';
+import { UdpSocket } from '../../network/udp.ts';
+import type { Arguments } from '../../protocol.ts';
+import type { Calls, Outcome, Process } from '../state.ts';
 import { describeInterface } from './interfaces.ts';
 
 const requests = {
@@ -100,12 +100,12 @@ function open(process: Process, [at, path, flags, mode]: Arguments): Outcome {
   if (typeof result !== 'number' || isWritable(flags)) return result;
   const inode = process.descriptors.find(result)?.target.inode;
   if (!(inode instanceof RegularFile)) return result;
-  process.kernel.programFiles.addOpened(inode);
+  process.kernel.loader.noteOpened(inode);
   if (!hasFlag(flags, openFlags.path)) preload(process, result, inode);
   return result;
 }
 
-/** Sends a small file to guest/preloaded-file.c. */
+/** Sends a small file to the guest, which then answers the reads of it. */
 function preload(process: Process, fd: number, file: RegularFile): void {
   const { content } = file;
   if (!content.canReadAhead() || content.size > maxPreloadedBytes) return;

@@ -1,21 +1,11 @@
 // How processes begin, change their program, and end.
-import { alignUp, encodeLongs, readLong } from '../../linux/abi.ts';
-import type { CallContext, MachineContext } from '../../linux/calls/context.ts';
-import { DescriptorTable } from '../../linux/descriptor-table.ts';
-import { drawBytes } from '../../linux/files/devices.ts';
-import type { Executable } from '../loader/executable.ts';
-import { Image } from '../loader/image.ts';
-import { loadProgram } from '../loader/load.ts';
+import { alignUp, encodeLongs, readLong } from '../abi.ts';
+import type { CallContext, MachineContext } from '../calls/context.ts';
+import { DescriptorTable } from '../descriptor-table.ts';
+import type { Launch, ProcessImage } from './loader.ts';
 import { forgetCall } from './pending-calls.ts';
 import { describeEnd, listHeldSignals, sendSignal } from './signals.ts';
 import { type Kernel, type OwnState, type Process, wakeAll } from './state.ts';
-
-export interface Launch {
-  readonly executable: Executable;
-  readonly environment: readonly string[];
-  /** The sets of blocked and of ignored signals. */
-  readonly signalSets: Buffer;
-}
 
 const stackLimit = 3;
 const defaultStackBytes = 8 << 20;
@@ -41,7 +31,7 @@ function createOwnState(): OwnState {
   };
 }
 
-function useImage(image: Image): Pick<Process, 'image' | 'memory' | 'addressSpace'> {
+function useImage(image: ProcessImage): Pick<Process, 'image' | 'memory' | 'addressSpace'> {
   return { image, memory: image.memory, addressSpace: image.addressSpace };
 }
 
@@ -54,7 +44,7 @@ export function startFirstProcess(
   const process: Process = {
     ...context,
     ...createOwnState(),
-    ...useImage(Image.start(kernel)),
+    ...useImage(kernel.loader.createImage()),
     kernel,
     pid,
     parent: undefined,
@@ -103,7 +93,7 @@ export function replaceProgram(process: Process, launch: Launch): void {
     timers.delete(id);
   }
   process.signals.push(...listHeldSignals(process));
-  Object.assign(process, useImage(Image.start(kernel)));
+  Object.assign(process, useImage(kernel.loader.createImage()));
   load(process, launch);
 }
 
@@ -138,32 +128,15 @@ function leaveImage(process: Process): void {
   }
 }
 
-/** Fills the guest's `Setup`. The program begins in the process's next turn. */
-function load(process: Process, { executable, environment, signalSets }: Launch): void {
+function load(process: Process, launch: Launch): void {
+  const { executable } = launch;
   const { kernel, image, pid, rng } = process;
   const limit = readLong(process.limits.get(stackLimit) as Buffer, 0);
   const stackBytes =
     limit < 0
       ? maxStackBytes
       : alignUp(Math.min(Math.max(limit, defaultStackBytes), maxStackBytes));
-  const { entry, stackPointer } = loadProgram(image, {
-    ...executable,
-    environment,
-    stackBytes,
-    rng,
-  });
-  image.memory.store(
-    image.symbols.setup,
-    Buffer.concat([
-      encodeLongs(entry, stackPointer, pid, kernel.stepsPerYield),
-      drawBytes(8, rng),
-      signalSets,
-      kernel.routes,
-    ]),
-  );
-  image.reply(0);
-  // The guest's `wait`.
-  image.channel.read();
+  kernel.loader.load(image, { ...launch, pid, stackBytes, rng });
   process.executable = executable;
   process.threads.set(pid, executable.program.file.name.slice(0, maxThreadNameBytes));
   process.wakeNs = 0;

@@ -1,17 +1,17 @@
 // What blocking sockets and pipes add to the common calls: a write sends everything, a call can time
 // out, and a broken pipe raises a signal.
-import { encodeIntegers, hasFlag, openFlags } from '../../linux/abi.ts';
-import type { Wait } from '../../linux/calls/context.ts';
-import { makeCall } from '../../linux/calls/index.ts';
-import { getSocket, loadMessage, messageFlags } from '../../linux/calls/sockets.ts';
-import type { Description } from '../../linux/descriptor-table.ts';
-import { errors, fail } from '../../linux/errors.ts';
-import { type Span, countBytes, skipBytes } from '../../linux/guest-memory.ts';
-import { Socket, socketTypes } from '../../linux/network/socket.ts';
-import type { Arguments } from '../../linux/protocol.ts';
-import { sendSignal, signalNumbers } from '../kernel/signals.ts';
-import type { Call, Calls, Outcome, Process, Sleep } from '../kernel/state.ts';
-import { encodeDuration, loadTimeout, unitsNs } from '../kernel/time.ts';
+import { encodeIntegers, hasFlag, openFlags } from '../../abi.ts';
+import type { Wait } from '../../calls/context.ts';
+import { makeCall } from '../../calls/index.ts';
+import { getSocket, loadMessage, messageFlags } from '../../calls/sockets.ts';
+import type { Description } from '../../descriptor-table.ts';
+import { errors, fail } from '../../errors.ts';
+import { type Span, countBytes, skipBytes } from '../../guest-memory.ts';
+import { Socket, socketTypes } from '../../network/socket.ts';
+import type { Arguments } from '../../protocol.ts';
+import { sendSignal, signalNumbers } from '../signals.ts';
+import type { Call, Calls, Outcome, Process, Sleep } from '../state.ts';
+import { encodeDuration, loadTimeout, unitsNs } from '../time.ts';
 
 type TimeoutName = 'SO_RCVTIMEO' | 'SO_SNDTIMEO';
 

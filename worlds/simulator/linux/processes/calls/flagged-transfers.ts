@@ -1,17 +1,11 @@
 // Reads and writes of files with flags for the single call, as `pwritev2` and kernel AIO make them.
-import { hasFlag, openFlags } from '../../linux/abi.ts';
-import type { CallResult } from '../../linux/calls/context.ts';
-import {
-  fullSyncFlag,
-  getOpen,
-  isReadable,
-  isWritable,
-  writeFile,
-} from '../../linux/calls/files.ts';
-import { errors, fail } from '../../linux/errors.ts';
-import { OpenFile } from '../../linux/files/open-file.ts';
-import { type Span, countBytes } from '../../linux/guest-memory.ts';
-import type { Call, Calls, Process } from '../kernel/state.ts';
+import { hasFlag, openFlags } from '../../abi.ts';
+import type { CallResult } from '../../calls/context.ts';
+import { fullSyncFlag, getOpen, isReadable, isWritable, writeFile } from '../../calls/files.ts';
+import { errors, fail } from '../../errors.ts';
+import { OpenFile } from '../../files/open-file.ts';
+import { type Span, countBytes } from '../../guest-memory.ts';
+import type { Call, Calls, Process } from '../state.ts';
 import { streamCalls } from './streams.ts';
 
 /** The `RWF_` flags of Linux 6.1. */

@@ -1,9 +1,9 @@
 // The calls about the machine and its user. It has one processor, and the user has no privileges.
-import { encodeIntegers, encodeLongs, userId } from '../../linux/abi.ts';
-import { errors } from '../../linux/errors.ts';
-import type { Arguments } from '../../linux/protocol.ts';
-import { maxThreadNameBytes } from '../kernel/lifecycle.ts';
-import type { Call, Calls, PendingCall, Process } from '../kernel/state.ts';
+import { encodeIntegers, encodeLongs, userId } from '../../abi.ts';
+import { errors } from '../../errors.ts';
+import type { Arguments } from '../../protocol.ts';
+import { maxThreadNameBytes } from '../lifecycle.ts';
+import type { Call, Calls, PendingCall, Process } from '../state.ts';
 
 const options = { setParentDeathSignal: 1, getDumpable: 3, setName: 15, getName: 16 } as const;
 /** These concern core dumps, capabilities, timer slack, privileges, huge pages, debuggers and the names of mappings. */

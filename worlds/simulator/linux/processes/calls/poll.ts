@@ -1,10 +1,10 @@
 // The calls that wait for a list of descriptors.
-import { alignUp, hasFlag, pollEvents } from '../../linux/abi.ts';
-import type { Description } from '../../linux/descriptor-table.ts';
-import { fail } from '../../linux/errors.ts';
-import { type Arguments, maxFds } from '../../linux/protocol.ts';
-import type { Calls, Outcome, PendingCall, Process, Sleep, Waiters } from '../kernel/state.ts';
-import { encodeDuration, loadTimeout, unitsNs } from '../kernel/time.ts';
+import { alignUp, hasFlag, pollEvents } from '../../abi.ts';
+import type { Description } from '../../descriptor-table.ts';
+import { fail } from '../../errors.ts';
+import { type Arguments, maxFds } from '../../protocol.ts';
+import type { Calls, Outcome, PendingCall, Process, Sleep, Waiters } from '../state.ts';
+import { encodeDuration, loadTimeout, unitsNs } from '../time.ts';
 
 const { input, output, error, hangUp, invalid } = pollEvents;
 export const alwaysReported = error | hangUp;

@@ -1,15 +1,8 @@
 // The calls that send signals, and `signalfd`.
-import {
-  encodeIntegers,
-  fileTypes,
-  noData,
-  openFlags,
-  pollEvents,
-  userId,
-} from '../../linux/abi.ts';
-import type { Descriptor } from '../../linux/descriptor.ts';
-import { errors, fail } from '../../linux/errors.ts';
-import { Inode } from '../../linux/files/inodes.ts';
+import { encodeIntegers, fileTypes, noData, openFlags, pollEvents, userId } from '../../abi.ts';
+import type { Descriptor } from '../../descriptor.ts';
+import { errors, fail } from '../../errors.ts';
+import { Inode } from '../../files/inodes.ts';
 import {
   listHeldSignals,
   maxSignal,
@@ -17,8 +10,8 @@ import {
   signalCodes,
   signalInfoBytes,
   toSignalBit,
-} from '../kernel/signals.ts';
-import type { Calls, Kernel, Process, Signal } from '../kernel/state.ts';
+} from '../signals.ts';
+import type { Calls, Kernel, Process, Signal } from '../state.ts';
 import { selectProcesses } from './processes.ts';
 
 /** It has the signals of whichever process reads it. */

@@ -1,10 +1,10 @@
 // The machine's two network interfaces, as `getifaddrs` lists them over netlink and Java with `ioctl`.
-import { alignUp, encodeIntegers, openFlags, pollEvents, readLong } from '../../linux/abi.ts';
-import { makeCall } from '../../linux/calls/index.ts';
-import { errors, fail, refuse } from '../../linux/errors.ts';
-import { encodeAddress, families, loopback } from '../../linux/network/socket-address.ts';
-import { type Received, Socket, socketTypes } from '../../linux/network/socket.ts';
-import type { Calls, Process } from '../kernel/state.ts';
+import { alignUp, encodeIntegers, openFlags, pollEvents, readLong } from '../../abi.ts';
+import { makeCall } from '../../calls/index.ts';
+import { errors, fail, refuse } from '../../errors.ts';
+import { encodeAddress, families, loopback } from '../../network/socket-address.ts';
+import { type Received, Socket, socketTypes } from '../../network/socket.ts';
+import type { Calls, Process } from '../state.ts';
 
 interface Interface {
   readonly index: number;

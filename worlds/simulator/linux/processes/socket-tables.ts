@@ -1,10 +1,10 @@
 // The tables of /proc/net. `ss` reads them if it gets no netlink socket, and start scripts wait with it for a port.
-import { userId } from '../../linux/abi.ts';
-import { IpSocket } from '../../linux/network/ip.ts';
-import { encodeAddress, wildcard } from '../../linux/network/socket-address.ts';
-import { TcpSocket } from '../../linux/network/tcp.ts';
+import { userId } from '../abi.ts';
+import { IpSocket } from '../network/ip.ts';
+import { encodeAddress, wildcard } from '../network/socket-address.ts';
+import { TcpSocket } from '../network/tcp.ts';
 import type { Address } from '../../../../core/cluster/cluster.ts';
-import type { Process } from '../kernel/state.ts';
+import type { Process } from './state.ts';
 
 export const socketTableNames = ['tcp', 'tcp6', 'udp', 'udp6'] as const;
 

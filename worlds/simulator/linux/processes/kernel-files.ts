@@ -1,17 +1,16 @@
 // The files of /proc and /sys that runtimes and servers read. Sizes and counters are constants.
 import { procPath, sysPath } from '../../../../core/host/platform.ts';
-import { fileTypes, hasFlag, pageBytes, userId } from '../../linux/abi.ts';
-import { protections } from '../../linux/address-space.ts';
-import type { FileSystem } from '../../linux/files/file-system.ts';
-import { install, installText, makeDirectories } from '../../linux/files/initial-files.ts';
-import { Directory, type DirectorySource, Inode, Symlink } from '../../linux/files/inodes.ts';
-import { OpenFile } from '../../linux/files/open-file.ts';
-import { maxFds } from '../../linux/protocol.ts';
-import type { Process } from '../kernel/state.ts';
-import type { Region } from '../loader/image.ts';
-import { readProcessorFeatures } from '../support.ts';
+import { fileTypes, hasFlag, pageBytes, userId } from '../abi.ts';
+import { protections } from '../address-space.ts';
+import type { FileSystem } from '../files/file-system.ts';
+import { install, installText, makeDirectories } from '../files/initial-files.ts';
+import { Directory, type DirectorySource, Inode, Symlink } from '../files/inodes.ts';
+import { OpenFile } from '../files/open-file.ts';
+import { maxFds } from '../protocol.ts';
+import type { Process } from './state.ts';
+import type { Region } from './loader.ts';
+import { readProcessorFeatures } from '../processor.ts';
 import { formatSocketTable, socketTableNames } from './socket-tables.ts';
-import { addresses } from '../x86-64/layout.ts';
 
 const statFields = Array.from({ length: 52 }, (_, index) => index + 1);
 const residentPages = 16_384;
@@ -191,7 +190,9 @@ function formatRegion({ from, to, offset, protection, file }: Region): string {
   return `${from.toString(16)}-${to.toString(16)} ${access} ${offset.toString(16).padStart(8, '0')} 00:00 0 ${file?.getPath() ?? '[stack]'}\n`;
 }
 
-function formatStat({ threads, status, parent, group, session }: Process, thread: number): string {
+function formatStat(process: Process, thread: number): string {
+  const { threads, status, parent, group, session, image } = process;
+  const stack = image.regions.find(({ file }) => file === undefined);
   // By their numbers in proc_pid_stat(5).
   const fields: Readonly<Record<number, string | number>> = {
     1: thread,
@@ -204,7 +205,7 @@ function formatStat({ threads, status, parent, group, session }: Process, thread
     22: 1,
     23: residentPages * pageBytes,
     24: residentPages,
-    28: addresses.stackEnd - pageBytes,
+    28: stack === undefined ? 0 : stack.to - pageBytes,
   };
   return `${statFields.map((number) => fields[number] ?? 0).join(' ')}\n`;
 }

@@ -1,12 +1,11 @@
 // The calls that start, group and wait for threads and processes.
-import { encodeIntegers, hasFlag, pageBytes, readLong } from '../../linux/abi.ts';
-import { fail, refuse } from '../../linux/errors.ts';
-import type { GuestMemory } from '../../linux/guest-memory.ts';
-import type { Arguments } from '../../linux/protocol.ts';
-import { forkProcess, replaceProgram } from '../kernel/lifecycle.ts';
-import { describeEnd, encodeSignal, signalInfoBytes, signalNumbers } from '../kernel/signals.ts';
-import type { Calls, Outcome, Process } from '../kernel/state.ts';
-import { findExecutable } from '../loader/executable.ts';
+import { encodeIntegers, hasFlag, pageBytes, readLong } from '../../abi.ts';
+import { fail, refuse } from '../../errors.ts';
+import type { GuestMemory } from '../../guest-memory.ts';
+import type { Arguments } from '../../protocol.ts';
+import { forkProcess, replaceProgram } from '../lifecycle.ts';
+import { describeEnd, encodeSignal, signalInfoBytes, signalNumbers } from '../signals.ts';
+import type { Calls, Outcome, Process } from '../state.ts';
 
 const cloneFlags = {
   /** `CLONE_VM`, `CLONE_FS`, `CLONE_FILES`, `CLONE_SIGHAND` and `CLONE_THREAD` */
@@ -57,9 +56,13 @@ function loadStrings(memory: GuestMemory, address: number): string[] {
 
 /** The guest adds the fourth argument. */
 function execute(process: Process, [path, args, environment, signalSets]: Arguments): number {
-  const { memory } = process;
+  const { kernel, memory } = process;
   replaceProgram(process, {
-    executable: findExecutable(process, memory.loadPath(path), loadStrings(memory, args)),
+    executable: kernel.loader.findExecutable(
+      process,
+      memory.loadPath(path),
+      loadStrings(memory, args),
+    ),
     environment: loadStrings(memory, environment),
     signalSets: memory.load(signalSets, 16),
   });

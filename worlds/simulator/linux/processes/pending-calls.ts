@@ -1,9 +1,8 @@
 // The calls that block. The host attempts such a call again whenever it is woken, and the guest learns only its result.
 import type { Simulation } from '../../virtual-time.ts';
-import { closeIfUnused } from '../../linux/descriptor-table.ts';
-import { errors } from '../../linux/errors.ts';
-import { type Request, blocked } from '../../linux/protocol.ts';
-import { restartable } from '../protocol.ts';
+import { closeIfUnused } from '../descriptor-table.ts';
+import { errors } from '../errors.ts';
+import { type Request, blocked, restartable } from '../protocol.ts';
 import type { Outcome, PendingCall, Process, Sleep } from './state.ts';
 
 export function createCall({ kernel }: Process, request: Request): PendingCall {

@@ -7,17 +7,16 @@ import {
   hasFlag,
   openFlags,
   userId,
-} from '../../linux/abi.ts';
-import { type Mapping, mapFlags, protections } from '../../linux/address-space.ts';
-import { getOpen, isReadable } from '../../linux/calls/files.ts';
-import { makeCall } from '../../linux/calls/index.ts';
-import { errors, fail, refuse } from '../../linux/errors.ts';
-import { RegularFile } from '../../linux/files/inodes.ts';
-import { OpenFile } from '../../linux/files/open-file.ts';
-import type { Arguments } from '../../linux/protocol.ts';
-import type { Calls, Outcome, Process } from '../kernel/state.ts';
-import { clocks, loadTimeout, readNowNs, toMonotonicNs } from '../kernel/time.ts';
-import { restartable } from '../protocol.ts';
+} from '../../abi.ts';
+import { type Mapping, mapFlags, protections } from '../../address-space.ts';
+import { getOpen, isReadable } from '../../calls/files.ts';
+import { makeCall } from '../../calls/index.ts';
+import { errors, fail, refuse } from '../../errors.ts';
+import { RegularFile } from '../../files/inodes.ts';
+import { OpenFile } from '../../files/open-file.ts';
+import { type Arguments, restartable } from '../../protocol.ts';
+import type { Calls, Outcome, Process } from '../state.ts';
+import { clocks, loadTimeout, readNowNs, toMonotonicNs } from '../time.ts';
 
 function createUnnamedFile({ files }: Process, size: number): RegularFile {
   const file = files.createFile(0o700);

@@ -1,32 +1,23 @@
 import { UnsupportedUse } from '../../../core/simulation/unsupported-use.ts';
-import { AddressSpace } from './address-space.ts';
-import type { CallContext, CallResult, Wait } from './calls/context.ts';
-import { makeCall } from './calls/index.ts';
-import { getCallName } from './calls/numbers.ts';
-import { DescriptorTable } from './descriptor-table.ts';
-import { CallError, Refusal, refuse } from './errors.ts';
-import { drawBytes, openStandardStreams } from './files/devices.ts';
-import { makeDirectories, virtualPaths } from './files/initial-files.ts';
-import { Gaps } from './gaps.ts';
-import { GuestMemory } from './guest-memory.ts';
-import type { Program, ProgramOptions } from './guest.ts';
-import type { Channel } from './launcher.ts';
-import {
-  Message,
-  type Request,
-  blocked,
-  calmPoints,
-  dumpSignal,
-  maxEvents,
-  refused,
-  stallPointCall,
-  stallPoints,
-} from './protocol.ts';
+import { AddressSpace } from '../linux/address-space.ts';
+import type { CallContext, CallResult, Wait } from '../linux/calls/context.ts';
+import { makeCall } from '../linux/calls/index.ts';
+import { getCallName } from '../linux/calls/numbers.ts';
+import { DescriptorTable } from '../linux/descriptor-table.ts';
+import { CallError, Refusal, refuse } from '../linux/errors.ts';
+import { drawBytes, openStandardStreams } from '../linux/files/devices.ts';
+import { makeDirectories, virtualPaths } from '../linux/files/initial-files.ts';
+import { Gaps } from '../linux/gaps.ts';
+import { GuestMemory } from '../linux/guest-memory.ts';
+import { type Program, type ProgramOptions, wakeUpNs } from '../linux/guest.ts';
+import type { Channel } from '../linux/launcher.ts';
+import { Message, type Request, blocked, maxEvents, stallPoints } from '../linux/protocol.ts';
+import { calmPoints, dumpSignal, refused, stallPointCall } from './protocol.ts';
 import type { ThreadStack } from '../../../core/simulation/stacks.ts';
 import type { Debugger } from '../trace.ts';
-import { allowDebugger } from './debugging.ts';
+import { allowDebugger } from '../linux/debugging.ts';
 
-/** What depends on the language of a program whose own runtime speaks `protocol.ts`. */
+/** The parts of a process that depend on how its program was built and is observed. */
 export interface Runtime {
   /** Returns the result of a request of the kind `own`. */
   answer(request: Request): number;
@@ -45,12 +36,10 @@ export interface ProcessOptions extends ProgramOptions {
   readonly channel: Channel;
 }
 
-/** The time from an event to the turn that handles it. Events within it share the turn. */
-export const wakeUpNs = 20_000;
 const seedBytes = 16;
 
-/** A program in virtual time. In each turn, it runs until all of its threads are blocked. */
-export class GuestProcess implements Program {
+/** A Go program in virtual time. In each turn, it runs until all of its goroutines are blocked. */
+export class GoProcess implements Program {
   readonly #options: ProcessOptions;
   readonly #context: CallContext;
   readonly #gaps: Gaps;

@@ -1,13 +1,12 @@
 // The state of a running program: a kernel with processes, each of which has threads with pending calls.
-// The other files of this directory change it, and ../turns.ts runs it.
-import type { CallContext, Wait } from '../../linux/calls/context.ts';
-import type { AddressSpace } from '../../linux/address-space.ts';
-import type { HeldDescription } from '../../linux/descriptor-table.ts';
-import type { RegularFile } from '../../linux/files/inodes.ts';
-import type { GuestMemory } from '../../linux/guest-memory.ts';
-import type { Arguments, Request } from '../../linux/protocol.ts';
-import type { Executable } from '../loader/executable.ts';
-import type { Image, ImageOptions } from '../loader/image.ts';
+// The other files of this directory change it, and the guest's turns run it.
+import type { CallContext, Wait } from '../calls/context.ts';
+import type { AddressSpace } from '../address-space.ts';
+import type { HeldDescription } from '../descriptor-table.ts';
+import type { RegularFile } from '../files/inodes.ts';
+import type { GuestMemory } from '../guest-memory.ts';
+import type { Arguments, Request } from '../protocol.ts';
+import type { Executable, Loader, ProcessImage } from './loader.ts';
 
 /** Functions that each wake one blocked call. */
 export type Waiters = (() => void)[];
@@ -57,17 +56,14 @@ export interface SharedSegment {
   readonly file: RegularFile;
 }
 
-export interface Kernel extends ImageOptions {
+export interface Kernel {
+  readonly loader: Loader;
   /** By ID, with those that have ended but have not been reaped. */
   readonly processes: Map<number, Process>;
   readonly armedTimers: Set<Timer>;
   /** The futexes in shared memory. */
   readonly futexes: Map<string, Waiters>;
   readonly segments: Map<number, SharedSegment>;
-  /** The routes of all system calls, for each new guest. */
-  readonly routes: Uint8Array;
-  /** A thread yields after one in this many steps. With 0, threads run in a fixed order. */
-  readonly stepsPerYield: number;
   /** The last ID of a process, thread, timer or segment. */
   lastId: number;
   /** The monotonic clock. All processes share one processor, so it includes the turns that they have taken. */
@@ -122,7 +118,7 @@ export interface OwnState {
 
 export interface Process extends CallContext, OwnState {
   readonly kernel: Kernel;
-  image: Image;
+  image: ProcessImage;
   memory: GuestMemory;
   addressSpace: AddressSpace;
   executable: Executable;

@@ -3,10 +3,10 @@
 import { lstatSync, readdirSync, readlinkSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { procPath, sysPath } from '../../../../core/host/platform.ts';
-import { fromName, toName } from '../../linux/abi.ts';
-import type { FileSystem } from '../../linux/files/file-system.ts';
-import { isReadable, virtualPaths } from '../../linux/files/initial-files.ts';
-import { Directory, type DirectorySource, type Inode, Symlink } from '../../linux/files/inodes.ts';
+import { fromName, toName } from '../abi.ts';
+import type { FileSystem } from './file-system.ts';
+import { isReadable, virtualPaths } from './initial-files.ts';
+import { Directory, type DirectorySource, type Inode, Symlink } from './inodes.ts';
 
 /** The machine has its own. Only the way to the working directory leads through them. */
 const replaced = new Set([

@@ -6,13 +6,13 @@ import {
   hasFlag,
   openFlags,
   pollEvents,
-} from '../../linux/abi.ts';
-import type { Descriptor } from '../../linux/descriptor.ts';
-import { errors, fail } from '../../linux/errors.ts';
-import { Inode } from '../../linux/files/inodes.ts';
-import type { Arguments } from '../../linux/protocol.ts';
-import { sendSignal, signalCodes, signalNumbers } from '../kernel/signals.ts';
-import type { Calls, Kernel, Process, Timer } from '../kernel/state.ts';
+} from '../../abi.ts';
+import type { Descriptor } from '../../descriptor.ts';
+import { errors, fail } from '../../errors.ts';
+import { Inode } from '../../files/inodes.ts';
+import type { Arguments } from '../../protocol.ts';
+import { sendSignal, signalCodes, signalNumbers } from '../signals.ts';
+import type { Calls, Kernel, Process, Timer } from '../state.ts';
 import {
   clocks,
   decodeDuration,
@@ -20,7 +20,7 @@ import {
   readNowNs,
   toMonotonicNs,
   unitsNs,
-} from '../kernel/time.ts';
+} from '../time.ts';
 
 const absoluteFlag = 1;
 const notifications = { signal: 0, none: 1, thread: 4 } as const;

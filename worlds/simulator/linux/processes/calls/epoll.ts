@@ -1,14 +1,13 @@
 // As in Linux, a change of a descriptor makes it a candidate, and a wait polls only the candidates. A
 // level-triggered one stays a candidate for as long as it is ready.
-import { fileTypes, hasFlag, openFlags, pollEvents } from '../../linux/abi.ts';
-import type { Description, Watcher } from '../../linux/descriptor-table.ts';
-import type { Descriptor } from '../../linux/descriptor.ts';
-import { errors, fail } from '../../linux/errors.ts';
-import { Inode } from '../../linux/files/inodes.ts';
-import type { Arguments } from '../../linux/protocol.ts';
-import type { Calls, Outcome, Process } from '../kernel/state.ts';
-import { loadTimeout } from '../kernel/time.ts';
-import { epollEventBytes } from '../x86-64/layout.ts';
+import { epollEventBytes, fileTypes, hasFlag, openFlags, pollEvents } from '../../abi.ts';
+import type { Description, Watcher } from '../../descriptor-table.ts';
+import type { Descriptor } from '../../descriptor.ts';
+import { errors, fail } from '../../errors.ts';
+import { Inode } from '../../files/inodes.ts';
+import type { Arguments } from '../../protocol.ts';
+import type { Calls, Outcome, Process } from '../state.ts';
+import { loadTimeout } from '../time.ts';
 import { alwaysReported, finishPoll, toTimeoutNs } from './poll.ts';
 
 const modes = { oneShot: 1 << 30, edge: 1 << 31 } as const;

@@ -1,8 +1,8 @@
-import { fileTypes, hasFlag, noData, openFlags, pollEvents } from '../../linux/abi.ts';
-import type { Descriptor } from '../../linux/descriptor.ts';
-import { errors } from '../../linux/errors.ts';
-import { Inode } from '../../linux/files/inodes.ts';
-import type { Calls, Process } from '../kernel/state.ts';
+import { fileTypes, hasFlag, noData, openFlags, pollEvents } from '../../abi.ts';
+import type { Descriptor } from '../../descriptor.ts';
+import { errors } from '../../errors.ts';
+import { Inode } from '../../files/inodes.ts';
+import type { Calls, Process } from '../state.ts';
 
 const semaphoreFlag = 1;
 const valueBytes = 8;

@@ -1,10 +1,9 @@
-// Every system call of a native program is in one of these groups. Any other is refused by name.
-import { commonCalls, makeCall } from '../../linux/calls/index.ts';
-import { getCallName } from '../../linux/calls/numbers.ts';
-import { Refusal, errors } from '../../linux/errors.ts';
-import type { Call, Calls } from '../kernel/state.ts';
-import { maxCalls, routeFlags } from '../protocol.ts';
-import { epollEventBytes } from '../x86-64/layout.ts';
+// The system calls of a process. These add to ../../calls/, and replace the calls that need to know
+// about threads, signals or other processes. A call that is in none of the groups is refused by name.
+import { commonCalls, makeCall } from '../../calls/index.ts';
+import { getCallName } from '../../calls/numbers.ts';
+import { Refusal, errors } from '../../errors.ts';
+import type { Call, Calls } from '../state.ts';
 import { aioCalls } from './aio.ts';
 import { epollCalls } from './epoll.ts';
 import { eventCalls } from './event-counter.ts';
@@ -21,16 +20,6 @@ import { timerCalls } from './timers.ts';
 
 const split = (names: string): string[] => names.trim().split(/\s+/);
 
-/** Simulated by the guest, which passes on the cases that need the host. */
-const inProcess = split(`
-  read readv recvfrom write writev sendto sendmsg close ppoll pselect6 epoll_pwait epoll_pwait2
-  getsockopt fstat newfstatat brk mmap munmap mremap mprotect madvise mincore
-  clock_gettime gettimeofday time nanosleep clock_nanosleep
-  rt_sigaction rt_sigprocmask rt_sigpending rt_sigsuspend rt_sigtimedwait rt_sigreturn sigaltstack pause
-  clone fork vfork execve exit exit_group getpid gettid
-  futex set_tid_address set_robust_list sched_yield arch_prctl`);
-
-/** Simulated by the host. */
 const simulated: Calls = {
   ...commonCalls,
   ...aioCalls,
@@ -100,58 +89,13 @@ function createCall(name: string): Call {
   return probe === undefined ? call : allowProbes(call, ...probe);
 }
 
-const names = Array.from({ length: maxCalls }, (_, number) => getCallName(number));
-const calls = names.map(createCall);
+const calls = new Map<number, Call>();
 
 export function findCall(number: number): Call {
-  return calls[number] ?? createCall(String(number));
+  let call = calls.get(number);
+  if (call === undefined) {
+    call = createCall(getCallName(number));
+    calls.set(number, call);
+  }
+  return call;
 }
-
-const withFirstPath = split('open stat lstat access readlink mkdir unlink rename execve');
-const withSecondPath = split('openat newfstatat faccessat faccessat2 readlinkat mkdirat unlinkat');
-
-const routed: Readonly<Record<keyof typeof routeFlags, readonly string[]>> = {
-  inProcess,
-  // They usually block.
-  deferred: split('poll ppoll select pselect6 epoll_wait epoll_pwait epoll_pwait2 fsync fdatasync'),
-  // They are deferred if their descriptor is a blocking stream.
-  reads: split('read readv recvfrom recvmsg accept accept4'),
-  // Other threads and nodes can observe their order.
-  stalls: split(
-    'futex write writev pwrite64 pread64 sendto sendmsg fsync fdatasync msync rename unlink',
-  ),
-  hasPath: [...withFirstPath, ...withSecondPath],
-};
-
-/** The memory that the guest sends along with a call. Arguments are counted from 1, and 0 is none. */
-const attachments: Readonly<
-  Record<string, readonly [addressArgument: number, countArgument: number, itemBytes: number]>
-> = {
-  ...Object.fromEntries(withFirstPath.map((name) => [name, [1, 0, 0]])),
-  ...Object.fromEntries(withSecondPath.map((name) => [name, [2, 0, 0]])),
-  write: [2, 3, 1],
-  pwrite64: [2, 3, 1],
-  sendto: [2, 3, 1],
-  connect: [2, 3, 1],
-  setsockopt: [4, 5, 1],
-  getsockopt: [5, 0, 4],
-  getsockname: [3, 0, 4],
-  getpeername: [3, 0, 4],
-  accept4: [3, 0, 4],
-  recvmsg: [2, 0, 56],
-  readv: [2, 3, 16],
-  writev: [2, 3, 16],
-  poll: [1, 2, 8],
-  ppoll: [1, 2, 8],
-  epoll_ctl: [4, 0, epollEventBytes],
-};
-
-/** The `Route` of each call, for guest/calls.c. */
-export const routes = Uint8Array.from(
-  names.flatMap((name) => [
-    Object.entries(routeFlags)
-      .filter(([flag]) => routed[flag as keyof typeof routeFlags].includes(name))
-      .reduce((all, [, bit]) => all | bit, 0),
-    ...(attachments[name] ?? [0, 0, 0]),
-  ]),
-);

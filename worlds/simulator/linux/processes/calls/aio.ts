@@ -2,12 +2,12 @@
 //
 // A request is the ordinary call, made when it is submitted, so the disk and its faults treat both
 // alike. Only the waiting differs: where a thread would block for a sync, a timer completes the request.
-import { encodeLongs, hasFlag, pageBytes, readLong } from '../../linux/abi.ts';
-import { protections } from '../../linux/address-space.ts';
-import type { CallResult } from '../../linux/calls/context.ts';
-import { makeCall } from '../../linux/calls/index.ts';
-import { CallError, errors, fail, refuse } from '../../linux/errors.ts';
-import type { Arguments } from '../../linux/protocol.ts';
+import { encodeLongs, hasFlag, pageBytes, readLong } from '../../abi.ts';
+import { protections } from '../../address-space.ts';
+import type { CallResult } from '../../calls/context.ts';
+import { makeCall } from '../../calls/index.ts';
+import { CallError, errors, fail, refuse } from '../../errors.ts';
+import type { Arguments } from '../../protocol.ts';
 import {
   type Call,
   type Calls,
@@ -15,9 +15,9 @@ import {
   type Process,
   type Waiters,
   wakeAll,
-} from '../kernel/state.ts';
-import { clocks, loadTimeout } from '../kernel/time.ts';
-import type { Image } from '../loader/image.ts';
+} from '../state.ts';
+import { clocks, loadTimeout } from '../time.ts';
+import type { ProcessImage } from '../loader.ts';
 import { prepareTransfer } from './flagged-transfers.ts';
 import { memoryCalls } from './memory.ts';
 
@@ -30,7 +30,7 @@ interface AioContext {
 }
 
 /** By their IDs. A context belongs to an address space, so neither a `fork` nor an `execve` keeps it. */
-const contextsByImage = new WeakMap<Image, Map<number, AioContext>>();
+const contextsByImage = new WeakMap<ProcessImage, Map<number, AioContext>>();
 
 const commands = { read: 0, write: 1, sync: 2, dataSync: 3, poll: 5, readv: 7, writev: 8 } as const;
 /** The size of an `iocb`, and the offsets of its fields. */

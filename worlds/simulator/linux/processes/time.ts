@@ -1,6 +1,6 @@
 // Durations and timers, in nanoseconds of the machine's monotonic clock.
-import { encodeLongs, readLong } from '../../linux/abi.ts';
-import { fail } from '../../linux/errors.ts';
+import { encodeLongs, readLong } from '../abi.ts';
+import { fail } from '../errors.ts';
 import type { Kernel, Process } from './state.ts';
 
 export const clocks = { wall: 0, monotonic: 1, boot: 7 } as const;
@@ -24,8 +24,8 @@ export function loadTimeout({ memory }: Process, address: number, unitNs?: numbe
 }
 
 /** Returns the time in the middle of a turn, which only the guest knows. */
-export function readNowNs({ kernel, memory, image }: Process): number {
-  return Math.max(kernel.nowNs, readLong(memory.load(image.symbols.now, 8), 0));
+export function readNowNs({ kernel, image }: Process): number {
+  return Math.max(kernel.nowNs, image.readNowNs());
 }
 
 /** A wall time in nanoseconds is not exact as a number, and a timer must not fire early. */
