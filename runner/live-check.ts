@@ -44,6 +44,17 @@ export function watchForViolation(
   return pauses;
 }
 
+/** Whether a crash, the leader reports or the history so far have a violation that nothing later can excuse. */
+export async function isRunViolated(context: RunContext): Promise<boolean> {
+  const nodes = context.cluster.nodes.map(({ id }) => id);
+  const isViolated =
+    (await hasCrashed(nodes, context)) ||
+    (await checkLeaderReports(context))?.valid === 'invalid' ||
+    // A check that throws does so again at the end of the run.
+    (await isHistoryViolated(context).catch(() => false));
+  return isViolated && !isFaultChanging(context);
+}
+
 async function watchNodes(context: RunContext, signal: AbortSignal): Promise<boolean> {
   const { test, cluster, observer } = context;
   if (observer.reports === undefined && !cluster.nodes.some(isMonitored)) return false;
@@ -73,31 +84,43 @@ async function hasSilentNodeCrashed(context: RunContext): Promise<boolean> {
 }
 
 /** Open operations count as indeterminate. */
+async function isHistoryViolated({
+  test: { plan, workload },
+  recorder,
+}: RunContext): Promise<boolean> {
+  const checker = workload.checker(plan);
+  if (!checker.isIrrevocable) return false;
+  const events = recorder.since(0);
+  const context = { maxSteps: maxStepsPerCheck, isPrefix: true };
+  const verdict = await checker.check(historyOf(events), context);
+  if (verdict.valid !== 'invalid' || !checker.isIrrevocable(verdict)) return false;
+  // A user's model may lack a rule for indeterminate operations. A stream waits for their results.
+  const model = workload.checkerSpec?.model;
+  const needsStream = model !== undefined && !(model in models);
+  return !needsStream || events.some(startLiveCheck(checker));
+}
+
 async function watchHistory(
-  { test: { plan, workload, clock }, recorder }: RunContext,
+  context: RunContext,
   signal: AbortSignal,
   pauses: TimeRange[],
 ): Promise<boolean> {
+  const { test, recorder } = context;
+  const { plan, workload, clock } = test;
   const checker = workload.checker(plan);
   // The stream of --fail-fast waits for open operations, which takes long only in real time.
   const isStreamEnough =
     plan.failFast === true && checker.stream && worldTraits[plan.world].hasVirtualTime;
   if (!checker.isIrrevocable || isStreamEnough) return false;
-  // A user's model may lack a rule for indeterminate operations. A stream waits for their results.
-  const model = workload.checkerSpec?.model;
-  const needsStream = model !== undefined && !(model in models);
   for (let intervalMs = 0; ;) {
     await clock.sleep(Math.max(minIntervalMs, intervalMs), signal);
     if (signal.aborted) return false;
     const startMs = recorder.nowNs() / 1e6;
-    const events = recorder.since(0);
-    const context = { maxSteps: maxStepsPerCheck, isPrefix: true };
-    const verdict = await checker.check(historyOf(events), context);
-    const isViolated = verdict.valid === 'invalid' && checker.isIrrevocable(verdict);
+    const isViolated = await isHistoryViolated(context);
     // The cost is zero in virtual time, and inflated on a busy machine.
     const costMs = recorder.nowNs() / 1e6 - startMs;
     if (costMs >= minPauseMs) pauses.push({ fromMs: startMs, toMs: startMs + costMs });
-    if (isViolated && (!needsStream || events.some(startLiveCheck(checker)))) return true;
+    if (isViolated) return true;
     intervalMs = Math.min(Math.max(startMs / 10, costMs / checkingShare), startMs);
   }
 }

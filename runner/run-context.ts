@@ -55,6 +55,8 @@ export interface LongWait {
   /** For how long dtest has delayed the messages between nodes, to make a livelock cheaper to simulate. */
   readonly slowLinksMs: number;
   readonly isOver: boolean;
+  /** Whether dtest gave up early, because the run was invalid already. */
+  readonly wasCutShort: boolean;
   /** The outages that have ended only with dtest's help: a restart, or further updates. */
   readonly findings: RunFinding[];
   /**

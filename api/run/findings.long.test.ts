@@ -61,11 +61,22 @@ async function runWith(defect: string, options: RunOptions = {}) {
 }
 
 describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
-  it('without a defect has no finding, and is read without each node', async () => {
-    const { valid, findings, logs, faults } = await runWith('none');
+  it.each([
+    ['partition', 'its leader', 1],
+    ['power', 'each node', 3],
+  ])('without a defect has no finding under %s, and is read without %s', async (kind, _, stops) => {
+    const nemesis = kind === 'power' ? 'power:one' : 'partition:isolate-leader';
+    const { valid, findings, logs, faults } = await runWith('none', { nemesis, seed: 3 });
     expect([valid, findings]).toEqual(['valid', undefined]);
-    for (const log of Object.values(logs)) expect(log).toContain('[dtest] killed');
-    expect(faults.map(({ fault }) => fault)).toEqual(['partition']);
+    expect(Object.values(logs).filter((log) => log.includes('[dtest] killed'))).toHaveLength(stops);
+    expect(faults.map(({ fault }) => fault)).toEqual([kind]);
+  });
+
+  it('gets no long wait for an outage if it is invalid already', async () => {
+    const options = { system: getSystem('logs: []'), nemesis: 'partition' };
+    const { reason, digest } = await runWith('divergence,hang', options);
+    expect(reason).toContain('diverged replicas');
+    expect(digest.virtualMs).toBeLessThan(200_000);
   });
 
   it.each([
@@ -83,7 +94,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
   });
 
   it('is invalid if a node takes no part in elections, which only the loss of another shows', async () => {
-    const { valid, reason } = await runWith('no-quorum');
+    const { valid, reason } = await runWith('no-quorum', { seed: 3 });
     expect(reason).toMatch(/after n[13] alone was stopped/);
     expect(valid).toBe('invalid');
   });

@@ -76,6 +76,8 @@ export interface Node {
   start(): Promise<void>;
   /** @internal Returns the latest start, or undefined if dtest has seen none. Absent for a simulated protocol. */
   getStart?(): NodeStart | undefined;
+  /** @internal Whether a simulated program has lost power, had a call fail, or had its files changed by a fault. */
+  readonly hasMetStorageFault?: boolean;
   /** @internal Notes that the node's data was erased, which its next start is told. */
   recordWipe?(): void;
   /** SIGKILL; resolves when the process is gone. Harmless on a dead node. */

@@ -10,7 +10,7 @@ import type { MainPhase } from './main-phase.ts';
 import type { JudgedVerdict } from '../findings/findings.ts';
 import { RecoveryWait } from './outages/long-wait.ts';
 import { type OutageReport, reportOutage } from './outages/report.ts';
-import { readWithoutEachNode } from './outages/rolling-stop.ts';
+import { readWithStoppedNodes } from './outages/rolling-stop.ts';
 import { listFailure } from './outcomes.ts';
 
 /** The state of the cluster after the faults. */
@@ -62,7 +62,7 @@ async function findOutage(
   if (summary !== undefined && notServing?.scope !== 'cluster')
     return { scope: 'cluster', summary };
   if (notServing !== undefined || phases.resume.status !== 'passed') return notServing;
-  return readWithoutEachNode(context);
+  return readWithStoppedNodes(context);
 }
 
 async function verifyHealingIfPossible(

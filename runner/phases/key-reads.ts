@@ -3,8 +3,10 @@ import type { History } from '../../core/history/history.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { KeyRead } from '../../core/workload/workload.ts';
 import { drainBacklog } from './drain-backlog.ts';
+import { Redirects } from './redirects.ts';
 import type { Recorder } from '../recorder.ts';
 import type { RunContext } from '../run-context.ts';
+import { isSharded } from '../shards.ts';
 import type { WorkSource } from '../clients/workers.ts';
 
 export interface KeyReadOptions {
@@ -41,7 +43,8 @@ const maxFailures = { untilFirstResult: 3, afterFirstResult: 10 };
 
 /**
  * Reads every key that clients tried to write on every node that serves reads. A checker cannot
- * find a lost write or a diverged replica that no client has read.
+ * find a lost write or a diverged replica that no client has read. A simulated node that only
+ * redirects its clients is left out, because its reads would repeat those of their target.
  */
 export async function readKeysOnEveryNode(
   context: RunContext,
@@ -72,7 +75,9 @@ export async function readKeysOnEveryNode(
       if (options.retry && (round === 1 || reading.progressNs > progressNs))
         reading.progressNs = clock.nowNs();
     }
-    const lagging = [...thorough].filter((node) => reading.hasPending(node));
+    const lagging = [...thorough].filter(
+      (node) => reading.hasPending(node) && !reading.isRedundant(node),
+    );
     if (lagging.length === 0 && reading.unread().length === 0) break;
     // While no node responds, the cluster may be electing a leader, and no round counts.
     if (reading.hasResult()) {
@@ -110,6 +115,7 @@ class Reading {
   readonly servers = new Set<NodeId>();
   readonly #context: RunContext;
   readonly #answered = new Set<KeyRead>();
+  readonly #redirects = new Redirects();
   /** The reads that a node has not answered, the next one last. */
   readonly #pending = new Map<NodeId, KeyRead[]>();
 
@@ -133,6 +139,8 @@ class Reading {
       if (this.mayBeOverloaded && firstWorkers.get(node) !== worker) return undefined;
       const limit = maxFailures[this.servers.has(node) ? 'afterFirstResult' : 'untilFirstResult'];
       if (isOver() || (failures.get(worker) ?? 0) >= limit) return undefined;
+      // In later rounds, it is asked for the keys that its target has not returned.
+      if (wantsAllKeys(node) && this.isRedundant(node)) return undefined;
       const queue = this.#queueOf(node);
       for (let left = untried.get(node) ?? queue.length; left > 0; left--) {
         untried.set(node, left - 1);
@@ -157,6 +165,7 @@ class Reading {
         failures.set(worker, isOk ? 0 : (failures.get(worker) ?? 0) + 1);
         if (isOk) this.servers.add(node);
         else this.#queueOf(node).unshift(read);
+        if (isOk) this.#redirects.add(node, event.raw?.answeredBy);
         const isDefinite = isOk || event.reason === 'mismatch' || event.reason === 'data-loss';
         if (isDefinite && !this.#answered.has(read)) {
           this.#answered.add(read);
@@ -164,6 +173,14 @@ class Reading {
         }
       },
     };
+  }
+
+  /** Whether a node has only passed its reads on to one that is being asked too. */
+  isRedundant(node: NodeId): boolean {
+    const { test, observer } = this.#context;
+    // The newest keys may all be in one shard.
+    const isOneGroup = !observer.statusSamples.slice(-1).some(isSharded);
+    return test.plan.hasOpaqueNodes === true && isOneGroup && this.#redirects.onlyRedirects(node);
   }
 
   hasResult(): boolean {

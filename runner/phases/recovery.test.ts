@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { createExplicitPlan } from '../schedule/explicit-plan.ts';
 import {
@@ -37,6 +38,50 @@ describe('after healing', () => {
     const respond: Script['respond'] = (node, op, { heals }) =>
       apply(heals > 0 && node === 'n3' && op.key === 1 ? new Map<unknown, Json>() : data, op);
     expect((await runScript({ respond }, partition)).valid).toBe('invalid');
+  });
+
+  describe('a simulated node', () => {
+    const simulate = (respond: Script['respond']) =>
+      runScript({ respond }, partition, (plan) => ({ ...plan, hasOpaqueNodes: true }));
+    const answerAt = (answeredBy: string, node: string, outcome: Outcome): Outcome =>
+      node === answeredBy ? outcome : { ...outcome, raw: { request: '', answeredBy } };
+
+    it('that redirects its clients gets only the first few reads', async () => {
+      const data = new Map<unknown, Json>();
+      const run = await simulate((node, op) => answerAt('n2', node, apply(data, op)));
+      const counts = ['n1', 'n2', 'n3'].map(
+        (id) =>
+          run.operations.filter(
+            ({ stage, phase, node }) => stage === 'recovery' && phase === 'ok' && node === id,
+          ).length,
+      );
+      expect(run.valid, run.reason).toBe('valid');
+      expect(counts[1]).toBeGreaterThan(20);
+      expect(counts).toEqual([8, run.execution.recovery?.details?.keys, 8]);
+    });
+
+    it('that redirects is asked for the keys that its target refuses to other clients', async () => {
+      const data = new Map<unknown, Json>();
+      const run = await simulate((node, op, { heals }) =>
+        heals > 0 && node === 'n2' && op.key === 1
+          ? rejected
+          : answerAt('n2', node, apply(data, op)),
+      );
+      expect(run.valid, run.reason).toBe('valid');
+    });
+
+    it.each([
+      ['answers by itself', () => 'n3'],
+      ['redirects to several nodes', (key: number) => (key === 1 ? 'n3' : `n${1 + (key % 2)}`)],
+    ])('that %s is asked for an old key that it has lost', async (_, findResponder) => {
+      const data = new Map<unknown, Json>();
+      const { valid } = await simulate((node, op, { heals }) => {
+        const isLost = heals > 0 && node === 'n3' && op.key === 1;
+        const outcome = apply(isLost ? new Map<unknown, Json>() : data, op);
+        return answerAt(node === 'n3' ? findResponder(Number(op.key)) : node, node, outcome);
+      });
+      expect(valid).toBe('invalid');
+    });
   });
 
   it('nodes that each serve a part of the keys are valid', async () => {

@@ -5,7 +5,7 @@ import type { RunContext } from '../../run-context.ts';
 import { RecoveryWait } from './long-wait.ts';
 
 /** Returns how many seconds dtest waits for a cluster that never recovers. */
-function measureWait(eventsPerSecond: number, traits = {}): Promise<number> {
+function measureWait(eventsPerSecond: number, traits = {}, violatedMs = Infinity): Promise<number> {
   const world = createSimulatedWorld();
   const { time } = world;
   const { clock } = time;
@@ -23,7 +23,9 @@ function measureWait(eventsPerSecond: number, traits = {}): Promise<number> {
     } as unknown as RunContext;
     await clock.sleep(10_000);
     rate = eventsPerSecond;
-    const wait = new RecoveryWait(context);
+    const wait: RecoveryWait = new RecoveryWait(context, () =>
+      Promise.resolve(wait.elapsedMs >= violatedMs),
+    );
     while (await wait.extend());
     return Math.round(wait.elapsedMs / 1000);
   });
@@ -40,6 +42,10 @@ it('waits only for the longest back-off if the cluster stays very busy', async (
   const seconds = await measureWait(1500);
   expect(seconds).toBeGreaterThanOrEqual(130);
   expect(seconds).toBeLessThan(170);
+});
+
+it.each([0, 4])('ends when a violation is found after %i s', async (seconds) => {
+  expect(await measureWait(10, {}, 1000 * seconds)).toBe(seconds);
 });
 
 it('never shortens a declared wait', async () => {

@@ -1,5 +1,6 @@
 import type { RunFinding } from '../../../core/verdict/finding.ts';
 import { judge } from '../../findings/judge.ts';
+import { isRunViolated } from '../../live-check.ts';
 import { type LongWait, type RunContext, getCircumstances } from '../../run-context.ts';
 import { findLastFault, whileStopped } from './late-faults.ts';
 import { LivelockThrottle, countEvents } from './livelock-throttle.ts';
@@ -16,7 +17,9 @@ const restartDowntimeMs = 200;
 /** A simulated program gets a long wait by default, and a real one only if its file asks for it. */
 export class RecoveryWait implements LongWait, Disposable {
   readonly findings: RunFinding[] = [];
+  wasCutShort = false;
   readonly #context: RunContext;
+  readonly #isViolated: () => Promise<boolean>;
   readonly #totalMs: number;
   readonly #startNs: number;
   readonly #startEvents: number;
@@ -24,9 +27,10 @@ export class RecoveryWait implements LongWait, Disposable {
   #hasLivelock = false;
   #fastAttemptNs = -Infinity;
 
-  constructor(context: RunContext) {
+  constructor(context: RunContext, isViolated = (): Promise<boolean> => isRunViolated(context)) {
     const { plan, system } = context.test;
     this.#context = context;
+    this.#isViolated = isViolated;
     this.#startNs = context.recorder.nowNs();
     this.#startEvents = countEvents(context);
     this.#throttle = new LivelockThrottle(context);
@@ -51,6 +55,9 @@ export class RecoveryWait implements LongWait, Disposable {
     const { signal } = stopConditions;
     this.#throttle.isSuspended = false;
     if (this.#totalMs === 0 || signal.aborted) return false;
+    // The wait could only add an outage to the violation, at the price of most of the run's CPU time.
+    if (test.plan.hasOpaqueNodes && !this.isOver) this.wasCutShort ||= await this.#isViolated();
+    if (this.wasCutShort) return false;
     await this.#restartFailedProcesses();
     const isOver = this.isOver;
     const isTimeUp = this.#isTimeUp();

@@ -1,6 +1,6 @@
 import type { RunFinding } from '../../../core/verdict/finding.ts';
 import { getNodeTraits } from '../../../core/cluster/world-traits.ts';
-import { type JudgedVerdict, summarizeFindings } from '../../findings/findings.ts';
+import { type JudgedVerdict, reportGap, summarizeFindings } from '../../findings/findings.ts';
 import { judge } from '../../findings/judge.ts';
 import type { Outage } from '../../findings/observation.ts';
 import { listLockWaits, summarizeStacks } from '../../logs/stacks.ts';
@@ -37,7 +37,9 @@ export async function reportOutage(
   if (getNodeTraits(test.plan).hasVisibleState) return null;
   const findings = [...(longWait?.findings ?? [])];
   const outage = found ?? (await findMissingNodes(context));
-  if (outage !== undefined && !(await isDownAfterCrash(context))) {
+  if (outage !== undefined && longWait?.wasCutShort === true) {
+    findings.push(reportGap(`${outage.summary}; after a violation, dtest did not wait longer`));
+  } else if (outage !== undefined && !(await isDownAfterCrash(context))) {
     const { isWaitOver = longWait?.isOver === true } = outage;
     const isLasting =
       isWaitOver && test.plan.hasOpaqueNodes === true && !stopConditions.signal.aborted;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hasChangedLeaderSince } from './rolling-stop.ts';
+import { chooseStops, hasChangedLeaderSince } from './rolling-stop.ts';
 
 it.each([
   ['n1 n2 n3 n3 n3', false],
@@ -12,4 +12,30 @@ it.each([
     statuses: id === '-' ? {} : { [id]: { id, role: 'leader', term: 0 } as const },
   }));
   expect(hasChangedLeaderSince(3, samples)).toBe(expected);
+});
+
+/** Counts how many of 200 seeds choose each list of nodes. */
+function countStops(leaders: string[], damaged?: string): Record<string, number> {
+  const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id, hasMetStorageFault: id === damaged }));
+  const counts: Record<string, number> = {};
+  for (let seed = 1; seed <= 200; seed++) {
+    const ids = chooseStops(nodes, leaders, seed).map(({ id }) => id);
+    counts[ids.join()] = (counts[ids.join()] ?? 0) + 1;
+  }
+  return counts;
+}
+
+it('stops only the leader in most seeds, and every node in the others', () => {
+  const counts = countStops(['n2']);
+  expect(Object.keys(counts).sort()).toEqual(['n1,n2,n3', 'n2']);
+  expect(counts['n1,n2,n3']).toBeGreaterThan(30);
+  expect(counts['n1,n2,n3']).toBeLessThan(70);
+});
+
+it('stops every node after a storage fault', () => {
+  expect(countStops(['n2'], 'n3')).toEqual({ 'n1,n2,n3': 200 });
+});
+
+it('stops each node in some seeds if none leads', () => {
+  expect(Object.keys(countStops([])).sort()).toEqual(['n1', 'n1,n2,n3', 'n2', 'n3']);
 });

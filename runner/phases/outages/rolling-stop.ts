@@ -1,5 +1,6 @@
 import type { Node } from '../../../core/cluster/cluster.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
+import { rngOf } from '../../../core/math/rng.ts';
 import { countMinority, listFailoverRoles } from '../../../core/system/roles.ts';
 import type { StatusSample } from '../../../core/faults/nemesis.ts';
 import { listFaultWindows } from '../../faults/fault-windows.ts';
@@ -17,13 +18,34 @@ import { sampleStates } from '../../leader-reports/idle-states.ts';
 
 const pollIntervalMs = 200;
 const rejoining = { elections: 2, minMs: 1000 };
+/** The fraction of the runs without a storage fault that stop every node nevertheless. */
+const thoroughFraction = 1 / 4;
 
 /**
- * Stops each node of a simulated program in turn, and reads every key from the others. A replica
+ * Stops nodes of a simulated program in turn, and reads every key from the others. A replica
  * that has lost data, or takes no part in quorums any more, is otherwise hidden by its peers.
  */
-export async function readWithoutEachNode(context: RunContext): Promise<OutageReport | undefined> {
-  return readWithoutEach(context, await listStoppableNodes(context));
+export async function readWithStoppedNodes(context: RunContext): Promise<OutageReport | undefined> {
+  const nodes = await listStoppableNodes(context);
+  const stopped = chooseStops(nodes, context.observer.leaders(), context.test.plan.seed);
+  return readWithoutEach(context, stopped);
+}
+
+/**
+ * Without its leader, a cluster of three depends on both other replicas, so one stop is usually
+ * enough. But damaged files may show only when their node restarts, or when it is elected.
+ */
+export function chooseStops<Stoppable extends Pick<Node, 'id' | 'hasMetStorageFault'>>(
+  nodes: readonly Stoppable[],
+  leaders: readonly NodeId[],
+  seed: number,
+): readonly Stoppable[] {
+  const rng = rngOf(seed, 'stops');
+  const isThorough =
+    rng.float() < thoroughFraction || nodes.some((node) => node.hasMetStorageFault === true);
+  if (isThorough || nodes.length === 0) return nodes;
+  const leading = nodes.filter(({ id }) => leaders.includes(id));
+  return leading.length > 0 ? leading : [rng.pick(nodes)];
 }
 
 async function readWithoutEach(

@@ -118,6 +118,7 @@ export class LinuxMachine
   readonly virtualNetwork: VirtualNetwork;
   readonly data: DataFiles;
   readonly slowParts: SlowParts;
+  hasMetStorageFault = false;
   readonly #damageRng: Rng;
   readonly #files: FileSystem;
   readonly #logCopies: LogCopies;
@@ -274,12 +275,14 @@ export class LinuxMachine
   }
 
   flipBit(): Promise<boolean> {
+    this.hasMetStorageFault = true;
     const isData = (path: string): boolean => this.#options.includesData([path]);
     return Promise.resolve(flipBit(this.#files, isData, this.#damageRng));
   }
 
   wipeDisk(): Promise<void> {
     this.note('its data was wiped');
+    this.hasMetStorageFault = true;
     this.#livesBeforeWipe = this.#lives.length;
     this.#logCopies.watchRenamed(this.#files.root);
     wipeFiles(this.#files);
@@ -465,6 +468,7 @@ export class LinuxMachine
       onFailedCall: (description) => {
         if (start.failedCall === undefined) this.note(`injected error: ${description}`);
         start.failedCall = description;
+        this.hasMetStorageFault = true;
         this.#diskTally.failedCalls++;
       },
     };
@@ -473,6 +477,7 @@ export class LinuxMachine
   #losePower(how: string): void {
     const { time, host, rng } = this.#options;
     host.hasPower = false;
+    this.hasMetStorageFault = true;
     if (this.#process === undefined) this.#record?.('power', how);
     this.#kill(how, 'power');
     this.#clock.reboot(sampleMs(uptimeMs, rng.split(`boot ${this.#lives.length}`)));

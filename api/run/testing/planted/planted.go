@@ -19,6 +19,8 @@ const failedAssertion = `{"antithesis_assert":{"assert_type":"always","message":
 // plant returns the node's handler. The second node shows the defect once it has run for a while.
 func plant(r *Raft, id int, directory string) http.Handler {
 	defect := os.Getenv("DEFECT")
+	// A hang can be combined with a defect that begin plants.
+	defects := strings.Split(defect, ",")
 	if defect == "forgotten-vote" {
 		r.Lock()
 		r.VotedFor = ""
@@ -47,11 +49,13 @@ func plant(r *Raft, id int, directory string) http.Handler {
 		}
 		if id == 1 && since.IsZero() && isDue {
 			since = time.Now()
-			begin(defect, r, filepath.Join(directory, "planted"))
+			for _, each := range defects {
+				begin(each, r, filepath.Join(directory, "planted"))
+			}
 		}
 		switch {
 		case since.IsZero():
-		case defect == "hang" && strings.HasPrefix(path, "/kv"):
+		case slices.Contains(defects, "hang") && strings.HasPrefix(path, "/kv"):
 			<-request.Context().Done()
 			return
 		case defect == "back-off" && time.Since(since) < 130*time.Second:
