@@ -1,13 +1,13 @@
 import { toFlagName } from '../api/options/accept.ts';
 import {
   type Expansion,
+  type PlanningProgress,
   createAxis,
   createSettingAxis,
   expandCombinations,
 } from './combinations.ts';
 import { type CampaignChoices, campaignPlanOptions, variedNames } from './options.ts';
 import { worldTraits } from '../core/cluster/world-traits.ts';
-import type { ProgressOptions } from '../api/progress-options.ts';
 
 /**
  * Creates a planner for each combination of the options of a new campaign. Systems vary slowest,
@@ -15,7 +15,7 @@ import type { ProgressOptions } from '../api/progress-options.ts';
  */
 export function planCombinations(
   options: CampaignChoices,
-  onNote?: ProgressOptions['onNote'],
+  progress?: PlanningProgress,
 ): Promise<Expansion> {
   return expandCombinations(
     [
@@ -29,7 +29,7 @@ export function planCombinations(
         return values === undefined ? [] : [createAxis(toFlagName(name), values)];
       }),
     ],
-    onNote,
+    progress,
   );
 }
 

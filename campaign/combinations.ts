@@ -13,17 +13,16 @@ import { isWorldName } from '../api/worlds/worlds.ts';
 import { type Parent, chooseAncestors } from './breeding.ts';
 import { buildWithProgress } from '../api/plan/program.ts';
 import type { ProgressOptions } from '../api/progress-options.ts';
-import { type ProgramProfile, measureProgram } from '../api/plan/measure-program.ts';
+import { type MeasuredProgram, measureProgram } from '../api/plan/measure-program.ts';
+import type { ProgramProfile } from '../api/plan/program-profile.ts';
 
 /** One configuration of a campaign: a `dtest run` command line without the seed. */
-export interface Combination {
+export interface Combination extends ProgramProfile {
   readonly workload: string;
   /** Arguments of `dtest run`. They are parsed whenever a planner is created. */
   readonly words: readonly string[];
   /** The seeds from which others are derived. Present only with `--breed`. */
   readonly parents?: readonly Parent[];
-  /** See `Plan.electionMs`. */
-  readonly electionMs?: number;
   /** The default of `--date` when the campaign began, if its system has one. */
   readonly date?: string | undefined;
   /** See `Plan.revision`. */
@@ -39,10 +38,8 @@ export interface Axis {
   readonly implied: readonly string[];
 }
 
-/** A parsed combination, which creates the plan for each seed. */
-export interface Planner {
-  /** The functions of a simulated Go program, in a new campaign. */
-  readonly code?: ProgramProfile['code'];
+/** A parsed combination, which creates the plan for each seed. Only that of a new campaign has `code` and `warning`. */
+export interface Planner extends Pick<MeasuredProgram, 'code' | 'warning'> {
   readonly combination: Combination;
   readonly parts: Parts;
   planFor(seed: number): Plan;
@@ -53,6 +50,8 @@ export interface Expansion {
   readonly planners: readonly Planner[];
   readonly skipped: number;
 }
+
+export type PlanningProgress = Pick<ProgressOptions, 'signal' | 'onNote'>;
 
 /** More than this is probably a mistake, such as a list instead of a range. */
 const maxCombinations = 1000;
@@ -65,7 +64,7 @@ const maxCombinations = 1000;
  */
 export async function expandCombinations(
   axes: readonly Axis[],
-  onNote?: ProgressOptions['onNote'],
+  progress: PlanningProgress = {},
 ): Promise<Expansion> {
   const size = axes.reduce((product, { values }) => product * values.length, 1);
   if (size > maxCombinations) {
@@ -81,11 +80,12 @@ export async function expandCombinations(
     const keys = [...choice].map(choiceKey);
     for (const workload of listWorkloads(choice)) {
       try {
-        planners.push(await createMeasuredPlanner(await toCombination(choice, workload), onNote));
+        planners.push(await createMeasuredPlanner(await toCombination(choice, workload), progress));
         for (const key of keys) supported.add(key);
       } catch (error) {
         // A program that cannot be simulated with these values is untested, not inapplicable.
         if (!(error instanceof Error) || error instanceof UnsupportedUse) throw error;
+        if (progress.signal?.aborted === true) throw error;
         skipped++;
         for (const key of keys) if (!errors.has(key)) errors.set(key, error);
       }
@@ -119,7 +119,7 @@ async function loadCombination({ workload, words }: Combination, system?: string
 }
 
 function bindPlanner(combination: Combination, parts: Parts): Planner {
-  const { words, parents = [], electionMs, date } = combination;
+  const { words, parents = [], electionMs, hasUnusedKeys, hasCostlyStarts, date } = combination;
   const options = parseArguments(runOptions, words);
   const world = isWorldName(options.world) ? options.world : 'sim';
   const planFor = (seed: number): Plan =>
@@ -128,29 +128,35 @@ function bindPlanner(combination: Combination, parts: Parts): Planner {
       date: options.date ?? date,
       seed,
       electionMs,
+      hasUnusedKeys,
+      hasCostlyStarts,
       ancestors: chooseAncestors(seed, parents),
     });
   planFor(0);
   return { combination, parts, planFor };
 }
 
-/** Runs a Go program to measure it, which a saved combination must not cause. */
+/** Runs a simulated program to measure it, which a saved combination must not cause. */
 async function createMeasuredPlanner(
   combination: Combination,
-  onNote: ProgressOptions['onNote'],
+  { signal, onNote }: PlanningProgress,
 ): Promise<Planner> {
   const parts = await loadCombination(combination);
-  const { world } = parseArguments(runOptions, combination.words);
+  const { world, swarm } = parseArguments(runOptions, combination.words);
   await buildWithProgress(parts.system, isWorldName(world) ? world : 'sim', onNote);
   const draft = bindPlanner(combination, parts).planFor(0);
-  const { electionMs, code } = await measureProgram(draft, parts, onNote);
+  const options = { isWideSwarm: swarm === 'wide', needsCode: true, signal, onNote };
+  const measurement = await measureProgram(draft, parts, options);
+  const { electionMs, hasUnusedKeys, hasCostlyStarts, code, warning } = measurement;
   const date = draft.conditions?.clocks.date;
   const measured = {
     ...combination,
     ...(electionMs !== undefined && { electionMs }),
+    ...(hasUnusedKeys && { hasUnusedKeys }),
+    ...(hasCostlyStarts === true && { hasCostlyStarts }),
     ...(date !== undefined && { date }),
   };
-  return { ...bindPlanner(measured, parts), code };
+  return { ...bindPlanner(measured, parts), code, ...(warning !== undefined && { warning }) };
 }
 
 type Choice = ReadonlyMap<string, string>;

@@ -105,7 +105,7 @@ async function createCampaign(
 ): Promise<OpenedCampaign> {
   const text = options.seeds.join(',');
   const seeds = parseSeeds(text);
-  const { planners: fresh, skipped } = await planCombinations(options, progress.onNote);
+  const { planners: fresh, skipped } = await planCombinations(options, progress);
   for (const planner of fresh) assertUnmasked(planner.planFor(0).settings);
   const size = `${plural(fresh.length, 'combination')} of ${plural(countSeeds(seeds), 'seed')}`;
   if (countSeeds(seeds) * fresh.length > maxRuns) {
@@ -142,7 +142,8 @@ async function createCampaign(
     heading.push(`skipped: ${plural(skipped, 'unsupported combination')}`);
   }
   const earlier = restoreProgress(noResults, seeds, planners);
-  return { plan, path, planners, seeds, shard, earlier, heading, notes: [] };
+  const notes = [...new Set(fresh.flatMap(({ warning }) => warning ?? []))];
+  return { plan, path, planners, seeds, shard, earlier, heading, notes };
 }
 
 const noResults = { lines: [], saved: [] };

@@ -1,6 +1,6 @@
 import { getSimulatorLimits } from '../core/simulation/simulator-limits.ts';
 import { waitForReplicas } from './phases/replica-catch-up.ts';
-import { checkStart } from './phases/start-check.ts';
+import { type FailedStart, type Start, checkStart } from './phases/start-check.ts';
 import type { EventSink, RunListener, Test } from './test.ts';
 import {
   type Execution,
@@ -11,7 +11,7 @@ import {
 import { runFinalChecks } from './phases/final-checks/final-checks.ts';
 import { runMainPhase } from './phases/main-phase.ts';
 import { type StartedCluster, startCluster } from './phases/start-cluster.ts';
-import { connectClients } from './phases/connect-clients.ts';
+import { type Clients, connectClients } from './phases/connect-clients.ts';
 import { finishRecording, startRecording } from './phases/recording.ts';
 import { recoverFromFaults } from './phases/after-faults.ts';
 
@@ -46,18 +46,30 @@ export async function executeTest(
   }
 }
 
+/** A cluster to which clients can send the workload. */
+export type ReadyCluster = StartedCluster & Clients & { readonly start: Start };
+
+/** Takes started nodes through their setup and the baseline, and connects the clients. */
+export async function makeReady(
+  started: StartedCluster,
+  cleanup: AsyncDisposableStack,
+): Promise<ReadyCluster | FailedStart> {
+  const start = await checkStart(started);
+  if ('notReady' in start) return start;
+  const clients = await connectClients(started, cleanup);
+  return 'notReady' in clients ? { ...start, ...clients } : { ...started, ...clients, start };
+}
+
 async function runPhases(
   started: StartedCluster,
   sink: EventSink,
   cleanup: AsyncDisposableStack,
   onRecorded: (execution: Execution) => void,
 ): Promise<Execution> {
-  const start = await checkStart(started);
-  if ('notReady' in start) return collectFailedStart(started, start);
-  const clients = await connectClients(started, cleanup);
-  if ('notReady' in clients) return collectFailedStart(started, { ...start, ...clients });
+  const ready = await makeReady(started, cleanup);
+  if ('notReady' in ready) return collectFailedStart(started, ready);
 
-  const run = startRecording({ ...started, ...clients, start }, sink, cleanup);
+  const run = startRecording(ready, sink, cleanup);
   try {
     const main = await runMainPhase(run);
     const aftermath = await recoverFromFaults(run, main);

@@ -119,12 +119,25 @@ export function collectExecution(
 /** Returns the execution of a run that ended before clients began. */
 export function collectFailedStart(
   { test, cluster, stopConditions }: ClusterContext,
-  { notReady, baseline, crashes, distances }: FailedStart & Partial<Pick<Start, 'distances'>>,
+  {
+    notReady,
+    baseline,
+    crashes,
+    logEnds = [],
+    distances,
+  }: FailedStart & Partial<Pick<Start, 'distances'>>,
 ): Execution {
   const empty = createEmptyExecution(cluster, stopConditions, notReady);
   // The run's clock has never started, so the times of the crashes count back from now.
   const origin = test.plan.hasOpaqueNodes && { originNs: test.clock.nowNs() };
-  return { ...empty, baseline, crashes, facts: { ...empty.facts, ...distances, ...origin } };
+  const logs = logEnds.length > 0 && { logs: { gaps: [], warnings: logEnds } };
+  return {
+    ...empty,
+    baseline,
+    crashes,
+    ...logs,
+    facts: { ...empty.facts, ...distances, ...origin },
+  };
 }
 
 /** Returns what was recorded before the harness failed, which may already prove a violation. */

@@ -61,6 +61,10 @@ export interface RunListener {
   readonly onSample?: (statusSample: StatusSample) => void;
   /** Called with each node's log before the cluster stops, however the run ends. */
   readonly onLog?: (node: NodeId, log: string) => Promise<void>;
+  /** @internal See `WorldOptions`. */
+  readonly onNodes?: WorldOptions['onNodes'];
+  /** @internal The timers for notes to the user, if those of the run are virtual. */
+  readonly realTimers?: Pick<Clock, 'after'> | undefined;
   /** Ends the main phase early. Faults are still healed, and the history is checked. */
   readonly signal?: AbortSignal | undefined;
 }

@@ -1,109 +1,206 @@
-// Runs a simulated Go program once without clients, to learn what its runs depend on.
-import type { Clock } from '../../core/time/clock.ts';
+// Starts a simulated program once before its runs, to learn what their plans depend on.
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { Cluster } from '../../core/cluster/cluster.ts';
-import { linksBetween } from '../../nemesis/targets.ts';
-import type { CodeCoverage } from '../../core/simulation/code-coverage.ts';
-import { type NodeId, nodeIds } from '../../core/cluster/node-id.ts';
+import { messageOf } from '../../core/failure.ts';
+import { discoverInSettings } from '../../core/options/settings.ts';
 import type { Plan } from '../../core/run/run.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
+import { blameGaps, getSimulatorLimits } from '../../core/simulation/simulator-limits.ts';
 import { UnsupportedUse } from '../../core/simulation/unsupported-use.ts';
-import { findLeader, isSettled, observe } from '../../runner/observer.ts';
-import { waitUntilReady } from '../../runner/phases/prepare-cluster.ts';
-import { splitByShard } from '../../runner/shards.ts';
+import type { System } from '../../core/system/system.ts';
+import { makeReady } from '../../runner/execute.ts';
+import {
+  findCostlyStart,
+  isRestartCostly,
+  maxWaitMs,
+  measureElections,
+} from '../../runner/measure-cluster.ts';
+import { explainInterruption } from '../../runner/phases/readiness.ts';
+import type { FailedStart } from '../../runner/phases/start-check.ts';
+import { startCluster } from '../../runner/phases/start-cluster.ts';
+import type { RunListener, Test } from '../../runner/test.ts';
 import { defaultConditions } from '../../worlds/simulator/conditions.ts';
 import { createSimulatedWorld } from '../../worlds/simulator/world.ts';
+import type { ProgressOptions } from '../progress-options.ts';
 import type { Parts } from '../registry/parts.ts';
+import { createTest } from './create-test.ts';
+import { followSimulation } from './follow-simulation.ts';
+import {
+  getMeasurementDirectory,
+  recallMeasurement,
+  rememberMeasurement,
+} from './measurement-cache.ts';
+import type { Measurement } from './program-profile.ts';
+import { defaultLoad } from './swarm-ranges.ts';
 
-export interface ProgramProfile {
-  /** The median time from the isolation of a leader to its successor. Absent if none was seen. */
-  readonly electionMs?: number | undefined;
-  /** Absent for other systems. */
-  readonly code?: Omit<CodeCoverage, 'blocks'> | undefined;
+/** A slower failover is more likely a bug than a design, and would give runs of ten virtual minutes. */
+const maxElectionMs = 10_000;
+
+export interface MeasureOptions extends ProgressOptions {
+  /** Whether seeds choose the length of their runs, which depends on the cost of a start. Default: false. */
+  readonly isWideSwarm?: boolean;
+  /** Whether the caller needs the functions of a Go program. Default: false. */
+  readonly needsCode?: boolean;
 }
 
-const elections = 5;
-const maxWaitMs = 30_000;
-const minPollMs = 20;
+/** A measurement whose time scale is bounded. */
+export interface MeasuredProgram extends Measurement {
+  /** Present if the failover was too slow to be the time scale. */
+  readonly warning?: string;
+}
 
-/** The result depends on the plan's program, nodes and settings, but not on its seed. */
+/**
+ * The result depends on the plan's program, workload, nodes and settings, but not on its seed. It is
+ * empty if the cluster does not start, which the run then records with its verdict.
+ */
 export async function measureProgram(
-  plan: Plan,
+  draft: Plan,
   parts: Parts,
-  onNote?: (line: string) => void,
-): Promise<ProgramProfile> {
-  if (plan.hasOpaqueNodes !== true) return {};
+  options: MeasureOptions,
+): Promise<MeasuredProgram> {
+  if (draft.hasOpaqueNodes !== true) return {};
   const { system } = parts;
-  const world = createSimulatedWorld();
-  const { clock } = world.time;
-  const timesMs: number[] = [];
-  try {
-    await world.time.run(async () => {
-      await using cluster = await world.start({
-        system,
-        nodes: nodeIds(plan.nodes),
-        settings: plan.settings,
-        conditions: {
-          ...defaultConditions,
-          clocks: { ...plan.conditions?.clocks, ...defaultConditions.clocks },
-        },
-        runId: 'measured',
-        owner: '',
-        linkFaults: true,
-        workDir: '',
-        keep: false,
-        // What the simulator refuses a native program recurs in the run, whose verdict names it.
-        onControlLost: () => undefined,
-      });
-      await waitUntilReady({ ...parts, plan, clock }, cluster, {});
-      if (system.driver.reportsLeader !== true || plan.nodes < 2) return;
-      for await (const timeMs of timeElections(cluster, parts, clock)) timesMs.push(timeMs);
-    });
-  } catch (error) {
-    // Any other error recurs in the run, which reports it with the nodes' logs.
-    if (error instanceof UnsupportedUse) throw error;
-  }
-  const medianMs = timesMs.sort((one, other) => one - other)[timesMs.length >> 1];
-  const electionMs = medianMs && Number(medianMs.toPrecision(2));
-  if (electionMs !== undefined)
-    onNote?.(`${system.name} replaces a leader in about ${electionMs} ms`);
-  else if (plan.nodes > 1 && system.driver.reportsLeader !== true)
+  const { isWideSwarm = false, needsCode = false, onNote } = options;
+  const isGo = system.launch.go !== undefined;
+  const wanted = {
+    elections: system.driver.reportsLeader === true && draft.nodes > 1,
+    starts: isWideSwarm && !isGo,
+  };
+  if (draft.nodes > 1 && !wanted.elections)
     onNote?.(
       `${system.name} has no \`leader\` in its system file, so faults have default durations`,
     );
-  else if (plan.nodes > 1)
-    onNote?.(`no election of ${system.name} could be measured, so faults have default durations`);
-  return { electionMs, code: world.getCodeCoverage() };
+  if (!wanted.elections && !wanted.starts && !(needsCode && isGo)) return {};
+
+  const plan = createMeasuringPlan(draft);
+  const recalled = await recallMeasurement(plan);
+  const isEnough = !wanted.starts || recalled?.hasCostlyStarts !== undefined;
+  const found = (isEnough ? recalled : undefined) ?? (await measure(plan, parts, wanted, options));
+  if (found === undefined) return {};
+  if (wanted.starts && found.hasCostlyStarts === true)
+    onNote?.(`${system.name} is costly to start, so seeds have fewer restarts and longer runs`);
+  return wanted.elections ? adoptTimeScale(found, system, onNote) : found;
 }
 
-/** Isolates one leader after another, and stops if the cluster does not elect or settle in time. */
-async function* timeElections(
-  cluster: Cluster,
-  { system }: Parts,
-  clock: Clock,
-): AsyncGenerator<number> {
-  const nowNs = (): number => clock.nowNs();
-  await using observer = observe({ cluster, system, clock, nowNs, intervalMs: maxWaitMs });
-  /** Returns the time until a condition holds, to within a tenth. */
-  const measureUntil = async (isDone: () => Promise<boolean>): Promise<number | undefined> => {
-    const startNs = nowNs();
-    for (let waitedMs = 0; waitedMs < maxWaitMs; waitedMs = (nowNs() - startNs) / 1e6) {
-      await clock.sleep(Math.max(minPollMs, waitedMs / 10));
-      if (await isDone()) return (nowNs() - startNs) / 1e6;
-    }
-    return undefined;
-  };
-  const findFirstLeader = async (except = ''): Promise<NodeId | undefined> => {
-    const [shard] = splitByShard(await observer.look()).values();
-    return shard && findLeader({ ...shard, statuses: { ...shard.statuses, [except]: null } });
-  };
-  for (let count = 0; count < elections; count++) {
-    const settledMs = await measureUntil(async () => isSettled(await observer.look()));
-    const leader = await findFirstLeader();
-    if (settledMs === undefined || leader === undefined) return;
-    const others = cluster.nodes.map(({ id }) => id).filter((id) => id !== leader);
-    await cluster.network.apply({ cut: linksBetween([leader], others) });
-    const timeMs = await measureUntil(async () => (await findFirstLeader(leader)) !== undefined);
-    if (timeMs === undefined) return;
-    yield timeMs;
-    await cluster.network.apply({ cut: [] });
+function adoptTimeScale(
+  found: Measurement,
+  { name }: System,
+  onNote: ProgressOptions['onNote'],
+): MeasuredProgram {
+  const { electionMs } = found;
+  if (electionMs === undefined) {
+    onNote?.(
+      `${name} did not replace a leader within ${maxWaitMs / 1000} s, so faults have default durations`,
+    );
+    return found;
   }
+  if (electionMs <= maxElectionMs) {
+    onNote?.(`${name} replaces a leader in about ${electionMs} ms`);
+    return found;
+  }
+  const warning = `${name} needs about ${electionMs / 1000} s to replace an isolated leader, which may be a bug. Faults are timed as for ${maxElectionMs / 1000} s, so many end before a failover; shorten its timeouts, or raise --nemesis-interval and --time`;
+  onNote?.(`warning: ${warning}`);
+  return { ...found, electionMs: maxElectionMs, warning };
+}
+
+/** Leaves out everything that a seed or a flag of the load may have chosen. */
+function createMeasuringPlan(draft: Plan): Plan {
+  const { workload, system, systemFile, programSha256, settings, nodes, roles } = draft;
+  const { checkerOptions, checksMismatches = false } = draft;
+  return {
+    workload,
+    system,
+    ...(systemFile && { systemFile }),
+    ...(programSha256 !== undefined && { programSha256 }),
+    settings,
+    world: 'sim',
+    hasOpaqueNodes: true,
+    nodes,
+    ...(roles && { roles }),
+    ...(checkerOptions && { checkerOptions }),
+    checksMismatches,
+    ...defaultLoad,
+    opsPerKey: 200,
+    timeoutMs: 10_000,
+    timeMs: 0,
+    ops: 0,
+    nemesis: [],
+    nemesisIntervalMs: 0,
+    seed: 0,
+    faults: [],
+    thresholds: [],
+    conditions: {
+      ...defaultConditions,
+      clocks: { ...draft.conditions?.clocks, ...defaultConditions.clocks },
+    },
+  };
+}
+
+type Wanted = Readonly<Record<'elections' | 'starts', boolean>>;
+
+/** Resolves with undefined if the cluster does not start. */
+async function measure(
+  plan: Plan,
+  parts: Parts,
+  wanted: Wanted,
+  { signal, onNote, onProgress }: ProgressOptions,
+): Promise<Measurement | undefined> {
+  const { name, settings } = parts.system;
+  discoverInSettings(settings, plan.settings);
+  const world = createSimulatedWorld();
+  const test = createTest({ plan, parts, world, keep: false }, { runId: 'measured', workDir: '' });
+  const directory = getMeasurementDirectory(plan);
+  const logsPath = join(directory, 'nodes');
+  onNote?.(`starting ${name} to measure it; logs in ${logsPath}`);
+  using follower = followSimulation(directory);
+  const { onNodes, realTimers } = follower;
+  const listener = { signal, onNote, onProgress, onNodes, realTimers };
+  try {
+    const running = world.time.run(() => experiment(test, listener, wanted));
+    const { files, ...profile } = await explainInterruption(running, listener);
+    const measurement = { ...profile, code: world.getCodeCoverage() };
+    await rememberMeasurement(plan, { measurement, files });
+    await rm(logsPath, { recursive: true, force: true }).catch(() => undefined);
+    return measurement;
+  } catch (error) {
+    await follower.writeLogs();
+    if (error instanceof UnsupportedUse || signal?.aborted === true) throw error;
+    const message = maskSecrets(`${name} could not be measured: ${messageOf(error)}`);
+    for (const line of message.split('\n')) onNote?.(line);
+    return undefined;
+  }
+}
+
+/** Starts the cluster as a run does, and makes the measurements in place of a workload. */
+async function experiment(
+  test: Test,
+  listener: RunListener,
+  wanted: Wanted,
+): Promise<Measurement & { readonly files: readonly string[] }> {
+  await using cleanup = new AsyncDisposableStack();
+  const started = await startCluster(test, listener, cleanup);
+  const ready = await makeReady(started, cleanup);
+  const { cluster, stopConditions } = started;
+  if ('notReady' in ready) throw new Error(describeFailedStart(ready, cluster));
+  const costlyNode = wanted.starts ? findCostlyStart(cluster.nodes) : undefined;
+  const electionMs = wanted.elections ? await measureElections(ready) : undefined;
+  // It comes last, so that the other results are the same without it.
+  const hasCostlyStarts = costlyNode !== undefined && (await isRestartCostly(ready, costlyNode));
+  if (stopConditions.signal.aborted)
+    throw new Error(stopConditions.explainLostControl() ?? 'it was interrupted');
+  // Only a program with elections is measured by every command, which must all give one plan.
+  const hasUnusedKeys = wanted.elections && ready.readsAbsentKeys && ready.firstKey === 0;
+  return {
+    electionMs,
+    ...(hasUnusedKeys && { hasUnusedKeys }),
+    ...(wanted.starts && { hasCostlyStarts }),
+    files: cluster.listRealFiles?.() ?? [],
+  };
+}
+
+function describeFailedStart({ notReady, logEnds = [] }: FailedStart, cluster: Cluster): string {
+  const { simulatorGaps = {} } = getSimulatorLimits(cluster.collectFacts?.());
+  const gaps = [...new Set(Object.values(simulatorGaps).flat())].toReversed();
+  return [notReady, ...(gaps.length === 0 ? [] : [blameGaps(gaps)]), ...logEnds].join('\n');
 }

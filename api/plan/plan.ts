@@ -36,15 +36,15 @@ import {
   assertWorldSupported,
 } from '../worlds/compatibility.ts';
 import { planDate, planProgram } from './program.ts';
+import type { ProgramProfile } from './program-profile.ts';
 import { listProgramRanges } from './program-ranges.ts';
 
 /** The run options after the system and workload have been resolved. */
 type Choices = Omit<RunChoices, 'system'> &
-  FaultOptions & {
+  FaultOptions &
+  ProgramProfile & {
     /** The seeds from which coverage-guided selection derived this one, parent first. */
     readonly ancestors?: readonly number[];
-    /** From `measureProgram`. */
-    readonly electionMs?: number | undefined;
   };
 
 /**
@@ -172,6 +172,7 @@ function chooseSwarm(
         system,
         options.nodes ?? getDefaultNodes(system),
         options.electionMs ?? defaultElectionMs,
+        options.hasCostlyStarts,
       ),
   });
 }
@@ -205,9 +206,9 @@ function planLoad(
 
 function planSimulation(
   { launch }: System,
-  { seed, electionMs, date }: Choices & Pick<Plan, 'seed'>,
+  { seed, electionMs, hasUnusedKeys, date }: Choices & Pick<Plan, 'seed'>,
   mode: Mode,
-): Pick<Plan, 'mode' | 'conditions' | 'electionMs'> {
+): Pick<Plan, 'mode' | 'conditions' | 'electionMs' | 'hasUnusedKeys'> {
   const drawn = randomConditions(seed);
   const conditions = {
     ...drawn,
@@ -221,6 +222,7 @@ function planSimulation(
     mode,
     conditions: mode === 'liveness' ? steadyConditions(conditions) : conditions,
     ...(electionMs !== undefined && { electionMs }),
+    ...(hasUnusedKeys && { hasUnusedKeys }),
   };
 }
 

@@ -14,6 +14,13 @@ const rates = { min: 5, max: 200 };
 const isElectionAmbush = ({ name }: Nemesis, variant: string): boolean =>
   name === 'ambush' && isScripted(variant);
 const isCrash = anyOf('ambush:kill', 'ambush:power');
+/** Within one fault, these restart nodes again and again. */
+const restartsOften = anyOf(
+  'ambush:kill',
+  'ambush:power',
+  'power:after-sending',
+  'power:after-syncing',
+);
 /** No other node can move on while a single one is paused. */
 const needsPeers = anyOf('pause', 'ambush:pause', 'ambush:isolate');
 
@@ -22,28 +29,11 @@ export function listProgramRanges(
   { driver, extensions }: System,
   nodes: number,
   electionMs: number,
+  hasCostlyStarts = false,
 ): readonly SwarmRange[] {
-  const { toMs, toRate } = createScale(electionMs);
+  const { toMs } = createScale(electionMs);
   const timeMs = Math.max(minTimeMs, toMs(electionsPerRun));
-  const mixed: SwarmRange = {
-    ...narrowRange,
-    timeMs,
-    timeoutsMs: [0.3, 0.5, 2].map((elections) => Math.max(minTimeoutMs, toMs(elections))),
-    intervalsMs: [1, 2, 3].map(toMs),
-    // A key that is soon retired keeps the evidence that later writes would destroy.
-    opsPerKey: [5, 200, 200],
-    // An ambush on elections runs alone, and would leave the other faults no time. A disk error may need a restart.
-    omits: (...fault) =>
-      isElectionAmbush(...fault) ||
-      (driver.reportsLeader !== true && anyOf('disk')(...fault)) ||
-      (nodes === 1 && needsPeers(...fault)),
-    load: (rng) => ({
-      concurrency: rng.pick([6, 10, 15]),
-      rate: toRate(rng.pick([10, 20, 40, 80])),
-      keys: rng.pick([1, 2, 5, 20]),
-      readRatio: rng.pick([0.2, 0.5, 0.8]),
-    }),
-  };
+  const mixed = createMixedRange(driver, nodes, { electionMs, timeMs });
   // The second fault causes the elections and the catching up that the first one interrupts.
   const crashes: SwarmRange = {
     ...mixed,
@@ -76,13 +66,75 @@ export function listProgramRanges(
     }),
   };
   const [calls, failedCalls] = listStorageRanges(long, electionMs);
-  const ranges = [mixed, mixed, crashes, crashes, disks, stalls, stalls, long, calls];
-  ranges.push(failedCalls, failedCalls);
+  // If starts are costly, the first one is spread over a longer run, and most seeds have few others.
+  const lengthen = (range: SwarmRange): SwarmRange =>
+    hasCostlyStarts ? { ...range, timeMs: 2 * timeMs } : range;
+  const sparse: SwarmRange = {
+    ...lengthen(mixed),
+    intervalsMs: [4, 8, 12].map(toMs),
+    omits: (...fault) => restartsOften(...fault) || mixed.omits?.(...fault) === true,
+  };
+  const ranges = hasCostlyStarts
+    ? [
+        sparse,
+        sparse,
+        sparse,
+        sparse,
+        sparse,
+        crashes,
+        disks,
+        lengthen(stalls),
+        lengthen(stalls),
+        calls,
+        failedCalls,
+      ]
+    : [
+        mixed,
+        mixed,
+        crashes,
+        crashes,
+        disks,
+        stalls,
+        stalls,
+        long,
+        calls,
+        failedCalls,
+        failedCalls,
+      ];
   const holdsElections = nodes > 2 && driver.reportsLeader === true;
-  ranges.push(...(nodes > 1 ? listClusterRanges(mixed, electionMs, holdsElections) : [disks]));
+  ranges.push(
+    ...(nodes > 1 ? listClusterRanges(lengthen(mixed), electionMs, holdsElections) : [disks]),
+  );
   const declared = extensions?.nemeses?.map(({ name }) => name) ?? [];
   if (declared.length > 0) ranges.push(...listOperatorRanges(mixed, electionMs, declared, nodes));
   return ranges;
+}
+
+function createMixedRange(
+  driver: System['driver'],
+  nodes: number,
+  { electionMs, timeMs }: Readonly<Record<'electionMs' | 'timeMs', number>>,
+): SwarmRange {
+  const { toMs, toRate } = createScale(electionMs);
+  return {
+    ...narrowRange,
+    timeMs,
+    timeoutsMs: [0.3, 0.5, 2].map((elections) => Math.max(minTimeoutMs, toMs(elections))),
+    intervalsMs: [1, 2, 3].map(toMs),
+    // A key that is soon retired keeps the evidence that later writes would destroy.
+    opsPerKey: [5, 200, 200],
+    // An ambush on elections runs alone, and would leave the other faults no time. A disk error may need a restart.
+    omits: (...fault) =>
+      isElectionAmbush(...fault) ||
+      (driver.reportsLeader !== true && anyOf('disk')(...fault)) ||
+      (nodes === 1 && needsPeers(...fault)),
+    load: (rng) => ({
+      concurrency: rng.pick([6, 10, 15]),
+      rate: toRate(rng.pick([10, 20, 40, 80])),
+      keys: rng.pick([1, 2, 5, 20]),
+      readRatio: rng.pick([0.2, 0.5, 0.8]),
+    }),
+  };
 }
 
 /** Faults go through the kinds of storage calls, of which the rare ones need many writes. */

@@ -31,6 +31,7 @@ export function moveToWorld(plan: Plan, world: WorldName, system: System, drop: 
   const {
     conditions,
     hasOpaqueNodes: _,
+    hasUnusedKeys: _keys,
     electionMs: _election,
     programSha256: _program,
     ...rest
@@ -61,6 +62,7 @@ export function moveToSystem(repetition: Repetition, system: System): Repetition
     roles: savedRoles,
     upgrade: _upgrade,
     hasOpaqueNodes: _opaque,
+    hasUnusedKeys: _keys,
     electionMs: _election,
     programSha256: _program,
     ...rest

@@ -19,6 +19,7 @@ import {
 } from '../../results/run-directory.ts';
 import { createRunId } from './run-id.ts';
 import { type TestRequest, createTest } from '../plan/create-test.ts';
+import { followSimulation } from '../plan/follow-simulation.ts';
 import { shiftLabels } from '../../worlds/simulator/linux/node-log.ts';
 
 /** Executes a test and writes its events to the run's directory as they happen. */
@@ -40,9 +41,12 @@ export async function executeIntoDirectory(
     await using statusSamples = await openJournal<StatusSample>(
       join(directory.path, statusSamplesFile),
     );
-    const execute = request.world.time === undefined ? executeTest : executeInVirtualTime;
+    const execute = (own: ExecutionListener): Promise<Execution> =>
+      request.world.time === undefined
+        ? executeTest(test, journal, own)
+        : executeInVirtualTime(test, { journal, directory }, own);
     let originMs: number | undefined;
-    const execution = await execute(test, journal, {
+    const execution = await execute({
       ...nameNodesIn(listener, request.plan),
       onSample(statusSample) {
         originMs ??= Date.now() - statusSample.timeNs / 1e6;
@@ -84,11 +88,11 @@ function nameNodesIn(listener: ExecutionListener, plan: Plan): ExecutionListener
 
 /**
  * Virtual time cannot wait for real I/O, so events and logs stay in memory until the run finishes
- * or fails. If the process dies, the seed reproduces the run.
+ * or fails. If the process dies, the seed reproduces the run, and a program leaves the end of its logs.
  */
 async function executeInVirtualTime(
   test: Test,
-  journal: Journal<HistoryEvent>,
+  { journal, directory }: { journal: Journal<HistoryEvent>; directory: RunDirectory },
   listener: ExecutionListener,
 ): Promise<Execution> {
   const { time } = test.world;
@@ -106,9 +110,10 @@ async function executeInVirtualTime(
     return Promise.resolve();
   };
   try {
-    const execution = await time.run(() =>
-      executeTest(test, { ...noSink, append }, { ...listener, onLog: keepLog }),
-    );
+    using follower = test.plan.hasOpaqueNodes && followSimulation(directory.path);
+    const { onNodes, realTimers } = follower ?? {};
+    const own = { ...listener, onNodes, realTimers, onLog: keepLog };
+    const execution = await time.run(() => executeTest(test, { ...noSink, append }, own));
     // A run that fails to start has no events, and states its origin itself.
     if (typeof execution.facts.originNs === 'number') ({ originNs } = execution.facts);
     return originNs === undefined

@@ -56,19 +56,19 @@ export function runAndAnnounce(
   call: RunOptions,
   onVerdict: (run: Run) => void,
 ): Promise<RunResult> {
-  const { signal, onProgress, ...options } = call;
+  const { signal, onProgress } = call;
   return withLocalFallback(call, async (chooser) => {
-    const request = await createRunRequest(options, chooser);
+    const request = await createRunRequest(call, chooser);
     return cleanAndRun({ ...request, onVerdict }, { signal, onProgress, onNote: call.onNote });
   });
 }
 
 /** Validates the options of a run, loads its system, chooses a world and creates its plan. */
 export async function createRunRequest(
-  call: Omit<RunOptions, 'signal' | 'onProgress'>,
+  call: RunOptions,
   chooser: WorldChooser = chooseWorld,
 ): Promise<RunRequest> {
-  const { workload, system: wanted, onNote, ...given } = call;
+  const { workload, system: wanted, signal, onProgress, onNote, ...given } = call;
   const accepted = validateOptions(runOptions, given);
   const schedule = await findFaultSchedule(accepted);
   const options = { ...accepted, schedule };
@@ -80,9 +80,11 @@ export async function createRunRequest(
   const automatic = isWorldName(options.world) ? undefined : await choose();
   await buildWithProgress(parts.system, automatic?.world.name ?? expected, onNote);
   const draft = createPlan(parts, automatic?.world.name ?? expected, options);
-  const { electionMs } = await measureProgram(draft, parts, onNote);
-  const plan =
-    electionMs === undefined ? draft : createPlan(parts, draft.world, { ...options, electionMs });
+  const isWideSwarm = options.swarm === 'wide';
+  const profile = await measureProgram(draft, parts, { isWideSwarm, signal, onProgress, onNote });
+  const plan = draft.hasOpaqueNodes
+    ? createPlan(parts, draft.world, { ...options, ...profile })
+    : draft;
   blameInput(`the workload "${plan.workload}"`, () => assertGeneratorsWork(parts.workload, plan));
   const { world, why } = automatic ?? (await choose());
   const { bug = 'none' } = plan.settings;

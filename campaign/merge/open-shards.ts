@@ -56,12 +56,20 @@ async function openShard(path: string): Promise<CampaignShard> {
 
 function assertSameCampaign(parts: readonly CampaignShard[]): void {
   const [first, ...others] = parts;
-  // Shards may begin on different days, and the date can change the measured elections.
+  // Shards may begin on different days, and the date can change what was measured.
   const campaignKey = ({ plan }: CampaignShard): string =>
     JSON.stringify([
       plan.dtest,
       plan.seeds,
-      plan.combinations.map(({ date: _date, electionMs: _election, ...rest }) => rest),
+      plan.combinations.map(
+        ({
+          date: _date,
+          electionMs: _election,
+          hasUnusedKeys: _keys,
+          hasCostlyStarts: _starts,
+          ...rest
+        }) => rest,
+      ),
     ]);
   const mismatch = others.find(
     (each) => first !== undefined && campaignKey(each) !== campaignKey(first),

@@ -46,6 +46,8 @@ export interface Cluster extends AsyncDisposable {
   readonly openEntry?: () => Promise<Node>;
   /** @internal Returns the facts that are known only at the end of a run. */
   readonly collectFacts?: () => Cluster['facts'];
+  /** @internal Lists the files of this machine that its simulated programs have used. */
+  readonly listRealFiles?: () => readonly string[];
   /** Describes each time that Kubernetes has restarted a container of a node. */
   readonly listKubeletRestarts?: () => readonly string[];
 }
@@ -93,6 +95,8 @@ export interface Node {
   refusesConnections?(): Promise<boolean>;
   /** @internal Returns the stacks of all threads, and writes them to the log. The process keeps running. */
   dumpStacks?(): Promise<readonly ThreadStack[]>;
+  /** @internal Counts what the current process and its children have asked of the simulated kernel. */
+  countKernelRequests?(): number;
   /** Returns the last 1 MiB of the node's output, across restarts. */
   logs(): Promise<string>;
 }

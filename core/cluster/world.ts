@@ -1,5 +1,5 @@
 import type { Clock } from '../time/clock.ts';
-import type { Cluster, WorldName } from './cluster.ts';
+import type { Cluster, Node, WorldName } from './cluster.ts';
 import type { Conditions } from '../simulation/conditions.ts';
 import type { FaultNeeds } from '../faults/fault-needs.ts';
 import type { ReportedViolation } from '../protocol/invariant.ts';
@@ -67,6 +67,8 @@ export interface WorldOptions extends FaultNeeds {
    */
   readonly workDir: string;
   readonly onProgress?: (message: string) => void;
+  /** @internal Called before simulated programs start, so that their logs can be followed. */
+  readonly onNodes?: ((nodes: readonly Node[]) => void) | undefined;
   /** Aborts when the user interrupts the start. */
   readonly signal?: AbortSignal | undefined;
   /** Clients must reach the nodes without a tunnel, as a benchmark requires. Default: false. */

@@ -29,8 +29,10 @@ export interface Plan {
   readonly world: WorldName;
   /** The simulator runs this system's nodes as whole programs, and cannot inspect them. */
   readonly hasOpaqueNodes?: true;
-  /** How long a simulated program took to replace a leader. Absent if it was not seen to. */
+  /** How long a simulated program took to replace a leader, up to 10 s. Absent if it was not seen to. */
   readonly electionMs?: number;
+  /** When dtest measured a simulated program, its keys were unused. The run then checks only a few. */
+  readonly hasUnusedKeys?: true;
   /** The hash of the program that dtest built from the system's `go`. */
   readonly programSha256?: string;
   readonly nodes: number;

@@ -15,6 +15,8 @@ const sampledKeys = [
   ...Array.from({ length: precheckedKeys }, (_, key) => key),
   ...Array.from({ length: 72 }, (_, step) => Math.floor(precheckedKeys * 1.1 ** step)),
 ];
+/** Enough to notice that `setup` has begun to write keys since an earlier search. */
+const spotCheckedKeys = [0, 1, 2, 10, 50];
 const maxReaders = 10;
 /** Services may store keys as 32-bit integers. */
 const maxRuns = 2 ** 14;
@@ -30,6 +32,8 @@ export interface KeyOptions extends ConnectOptions {
   readonly workload?: Pick<Workload, 'operations' | 'probe'> | undefined;
   /** How many clients may read at once. Default: 1. */
   readonly concurrency?: number;
+  /** Whether a search has found the first range unused in a cluster that was set up in the same way. */
+  readonly hasUnusedKeys?: boolean | undefined;
   /** Called with what the search is doing. */
   readonly onProgress?: (message: string) => void;
 }
@@ -77,7 +81,9 @@ export async function findUnusedKeys(options: KeyOptions): Promise<KeyStart> {
   );
   const run = await firstUnusedRun(search, (each) => {
     options.onProgress?.(`looking for unused keys from ${each * keysPerRun}`);
-    return isRangeUsed(each, { ...search, isUnused }, readers);
+    const isKnown = options.hasUnusedKeys === true && each === 0;
+    const keys = isKnown ? spotCheckedKeys : search.sampledKeys;
+    return isRangeUsed(each, { ...search, sampledKeys: keys, isUnused }, readers);
   });
   if (run !== null)
     return { firstKey: run * keysPerRun, readsAbsentKeys, ...(isUnused && { isUnused }) };

@@ -11,6 +11,8 @@ import { createWorkers } from '../clients/workers.ts';
 /** Clients that are ready to send the workload. */
 export interface Clients extends Pick<RunContext, 'workers' | 'readsAbsentKeys'> {
   readonly balancer: LoadBalancer | undefined;
+  /** The start of the run's keys. */
+  readonly firstKey: number;
   /** What the nodes logged before the workload. */
   readonly startupLogs: Logs;
 }
@@ -37,6 +39,7 @@ export async function connectClients(
     timeoutMs: Math.max(timeoutMs, minSearchTimeoutMs),
     workload: test.workload,
     concurrency,
+    hasUnusedKeys: plan.hasUnusedKeys,
     onProgress: (message) => meter.say(message),
   });
   const keys = await unlessCrashed(search, test, cluster);
@@ -55,5 +58,5 @@ export async function connectClients(
   if (test.world.time === undefined) await workers.connect();
   // Must finish before the workload, or a crash in its first operations would count as part of startup.
   const startupLogs = await readLogs(cluster.nodes, test);
-  return { workers, readsAbsentKeys, balancer, startupLogs };
+  return { workers, firstKey, readsAbsentKeys, balancer, startupLogs };
 }

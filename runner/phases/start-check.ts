@@ -4,12 +4,14 @@ import type { Verdict } from '../../core/verdict/verdict.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { findExitAtStart } from '../../core/cluster/incarnation.ts';
 import { getSimulatorLimits } from '../../core/simulation/simulator-limits.ts';
+import { UnsupportedUse } from '../../core/simulation/unsupported-use.ts';
+import { messageOf } from '../../core/message-of.ts';
 import { hasStorage } from '../../core/cluster/real-node.ts';
 import type { ClusterContext, StartFindings } from '../run-context.ts';
 import { createNotReadyVerdict, runBaseline } from './baseline.ts';
 import { prepareCluster } from './prepare-cluster.ts';
 import { NotReady, SeveralLeaders } from './readiness.ts';
-import { monitorStart } from './start-monitor.ts';
+import { monitorStart, quoteLogEnds } from './start-monitor.ts';
 import { mayHaveOneObject } from '../test.ts';
 import { findExits } from '../monitor.ts';
 import { placeNodes } from '../distances.ts';
@@ -30,6 +32,8 @@ export interface FailedStart {
   readonly notReady: string;
   readonly baseline: Verdict | undefined;
   readonly crashes: readonly JudgedCrash[];
+  /** The last log lines of simulated programs, unless a crash has its own. */
+  readonly logEnds?: readonly string[];
 }
 
 /** Checks that the cluster serves and that the faults work, and prepares it for the workload. */
@@ -44,8 +48,12 @@ export async function checkStart(context: ClusterContext): Promise<Start | Faile
     if (listener.signal?.aborted !== true) nemeses = await runPreflight(test, cluster, listener);
   }
   const { notReady, baseline, baselineEvents = [], presumesStandbys = false } = await checking;
-  if (notReady !== null)
-    return { notReady, baseline, crashes: await findExits(test, cluster.nodes) };
+  if (notReady !== null) {
+    const crashes = await findExits(test, cluster.nodes);
+    const needsLogs = plan.hasOpaqueNodes === true && crashes.length === 0;
+    const logEnds = needsLogs ? await quoteLogEnds(cluster.nodes) : [];
+    return { notReady, baseline, crashes, logEnds };
+  }
 
   // A power failure should hit what clients wrote, not the installation.
   for (const { storage } of cluster.nodes.filter(hasStorage)) await storage.sync();
@@ -64,17 +72,14 @@ interface Readiness {
 
 /**
  * Sets the cluster up, waits until it is ready, then runs the baseline. Some failures to become ready are verdicts
- * and not errors: a simulated cluster that violates an invariant, throws, keeps several leaders or exits after a gap in the simulator, and a
+ * and not errors: a simulated cluster that violates an invariant, throws, keeps several leaders or fails after a gap in the simulator, and a
  * user-defined cluster that runs but never forms.
  */
 async function checkReadiness(context: ClusterContext): Promise<Readiness> {
   const { test, cluster, listener, stopConditions, meter } = context;
   const { plan, system } = test;
-  using monitor = monitorStart(
-    cluster.nodes,
-    test.clock,
-    test.world.time === undefined ? listener.onNote : undefined,
-  );
+  const timers = test.world.time === undefined ? test.clock : listener.realTimers;
+  using monitor = monitorStart(cluster.nodes, timers ?? test.clock, timers && listener.onNote);
   let presumesStandbys = false;
   const startListener = {
     ...listener,
@@ -97,14 +102,17 @@ async function checkReadiness(context: ClusterContext): Promise<Readiness> {
   } catch (error) {
     if (isSimulated && error instanceof SeveralLeaders) return { notReady: error.message };
     if (hasViolation()) return { notReady: 'the cluster never became ready' };
-    const { simulatorGaps } = getSimulatorLimits(cluster.collectFacts?.());
-    if (simulatorGaps !== undefined && findExitAtStart(error) !== undefined) {
-      const notReady = 'a node exited';
+    if (listener.signal?.aborted === true || error instanceof UnsupportedUse) throw error;
+    const hasExited = findExitAtStart(error) !== undefined;
+    if (getSimulatorLimits(cluster.collectFacts?.()).simulatorGaps !== undefined) {
+      const notReady = hasExited ? 'a node exited' : messageOf(error);
       return { notReady, baseline: createNotReadyVerdict(notReady, test) };
     }
     if (error instanceof NotReady && system.traits?.needsBaseline === true) {
       return { notReady: error.message, baseline: createNotReadyVerdict(error.message, test) };
     }
+    if (plan.hasOpaqueNodes === true && !hasExited && error instanceof Error)
+      error.message = [error.message, ...(await quoteLogEnds(cluster.nodes))].join('\n');
     throw error;
   }
   // Operations that a stateful generator does not know of would make its state wrong.

@@ -66,6 +66,7 @@ function startNodes(
     onProgress: (message) => meter.say(message),
     signal: listener.signal,
     onLog: listener.onLog,
+    onNodes: listener.onNodes,
     onWarning: (message) => listener.onNote?.(`warning: ${message}`),
     onControlLost: stopConditions.onControlLost,
     onInvariantViolation: stopConditions.onInvariantViolation,

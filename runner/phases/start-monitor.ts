@@ -2,6 +2,7 @@ import type { Clock } from '../../core/time/clock.ts';
 import type { Node } from '../../core/cluster/cluster.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
+import { removeTimeLabel } from '../logs/line-times.ts';
 
 /** Tells the user what a slow start is waiting for. Dispose of it when the cluster is ready. */
 export interface StartMonitor extends Disposable {
@@ -48,9 +49,25 @@ export function monitorStart(
 }
 
 async function readLogTail(node: Node): Promise<readonly string[]> {
+  return takeLast(await readLines(node)).map((line) => `  ${node.id} | ${line}`);
+}
+
+/** Quotes what the first few simulated programs printed last, in one sentence for each. */
+export async function quoteLogEnds(nodes: readonly Node[]): Promise<string[]> {
+  const quotes: string[] = [];
+  for (const node of nodes) {
+    const lines = (await readLines(node)).map(removeTimeLabel);
+    const last = takeLast(lines.filter((line) => !line.startsWith('[dtest] ')));
+    if (last.length > 0) quotes.push(`the log of ${node.id} ends with "${last.join('", "')}"`);
+  }
+  return quotes.slice(0, maxNodes);
+}
+
+async function readLines(node: Node): Promise<readonly string[]> {
   const log = await node.logs().catch(() => '');
-  const lines = log.split('\n').filter((line) => line.trim() !== '');
-  return lines
-    .slice(-maxLogLines)
-    .map((line) => `  ${node.id} | ${maskSecrets(line).slice(0, maxLineLength)}`);
+  return log.split('\n').filter((line) => line.trim() !== '');
+}
+
+function takeLast(lines: readonly string[]): string[] {
+  return lines.slice(-maxLogLines).map((line) => maskSecrets(line).slice(0, maxLineLength));
 }

@@ -39,6 +39,7 @@ export const inGate: readonly string[] = [
     'docker/starts',
   ]),
   ...listFiles('long', [
+    'api/plan/measure-program',
     'api/run/causes',
     'api/run/evidence',
     'api/run/findings',

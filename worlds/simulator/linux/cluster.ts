@@ -27,6 +27,9 @@ export async function startLinuxCluster(
     seed = 0,
     conditions = defaultConditions,
     electionMs = defaultElectionMs,
+    signal,
+    onProgress,
+    onNodes,
   }: WorldOptions,
 ): Promise<Cluster & Quiescence & Ambushable> {
   const rng = rngOf(seed, 'simulator');
@@ -51,12 +54,15 @@ export async function startLinuxCluster(
   });
   time.use(created);
   const { machines } = created;
+  onNodes?.(machines);
   for (const machine of machines) {
     machine.data.watchCalls((call) => ambushes.calls.observe(machine, call));
     await machine.start();
     if (launch.startIntervalMs === undefined) continue;
-    await waitUntilListening(machine, time);
-    await time.clock.sleep(launch.startIntervalMs);
+    onProgress?.(`waiting until ${machine.id} listens`);
+    await waitUntilListening(machine, time, signal);
+    await time.clock.sleep(launch.startIntervalMs, signal);
+    signal?.throwIfAborted();
   }
   return {
     world: 'sim',
@@ -79,6 +85,7 @@ export async function startLinuxCluster(
       ...collectGaps(machines),
       checksum: created.getChecksum(),
     }),
+    listRealFiles: () => created.listRealFiles(),
     calm() {
       network.calm();
       for (const { slowParts } of machines) slowParts.isCalm = true;
@@ -125,10 +132,14 @@ const maxListenWaitMs = 10_000;
 const pollIntervalMs = 50;
 
 /** Gives up silently, since a node may listen only once its peers run. */
-async function waitUntilListening(machine: LinuxMachine, { clock }: Simulation): Promise<void> {
+async function waitUntilListening(
+  machine: LinuxMachine,
+  { clock }: Simulation,
+  signal?: AbortSignal,
+): Promise<void> {
   for (
     let waitedMs = 0;
-    waitedMs < maxListenWaitMs && !(await machine.isListening());
+    waitedMs < maxListenWaitMs && signal?.aborted !== true && !(await machine.isListening());
     waitedMs += pollIntervalMs
   )
     await clock.sleep(pollIntervalMs);

@@ -53,6 +53,8 @@ export interface Program {
   setPaused(reason: 'fault' | 'ambush', isPaused: boolean): void;
   /** Answers no more requests, so that the program can be killed in the middle of its turn. */
   halt(): void;
+  /** Counts the system calls and other requests that its processes have sent to the kernel. */
+  countRequests?(): number;
   /** Returns the stacks of all threads, without running any of them. */
   dumpStacks?(): readonly ThreadStack[];
   /** Lets a debugger attach between two turns. It stops the cluster whenever it stops the program. */

@@ -402,6 +402,10 @@ export class LinuxMachine
     return Promise.resolve(stacks);
   }
 
+  countKernelRequests(): number {
+    return this.#process?.countRequests?.() ?? 0;
+  }
+
   prepareDebugger(): Debugger | undefined {
     return this.#process?.prepareDebugger?.();
   }

@@ -39,6 +39,7 @@ export interface LinuxMachines extends Disposable {
   readonly machines: readonly LinuxMachine[];
   /** Returns a checksum of every byte that was sent or printed so far, with its time. */
   getChecksum(): string;
+  listRealFiles(): readonly string[];
 }
 
 export function createLinuxMachines(options: MachinesOptions): LinuxMachines {
@@ -110,6 +111,7 @@ export function createLinuxMachines(options: MachinesOptions): LinuxMachines {
   return {
     machines,
     getChecksum: () => checksum.toString(16).padStart(8, '0'),
+    listRealFiles: () => [...store.originalPaths],
     [Symbol.dispose]: () => owned.dispose(),
   };
 }

@@ -44,6 +44,7 @@ function hasNews({ results, signals }: Process): boolean {
 export class Turns {
   /** Once it is set, no request is answered. */
   isHalted = false;
+  requestCount = 0;
   readonly #options: TurnOptions;
 
   constructor(options: TurnOptions) {
@@ -113,6 +114,7 @@ export class Turns {
   /** Returns undefined for a request without a reply. */
   #answer(process: Process, request: Request): number | undefined {
     const { op, args, data } = request;
+    this.requestCount++;
     switch (op) {
       case 'call': {
         const call = createCall(process, keep(request));

@@ -19,6 +19,8 @@ const maxBufferedBytes = 1 << 18;
 
 /** Names the real files of a cluster, and keeps a few of them open. */
 export class ContentStore implements Disposable {
+  /** The files of the real machine that a node has looked up. */
+  readonly originalPaths = new Set<string>();
   readonly #directory: string;
   readonly #fds = new Map<string, number>();
   #count = 0;
@@ -77,6 +79,7 @@ export class Content {
       this.#addPages(0, this.size);
     } else {
       this.#originalPath = initial.path;
+      store.originalPaths.add(initial.path);
     }
   }
 

@@ -1,0 +1,17 @@
+import type { CodeCoverage } from '../../core/simulation/code-coverage.ts';
+
+/** What the plans of a simulated program depend on. */
+export interface ProgramProfile {
+  /** The median time from the isolation of a leader to its successor. Absent if none was seen. */
+  readonly electionMs?: number | undefined;
+  /** See `Plan.hasUnusedKeys`. */
+  readonly hasUnusedKeys?: true | undefined;
+  /** Whether a restart costs far more than what a run does otherwise. Absent if that was not measured. */
+  readonly hasCostlyStarts?: boolean | undefined;
+}
+
+/** The result of starting a program once. */
+export interface Measurement extends ProgramProfile {
+  /** The functions of a Go program. */
+  readonly code?: Omit<CodeCoverage, 'blocks'> | undefined;
+}
