@@ -17,6 +17,7 @@ import {
 } from '../runner/verdict/failure-kind.ts';
 import { messageOf } from '../core/failure.ts';
 import { NotReady } from '../runner/phases/readiness.ts';
+import type { FirstRun } from '../api/run/second-run.ts';
 import type { CoveredBlocks } from '../core/simulation/code-coverage.ts';
 import type { CallKindCoverage } from '../core/simulation/storage-calls.ts';
 
@@ -58,6 +59,8 @@ export interface Digest {
   readonly events: number;
   /** The checksum of every byte that a simulated Go program sent or printed, with its time. */
   readonly checksum?: string;
+  /** Present if a simulated program failed or caused a doubt. It is not part of the saved results. */
+  readonly firstRun?: FirstRun;
   /** The coverage points that the nodes reached, if recorded. */
   readonly reached?: readonly string[];
   /** The blocks that a simulated Go program ran. */
@@ -183,7 +186,13 @@ export function createCrashDigest(stack: string): Digest {
 
 /** Summarizes a failure that its seed did not repeat. */
 export function createNondeterminismDigest(failure: Digest, divergence: string): Digest {
-  const { stack: _stack, toViolation: _toViolation, otherFindings: _others, ...metrics } = failure;
+  const {
+    stack: _stack,
+    toViolation: _toViolation,
+    otherFindings: _others,
+    firstRun: _first,
+    ...metrics
+  } = failure;
   const kind = 'not deterministic: a seed failed, and then ran differently';
   const reason = truncateReason(`${kind}; ${divergence}`);
   return { ...metrics, outcome: 'unknown', gap: 'unrepeated-failure', kind, reason };

@@ -8,7 +8,7 @@ type CommandOf = (line: ResultLine) => string;
 export interface FailureGroups {
   add(line: ResultLine): void;
   /** Returns the number of runs that have the outcome of this one for the same cause. */
-  sizeOf(line: ResultLine): number;
+  sizeOf(run: Pick<ResultLine, 'outcome' | 'kind'>): number;
   /** Whether this run is the first to have one of its other findings. */
   hasNewFinding(line: ResultLine): boolean;
   /** Records where a run was saved. A saved run is always listed as an example. */
@@ -17,6 +17,8 @@ export interface FailureGroups {
   findSmallestFailure():
     | { readonly line: ResultLine; readonly path: string | undefined }
     | undefined;
+  /** Returns the directory of the smallest invalid run that has been saved. */
+  findSmallestSavedFailure(): string | undefined;
   /**
    * Lists the groups in the order of `outcomes`, and within an outcome by their smallest example.
    */
@@ -90,6 +92,10 @@ export function createFailureGroups(): FailureGroups {
       const [group] = select('invalid');
       const line = group?.smallest[0];
       return line && { line, path: group.saved.get(line) };
+    },
+    findSmallestSavedFailure() {
+      const saved = select('invalid').flatMap((group) => [...group.saved]);
+      return saved.sort(([one], [other]) => bySize(one, other))[0]?.[1];
     },
     list: (outcomes, commandOf) =>
       outcomes.flatMap((outcome) =>

@@ -26,6 +26,17 @@ beforeAll(() => {
   );
 });
 
+const losing = {
+  workloads: 'rw',
+  set: { method: 'unsynced' },
+  nemesis: 'power:all',
+  nemesisInterval: '600ms',
+  time: '3s',
+  rate: 50,
+  store,
+  workers: 1,
+};
+
 /** Returns the reason of the first of some seeds that is not valid, or `valid`. */
 async function search(method: string, seeds: number, options: RunOptions): Promise<string> {
   const common = { system, world: 'sim', set: { method }, time: '6s', keys: 2, ...options };
@@ -89,6 +100,35 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     expect(summary.valid).toBe('invalid');
     const saved = summary.failures[0]!.examples[0]!.path!;
     expect(readFileSync(join(saved, 'summary.md'), 'utf8')).toContain('as only POSIX allows');
+  });
+
+  it.each([0, undefined])(
+    'whose failure does not repeat has no verdict, with --save %s',
+    async (save) => {
+      const path = join(store, `random-${save}.system.mts`);
+      const hook =
+        "ready: (node) => node.request('GET /' + (1e9 + Math.floor(1e9 * Math.random()))), ";
+      writeFileSync(path, readFileSync(system, 'utf8').replace('nodes:', `${hook}nodes:`));
+      const options = { ...losing, systems: path, seeds: '1..2', save };
+      const { valid, outcomes, unknowns } = await campaign(options);
+      expect([valid, outcomes.invalid]).toEqual(['unknown', 0]);
+      expect(JSON.stringify(unknowns)).toContain('not deterministic');
+    },
+  );
+
+  it('has its first failure saved by the one run that repeats it, and the others counted', async () => {
+    const path = join(store, 'counted.system.mts');
+    const starts = join(store, 'starts.txt');
+    const hook = `setup: () => process.getBuiltinModule('fs').appendFileSync(${JSON.stringify(starts)}, '.'), `;
+    writeFileSync(path, readFileSync(system, 'utf8').replace('nodes:', `${hook}nodes:`));
+    const { failures, problems } = await campaign({ ...losing, systems: path, seeds: '1..4' });
+    expect([failures.length, problems]).toEqual([1, []]);
+    expect(failures[0]!.count).toBeGreaterThan(1);
+    const saved = failures[0]!.examples.flatMap((example) => example.path ?? []);
+    expect(saved).toHaveLength(1);
+    expect(readFileSync(join(saved[0]!, 'timeline.log'), 'utf8')).toContain('lost power');
+    // The measurement, four seeds and one repetition.
+    expect(readFileSync(starts, 'utf8')).toHaveLength(6);
   });
 
   it('races if it checks and updates under separate locks', async () => {

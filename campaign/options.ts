@@ -155,7 +155,7 @@ export const campaignOptions = {
     default: 5,
     group: 'Output',
     description:
-      'Number of runs to save in full for each kind of failure. Unless it is 0, the smallest failure is saved too.',
+      'Number of runs to save in full for each kind of failure. Unless it is 0, the smallest failure is saved too. Without this flag, a simulated program has only the first run of each kind saved.',
   },
   resume: {
     kind: 'text',

@@ -76,7 +76,11 @@ export async function prepareCampaign(
     resume === undefined
       ? await createCampaign(options, progress)
       : await resumeCampaign(options, resume, specified);
-  return { ...opened, limits, queue, store: options.store };
+  // Each saved run of a program costs as much as a further seed.
+  const isFrugal =
+    !specified.has('save') && opened.planners.some((each) => each.planFor(0).hasOpaqueNodes);
+  const saving = isFrugal ? { save: 1 } : { savesSmallest: true };
+  return { ...opened, limits: { ...limits, ...saving }, queue, store: options.store };
 }
 
 type ProgressCallbacks = Pick<ExplorationOptions, 'signal' | 'onNote'>;

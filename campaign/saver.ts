@@ -4,10 +4,11 @@ import type { Plan } from '../core/run/run.ts';
 import { openJournal } from '../results/journal.ts';
 import { type SavedLine, savedFile } from './campaign-directory.ts';
 import type { Planner } from './combinations.ts';
+import type { Digest } from './digest.ts';
 import type { FailureGroups } from './failure-groups.ts';
 import type { ResultLine } from './result-line.ts';
 import type { RunPool } from './simulator-pool.ts';
-import type { SaveResult } from './thread.ts';
+import type { Confirmation, SaveResult } from './thread.ts';
 import { pointLatestAt } from '../results/latest.ts';
 
 export interface SaverOptions {
@@ -17,37 +18,44 @@ export interface SaverOptions {
   readonly store: string;
   /** Number of runs to save for each kind of failure. */
   readonly each: number;
-  /** Whether a run can still be saved when the campaign is over. */
-  readonly isSimulated: boolean;
+  /** Whether the smallest failure is simulated again and saved when the campaign is over. */
+  readonly savesSmallest: boolean;
   readonly planners: readonly Planner[];
   /** They include the runs from before a resume. */
   readonly groups: FailureGroups;
-  readonly pool: Pick<RunPool, 'save'>;
+  readonly pool: Pick<RunPool, 'save' | 'confirm'>;
 }
 
 /** Saves the first failing runs of each kind, and one run of every other finding. */
 export interface FailureSaver extends AsyncDisposable {
-  consider(line: ResultLine, plan: Plan): void;
+  /** Repeats the failure of a simulated program. If failures are saved, that run is saved too. */
+  confirm(plan: Plan, digest: Digest): Promise<Confirmation>;
+  /** Saves a run if it is among the first of its kind, unless its confirmation has done that. */
+  consider(line: ResultLine, plan: Plan, known?: KnownRun): void;
   /** Returns the number of saves in progress. */
   pending(): number;
-  /** Waits for all saves. Then it also saves the smallest failure, and makes that the latest run. */
+  /** Waits for all saves. Then it makes the smallest of the saved failures the latest run. */
   finished(): Promise<void>;
   /** Runs that could not be saved, or whose rerun had a different result. */
   readonly problems: readonly string[];
 }
+
+type KnownRun = Pick<Digest, 'firstRun'> & Pick<Confirmation, 'saved'>;
 
 /** The limit across all kinds of failure. Saving more would not help. */
 const maxSaved = 200;
 
 /** Starts saving the first failing runs of each kind while a campaign continues. */
 export async function openFailureSaver(options: SaverOptions): Promise<FailureSaver> {
-  const { path, store, each, isSimulated, planners, groups, pool } = options;
+  const { path, store, each, savesSmallest, planners, groups, pool } = options;
   const journal = await openJournal<SavedLine>(join(path, savedFile), { append: true });
   const problems: string[] = [];
   const saving = new Set<Promise<void>>();
   const begun = new Set<ResultLine>();
-  const save = async (line: ResultLine, plan: Plan): Promise<void> => {
-    const saved = await pool.save(plan, store, { campaign: path });
+  const target = { store, facts: { campaign: path } };
+  const canSave = (): boolean => each > 0 && begun.size < maxSaved;
+  const save = async (line: ResultLine, plan: Plan, known: KnownRun = {}): Promise<void> => {
+    const saved = known.saved ?? (await pool.save(plan, { ...target, firstRun: known.firstRun }));
     problems.push(...listProblems(line, saved));
     if (saved.path === null) return;
     const { combination, seed } = line;
@@ -56,15 +64,17 @@ export async function openFailureSaver(options: SaverOptions): Promise<FailureSa
   };
   return {
     problems,
-    consider(line, plan) {
+    confirm: (plan, digest) =>
+      pool.confirm?.(plan, digest, canSave() ? target : undefined) ?? Promise.resolve({ digest }),
+    consider(line, plan, known) {
       const hasFailed = line.outcome === 'invalid' || line.outcome === 'crashed';
       const isWanted =
         (hasFailed && groups.sizeOf(line) <= each) ||
         (line.gap === 'incomplete-run' && groups.sizeOf(line) === 1) ||
         groups.hasNewFinding(line);
-      if (!isWanted || each === 0 || begun.size === maxSaved) return;
+      if (!isWanted || !canSave()) return;
       begun.add(line);
-      const one = save(line, plan);
+      const one = save(line, plan, known);
       saving.add(one);
       // A rejected save stays in the set, so that `finished` reports it.
       one.then(
@@ -78,9 +88,9 @@ export async function openFailureSaver(options: SaverOptions): Promise<FailureSa
       const smallest = groups.findSmallestFailure();
       if (smallest === undefined || each === 0) return;
       const { line } = smallest;
-      if (isSimulated && smallest.path === undefined && !begun.has(line))
+      if (savesSmallest && smallest.path === undefined && !begun.has(line))
         await save(line, (planners[line.combination] as Planner).planFor(line.seed));
-      const latest = groups.findSmallestFailure()?.path;
+      const latest = groups.findSmallestSavedFailure();
       // A run from before a resume may have been deleted.
       if (latest !== undefined && existsSync(latest))
         await pointLatestAt(store, latest).catch(() => undefined);

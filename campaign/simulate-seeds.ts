@@ -18,6 +18,9 @@ import { shardIncludes } from './shard.ts';
 import { type SimulationJob, createSimulatorPool } from './simulator-pool.ts';
 import { summarizeCampaign } from './summarize.ts';
 import { worldTraits } from '../core/cluster/world-traits.ts';
+import { ConfirmationQueue } from './confirmation.ts';
+import { describeSeedCost } from './seed-cost.ts';
+import type { Confirmation } from './thread.ts';
 import { addCodeCoverage } from './code-coverage.ts';
 
 /** The progress of a campaign, reported after each run and while the last failures are saved. */
@@ -62,7 +65,7 @@ export async function simulateSeeds(
     path,
     store,
     each: limits.save,
-    isSimulated,
+    savesSmallest: isSimulated && limits.savesSmallest === true,
     planners,
     groups,
     pool: archive,
@@ -134,28 +137,39 @@ async function runRemaining(
     request.path,
     () => ({ schema: 1, ...currentProgress() }) satisfies CampaignProgressFile,
   );
+  const record = (job: SimulationJob & RunId, result: Confirmation, wallMs: number): void => {
+    const { combination, seed, plan } = job;
+    const { firstRun, ...digest } = result.digest;
+    const line = { combination, seed, ...digest, wallMs: Math.round(wallMs) };
+    journal.append(line);
+    tally.add(line);
+    groups.add(line);
+    saver.consider(line, plan, { saved: result.saved, ...(firstRun && { firstRun }) });
+    stopCondition.consider(line);
+    const { runsPerSecond: seedsPerSecond, ...now } = currentProgress();
+    const { workload, system } = plan;
+    onProgress?.({ phase: 'simulating', ...now, seedsPerSecond, workload, system, seed });
+  };
+  const confirmations = new ConfirmationQueue((digest) => groups.sizeOf(digest) > 0);
+  let isFirst = true;
   await pool.simulateAll(remainingJobs(request, done), {
     signal: stopCondition.signal,
-    onResult({ combination, seed, plan }, digest, wallMs) {
+    onResult(job, digest, wallMs) {
       if (digest.endsCampaign !== undefined)
-        throw new Error(`seed ${seed}: ${digest.endsCampaign}`);
-      const line = { combination, seed, ...digest, wallMs: Math.round(wallMs) };
-      journal.append(line);
-      tally.add(line);
-      groups.add(line);
-      saver.consider(line, plan);
-      stopCondition.consider(line);
-      const { runsPerSecond: seedsPerSecond, ...now } = currentProgress();
-      onProgress?.({
-        phase: 'simulating',
-        ...now,
-        seedsPerSecond,
-        workload: plan.workload,
-        system: plan.system,
-        seed,
+        throw new Error(`seed ${job.seed}: ${digest.endsCampaign}`);
+      if (isFirst && job.plan.hasOpaqueNodes && total - before > 1) {
+        const threads = countThreads(workers()) || request.limits.workers;
+        onNote?.(describeSeedCost({ ...digest, wallMs }, { runs: total - before, threads }));
+      }
+      isFirst = false;
+      return confirmations.add({
+        digest,
+        repeat: () => saver.confirm(job.plan, digest),
+        accept: (result) => record(job, result, wallMs),
       });
     },
   });
+  await confirmations.finished();
   if (saver.pending() > 0) onProgress?.({ phase: 'saving', pending: saver.pending() });
   await saver.finished();
   return tally.done() < total ? stopCondition.why() : completeEnding;

@@ -5,6 +5,7 @@ import { UnsupportedUse } from '../core/simulation/unsupported-use.ts';
 import { messageOf } from '../core/failure.ts';
 import { simulate } from '../api/plan/simulate.ts';
 import { verifyPlan } from '../api/run/verify.ts';
+import { findFocus, needsTimeline } from '../reports/messages/focus.ts';
 import { formatDifference } from '../worlds/simulator/run-twice.ts';
 import {
   type Digest,
@@ -16,13 +17,22 @@ import {
 
 /**
  * Simulates one run of a campaign. A user's code may not be deterministic, so its failure counts only if
- * the seed repeats it.
+ * the seed repeats it. A program is costly to repeat, so `confirmation.ts` decides when to do that.
  */
 export async function simulateToDigest(plan: Plan): Promise<Digest> {
   const digest = await simulateOnce(plan);
   const hasFailed = digest.outcome === 'invalid' || digest.outcome === 'crashed';
-  if (!hasFailed || plan.systemFile === undefined) return digest;
-  if (sameData(digest, await simulateOnce(plan))) return digest;
+  if (!hasFailed || plan.systemFile === undefined || digest.firstRun !== undefined) return digest;
+  return repeatFailure(plan, digest);
+}
+
+/** Resolves with the same digest if another run has it too, and otherwise with one that says so. */
+export async function repeatFailure(plan: Plan, digest: Digest): Promise<Digest> {
+  return sameData(digest, await simulateOnce(plan)) ? digest : retractFailure(plan, digest);
+}
+
+/** Creates the digest of a failure that did not repeat. */
+export async function retractFailure(plan: Plan, digest: Digest): Promise<Digest> {
   return createNondeterminismDigest(digest, await findDivergence(plan));
 }
 
@@ -47,6 +57,10 @@ async function simulateOnce(plan: Plan): Promise<Digest> {
     return {
       ...digest,
       ...(typeof checksum === 'string' && { checksum }),
+      ...(typeof checksum === 'string' &&
+        needsTimeline(run.results) && {
+          firstRun: { checksum, focus: findFocus(ended), originNs: run.originNs },
+        }),
       ...(Array.isArray(sparedFiles) && { sparedFiles: sparedFiles.map(String) }),
       ...(Array.isArray(storageCalls) && {
         storageCalls: storageCalls as unknown as CallKindCoverage[],

@@ -78,7 +78,7 @@ describe('the simulator pool', () => {
 
   it('reports why a run could not be saved', async () => {
     await using pool = createSimulatorPool(1);
-    const saved = await pool.save(smallPlan(1), '/dev/null/store', {});
+    const saved = await pool.save(smallPlan(1), { store: '/dev/null/store', facts: {} });
     expect(saved.path).toBe(null);
     expect(saved.problems.join()).toContain('/dev/null/store');
   });
@@ -88,7 +88,7 @@ describe('the simulator pool', () => {
     await using pool = createSimulatorPool(1);
     const plan = smallPlan(1);
     const broken = { ...plan, settings: { ...plan.settings, heartbeatMs: '0' } };
-    const { path, problems } = await pool.save(broken, store.path, {});
+    const { path, problems } = await pool.save(broken, { store: store.path, facts: {} });
     expect(problems).toEqual([]);
     expect(readFileSync(join(path ?? '', 'crash.txt'), 'utf8')).toContain('heartbeatMs');
     expect(readFileSync(join(path ?? '', 'test.json'), 'utf8')).toContain('"heartbeatMs": "0"');

@@ -2,10 +2,9 @@ import { Worker } from 'node:worker_threads';
 import { channel } from '../core/concurrent/channel.ts';
 import { forEachConcurrent } from '../core/concurrent/for-each-concurrent.ts';
 import { entryUrl } from '../core/entry-point.ts';
-import type { Json } from '../core/json.ts';
 import type { Plan } from '../core/run/run.ts';
 import { type Digest, createHarnessErrorDigest, createTimeoutDigest } from './digest.ts';
-import type { SaveResult, Task, TaskResponse } from './thread.ts';
+import type { Confirmation, SaveOptions, SaveResult, Task, TaskResponse } from './thread.ts';
 import { watchTimeBudget } from './time-budget.ts';
 import { listBuilds } from '../worlds/simulator/go/build.ts';
 
@@ -28,8 +27,11 @@ export interface SimulationJob {
 export interface SimulateAllOptions<Job> {
   /** On abort, no more runs are started and those in progress finish. */
   readonly signal?: AbortSignal;
-  /** Called for each run in order of completion. `wallMs` is its wall-clock duration. */
-  readonly onResult: (job: Job, digest: Digest, wallMs: number) => void;
+  /**
+   * Called for each run in order of completion. `wallMs` is its wall-clock duration. If it returns a
+   * promise, the local simulator waits for that before it starts another run in its place.
+   */
+  readonly onResult: (job: Job, digest: Digest, wallMs: number) => unknown;
 }
 
 /** A pool that executes runs until it is disposed. */
@@ -44,7 +46,9 @@ export interface RunPool extends AsyncDisposable {
     options: SimulateAllOptions<Job>,
   ): Promise<void>;
   /** Reruns a plan and saves all its files, as `dtest run` would. */
-  save(plan: Plan, store: string, facts: Readonly<Record<string, Json>>): Promise<SaveResult>;
+  save(plan: Plan, options: SaveOptions): Promise<SaveResult>;
+  /** Repeats the failure of a simulated program and, with `save`, saves that run. */
+  confirm?(plan: Plan, digest: Digest, save: SaveOptions | undefined): Promise<Confirmation>;
 }
 
 /** The result of a save that failed. */
@@ -69,10 +73,14 @@ export function createSimulatorPool(workers: number): RunPool {
     simulateAll: (jobs, { signal, onResult }) =>
       forEachConcurrent(jobs, { workers, signal }, async (job, broken) => {
         const { answer, wallMs } = await ask({ kind: 'simulate', plan: job.plan });
-        if (!broken.aborted) onResult(job, toDigest(answer), wallMs);
+        if (!broken.aborted) await onResult(job, toDigest(answer), wallMs);
       }),
-    async save(plan, store, facts) {
-      const { answer } = await ask({ kind: 'save', plan, store, facts });
+    async confirm(plan, digest, save) {
+      const { answer } = await ask({ kind: 'confirm', plan, digest, save });
+      return answer.kind === 'confirmed' ? answer : { digest: toDigest(answer) };
+    },
+    async save(plan, options) {
+      const { answer } = await ask({ kind: 'save', plan, ...options });
       if (answer.kind === 'saved') return answer;
       return createUnsaved(`a run could not be saved: ${describeTaskFailure(answer)}`);
     },
@@ -151,7 +159,7 @@ function runTask(worker: Worker, task: Task): Promise<TaskOutcome> {
         error: new Error(`the thread exited (code ${code}) before it responded`),
       });
     const runMs = task.plan.hasOpaqueNodes ? programDeadlineMs : deadlineMs;
-    const budgetMs = task.kind === 'save' ? saveFactor * runMs : runMs;
+    const budgetMs = task.kind === 'simulate' ? runMs : saveFactor * runMs;
     const cancelDeadline = watchTimeBudget(worker, budgetMs, () =>
       settle({ kind: 'overdue', budgetMs }),
     );

@@ -9,6 +9,8 @@ export interface CampaignLimits {
   readonly failures: number | null;
   /** Number of runs to save for each kind of failure. */
   readonly save: number;
+  /** Whether the smallest failure is saved too. */
+  readonly savesSmallest?: boolean;
 }
 
 /** Why some seeds of a campaign did not run. See `CampaignSummary`. */

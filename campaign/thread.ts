@@ -5,19 +5,35 @@ import { classifyFailure } from '../runner/verdict/failure-kind.ts';
 import { messageOf } from '../core/failure.ts';
 import { loadParts } from '../api/registry/parts.ts';
 import type { Digest } from './digest.ts';
-import { simulateToDigest } from './simulate-to-digest.ts';
+import type { FirstRun } from '../api/run/second-run.ts';
+import { repeatFailure, retractFailure, simulateToDigest } from './simulate-to-digest.ts';
 import { type Builds, adoptBuilds } from '../worlds/simulator/go/build.ts';
 
 /** A task for a worker thread, which handles one at a time. */
 export type Task =
   | { readonly kind: 'simulate'; readonly plan: Plan }
   /** Equivalent to `dtest run` with this plan: saves all files to the results directory. */
+  | ({ readonly kind: 'save'; readonly plan: Plan } & SaveOptions)
+  /** Repeats a failure. With `save`, the repetition is also the run that is saved. */
   | {
-      readonly kind: 'save';
+      readonly kind: 'confirm';
       readonly plan: Plan;
-      readonly store: string;
-      readonly facts: Readonly<Record<string, Json>>;
+      readonly digest: Digest;
+      readonly save: SaveOptions | undefined;
     };
+
+export interface SaveOptions {
+  readonly store: string;
+  readonly facts: Readonly<Record<string, Json>>;
+  /** Spares the further run that the timeline of a program needs otherwise. */
+  readonly firstRun?: FirstRun | undefined;
+}
+
+/** The final digest of a failure that has been repeated. */
+export interface Confirmation {
+  readonly digest: Digest;
+  readonly saved?: SaveResult | undefined;
+}
 
 export interface SaveResult {
   /** Null if the run could not be saved. */
@@ -29,7 +45,8 @@ export interface SaveResult {
 
 export type TaskResponse =
   | { readonly kind: 'simulated'; readonly digest: Digest }
-  | ({ readonly kind: 'saved' } & SaveResult)
+  | ({ readonly kind: 'saved'; readonly hasDiffered?: boolean } & SaveResult)
+  | ({ readonly kind: 'confirmed' } & Confirmation)
   | { readonly kind: 'unsaved'; readonly message: string };
 
 parentPort?.on('message', (task: Task & { readonly builds: Builds }) => {
@@ -38,26 +55,40 @@ parentPort?.on('message', (task: Task & { readonly builds: Builds }) => {
 });
 
 async function handleTask(task: Task): Promise<TaskResponse> {
-  if (task.kind === 'save') return saveTask(task);
+  if (task.kind === 'save') return saveRun(task.plan, task);
+  if (task.kind === 'confirm') return { kind: 'confirmed', ...(await confirmFailure(task)) };
   return { kind: 'simulated', digest: await simulateToDigest(task.plan) };
 }
 
-async function saveTask({
+async function confirmFailure({
   plan,
-  store,
-  facts,
-}: Task & { readonly kind: 'save' }): Promise<TaskResponse> {
+  digest,
+  save,
+}: Task & { readonly kind: 'confirm' }): Promise<Confirmation> {
+  const response = save && (await saveRun(plan, { ...save, firstRun: digest.firstRun }));
+  const saved = response?.kind === 'saved' ? response : undefined;
+  if (saved?.hasDiffered === true) return { digest: await retractFailure(plan, digest) };
+  if (saved !== undefined && saved.failure === digest.kind) return { digest, saved };
+  // A save that has failed, for example on a full disk, says nothing about the seed.
+  return { digest: await repeatFailure(plan, digest), saved };
+}
+
+async function saveRun(plan: Plan, { store, facts, firstRun }: SaveOptions): Promise<TaskResponse> {
   // Loaded lazily: the report renderers take a second to load, and most threads never save a run.
   const { BrokenOff, executeRun } = await import('../api/run/saved-run.ts');
   const { createSimulatedWorld } = await import('../worlds/simulator/world.ts');
+  const { UnrepeatedFailure, prepareRerun } = await import('../api/run/second-run.ts');
   try {
     const parts = await loadParts(plan);
-    const request = { plan, parts, world: createSimulatedWorld(), store, keep: false, facts };
+    const rerun = firstRun && prepareRerun(firstRun);
+    const world = createSimulatedWorld({ trace: rerun?.recorder });
+    const request = { plan, parts, world, store, keep: false, facts, rerun };
     const { run, directory, problems } = await executeRun(request, {});
     const failure = classifyFailure(run.results.verdict)?.signature ?? null;
     return { kind: 'saved', path: directory.path, failure, problems };
   } catch (error) {
     if (!(error instanceof BrokenOff)) return { kind: 'unsaved', message: messageOf(error) };
-    return { kind: 'saved', path: error.path, failure: null, problems: [] };
+    const hasDiffered = error.cause instanceof UnrepeatedFailure;
+    return { kind: 'saved', path: error.path, failure: null, problems: [], hasDiffered };
   }
 }

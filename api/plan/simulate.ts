@@ -21,6 +21,8 @@ export interface SimulationResult {
   /** The simulated duration in nanoseconds, and the number of simulation events. */
   readonly virtualNs: number;
   readonly events: number;
+  /** When the run's clock read 0, on that of the simulation. */
+  readonly originNs: number;
   /** The coverage points that the nodes reached. Absent if the system defines none. */
   readonly reached?: readonly string[];
   /** The blocks that a Go program ran. */
@@ -54,9 +56,13 @@ export async function simulate(
     { runId: 'simulated', workDir: '' },
   );
   // Events are only traced; the runner keeps the history in memory.
+  let originNs: number | undefined;
   const sink: EventSink = {
     ...noSink,
-    append: (event) => trace?.note('the history', 'gets', JSON.stringify(event)),
+    append(event) {
+      originNs ??= time.nowNs() - event.timeNs;
+      trace?.note('the history', 'gets', JSON.stringify(event));
+    },
   };
   const logs: NodeLog[] = [];
   const onLog: RunListener['onLog'] = async (node, log) => {
@@ -81,6 +87,8 @@ export async function simulate(
     results,
     virtualNs: time.nowNs(),
     events: time.events(),
+    // A run that fails to start has no events, and states its origin itself.
+    originNs: originNs ?? Number(execution.facts.originNs ?? 0),
     goals: collectGoals(logs),
     ...(covered && {
       covered: {

@@ -41,7 +41,7 @@ import type { TestRequest } from '../plan/create-test.ts';
 import { listUnsupported } from '../plan/unsupported.ts';
 import { assertUnmasked, maskPlan } from '../plan/masked-settings.ts';
 import { readNodeLogs } from '../../histories/check/run-logs.ts';
-import { recordSecondRun } from './second-run.ts';
+import { type Rerun, recordSecondRun } from './second-run.ts';
 import { planProgram } from '../plan/program.ts';
 
 export interface RunRequest extends TestRequest {
@@ -50,6 +50,8 @@ export interface RunRequest extends TestRequest {
   readonly facts?: Readonly<Record<string, Json>>;
   /** The caller deletes the run if it is valid, so a valid run needs no reports. */
   readonly dropsValid?: boolean;
+  /** Present if the seed has failed before. Its recorder must be the trace of the world. */
+  readonly rerun?: Rerun | undefined;
   /** Called when the verdict is saved, before the run is explained and its reports are rendered. */
   readonly onVerdict?: (run: Run) => void;
 }
@@ -142,7 +144,7 @@ export async function recordRun(
   request: RunRequest,
   listener: RunListener,
 ): Promise<ExecutedRun & { readonly run: Run & WithStatusSamples }> {
-  const { parts } = request;
+  const { parts, rerun } = request;
   // A replayed plan has the hash of the program that first ran it.
   const plan = { ...request.plan, ...planProgram(parts.system, request.plan.world) };
   registerSecrets(plan, parts);
@@ -212,7 +214,9 @@ export async function recordRun(
   const dataPath =
     listener.signal?.aborted === true
       ? undefined
-      : await recordSecondRun(run, { plan, parts, facts: execution.facts }, problems).catch(abort);
+      : await recordSecondRun(run, { plan, parts, facts: execution.facts, rerun }, problems).catch(
+          abort,
+        );
   const results = await saveResults(directory, checked, problems);
   return {
     run: { ...run, results, ...(dataPath !== undefined && { dataPath }) },

@@ -1,43 +1,79 @@
+// The failure of a simulated program counts only if a second run repeats it. That run also records
+// the timeline, which needs the first one to say what to keep.
 import { messageOf } from '../../core/failure.ts';
 import type { Plan, Run } from '../../core/run/run.ts';
-import { findFocus, needsTimeline } from '../../reports/messages/focus.ts';
+import { type TimelineFocus, findFocus, needsTimeline } from '../../reports/messages/focus.ts';
 import { TimelineRecorder } from '../explain/timeline-recorder.ts';
 import { simulate } from '../plan/simulate.ts';
 import type { Parts } from '../registry/parts.ts';
 import { saveFileCopies } from './node-data.ts';
 import { createTimeline } from './timeline-file.ts';
 
-/** The first run's inputs and facts. Unlike those of a `Run`, their secrets are not masked. */
-interface FirstRun {
+/** What a second run needs to know of the first. */
+export interface FirstRun {
+  readonly checksum: string;
+  readonly focus: TimelineFocus;
+  /** When the run's clock read 0, on that of the simulation. */
+  readonly originNs: number | undefined;
+}
+
+/** The checksum of one run of a seed, and the recorder that follows the other. */
+export interface Rerun {
+  readonly checksum: string;
+  readonly recorder: TimelineRecorder;
+}
+
+/** A seed failed, and then ran differently. */
+export class UnrepeatedFailure extends Error {}
+
+/** The recorder must be the trace of the second run. */
+export function prepareRerun({ checksum, focus, originNs }: FirstRun): Rerun {
+  const recorder = new TimelineRecorder(focus);
+  recorder.originNs = originNs;
+  return { checksum, recorder };
+}
+
+/** The saved run's inputs and facts. Unlike those of a `Run`, their secrets are not masked. */
+interface SavedRun {
   readonly plan: Plan;
   readonly parts: Parts;
   readonly facts: Run['facts'];
+  /** Present if the saved run was itself the second one, as in a campaign. */
+  readonly rerun?: Rerun | undefined;
 }
 
 /**
- * Repeats the failed run of a simulated program, and saves its timeline. Resolves with the directory
- * of the files on which nodes have crashed, if there are any. Rejects unless an invalid run sends and
- * prints the same bytes at the same times again.
+ * Saves the timeline of a simulated program's failed run, and repeats that run if necessary. Resolves
+ * with the directory of the files on which nodes have crashed, if there are any. Rejects unless both
+ * runs of a failure send and print the same bytes at the same times.
  */
 export async function recordSecondRun(
   run: Run,
-  { plan, parts, facts }: FirstRun,
+  saved: SavedRun,
   problems: string[],
 ): Promise<string | undefined> {
-  if (facts.checksum === undefined || !needsTimeline(run.results)) return undefined;
-  const recorder = new TimelineRecorder(findFocus(run));
-  if (typeof facts.originNs === 'number') recorder.originNs = facts.originNs;
-  const { execution } = await simulate(plan, { parts, trace: recorder });
-  if (execution.facts.checksum !== facts.checksum) {
-    if (run.results.valid !== 'invalid') return undefined;
-    throw new Error(
-      `seed ${plan.seed} failed, but a second run of it differed, so the failure does not count; the program or a function of its system file depends on something outside the simulator, such as Math.random() or Date.now(). Remove that, or use --world local`,
+  const rerun = saved.rerun ?? (await repeatRun(run, saved));
+  if (rerun === undefined) return undefined;
+  if (rerun.checksum !== saved.facts.checksum) {
+    if (run.results.valid !== 'invalid' && saved.rerun === undefined) return undefined;
+    throw new UnrepeatedFailure(
+      `seed ${saved.plan.seed} failed, but a second run of it differed, so the failure does not count; the program or a function of its system file depends on something outside the simulator, such as Math.random() or Date.now(). Remove that, or use --world local`,
     );
   }
+  const { recorder } = rerun;
   problems.push(...(await createTimeline(run, () => recorder.finish())).problems);
   if (recorder.filesBeforeExit.size === 0) return undefined;
   return saveFileCopies(run, recorder.filesBeforeExit).catch((error: unknown) => {
     problems.push(`the data of the nodes was not kept: ${messageOf(error)}`);
     return undefined;
   });
+}
+
+async function repeatRun(run: Run, { plan, parts, facts }: SavedRun): Promise<Rerun | undefined> {
+  const { checksum } = facts;
+  if (typeof checksum !== 'string' || !needsTimeline(run.results)) return undefined;
+  const originNs = typeof facts.originNs === 'number' ? facts.originNs : undefined;
+  const { recorder } = prepareRerun({ checksum, focus: findFocus(run), originNs });
+  const { execution } = await simulate(plan, { parts, trace: recorder });
+  return { checksum: execution.facts.checksum as string, recorder };
 }

@@ -52,7 +52,7 @@ export async function openQueuedRuns({
   const returned = new WeakMap<Plan, PackedRun>();
   await broker.presence.announce(name);
   return {
-    async save(plan, store) {
+    async save(plan, { store }) {
       const run = returned.get(plan);
       if (run === undefined) return createUnsaved('the worker did not return the files of a run');
       return { path: await unpackRun(run, store), failure: run.failure, problems: [] };
