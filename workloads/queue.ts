@@ -1,4 +1,5 @@
-import type { Op } from '../core/history/event.ts';
+import type { Op, OpEvent } from '../core/history/event.ts';
+import type { Rng } from '../core/math/rng.ts';
 import type { OpGenerator } from '../core/workload/generator.ts';
 import type { Workload, WorkloadOptions } from '../core/workload/workload.ts';
 import { checkedBy } from './checked-by.ts';
@@ -45,6 +46,20 @@ const enqueueShareAfterError = 0.97;
 const shortQueue = { share: 0.25, enqueueShare: 1 / 3 };
 
 /**
+ * A pipeline that recovers delivers the elements of its whole outage at once. At the usual share of
+ * dequeues, clearing them would take about as long as the outage. So after some deliveries in a row,
+ * this fraction of all operations dequeues from the short queue, until one finds it empty or fails.
+ */
+const catchUp = { afterDeliveries: 5, share: 0.8 };
+
+interface ReserveState {
+  /** The next value to enqueue. */
+  readonly fresh: number;
+  /** How many consecutive dequeues of the short queue have returned an element. */
+  readonly deliveredInRow: number;
+}
+
+/**
  * On a real cluster, a fault waits until an element has arrived that was enqueued after the last
  * one. Behind a growing backlog that would take ever longer, so consumers keep the first queue short.
  */
@@ -60,17 +75,31 @@ function generateWithReserve(options: WorkloadOptions): OpGenerator {
   const { keys, firstValue = 1 } = options;
   const reserve = keys - 1;
   const firstLongQueue = hasShortQueue(options) ? 1 : 0;
-  const create = (key: number, isEnqueue: boolean, fresh: number): [Op, number] =>
-    isEnqueue
-      ? [{ op: 'enqueue', key, value: fresh }, fresh + 1]
-      : [{ op: 'dequeue', key, value: null }, fresh];
-  return unfold(firstValue, (fresh, rng) => {
+  const draw = (state: ReserveState, rng: Rng): [Op, ReserveState] => {
+    const { fresh, deliveredInRow } = state;
+    const create = (key: number, isEnqueue: boolean): [Op, ReserveState] =>
+      isEnqueue
+        ? [
+            { op: 'enqueue', key, value: fresh },
+            { deliveredInRow, fresh: fresh + 1 },
+          ]
+        : [{ op: 'dequeue', key, value: null }, state];
+    if (deliveredInRow >= catchUp.afterDeliveries && rng.float() < catchUp.share)
+      return create(0, false);
     if (hasShortQueue(options) && rng.float() < shortQueue.share)
-      return create(0, rng.float() < shortQueue.enqueueShare, fresh);
+      return create(0, rng.float() < shortQueue.enqueueShare);
     const choice = rng.float();
     const key = choice < reserveShare ? reserve : rng.int(firstLongQueue, reserve - 1);
-    return create(key, choice < enqueueShare, fresh);
-  });
+    return create(key, choice < enqueueShare);
+  };
+  const observe = hasShortQueue(options) ? countDeliveries : undefined;
+  return unfold({ fresh: firstValue, deliveredInRow: 0 }, draw, observe);
+}
+
+function countDeliveries(state: ReserveState, { op, key, phase, value }: OpEvent): ReserveState {
+  if (op !== 'dequeue' || key !== 0) return state;
+  const isDelivery = phase === 'ok' && value !== null;
+  return { ...state, deliveredInRow: isDelivery ? state.deliveredInRow + 1 : 0 };
 }
 
 /** Without a reserve, a worker whose last operation failed rarely dequeues, so an outage excuses little. */

@@ -1,4 +1,9 @@
-import { type HistoryEvent, type Op, isFaultEvent } from '../../core/history/event.ts';
+import {
+  type HistoryEvent,
+  type Op,
+  type OpEvent,
+  isFaultEvent,
+} from '../../core/history/event.ts';
 import type { OpGenerator } from '../../core/workload/generator.ts';
 import type { Rng } from '../../core/math/rng.ts';
 
@@ -14,17 +19,25 @@ export function endless(draw: (rng: Rng) => Op): OpGenerator {
   return self;
 }
 
-/** Generates an endless stream of operations that depend on earlier ones, but not on any result. */
+/**
+ * Generates an endless stream of operations that depend on earlier ones, for any worker. They depend
+ * on results only through `observe`, which returns the state after an operation has completed.
+ */
 export function unfold<State>(
   state: State,
   draw: (state: State, rng: Rng) => readonly [op: Op, next: State],
+  observe?: (state: State, completion: OpEvent) => State,
 ): OpGenerator {
   const self: OpGenerator = {
     next({ rng }) {
       const [op, next] = draw(state, rng);
-      return { kind: 'op', draw: { op }, then: unfold(next, draw) };
+      return { kind: 'op', draw: { op }, then: unfold(next, draw, observe) };
     },
-    update: () => self,
+    update(event) {
+      if (observe === undefined || isFaultEvent(event) || event.phase === 'invoke') return self;
+      const next = observe(state, event);
+      return next === state ? self : unfold(next, draw, observe);
+    },
   };
   return self;
 }
