@@ -14,5 +14,15 @@ export const client = resp({
   dequeue: 'LPOP out:{key}',
 });
 
-/** These options let several JVMs start quickly on a small machine. */
-export const jvmOptions = ['-Xmx512m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
+// cspell:ignore Xverify Dorg
+/** Most of a run's CPU time goes into starting JVMs, so these options give up peak speed for a quick start. */
+export const jvmOptions = [
+  '-Xms128m',
+  '-Xmx256m',
+  '-Xverify:none',
+  '-XX:+UseSerialGC',
+  '-XX:TieredStopAtLevel=1',
+  '-XX:CompileThresholdScaling=5',
+  '-Dorg.slf4j.simpleLogger.showDateTime=true',
+  "-Dorg.slf4j.simpleLogger.dateTimeFormat=yyyy-MM-dd'T'HH:mm:ss.SSS",
+];

@@ -5,9 +5,11 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { copyInstallation } from '../../cli/testing/installation.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
+import { findDecidingPart } from '../../core/verdict/verdict.ts';
 import type { Results } from '../../index.ts';
 
-const isMissing = !['java', 'mvn', 'redis-server', 'unshare', 'ip'].every(isInstalled);
+// cspell:ignore javac
+const isMissing = !['javac', 'mvn', 'redis-server', 'unshare', 'ip'].every(isInstalled);
 const project = mkdtempSync(join(tmpdir(), 'dtest-streams-'));
 afterAll(() => rmSync(project, { recursive: true }));
 
@@ -42,7 +44,7 @@ describe.skipIf(isMissing)('a stream processor under the default faults', () => 
   });
 
   it('Flink repeats records with a plain sink', async () => {
-    const { valid, reason } = await runExample('flink', ['--set', 'sink=plain']);
+    const { valid, reason } = await runExample('flink', ['--set', 'sink=plain', '--fail-fast']);
     expect([valid, reason]).toEqual(['invalid', expect.stringContaining('duplicate')]);
   });
 
@@ -52,7 +54,11 @@ describe.skipIf(isMissing)('a stream processor under the default faults', () => 
   });
 
   it('Storm loses records without acknowledgments', async () => {
-    const { valid, reason } = await runExample('storm', ['--set', 'acking=off']);
+    const flags = ['--set', 'acking=off', '--settle', '20s'];
+    const { valid, reason, verdict } = await runExample('storm', flags);
     expect([valid, reason]).toEqual(['invalid', expect.stringContaining('lost')]);
+    // A job that never recovered from the first kill would get the same verdict, but deliver little.
+    const { delivered, acknowledged } = findDecidingPart(verdict)?.details ?? {};
+    expect(Number(delivered)).toBeGreaterThan(Number(acknowledged) / 2);
   });
 });

@@ -38,16 +38,24 @@ function createConfig({ host, port, dataDir, nodes, settings }: StartingNode): o
     'taskmanager.host': host,
     'taskmanager.rpc.port': port,
     'io.tmp.dirs': dataDir,
+    'web.tmpdir': dataDir,
     // The job needs both TaskManagers, so that no fault hits an idle one.
     'taskmanager.numberOfTaskSlots': 1,
     'parallelism.default': 2,
-    // By default, Flink notices a silent TaskManager only after 50 s.
+    // Records wait this long between the source and the sink, so a failure always finds some there.
+    'execution.buffer-timeout.interval': '500ms',
+    // By default, Flink notices a silent TaskManager after 50 s, and retries a registration after 10 s.
     'heartbeat.interval': '500ms',
     'heartbeat.timeout': '10s',
+    'cluster.registration.error-delay': '500ms',
     'restart-strategy.type': 'fixed-delay',
     'restart-strategy.fixed-delay.attempts': 1000,
+    'restart-strategy.fixed-delay.delay': '300ms',
     ...(settings.checkpoints === 'on' && {
       'execution.checkpointing.interval': '1s',
+      // By default, a checkpoint whose acknowledgment is lost holds up the next one for ten minutes.
+      'execution.checkpointing.timeout': '3s',
+      'execution.checkpointing.tolerable-failed-checkpoints': 1000,
       'execution.checkpointing.dir': `file://${jobManager?.dataDir}/checkpoints`,
     }),
     'taskmanager.cpu.cores': 1,

@@ -9,10 +9,9 @@ import { client, jvmOptions, locateStore, store } from '../lists.ts';
 const libraries = `${import.meta.dirname}/target/lib/*`;
 const jar = `${import.meta.dirname}/target/job.jar`;
 
-const logToConsole = `<Configuration>
-  <Appenders><Console name="console"><PatternLayout pattern="%d %p %c{1} %m%n"/></Console></Appenders>
-  <Loggers><Root level="info"><AppenderRef ref="console"/></Root></Loggers>
-</Configuration>`;
+// cspell:ignore Dorg metricstore
+/** A worker redirects its standard error to its logger, so the logger must keep the original stream. */
+const workerOptions = [...jvmOptions, '-Dorg.slf4j.simpleLogger.cacheOutputStream=true'];
 
 /** Storm listens on all interfaces, and Nimbus runs the code of anyone who can reach it. */
 function assertIsolated(): void {
@@ -31,7 +30,6 @@ function startDaemon({ dataDir }: StartingNode, mainClass: string): string[] {
     'java',
     ...jvmOptions,
     `-Dstorm.home=${dataDir}`,
-    `-Dlog4j.configurationFile=${dataDir}/log4j2/worker.xml`,
     '-cp',
     `${dataDir}:${libraries}`,
     mainClass,
@@ -48,12 +46,13 @@ function createConfig({ host, port, ports, roles }: StartingNode): object {
     'nimbus.thrift.port': roles.nimbus?.port,
     'supervisor.thrift.port': port,
     'supervisor.slots.ports': [ports.worker],
+    'storm.metricstore.class': 'org.apache.storm.metricstore.NoOpMetricStore',
     // These make Storm restart a dead worker within seconds.
-    'nimbus.monitor.freq.secs': 2,
+    'nimbus.monitor.freq.secs': 1,
     'supervisor.monitor.frequency.secs': 1,
-    'supervisor.worker.timeout.secs': 10,
+    'supervisor.worker.timeout.secs': 5,
     'supervisor.worker.shutdown.sleep.secs': 1,
-    'worker.childopts': jvmOptions.join(' '),
+    'worker.childopts': workerOptions.join(' '),
     'topology.worker.logwriter.childopts': jvmOptions.join(' '),
     // By default, an idle worker polls a thousand times a second.
     'topology.spout.wait.strategy': park,
@@ -107,7 +106,8 @@ export default defineSystem({
       `clientPort=${node.port}`,
       'admin.enableServer=false',
     ].join('\n'),
-    'log4j2/worker.xml': logToConsole,
+    // A worker reads this file for Log4j, although it logs through slf4j-simple.
+    'log4j2/worker.xml': '<Configuration/>',
     'storm.yaml': JSON.stringify(createConfig(node)),
   }),
   async setup(nodes, { settings }) {
@@ -122,7 +122,7 @@ export default defineSystem({
       `${settings.acking}`,
     ]);
   },
-  startTimeoutMs: 180_000,
-  checkerOptions: { delivery: 'at-least-once', settle: '90s' },
+  startTimeoutMs: 120_000,
+  checkerOptions: { delivery: 'at-least-once', settle: '60s' },
   client,
 });

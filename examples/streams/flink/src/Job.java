@@ -10,7 +10,8 @@ public class Job {
     boolean hasCheckpoints = environment.getCheckpointConfig().isCheckpointingEnabled();
     environment
         .addSource(new ListSource(hasCheckpoints))
-        .keyBy(record -> record.split(":")[0])
+        // Each of the two TaskManagers gets a share of the records.
+        .rebalance()
         .sinkTo(args[0].equals("plain") ? new PlainSink() : new TransactionalSink());
     environment.execute("copy");
   }

@@ -1,14 +1,16 @@
 import java.util.Map;
 import org.apache.storm.task.TopologyContext;
 import org.apache.storm.topology.BasicOutputCollector;
+import org.apache.storm.topology.FailedException;
 import org.apache.storm.topology.OutputFieldsDeclarer;
 import org.apache.storm.topology.base.BaseBasicBolt;
 import org.apache.storm.tuple.Tuple;
-import redis.clients.jedis.Jedis;
+import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.exceptions.JedisException;
 
 /** Writes each record to its list. Storm acknowledges the tuple when `execute` returns. */
 class ListBolt extends BaseBasicBolt {
-  private transient Jedis connection;
+  private transient RedisClient connection;
 
   @Override
   public void prepare(Map<String, Object> config, TopologyContext context) {
@@ -18,7 +20,12 @@ class ListBolt extends BaseBasicBolt {
   @Override
   public void execute(Tuple tuple, BasicOutputCollector output) {
     String[] keyAndValue = tuple.getString(0).split(":");
-    connection.rpush("out:" + keyAndValue[0], keyAndValue[1]);
+    try {
+      connection.rpush("out:" + keyAndValue[0], keyAndValue[1]);
+    } catch (JedisException error) {
+      // This fails the tuple. Any other exception would end the worker.
+      throw new FailedException(error);
+    }
   }
 
   @Override

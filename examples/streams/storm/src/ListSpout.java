@@ -6,11 +6,12 @@ import org.apache.storm.topology.OutputFieldsDeclarer;
 import org.apache.storm.topology.base.BaseRichSpout;
 import org.apache.storm.tuple.Fields;
 import org.apache.storm.tuple.Values;
-import redis.clients.jedis.Jedis;
+import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * Reads the list "in" as a log, and emits a record again if its tuple fails. It commits the lowest
- * offset that is not acknowledged yet, and resumes there after a restart.
+ * Reads its share of the list "in" as a log, and emits a record again if its tuple fails. It commits
+ * the lowest offset that is not acknowledged yet, and resumes there after a restart.
  */
 class ListSpout extends BaseRichSpout {
   static final Fields FIELDS = new Fields("record");
@@ -18,26 +19,46 @@ class ListSpout extends BaseRichSpout {
   private static final int COMMIT_INTERVAL_MS = 500;
 
   private final TreeMap<Long, String> pending = new TreeMap<>();
-  private long offset;
+  private int shares;
+  private int share;
+  /** Null until the committed offset has been read. */
+  private Long offset;
   private long committedAtMs;
-  private transient Jedis connection;
+  private transient RedisClient connection;
   private transient SpoutOutputCollector output;
 
   @Override
   public void open(Map<String, Object> config, TopologyContext context, SpoutOutputCollector output) {
     this.output = output;
     connection = Redis.connect();
-    offset = connection.incrBy("offset", 0);
+    shares = context.getComponentTasks(context.getThisComponentId()).size();
+    share = context.getThisTaskIndex();
   }
 
   @Override
   public void nextTuple() {
-    for (String record : connection.lrange("in", offset, offset + MAX_BATCH - 1)) {
-      pending.put(offset, record);
-      output.emit(new Values(record), offset++);
+    try {
+      if (offset == null) offset = connection.incrBy("offset:" + share, 0);
+      emitNewRecords();
+      if (System.currentTimeMillis() - committedAtMs >= COMMIT_INTERVAL_MS) commitOffset();
+    } catch (JedisException error) {
+      // Storm calls this method again. An exception would end the worker.
+      System.err.println("Redis is unavailable: " + error.getMessage());
     }
-    if (System.currentTimeMillis() - committedAtMs < COMMIT_INTERVAL_MS) return;
-    connection.set("offset", Long.toString(pending.isEmpty() ? offset : pending.firstKey()));
+  }
+
+  private void emitNewRecords() {
+    for (String record : connection.lrange("in", offset, offset + MAX_BATCH - 1)) {
+      long id = offset++;
+      if (id % shares != share) continue;
+      pending.put(id, record);
+      output.emit(new Values(record), id);
+    }
+  }
+
+  private void commitOffset() {
+    long lowest = pending.isEmpty() ? offset : pending.firstKey();
+    connection.set("offset:" + share, Long.toString(lowest));
     committedAtMs = System.currentTimeMillis();
   }
 
