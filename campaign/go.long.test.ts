@@ -107,7 +107,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     async (save) => {
       const path = join(store, `random-${save}.system.mts`);
       const hook =
-        "ready: (node) => node.request('GET /' + (1e9 + Math.floor(1e9 * Math.random()))), ";
+        "ready: (node) => node.request('PUT /other/' + Math.floor(1e9 * Math.random())), ";
       writeFileSync(path, readFileSync(system, 'utf8').replace('nodes:', `${hook}nodes:`));
       const options = { ...losing, systems: path, seeds: '1..2', save };
       const { valid, outcomes, unknowns } = await campaign(options);
