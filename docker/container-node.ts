@@ -59,7 +59,6 @@ export function createContainerNode(
   async function* streamLogs(): AsyncGenerator<LogChunk> {
     yield* streamOutput([...first.listContainers(), ...(second?.listContainers() ?? [])]);
     yield* erasedLogs.stream();
-    yield* streamFileLogs(container(), version.fileLogs);
   }
   return {
     id,

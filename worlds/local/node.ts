@@ -77,8 +77,7 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
     async *streamLogs(cursor) {
       yield* streamLogFile(logPath, cursor);
       // A reader with a cursor has seen what was erased.
-      if (cursor === undefined) yield* erasedLogs.stream();
-      yield* streamFiles(cursor);
+      yield* cursor === undefined ? erasedLogs.stream() : streamFiles(cursor);
     },
     ...(options.avoidsConnections === true && {
       isListening: createListeningQuery(options, () => running()?.group),

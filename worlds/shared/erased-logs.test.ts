@@ -1,5 +1,6 @@
-import { renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { streamFileLogs } from '../local/file-logs.ts';
@@ -14,7 +15,8 @@ it('a log is reported once if a restart empties it, and not if it grows or is ro
   const restart = async (text: string): Promise<string> => {
     await logs.copyFiles();
     writeFileSync(path, text);
-    return collectLogEnd(logs.stream());
+    const [erased = ''] = (await collectLogEnd(logs.stream())).split(/==> \w+\.log/);
+    return erased;
   };
   expect(await restart('first\nhal')).toBe('');
   expect(await restart('first\nhalf\n')).toBe('');
@@ -23,4 +25,26 @@ it('a log is reported once if a restart empties it, and not if it grows or is ro
   await logs.copyFiles();
   renameSync(path, join(directory, 'old.log'));
   expect(await restart('third\n')).toBe(erased);
+});
+
+it('a log that is too large to copy may grow, and is unreadable once a restart empties it', async () => {
+  const large = join(directory, 'large');
+  mkdirSync(large);
+  const write = (name: string, text: string): void => writeFileSync(join(large, name), text);
+  const logs = new ErasedLogs(() => streamFileLogs(large, ['big.log', 'small.log']), 1 << 20);
+  const lines = 'the same line\n'.repeat(100_000);
+  write('big.log', `${lines}failure\n`);
+  write('small.log', 'assertion failed\n');
+  await logs.copyFiles();
+  write('big.log', `${lines}failure\nrecovered\n`);
+  write('small.log', '');
+  expect(await Readable.from(logs.stream()).toArray()).toContain(
+    '==> erased by a restart <==\nassertion failed\n',
+  );
+
+  write('big.log', `${lines}${lines}the end\n`);
+  await expect(Readable.from(logs.stream()).toArray()).rejects.toThrow(
+    'big.log was emptied or removed',
+  );
+  expect(await collectLogEnd(logs.stream())).toMatch(/the end\n==> small/);
 });
