@@ -11,7 +11,7 @@ import { ContentStore } from './files/content.ts';
 import type { FileSystem } from './files/file-system.ts';
 import { installFiles, installSystemFiles } from './files/initial-files.ts';
 import { Directory, type RegularFile } from './files/inodes.ts';
-import type { Guest } from './guest.ts';
+import type { Guest, ProgramOptions } from './guest.ts';
 import { LinuxMachine, type LinuxMachineOptions } from './machine.ts';
 
 const scratch = createSuiteDirectory();
@@ -35,12 +35,16 @@ function createMachine(install: Guest['install']) {
   const store = new ContentStore(scratch);
   onTestFinished(() => store[Symbol.dispose]());
   let files!: FileSystem;
+  let program!: ProgramOptions;
   const guest = {
     install(...args: Parameters<Guest['install']>) {
       [files] = args;
       install(...args);
     },
-    start: () => ({ kill: () => undefined }),
+    start(options: ProgramOptions) {
+      program = options;
+      return { kill: () => undefined };
+    },
   };
   const machine = new LinuxMachine({
     id: 'n1',
@@ -55,11 +59,13 @@ function createMachine(install: Guest['install']) {
     logFiles: ['/tmp/*.log'],
     includesData: () => true,
     prepareStart: () => ({}),
+    onOutput: () => undefined,
     onEvent: () => undefined,
   } as unknown as LinuxMachineOptions);
   const at = (path: string) => files.locate(files.root, path);
   return {
     machine,
+    getProgram: () => program,
     exists: (path: string) => at(path).inode !== undefined,
     read: (path: string) => (at(path).inode as RegularFile).content.read(0, Infinity).toString(),
     makeDirectory: (path: string) => files.link(at(path), new Directory(0o755)),
@@ -127,4 +133,21 @@ it('a node starts as `wiped` until it has responded once after a wipe', async ()
   expect([await restart(), await restart()]).toEqual(['wiped', 'wiped']);
   machine.getStart()?.recordResponse();
   expect(await restart()).toBe('restart');
+});
+
+it('the crash of a child is reported with its own output, after any number of aborts', async () => {
+  const { machine, getProgram } = createMachine(() => undefined);
+  await machine.start();
+  const crash = (message: string, signal: number): void => {
+    getProgram().onOutput(Buffer.from(`${message}\n`), 2);
+    getProgram().onChildCrash?.(128 + signal);
+  };
+  for (let count = 0; count < 500; count++) crash('no work', 6);
+  crash('bad pointer', 11);
+  const [incarnation] = await machine.incarnations();
+  expect(incarnation?.childCrashes).toHaveLength(501);
+  expect(incarnation?.childCrashes?.at(-1)?.exit).toMatchObject({
+    code: 139,
+    log: '0.000000 | bad pointer\n',
+  });
 });

@@ -9,7 +9,7 @@ import type {
   PowerMoment,
   WallClockControl,
 } from '../../../core/cluster/cluster.ts';
-import type { Conditions, FileSystemRules } from '../../../core/simulation/conditions.ts';
+import type { Conditions } from '../../../core/simulation/conditions.ts';
 import type {
   Incarnation,
   LogChunk,
@@ -17,7 +17,7 @@ import type {
   NodeExit,
 } from '../../../core/cluster/incarnation.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
-import { NodeStart, type StartKind, getNextStartKind } from '../../../core/cluster/node-start.ts';
+import type { NodeStart, StartKind } from '../../../core/cluster/node-start.ts';
 import {
   type DataDirectory,
   type Stoppable,
@@ -27,13 +27,9 @@ import type { Rng } from '../../../core/math/rng.ts';
 import type { VirtualNetwork } from '../../../core/simulation/virtual-network.ts';
 import { sampleMs } from '../conditions.ts';
 import { type LocalClock, createMachineClock } from '../local-clock.ts';
-import type { Simulation } from '../virtual-time.ts';
 import type { MachineContext } from './calls/context.ts';
-import { Disk } from './disk/disk.ts';
-import type { ContentStore } from './files/content.ts';
-import { FileSystem } from './files/file-system.ts';
-import { type Installation, virtualPaths } from './files/initial-files.ts';
-import { LogCopies } from './files/log-copies.ts';
+import type { FileSystem } from './files/file-system.ts';
+import type { Installation } from './files/initial-files.ts';
 import type { Guest, Invocation, Program } from './guest.ts';
 import type { Launcher } from './launcher.ts';
 import type { IpHost } from './network/ip.ts';
@@ -41,28 +37,20 @@ import { NodeLog } from './node-log.ts';
 import { type NodeEvent, describeEvent } from './node-event.ts';
 import { createStalls } from './stalls.ts';
 import { SlowParts } from './slow-parts.ts';
-import { DataFiles } from './disk/data-files.ts';
-import { flipBit, wipeFiles } from './disk/damage.ts';
+import { type Life, Lives } from './lives.ts';
+import { Storage, type StorageSettings } from './storage.ts';
+import type { DataFiles } from './disk/data-files.ts';
 import { type ThreadStack, groupStacks } from '../../../core/simulation/stacks.ts';
 import type { MachineEventKind } from '../../../core/run/timeline.ts';
 import type { Debugger, RecordEvent } from '../trace.ts';
 import { copyFiles } from './files/snapshot.ts';
-import type { Damage } from './disk/describe-damage.ts';
 
-export interface LinuxMachineOptions extends Pick<Node, 'id' | 'addresses'> {
-  readonly time: Simulation;
+export interface LinuxMachineOptions extends Pick<Node, 'id' | 'addresses'>, StorageSettings {
   readonly conditions: Conditions;
-  readonly rng: Rng;
   readonly host: IpHost;
   readonly guest: Guest;
-  readonly store: ContentStore;
   readonly installation: Pick<Installation, 'cwd' | 'hosts'>;
-  readonly fileSystem: FileSystemRules;
   readonly virtualNetwork: VirtualNetwork;
-  /** Patterns of the files to which the program logs. */
-  readonly logFiles: readonly string[];
-  /** Whether any of the files that the program has written holds data. */
-  readonly includesData: (paths: readonly string[]) => boolean;
   readonly launcher: Launcher;
   readonly prepareStart: (kind: StartKind, files: FileSystem) => Invocation;
   readonly onOutput: (bytes: Uint8Array) => void;
@@ -76,28 +64,11 @@ export interface CrashOptions {
   readonly staysDown?: boolean;
 }
 
-/** One process of the machine. */
-interface Life {
-  readonly start: NodeStart;
-  readonly startedMs: number;
-  readonly logPosition: number;
-  readonly ended: AbortController;
-  /** When it first met each gap of the simulator. */
-  readonly gapsMs: Map<string, number>;
-  readonly childCrashes: { readonly atMs: number; readonly exit: NodeExit }[];
-  isStopping?: true;
-  endedMs?: number;
-  /** How it ended, unless it was killed. */
-  exit?: NodeExit;
-}
-
 /** Programs seed themselves from the clock, so nodes that started in one instant would act alike. */
 const bootMs = [1, 20] as const;
 /** The monotonic clock of a machine whose power is back. */
 const uptimeMs = [5000, 30_000] as const;
 const sigterm = 15;
-/** A supervisor may restart a child that crashes at once for the whole run. */
-const maxChildCrashes = 20;
 
 /** A simulated machine that runs one program. */
 export class LinuxMachine
@@ -119,52 +90,41 @@ export class LinuxMachine
   readonly data: DataFiles;
   readonly slowParts: SlowParts;
   hasMetStorageFault = false;
-  readonly #damageRng: Rng;
-  readonly #files: FileSystem;
-  readonly #logCopies: LogCopies;
+  readonly #storage: Storage;
   readonly #options: LinuxMachineOptions;
   readonly #clock: LocalClock;
   readonly #log: NodeLog;
   /** Absent unless the run is recorded. */
   readonly #record: RecordEvent | undefined;
-  readonly #lives: Life[] = [];
+  readonly #lives: Lives;
   #process: Program | undefined;
   #suspended: Program | undefined;
   #wallAheadMs = 0;
-  #diskTally = { failedCalls: 0, slowCalls: 0 };
-  /** Undefined until the first wipe. */
-  #livesBeforeWipe: number | undefined;
   #failing: { readonly moment: PowerMoment; readonly share: number } | undefined;
   /** The latest message that the process has yet to handle. */
   #received: NodeEvent | undefined;
 
   constructor(options: LinuxMachineOptions) {
-    const { id, time, conditions, rng, store } = options;
+    const { id, time, conditions, rng, guest, installation } = options;
     this.id = id;
     this.addresses = options.addresses;
     this.virtualNetwork = options.virtualNetwork;
     this.#options = options;
     this.#clock = createMachineClock(time, conditions.clocks, rng);
     this.slowParts = new SlowParts(time, rng.split('slow parts'));
-    this.#damageRng = rng.split('damage');
     this.#log = new NodeLog(time);
     const observer = time.trace?.programs;
     this.#record = observer && ((...event) => observer.record(id, ...event));
-    this.#logCopies = new LogCopies(
-      time,
-      [...options.logFiles, virtualPaths.assertions],
-      this.#record,
-    );
-    this.#files = new FileSystem({
-      store,
-      disk: new Disk(time, options.fileSystem),
+    this.#lives = new Lives(this.#log, () => time.nowNs() / 1e6);
+    this.#storage = new Storage({
+      ...options,
+      log: this.#log,
+      record: this.#record,
+      install: (files) => guest.install(files, { ...installation, hostname: id }),
       getWallMs: () => this.#clock.nowMs() + this.#getWallOffsetMs(),
       onChange: (name) => this.observe({ kind: 'file', name }),
     });
-    this.data = new DataFiles(this.#files, options.includesData);
-    this.#installFiles();
-    this.#files.disk.record = this.#record;
-    this.#files.disk.onDamage = (damage) => this.#noteDamage(damage);
+    this.data = this.#storage.data;
     time.trace?.onMachine?.(this);
   }
 
@@ -178,25 +138,15 @@ export class LinuxMachine
     if (this.#process !== undefined) return;
     const { time, host, guest, conditions, launcher, prepareStart, onOutput } = this.#options;
     host.hasPower = true;
-    const rng = this.#options.rng.split(`life ${this.#lives.length}`);
-    const start = new NodeStart(getNextStartKind(this.#lives, this.#livesBeforeWipe), () =>
-      this.#nowMs(),
-    );
+    const rng = this.#options.rng.split(`life ${this.#lives.all.length}`);
     this.note('started', 'start');
-    const life: Life = {
-      start,
-      startedMs: this.#nowMs(),
-      logPosition: this.#log.getPosition(),
-      ended: new AbortController(),
-      gapsMs: new Map(),
-      childCrashes: [],
-    };
-    this.#lives.push(life);
+    const life = this.#lives.begin();
+    const { start } = life;
     this.#process = guest.start({
       time,
       launcher,
       machine: this.#createContext(start, rng),
-      ...prepareStart(start.kind, this.#files),
+      ...prepareStart(start.kind, this.#storage.files),
       clock: this.#clock,
       bootMs: sampleMs(bootMs, rng),
       hasRandomSchedule: conditions.goroutines !== undefined,
@@ -211,10 +161,7 @@ export class LinuxMachine
         this.#record?.('log', '', bytes);
       },
       onGap: (what) => this.#recordGap(life, what),
-      onChildCrash: (code) => {
-        if (life.childCrashes.length < maxChildCrashes)
-          life.childCrashes.push({ atMs: this.#nowMs(), exit: this.#describeExit(life, code) });
-      },
+      onChildCrash: (code) => life.recordChildCrash(code),
       onExit: (code) => this.#recordEnd(`exited with code ${code}`, 'exit', code),
     });
     this.observe({ kind: 'start', name: '' });
@@ -233,7 +180,7 @@ export class LinuxMachine
   /** Ends a running process where it is now, and starts another. */
   crash({ why, losesPower, staysDown = false }: CrashOptions): void {
     const process = this.#process;
-    if (process === undefined || this.#lives.at(-1)?.isStopping) return;
+    if (process === undefined || this.#lives.getLatest()?.isStopping) return;
     process.halt();
     this.#options.time.soon(() => {
       if (this.#process !== process) return;
@@ -264,29 +211,24 @@ export class LinuxMachine
   }
 
   setDiskFault(fault: DiskFault): Promise<void> {
-    this.#files.disk.fault = fault;
+    this.#storage.files.disk.fault = fault;
     return Promise.resolve();
   }
 
   takeDiskTally(): DiskTally {
-    const tally = this.#diskTally;
-    this.#diskTally = { failedCalls: 0, slowCalls: 0 };
-    return tally;
+    return this.#storage.takeTally();
   }
 
   flipBit(): Promise<boolean> {
     this.hasMetStorageFault = true;
-    const isData = (path: string): boolean => this.#options.includesData([path]);
-    return Promise.resolve(flipBit(this.#files, isData, this.#damageRng));
+    return Promise.resolve(this.#storage.flipBit());
   }
 
   wipeDisk(): Promise<void> {
     this.note('its data was wiped');
     this.hasMetStorageFault = true;
-    this.#livesBeforeWipe = this.#lives.length;
-    this.#logCopies.watchRenamed(this.#files.root);
-    wipeFiles(this.#files);
-    this.#installFiles();
+    this.#lives.recordWipe();
+    this.#storage.wipe();
     return Promise.resolve();
   }
 
@@ -297,13 +239,13 @@ export class LinuxMachine
   }
 
   async stop(): Promise<boolean> {
-    const life = this.#lives.at(-1);
+    const life = this.#lives.getLatest();
     if (life === undefined || this.#process === undefined) return true;
     life.isStopping = true;
     this.note('sent SIGTERM');
     this.#process.signal(sigterm);
     await this.#options.time.clock.sleep(stopGraceMs, life.ended.signal);
-    if (life.endedMs !== undefined) return true;
+    if (life.ended.signal.aborted) return true;
     this.#kill('killed');
     return false;
   }
@@ -360,34 +302,21 @@ export class LinuxMachine
   }
 
   getStart(): NodeStart | undefined {
-    return this.#lives.at(-1)?.start;
+    return this.#lives.getLatest()?.start;
   }
 
   /** Returns how the latest process ended, unless it was killed. */
   getExit(): NodeExit | undefined {
-    return this.#lives.at(-1)?.exit;
+    return this.#lives.getLatest()?.exit;
   }
 
   incarnations(): Promise<readonly Incarnation[]> {
-    const nowMs = this.#nowMs();
-    return Promise.resolve(
-      this.#lives.map(({ start: { respondedMs }, startedMs, endedMs, exit, ...life }) => ({
-        startedAgoMs: nowMs - startedMs,
-        ...(respondedMs === undefined ? {} : { respondedAgoMs: nowMs - respondedMs }),
-        ...(endedMs === undefined ? {} : { endedAgoMs: nowMs - endedMs }),
-        ...(exit && (life.isStopping ? { exitAfterStop: exit } : { exit })),
-        childCrashes: life.childCrashes.map((each) => ({
-          agoMs: nowMs - each.atMs,
-          exit: each.exit,
-        })),
-        gaps: [...life.gapsMs].map(([what, atMs]) => ({ what, agoMs: nowMs - atMs })),
-      })),
-    );
+    return Promise.resolve(this.#lives.all.map((life) => life.describe()));
   }
 
   /** Lists what any of its processes has asked the simulator for in vain. */
   listGaps(): string[] {
-    return [...new Set(this.#lives.flatMap(({ gapsMs }) => [...gapsMs.keys()]))];
+    return this.#lives.listGaps();
   }
 
   note(message: string, kind: MachineEventKind = 'machine'): void {
@@ -417,12 +346,7 @@ export class LinuxMachine
   // oxlint-disable-next-line typescript/require-await -- Virtual time cannot wait for real I/O.
   async *streamLogs(): AsyncIterable<LogChunk> {
     yield* this.#log.read();
-    yield* this.#logCopies.read(this.#files.root);
-  }
-
-  #installFiles(): void {
-    const { guest, installation } = this.#options;
-    guest.install(this.#files, { ...installation, hostname: this.id });
+    yield* this.#storage.readLogFiles();
   }
 
   #setSuspended(isSuspended: boolean): void {
@@ -444,7 +368,8 @@ export class LinuxMachine
     const { moment, share } = this.#failing;
     const isCritical =
       moment === 'sending'
-        ? (event.kind === 'send' || event.kind === 'reply') && this.#files.disk.hasUnsyncedData()
+        ? (event.kind === 'send' || event.kind === 'reply') &&
+          this.#storage.files.disk.hasUnsyncedData()
         : event.kind === 'synced';
     if (isCritical && rng.float() < share)
       this.crash({ why: describeEvent(event), losesPower: true });
@@ -459,11 +384,11 @@ export class LinuxMachine
       hostname: this.id,
       host,
       rng,
-      files: this.#files,
-      logs: this.#logCopies,
+      files: this.#storage.files,
+      logs: this.#storage.logCopies,
       drawSyncMs: () => {
-        const { slowMs } = this.#files.disk.fault;
-        if (slowMs > 0) this.#diskTally.slowCalls++;
+        const { slowMs } = this.#storage.files.disk.fault;
+        if (slowMs > 0) this.#storage.tally.slowCalls++;
         return sampleMs(conditions.disk.syncMs, rng) + slowMs + slowParts.drawHoldMs('sync');
       },
       drawStallMs: (change) =>
@@ -473,7 +398,7 @@ export class LinuxMachine
         if (start.failedCall === undefined) this.note(`injected error: ${description}`);
         start.failedCall = description;
         this.hasMetStorageFault = true;
-        this.#diskTally.failedCalls++;
+        this.#storage.tally.failedCalls++;
       },
     };
   }
@@ -484,22 +409,9 @@ export class LinuxMachine
     this.hasMetStorageFault = true;
     if (this.#process === undefined) this.#record?.('power', how);
     this.#kill(how, 'power');
-    this.#clock.reboot(sampleMs(uptimeMs, rng.split(`boot ${this.#lives.length}`)));
-    this.data.losePower(rng.split(`power ${this.#lives.length}`));
-    time.trace?.programs?.stopped(this.id, copyFiles(this.#files));
-  }
-
-  #noteDamage({ lost, ...damage }: Damage): void {
-    const { cause, description, needsPosix } = damage;
-    const text = `${description}${needsPosix ? ', as only POSIX allows' : ''}`;
-    this.data.damages.push(damage);
-    this.#log.note(cause === 'power loss' ? `after the power loss, ${text}` : text);
-    this.#record?.(
-      'damage',
-      text,
-      lost.length === 0 ? undefined : Buffer.concat(lost.map(({ bytes }) => bytes)),
-      damage,
-    );
+    this.#clock.reboot(sampleMs(uptimeMs, rng.split(`boot ${this.#lives.all.length}`)));
+    this.data.losePower(rng.split(`power ${this.#lives.all.length}`));
+    time.trace?.programs?.stopped(this.id, copyFiles(this.#storage.files));
   }
 
   #change(description: string, act: () => void): Promise<void> {
@@ -514,31 +426,22 @@ export class LinuxMachine
     this.#process.kill();
     this.#recordEnd(description, kind);
     if (kind === 'kill')
-      this.#options.time.trace?.programs?.stopped(this.id, copyFiles(this.#files));
+      this.#options.time.trace?.programs?.stopped(this.id, copyFiles(this.#storage.files));
   }
 
-  #recordGap({ gapsMs }: Life, what: string): void {
-    if (gapsMs.has(what)) return;
+  #recordGap(life: Life, what: string): void {
+    if (life.gapsMs.has(what)) return;
     if (!this.listGaps().includes(what)) this.note(`the simulator lacks ${what}`);
-    gapsMs.set(what, this.#nowMs());
-  }
-
-  #describeExit({ logPosition, start: { failedCall } }: Life, code: number): NodeExit {
-    return { code, signal: null, log: this.#log.getTail(logPosition), failedCall };
+    life.recordGap(what);
   }
 
   #recordEnd(description: string, kind: MachineEventKind, code?: number): void {
-    const life = this.#lives.at(-1) as Life;
+    const life = this.#lives.getLatest() as Life;
     this.#process = undefined;
-    life.endedMs = this.#nowMs();
-    if (code !== undefined) life.exit = this.#describeExit(life, code);
-    const isOrderly = life.isStopping === true && (code === 0 || code === 128 + sigterm);
+    life.recordEnd(code);
+    const isOrderly = life.isStopping && (code === 0 || code === 128 + sigterm);
     this.note(description, isOrderly ? 'kill' : kind);
     this.#options.time.markPromisesPending();
     life.ended.abort();
-  }
-
-  #nowMs(): number {
-    return this.#options.time.nowNs() / 1e6;
   }
 }

@@ -36,9 +36,10 @@ export class NodeLog {
     return this.#droppedLength + this.#text.length;
   }
 
-  /** Returns the end of what was written since a position. */
-  getTail(position = 0): string {
-    return this.#text.slice(Math.max(0, position - this.#droppedLength)).slice(-tailLength);
+  /** Returns the end of what was written between two positions. */
+  getTail(from = 0, to = Infinity): string {
+    const toIndex = (position: number): number => Math.max(0, position - this.#droppedLength);
+    return this.#text.slice(toIndex(from), toIndex(to)).slice(-tailLength);
   }
 
   /** Yields the text, and then throws if a part of it was dropped. */

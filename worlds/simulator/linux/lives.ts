@@ -1,0 +1,121 @@
+// The record of a machine's processes, from which the verdict learns of crashes and gaps.
+import type { Incarnation, NodeExit } from '../../../core/cluster/incarnation.ts';
+import { NodeStart, getNextStartKind } from '../../../core/cluster/node-start.ts';
+import type { NodeLog } from './node-log.ts';
+
+interface ChildCrash {
+  readonly atMs: number;
+  readonly code: number;
+  readonly failedCall: string | undefined;
+  /** The position in the node's log at that time. */
+  readonly logEnd: number;
+}
+
+/** One run of the machine's program, from its start until its first process ends. */
+export class Life {
+  readonly start: NodeStart;
+  /** When it first met each gap of the simulator. */
+  readonly gapsMs = new Map<string, number>();
+  readonly ended = new AbortController();
+  /** Whether dtest has asked it to stop. */
+  isStopping = false;
+  /** How it ended, unless it was killed. */
+  exit: NodeExit | undefined;
+  readonly #log: NodeLog;
+  readonly #nowMs: () => number;
+  readonly #startedMs: number;
+  readonly #logStart: number;
+  readonly #childCrashes: ChildCrash[] = [];
+  #endedMs: number | undefined;
+
+  constructor(start: NodeStart, log: NodeLog, nowMs: () => number) {
+    this.start = start;
+    this.#log = log;
+    this.#nowMs = nowMs;
+    this.#startedMs = nowMs();
+    this.#logStart = log.getPosition();
+  }
+
+  recordGap(what: string): void {
+    if (!this.gapsMs.has(what)) this.gapsMs.set(what, this.#nowMs());
+  }
+
+  /** Keeps every crash, since only the verdict can tell a defect from the routine aborts before it. */
+  recordChildCrash(code: number): void {
+    const { failedCall } = this.start;
+    this.#childCrashes.push({
+      atMs: this.#nowMs(),
+      code,
+      failedCall,
+      logEnd: this.#log.getPosition(),
+    });
+  }
+
+  /** `code` is absent if the process was killed. */
+  recordEnd(code?: number): void {
+    const { failedCall } = this.start;
+    this.#endedMs = this.#nowMs();
+    if (code !== undefined)
+      this.exit = { code, signal: null, log: this.#log.getTail(this.#logStart), failedCall };
+  }
+
+  describe(): Incarnation {
+    const {
+      exit,
+      start: { respondedMs },
+    } = this;
+    const nowMs = this.#nowMs();
+    return {
+      startedAgoMs: nowMs - this.#startedMs,
+      ...(respondedMs === undefined ? {} : { respondedAgoMs: nowMs - respondedMs }),
+      ...(this.#endedMs === undefined ? {} : { endedAgoMs: nowMs - this.#endedMs }),
+      ...(exit && (this.isStopping ? { exitAfterStop: exit } : { exit })),
+      childCrashes: this.#childCrashes.map((crash, index) => ({
+        agoMs: nowMs - crash.atMs,
+        exit: this.#describeChildCrash(crash, this.#childCrashes[index - 1]),
+      })),
+      gaps: [...this.gapsMs].map(([what, atMs]) => ({ what, agoMs: nowMs - atMs })),
+    };
+  }
+
+  /**
+   * A crash gets only the output since the previous one. A supervisor may restart a crashing child
+   * thousands of times, and the verdict then still reads each line once.
+   */
+  #describeChildCrash({ code, failedCall, logEnd }: ChildCrash, previous?: ChildCrash): NodeExit {
+    const log = this.#log.getTail(previous?.logEnd ?? this.#logStart, logEnd);
+    return { code, signal: null, log, failedCall };
+  }
+}
+
+export class Lives {
+  readonly all: Life[] = [];
+  readonly #log: NodeLog;
+  readonly #nowMs: () => number;
+  /** Undefined until the first wipe. */
+  #countBeforeWipe: number | undefined;
+
+  constructor(log: NodeLog, nowMs: () => number) {
+    this.#log = log;
+    this.#nowMs = nowMs;
+  }
+
+  begin(): Life {
+    const start = new NodeStart(getNextStartKind(this.all, this.#countBeforeWipe), this.#nowMs);
+    const life = new Life(start, this.#log, this.#nowMs);
+    this.all.push(life);
+    return life;
+  }
+
+  getLatest(): Life | undefined {
+    return this.all.at(-1);
+  }
+
+  recordWipe(): void {
+    this.#countBeforeWipe = this.all.length;
+  }
+
+  listGaps(): string[] {
+    return [...new Set(this.all.flatMap(({ gapsMs }) => [...gapsMs.keys()]))];
+  }
+}
