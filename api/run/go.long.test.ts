@@ -234,8 +234,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
 
   it.each([
     ['subprocess', String.raw`a subprocess \(true\)`],
-    ['call', 'the system call inotify_init1'],
-    ['option', 'the socket option SO_PASSCRED'],
+    ['call', 'the system call msgget'],
     ['spin', 'without ever blocking'],
   ])('is refused, with the place, for: %s', async (behavior, cause) => {
     await expect(simulateTwice({ system: defineStore(behavior) })).rejects.toThrow(
@@ -243,9 +242,13 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     );
   });
 
-  it('is unknown if it exits at a gap in the simulator', async () => {
-    const { valid, reason } = await run({ ...defaults, system: defineStore('proc') });
-    expect(reason).toContain('because it lacks the file /proc/self/smaps');
+  it.each([
+    ['proc', 'the file /proc/self/smaps'],
+    ['option', 'the socket option SO_PASSCRED'],
+    ['ring', 'the system call io_uring_setup'],
+  ])('is unknown if it exits at a gap in the simulator: %s', async (behavior, gap) => {
+    const { valid, reason } = await run({ ...defaults, system: defineStore(behavior) });
+    expect(reason).toContain(`because it lacks ${gap}`);
     expect(valid).toBe('unknown');
   });
 

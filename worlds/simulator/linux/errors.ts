@@ -78,9 +78,17 @@ export function fail(name: keyof typeof errors): never {
 }
 
 /** The message names what the simulator does not support. */
-export class Refusal extends Error {}
+export class Refusal extends Error {
+  /** The program's stack at that point, if the guest knows it. */
+  readonly frames: readonly string[];
+
+  constructor(what: string, frames: readonly string[] = []) {
+    super(what);
+    this.frames = frames;
+  }
+}
 
 /** Ends the run without a verdict, so that a gap in the simulator is not taken for the program's bug. */
-export function refuse(what: string): never {
-  throw new Refusal(what);
+export function refuse(what: string, frames?: readonly string[]): never {
+  throw new Refusal(what, frames);
 }

@@ -47,6 +47,7 @@ export class Gaps {
   noteFailure(): void {
     const lines = this.#output.split('\n').filter(Boolean).slice(-examinedLines);
     for (const [what, symptom] of this.#symptoms)
-      if (lines.some((line) => line.includes(symptom))) this.#report(what);
+      if (lines.some((line) => line.toLowerCase().includes(symptom.toLowerCase())))
+        this.#report(what);
   }
 }

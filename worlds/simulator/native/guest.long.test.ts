@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa, execaSync } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -18,7 +18,9 @@ import { ProgramFiles, listChangedFiles } from './program-files.ts';
 import { whyMachineUnsupported } from './support.ts';
 
 const cwd = createSuiteDirectory();
-const programs = ['calls', 'idioms', 'unusual'];
+const programs = ['calls', 'spins', 'unusual'];
+const idioms = join(import.meta.dirname, '../linux/testing/idioms');
+const idiomFiles = readdirSync(idioms).map((name) => join(idioms, name));
 const getSource = (name: string): string => join(import.meta.dirname, `testing/${name}.c`);
 const goroutines = { stallingLocks: 1, maxStallMs: 1 };
 
@@ -61,6 +63,8 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
     const flags = ['-std=gnu2x', '-D_GNU_SOURCE', '-g', '-pthread', '-Wall', '-Wextra', '-Werror'];
     for (const name of programs)
       await execa('cc', [...flags, getSource(name), '-o', name], { cwd });
+    const idiomSources = idiomFiles.filter((path) => path.endsWith('.c'));
+    await execa('cc', [...flags, ...idiomSources, '-o', 'idioms'], { cwd });
     await execa('cc', [...flags, '-static', '-s', getSource('unusual'), '-o', 'static'], { cwd });
   });
 
@@ -75,10 +79,9 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
     },
   );
 
-  it.each(readFileSync(getSource('idioms'), 'utf8').match(/(?<=IDIOM\()\w+(?=\);)/g) ?? [])(
-    'behaves as Linux does: %s',
-    (name) => expectSameAsLinux('./idioms', name),
-  );
+  it.each(
+    idiomFiles.flatMap((path) => readFileSync(path, 'utf8').match(/(?<=^IDIOM\()\w+/gm) ?? []),
+  )('behaves as Linux does: %s', (name) => expectSameAsLinux('./idioms', name));
 
   it.each([
     'seq 50000 | sort -rn | head -2; echo ${PIPESTATUS[@]}',
@@ -116,6 +119,25 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
 
   it('takes little virtual time for a backoff of pause instructions', () => {
     expect(simulate(['./unusual', 'backoff']).output).toMatch(/^\d$/);
+  });
+
+  it.each(['load', 'call', 'exchange', 'rotate', 'thread-local', 'signal', 'process', 'count'])(
+    'preempts a spinning thread, or lets it finish, whenever the real timer fires: %s',
+    (loop) => {
+      for (const seed of [1, 2]) {
+        const { code, log } = simulate(['./spins', loop], seed);
+        expect(log).toContain('round 5');
+        expect(code).toBe(0);
+        expect(simulate(['./spins', loop], seed).log).toBe(log);
+      }
+    },
+  );
+
+  it('fails io_uring as a kernel without it does, and the program continues', () => {
+    expect(simulate(['./unusual', 'ring'])).toMatchObject({
+      code: 0,
+      output: 'Function not implemented',
+    });
   });
 
   it('shows the real files, and keeps changes private', () => {
@@ -215,7 +237,7 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
   it.skipIf(!isInstalled('clang-format') || !isInstalled('clang-tidy'))(
     'passes clang-format and clang-tidy',
     async () => {
-      const sources = [...listSources(/\.[ch]$/), ...programs.map(getSource)];
+      const sources = [...listSources(/\.[ch]$/), ...programs.map(getSource), ...idiomFiles];
       expect((await execa('clang-format', ['--dry-run', ...sources])).stderr).toBe('');
       expect((await execa('clang-tidy', ['--quiet', ...listSources(/\.c$/)])).stdout).toBe('');
     },

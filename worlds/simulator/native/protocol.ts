@@ -20,6 +20,7 @@ export const symbolNames = [
   'shownThread',
   'waitPoint',
   'crashPoint',
+  'isDebugged',
 ] as const;
 
 export type Symbols = Readonly<Record<(typeof symbolNames)[number], number>>;
@@ -45,7 +46,7 @@ export const ownRequests = [
   'threadExit',
   // No reply. Whether children are reaped without a `wait4`.
   'ignoresChildren',
-  // The address of the code.
+  // The address of the code. A reply asks for the program's crash report, which arrives as `printed`.
   'spin',
   // No reply. The address of the code, and the signal.
   'crash',

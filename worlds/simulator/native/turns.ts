@@ -18,6 +18,7 @@ import { encodeSignal } from '../linux/processes/signals.ts';
 import type { Outcome, PendingCall, Process } from '../linux/processes/state.ts';
 import { getImage } from './loader/image.ts';
 import { ownRequests } from './protocol.ts';
+import { describeSpin } from './spin-report.ts';
 import type { Stalls } from './stalls.ts';
 
 export interface TurnOptions {
@@ -168,10 +169,10 @@ export class Turns {
       case 'crash':
         this.#options.note(`signal ${second} in ${getImage(process).locate(first)}`);
         break;
-      case 'spin':
-        return refuse(
-          `a thread that spins or computes for 10 s without a system call (in ${getImage(process).locate(first)}; try a sleep in its loop)`,
-        );
+      case 'spin': {
+        const { what, frames } = describeSpin(getImage(process), first);
+        return refuse(what, frames);
+      }
       case 'badPointer':
         return refuse(`an invalid pointer or stack, during or after ${getCallName(first)}`);
     }

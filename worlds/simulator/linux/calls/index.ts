@@ -1,5 +1,6 @@
 import { errors, refuse } from '../errors.ts';
 import type { Arguments } from '../protocol.ts';
+import { absentCalls, allowProbes } from './absent.ts';
 import { attributeCalls } from './attributes.ts';
 import type { CallContext, CallResult, Calls } from './context.ts';
 import { descriptorCalls } from './descriptors.ts';
@@ -15,6 +16,7 @@ import { transferCalls } from './transfers.ts';
 
 const calls = new Map(
   [
+    absentCalls,
     attributeCalls,
     descriptorCalls,
     fileCalls,
@@ -25,7 +27,9 @@ const calls = new Map(
     processCalls,
     socketCalls,
     transferCalls,
-  ].flatMap((table: Calls) => Object.entries(table)),
+  ].flatMap((table: Calls) =>
+    Object.entries(table).map(([name, call]) => [name, allowProbes(name, call)] as const),
+  ),
 );
 
 /** Older calls, as special cases of their successors. */

@@ -2,7 +2,7 @@
 import { encodeLongs, isArm64, readLong, userId } from '../abi.ts';
 import { errors, fail, refuse } from '../errors.ts';
 import { drawBytes } from '../files/devices.ts';
-import { memoryBytes } from '../files/initial-files.ts';
+import { memoryBytes } from '../files/constant-files.ts';
 import { maxFds } from '../protocol.ts';
 import type { CallContext, Calls } from './context.ts';
 
@@ -17,14 +17,6 @@ function sendSignal({ pid, signal }: CallContext, to: number, number: number): n
   if (number < 0 || number > maxSignal) fail('EINVAL');
   if (number > 0) signal(number);
   return 0;
-}
-
-/** Callers of a recent call fall back to older ones. The verdict names the gap if one fails instead. */
-function omit(name: string): Calls[string] {
-  return ({ noteGap }) => {
-    noteGap(`the system call ${name}`, 'not implemented');
-    return errors.ENOSYS;
-  };
 }
 
 export const processCalls: Calls = {
@@ -85,7 +77,4 @@ export const processCalls: Calls = {
     const until = 1000 * readLong(time, 0) + readLong(time, 8) / 1e6;
     return until < 0 ? errors.EINVAL : { until, resume: () => 0 };
   },
-  pidfd_open: omit('pidfd_open'),
-  openat2: omit('openat2'),
-  statx: omit('statx'),
 };

@@ -4,6 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { procPath } from '../../../../core/host/platform.ts';
 import { fileTypes, toName, userId } from '../abi.ts';
 import { nameServer } from '../network/socket-address.ts';
+import { listConstantFiles } from './constant-files.ts';
 import { deviceNames } from './devices.ts';
 import type { FileSystem } from './file-system.ts';
 import { Directory, Inode, Symlink } from './inodes.ts';
@@ -19,7 +20,6 @@ export const virtualPaths = {
   assertions: '/dev/shm/dtest-assertions.jsonl',
 } as const;
 
-export const memoryBytes = 8 * 2 ** 30;
 const timeZones = '/usr/share/zoneinfo';
 
 export interface Installation {
@@ -74,7 +74,6 @@ export function installSystemFiles(files: FileSystem, { hostname, hosts }: Insta
     makeDirectories(files, path);
   for (const name of deviceNames)
     install(files, `/dev/${name}`, new Inode(fileTypes.device, 0o666));
-  const kilobytes = memoryBytes / 1024;
   const texts = {
     '/etc/hosts': hosts,
     '/etc/hostname': `${hostname}\n`,
@@ -82,11 +81,10 @@ export function installSystemFiles(files: FileSystem, { hostname, hosts }: Insta
     '/etc/resolv.conf': `nameserver ${nameServer}\n`,
     '/etc/passwd': `user:x:${userId}:${userId}::${virtualPaths.home}:/bin/sh\n`,
     '/etc/group': `user:x:${userId}:\n`,
-    [procPath('meminfo')]:
-      `MemTotal: ${kilobytes} kB\nMemFree: ${kilobytes / 2} kB\nMemAvailable: ${kilobytes / 2} kB\n`,
-    [procPath('sys/net/core/somaxconn')]: '4096\n',
   };
   for (const [path, text] of Object.entries(texts)) installText(files, path, text);
+  for (const [path, text] of Object.entries(listConstantFiles(hostname)))
+    installText(files, path, `${text}\n`);
 }
 
 export function installText(files: FileSystem, path: string, text: string): void {

@@ -1,7 +1,11 @@
-// The files of /proc and /sys that runtimes and servers read. Sizes and counters are constants.
+// The files of /proc and /sys that describe processes. Sizes and counters are constants.
+// ../files/constant-files.ts has those that describe the machine.
+// cspell:ignore rchar syscr syscw
 import { procPath, sysPath } from '../../../../core/host/platform.ts';
 import { fileTypes, hasFlag, pageBytes, userId } from '../abi.ts';
 import { protections } from '../address-space.ts';
+import { mounts } from '../files/constant-files.ts';
+import { drawBytes } from '../files/devices.ts';
 import type { FileSystem } from '../files/file-system.ts';
 import { install, installText, makeDirectories } from '../files/initial-files.ts';
 import { Directory, type DirectorySource, Inode, Symlink } from '../files/inodes.ts';
@@ -13,39 +17,13 @@ import { readProcessorFeatures } from '../processor.ts';
 import { formatSocketTable, socketTableNames } from './socket-tables.ts';
 
 const statFields = Array.from({ length: 52 }, (_, index) => index + 1);
+const ioCounters = 'rchar wchar syscr syscw read_bytes write_bytes cancelled_write_bytes'.split(
+  ' ',
+);
 const residentPages = 16_384;
-const mounts = '/dev/root / ext4 rw,relatime 0 0';
-
-const machineFiles = {
-  [procPath('diskstats')]: '8 0 root 0 0 0 0 0 0 0 0 0 0 0',
-  [procPath('filesystems')]: '\text4',
-  [procPath('loadavg')]: '0.00 0.00 0.00 1/1 1',
-  [procPath('mounts')]: mounts,
+/** A process sees one processor. */
+const processorFiles = {
   [procPath('stat')]: 'cpu  1 0 1 1 0 0 0 0 0 0\ncpu0 1 0 1 1 0 0 0 0 0 0\nctxt 1\nbtime 1',
-  [procPath('swaps')]: 'Filename\tType\tSize\tUsed\tPriority',
-  [procPath('version')]: 'Linux version 6.1.0',
-  [procPath('sys/fs/aio-max-nr')]: '65536',
-  [procPath('sys/fs/aio-nr')]: '0',
-  [procPath('sys/fs/file-max')]: '1048576',
-  [procPath('sys/fs/file-nr')]: '1024\t0\t1048576',
-  [procPath('sys/fs/nr_open')]: '1048576',
-  [procPath('sys/fs/pipe-max-size')]: '1048576',
-  [procPath('sys/kernel/cap_last_cap')]: '40',
-  [procPath('sys/kernel/ngroups_max')]: '65536',
-  [procPath('sys/kernel/osrelease')]: '6.1.0',
-  [procPath('sys/kernel/ostype')]: 'Linux',
-  [procPath('sys/kernel/pid_max')]: '4194304',
-  [procPath('sys/kernel/threads-max')]: '63000',
-  [procPath('sys/net/core/rmem_max')]: '212992',
-  [procPath('sys/net/core/wmem_max')]: '212992',
-  [procPath('sys/net/ipv4/ip_local_port_range')]: '32768\t60999',
-  [procPath('sys/net/ipv4/tcp_max_syn_backlog')]: '4096',
-  [procPath('sys/vm/max_map_count')]: '65530',
-  [procPath('sys/vm/overcommit_memory')]: '1',
-  [procPath('sys/vm/overcommit_ratio')]: '50',
-  [procPath('sys/vm/swappiness')]: '60',
-  [procPath('sys/vm/zone_reclaim_mode')]: '0',
-  [sysPath('devices/system/clocksource/clocksource0/current_clocksource')]: 'tsc',
   [sysPath('devices/system/cpu/online')]: '0',
   [sysPath('devices/system/cpu/possible')]: '0',
   [sysPath('devices/system/cpu/present')]: '0',
@@ -73,8 +51,16 @@ export function installKernelFiles(files: FileSystem, getCaller: () => Process |
     listNames: () => [...numbered.listNames(), ...named.listNames()],
     create: (name) => named.create(name) ?? numbered.create(name),
   };
-  for (const [path, text] of Object.entries(machineFiles)) installText(files, path, `${text}\n`);
+  for (const [path, text] of Object.entries(processorFiles)) installText(files, path, `${text}\n`);
+  makeDirectories(files, procPath('sys/kernel/random')).source = createSource(files, {
+    uuid: () => `${drawUuid(getCaller() as Process)}\n`,
+  });
   install(files, '/dev/fd', new Symlink(procPath('self/fd')));
+}
+
+function drawUuid({ rng }: Process): string {
+  const digits = Buffer.from(drawBytes(16, rng)).toString('hex');
+  return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-');
 }
 
 function createSource(files: FileSystem, entries: Entries): DirectorySource {
@@ -123,6 +109,7 @@ function createProcessDirectory(process: Process, thread: number): Directory {
             (fd) => linkToDescriptor(process, fd),
           ),
         ),
+      io: () => formatFields(Object.fromEntries(ioCounters.map((name) => [name, 0])), ': '),
       limits: () =>
         `Limit  Soft Limit  Hard Limit  Units\nMax open files  ${maxFds}  ${maxFds}  files\n`,
       maps: listMappings,

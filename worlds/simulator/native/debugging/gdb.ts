@@ -15,6 +15,8 @@ import { maxCalls } from '../protocol.ts';
 
 /** The offsets in a `Thread` of guest/guest.h. */
 const threadFields = { state: 0, id: 4, frame: 8, call: 16 } as const;
+/** `CALL_SPIN` in guest/guest.h. */
+const spinCall = maxCalls + 3;
 const liveState = 1;
 const executableFlag = 1;
 
@@ -24,6 +26,11 @@ export interface GuestThread {
   readonly call: string;
   /** The command after which GDB shows its stack. */
   readonly selection: string;
+}
+
+function describeCall(number: number): string {
+  if (number < maxCalls) return getCallName(number);
+  return number === spinCall ? 'a busy loop' : 'a stall';
 }
 
 /** Lists the threads that have begun to run. */
@@ -37,7 +44,7 @@ export function listThreads({ memory, symbols }: Image): GuestThread[] {
     const call = readLong(bytes, threadFields.call);
     threads.push({
       id: bytes.readInt32LE(threadFields.id),
-      call: call < maxCalls ? getCallName(call) : 'a stall',
+      call: describeCall(call),
       selection: `with language c -- set var {long} ${symbols.shownThread} = ${address}`,
     });
   }
@@ -64,6 +71,7 @@ export function listSymbolCommands({ regions }: Image): string[] {
 /** Writes the commands for a user's session into the cluster's directory, and returns GDB's command line. */
 export function prepareGdb(image: Image, directory: string): Debugger {
   const { threads, threadsEnd, threadBytes, shownThread, waitPoint, crashPoint } = image.symbols;
+  const { isDebugged } = image.symbols;
   const script = join(directory, 'gdb-commands');
   writeFileSync(
     script,
@@ -72,6 +80,7 @@ set auto-load libthread-db off
 ${listSymbolCommands(image).join('\n')}
 # These are the guest's traps.
 handle SIGSYS SIGSEGV SIGBUS SIGILL SIGVTALRM nostop noprint pass
+with language c -- set var {char} ${isDebugged} = 1
 with language c -- break *${crashPoint}
 commands
   silent

@@ -33,6 +33,12 @@ typedef struct {
   Argument args[6];
 } Call;
 
+// The addresses from `from` up to, and without, `to`.
+typedef struct {
+  unsigned long from;
+  unsigned long to;
+} Range;
+
 // Signal n is bit n - 1.
 typedef uint64_t SignalSet;
 
@@ -60,6 +66,8 @@ static inline long max(long one, long other) {
 
 // Calls that the guest itself makes from the program's stack, in order to enter a trap.
 enum { CALL_PREEMPT = MAX_CALLS, CALL_STALL, CALL_HOLD };
+// Stands for the latest call of a thread that spins.
+enum { CALL_SPIN = CALL_HOLD + 1 };
 
 // Debuggers read the first four fields: see ../debugging/gdb.ts and x86-64/entry.S.
 typedef struct {
@@ -97,11 +105,24 @@ typedef struct {
 // start.c
 extern Setup setup;
 extern char scratch[PAGE_BYTES];
+uint64_t mix_bits(uint64_t bits);
 uint64_t draw_random(void);
 
 // traps.c
 void install_traps(void);
+
+// spins.c
+extern bool is_debugged;
 void start_spin_timer(void);
+void on_cpu_tick(int number, siginfo_t *info, Frame *frame);
+bool continue_probe(Frame *frame);
+void end_probe(Frame *frame);
+
+// spin-report.c
+extern long refused_address;
+_Noreturn void end_report(void);
+void refuse_spin(Frame *frame);
+long call_during_report(const Call *call);
 
 // calls.c
 long make_call(const Call *call);
@@ -205,5 +226,6 @@ long call_clock(const Call *call);
 
 // memory.c
 bool may_be_shared(long address, long length);
+bool can_load(unsigned long address);
 bool can_store(Argument address, long length);
 long call_memory(const Call *call);

@@ -145,6 +145,13 @@ static long list_resident_pages(const Call *call) {
   return result;
 }
 
+// Whether the 8 bytes around an address are readable. The kernel reads a set of signals before it
+// rejects the invalid operation.
+bool can_load(unsigned long address) {
+  return KERNEL(rt_sigprocmask, -1, address & -sizeof(SignalSet), NULL, sizeof(SignalSet)) ==
+         -EINVAL;
+}
+
 long call_memory(const Call *call) {
   if (call->number == SYS_mmap) return map(call);
   if (call->number == SYS_brk) return move_break(call->args[0].value);

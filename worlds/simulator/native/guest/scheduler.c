@@ -88,6 +88,7 @@ static Thread *choose_thread(long *wake_ns) {
 
 // Returns when the current thread is chosen again.
 void schedule(void) {
+  if (refused_address != 0) end_report();
   for (;;) {
     exit_if_killed();
     long wake_ns = NEVER;
@@ -146,6 +147,8 @@ void pause_processor(void) {
 }
 
 void finish_step(void) {
+  // No other thread may run during the report of a refused loop.
+  if (refused_address != 0) return;
   now_ns += STEP_NS;
   steps++;
   if (steps >= slice_end_step ||

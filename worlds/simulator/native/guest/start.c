@@ -5,13 +5,16 @@
 Setup setup;
 char scratch[PAGE_BYTES];
 
-// SplitMix64.
-uint64_t draw_random(void) {
-  setup.seed += 0x9e3779b97f4a7c15;
-  uint64_t bits = setup.seed;
+uint64_t mix_bits(uint64_t bits) {
   bits = (bits ^ (bits >> 30)) * 0xbf58476d1ce4e5b9;
   bits = (bits ^ (bits >> 27)) * 0x94d049bb133111eb;
   return bits ^ (bits >> 31);
+}
+
+// SplitMix64.
+uint64_t draw_random(void) {
+  setup.seed += 0x9e3779b97f4a7c15;
+  return mix_bits(setup.seed);
 }
 
 _Noreturn void start(const long *initial_stack) {
@@ -24,7 +27,7 @@ _Noreturn void start(const long *initial_stack) {
       scratch,           &setup,     &now_ns,      vdso_clock_gettime,
       vdso_gettimeofday, vdso_time,  lock_hooks,   lock_functions,
       &slow_point,       threads,    &threads_end, (void *)sizeof(Thread),
-      &shown_thread,     wait_point, crash_point,
+      &shown_thread,     wait_point, crash_point,  &is_debugged,
   };
   ask((Request){.op = OP_START, .length = sizeof symbols}, symbols);
   current->id = (int)setup.pid;

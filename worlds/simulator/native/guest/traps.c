@@ -9,13 +9,16 @@
 #include <linux/seccomp.h>
 #include <sys/prctl.h>
 
-enum { MAX_SPIN_SECONDS = 10 };
-
 static void on_system_call(int, siginfo_t *info, Frame *frame) {
   if (info->si_arch != CALL_ARCHITECTURE) refuse("32-bit system calls");
   const Call call = get_call(frame);
+  hide_latest_trap(frame);
   current->frame = frame;
   current->latest_call = call.number;
+  if (refused_address != 0 && call.number != SYS_rt_sigreturn) {
+    set_result(frame, call_during_report(&call));
+    return;
+  }
   long result = 0;
   if (call.number == SYS_rt_sigreturn) {
     return_from_handler();
@@ -29,6 +32,8 @@ static void on_system_call(int, siginfo_t *info, Frame *frame) {
 }
 
 static void on_fault(int number, siginfo_t *info, Frame *frame) {
+  if (number == SIGTRAP && info->si_code == TRAP_TRACE && continue_probe(frame)) return;
+  end_probe(frame);
   const long stack_pointer = get_stack_pointer(frame);
   if (stack_pointer >= TRAP_STACKS_START && stack_pointer < TRAP_STACKS_END)
     ask_own(OWN_BAD_POINTER, current->latest_call);
@@ -44,21 +49,6 @@ static void on_fault(int number, siginfo_t *info, Frame *frame) {
       ask((Request){.op = OP_FAULT, .args = {number, address}}, NULL) == 0)
     return;
   deliver_fault(info);
-}
-
-// Real time decides when this runs, so it may end the run but must not change it.
-static void on_cpu_second(int, siginfo_t *, Frame *frame) {
-  static long known_steps;
-  static int seconds;
-  exit_if_abandoned();
-  seconds = steps == known_steps ? seconds + 1 : 0;
-  known_steps = steps;
-  if (seconds >= MAX_SPIN_SECONDS) ask_own(OWN_SPIN, get_program_counter(frame));
-}
-
-void start_spin_timer(void) {
-  const struct itimerval each_second = {.it_interval = {.tv_sec = 1}, .it_value = {.tv_sec = 1}};
-  KERNEL(setitimer, ITIMER_VIRTUAL, &each_second);
 }
 
 static void handle(int number, void (*handler)(int, siginfo_t *, Frame *)) {
@@ -96,7 +86,7 @@ void install_traps(void) {
   handle(SIGILL, on_fault);
   handle(SIGFPE, on_fault);
   handle(SIGTRAP, on_fault);
-  handle(SIGVTALRM, on_cpu_second);
+  handle(SIGVTALRM, on_cpu_tick);
   KERNEL(rt_sigprocmask, SIG_SETMASK, &none, NULL, sizeof none);
   start_spin_timer();
   trap_cycle_counter();

@@ -8,6 +8,7 @@
 #include <sys/inotify.h>
 #include <sys/msg.h>
 #include <sys/random.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 #include <x86intrin.h>
 
@@ -82,5 +83,6 @@ int main(int, char **words) {
   if (strcmp(words[1], "backoff") == 0) print_backoff_ms();
   if (strcmp(words[1], "queue") == 0) msgget(IPC_PRIVATE, 0);
   if (strcmp(words[1], "watch") == 0 && inotify_init() < 0) abort();
+  if (strcmp(words[1], "ring") == 0 && syscall(SYS_io_uring_setup, 8, NULL) < 0) printf("%m\n");
   if (strcmp(words[1], "crash") == 0) __builtin_trap();
 }

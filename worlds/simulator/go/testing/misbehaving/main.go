@@ -25,10 +25,14 @@ func misbehave() {
 	case "subprocess":
 		exec.Command("true").Run()
 	case "call":
-		syscall.InotifyInit1(0)
+		syscall.Syscall(syscall.SYS_MSGGET, 0, 0, 0)
 	case "option":
 		fd, _ := syscall.Socket(syscall.AF_UNIX, syscall.SOCK_STREAM, 0)
-		syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_PASSCRED, 1)
+		panic(syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_PASSCRED, 1))
+	case "ring":
+		const ioUringSetup = 425
+		_, _, err := syscall.Syscall(ioUringSetup, 8, 0, 0)
+		panic(err)
 	case "proc":
 		_, err := os.ReadFile("/proc/self/smaps")
 		panic(err)

@@ -1,8 +1,8 @@
 // The system calls of a process. These add to ../../calls/, and replace the calls that need to know
 // about threads, signals or other processes. A call that is in none of the groups is refused by name.
+import { allowProbes } from '../../calls/absent.ts';
 import { commonCalls, makeCall } from '../../calls/index.ts';
 import { getCallName } from '../../calls/numbers.ts';
-import { Refusal, errors } from '../../errors.ts';
 import type { Call, Calls } from '../state.ts';
 import { aioCalls } from './aio.ts';
 import { epollCalls } from './epoll.ts';
@@ -42,51 +42,9 @@ const harmless = split(`
   sched_setaffinity sched_setparam sched_setscheduler sched_getscheduler sched_get_priority_min
   sched_get_priority_max ioprio_set ioprio_get mlock2 membarrier`);
 
-/** These fail with `ENOSYS`, as in many containers, and standard libraries do without them. */
-const optional = split(`
-  rseq clone3 statx openat2 pidfd_open pkey_alloc get_mempolicy set_mempolicy mbind`);
-
-/** These fail with `ENOSYS` too, but a program that fails after one gets no verdict. */
-const missing = split(`
-  io_uring_setup inotify_init inotify_init1 perf_event_open sched_getattr sched_setattr
-  name_to_handle_at adjtimex clock_adjtime seccomp landlock_create_ruleset process_vm_readv personality
-  keyctl userfaultfd`);
-
-/** Programs probe the options of these calls. An unknown one fails as on an older kernel, and counts like a missing call. */
-const probed: Readonly<Record<string, readonly [error: number, symptom: string]>> = {
-  socket: [errors.EPROTONOSUPPORT, 'not supported'],
-  getsockopt: [errors.ENOPROTOOPT, 'not available'],
-  setsockopt: [errors.ENOPROTOOPT, 'not available'],
-  ioctl: [errors.ENOTTY, 'ioctl'],
-  fcntl: [errors.EINVAL, 'fcntl'],
-};
-
-function allowProbes(call: Call, result: number, symptom: string): Call {
-  return (process, args, pending) => {
-    try {
-      return call(process, args, pending);
-    } catch (error) {
-      if (!(error instanceof Refusal)) throw error;
-      process.noteGap(error.message, symptom);
-      return result;
-    }
-  };
-}
-
 function createCall(name: string): Call {
-  const what = `the system call ${name}`;
-  const failWithGap =
-    (error: number, symptom: string): Call =>
-    ({ noteGap }) => {
-      noteGap(what, symptom);
-      return error;
-    };
   if (harmless.includes(name)) return () => 0;
-  if (optional.includes(name)) return () => errors.ENOSYS;
-  if (missing.includes(name)) return failWithGap(errors.ENOSYS, 'not implemented');
-  const call = simulated[name] ?? ((process, args) => makeCall(process, name, args));
-  const probe = probed[name];
-  return probe === undefined ? call : allowProbes(call, ...probe);
+  return allowProbes(name, simulated[name] ?? ((process, args) => makeCall(process, name, args)));
 }
 
 const calls = new Map<number, Call>();

@@ -48,7 +48,7 @@ void set_stack_pointer(Frame *frame, long address) {
   frame->registers[REG_RSP] = address;
 }
 
-static int measure_vector_state(const Frame *frame) {
+int measure_vector_state(const Frame *frame) {
   // `extended_size` in the kernel's `_fpx_sw_bytes`.
   enum { SIZE_OFFSET = 468 };
   return *(const int *)(frame->vector_state + SIZE_OFFSET);

@@ -88,14 +88,11 @@ static void emulate_cpuid(long *registers) {
 static bool emulate_random(long *registers, const uint8_t *code) {
   enum { SHORT_PREFIX = 0x66, RDPID_PREFIX = 0xf3, REX = 0x40, REX_WIDE = 8, REX_HIGH = 1 };
   enum { CARRY_FLAG = 1, STATUS_FLAGS = 0x8d5 };
-  static const uint8_t by_encoding[] = {REG_RAX, REG_RCX, REG_RDX, REG_RBX, REG_RSP, REG_RBP,
-                                        REG_RSI, REG_RDI, REG_R8,  REG_R9,  REG_R10, REG_R11,
-                                        REG_R12, REG_R13, REG_R14, REG_R15};
   if (code[0] == BREAKPOINT && code[1] == ESCAPE) refuse("a debugger's step over rdrand");
   const int prefix = *code == SHORT_PREFIX || *code == RDPID_PREFIX ? *code++ : 0;
   const int rex = (*code & 0xf0) == REX ? *code++ : 0;
   if (!is_escape(code[0]) || code[1] != PATCHED_RANDOM) return false;
-  long *target = &registers[by_encoding[(rex & REX_HIGH ? 8 : 0) + (code[2] & 7)]];
+  long *target = &registers[registers_by_encoding[(rex & REX_HIGH ? 8 : 0) + (code[2] & 7)]];
   registers[REG_RIP] = (long)code + 3;
   if (prefix == RDPID_PREFIX) {
     *target = 0;

@@ -51,6 +51,11 @@ typedef struct {
   long thread_pointer;
 } CloneArguments;
 
+// The general registers, the program counter and the flags.
+typedef struct {
+  long values[REG_EFL + 1];
+} Registers;
+
 // entry.S
 long call_kernel(const Call *call);
 void pass_crash_point(void);
@@ -69,9 +74,19 @@ void repeat_call(Frame *frame, const Call *call);
 long get_program_counter(const Frame *frame);
 long get_stack_pointer(const Frame *frame);
 void set_stack_pointer(Frame *frame, long address);
+int measure_vector_state(const Frame *frame);
 Frame *start_coroutine(Coroutine *coroutine, const Frame *parent, stack_t stack);
 Frame *push_signal_frame(Frame *frame, long top, const SignalAction *action, const siginfo_t *info);
 const Frame *pop_signal_frame(Frame *frame);
+
+// operands.c
+enum { MAX_ACCESSES = 9 };
+extern const uint8_t registers_by_encoding[];
+int list_accesses(const Frame *frame, Range ranges[MAX_ACCESSES]);
+void set_stepping(Frame *frame, bool is_stepping);
+void hide_latest_trap(Frame *frame);
+Registers get_registers(const Frame *frame);
+Range get_vector_state(const Frame *frame);
 
 // instructions.c
 void check_processor(const long *initial_stack);
