@@ -176,6 +176,7 @@ export const beyondGate: readonly string[] = [
     'worlds/local/node',
     'worlds/local/world',
     'worlds/simulator/go/releases',
+    'worlds/simulator/native/jvm',
     'worlds/simulator/native/x86-64/decode',
   ]),
   ...listFiles('package', [
