@@ -75,6 +75,24 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     expect(await search(method, 30, faults(nemesis))).toContain('not linearizable');
   });
 
+  it.each([
+    ['disk:sync-error', true],
+    ['disk:slow', false],
+  ])('that outlasts %s is restarted and read again: %s', async (fault, isRestarted) => {
+    const nemesis = [
+      { at: '500ms', for: '200ms', fault: 'kill' },
+      { at: '2s', for: '1s', fault },
+    ];
+    const options = { workload: 'rw', set: { method: 'ignore-error' }, time: '4s', seed: 1 };
+    const { plan, parts } = await createRunRequest({ ...options, system, world: 'sim', nemesis });
+    const events = [...(await simulate(plan, { parts })).execution.history.events()];
+    const restart = events.findLastIndex(({ value }) =>
+      JSON.stringify(value ?? '').includes('killed after a disk error'),
+    );
+    expect(restart > 0).toBe(isRestarted);
+    expect(events.at(-1)).toMatchObject({ op: 'read', phase: 'ok' });
+  });
+
   it('can be killed between a truncation and a write', async () => {
     const options = { ...faults('ambush:kill'), nemesisInterval: '300ms', time: '10s' };
     expect(await search('truncate', 10, options)).toContain('not linearizable');

@@ -18,6 +18,9 @@ import { chooseOne, startNodes } from './targets.ts';
 
 const healthyDisk: DiskFault = { slowMs: 0, full: false, failingSyncs: 0 };
 
+/** The rest of the fault must suffice for a common call, and for the program's response to its error. */
+const shareOfWait = 0.6;
+
 /**
  * Temporarily makes a disk slow, full, read-only or unable to sync. A node that exits as a result
  * is restarted on heal.
@@ -47,7 +50,11 @@ export const disk: Nemesis = {
     const diskFault = faultsByVariant[variant]?.(chooseAmount(context, [50, 200, 1000]));
     if (diskFault === undefined) throw new Error(`expected a variant of disk, got ${variant}`);
     const summary = `disk of ${targets.join(', ')}: ${variant}`;
-    return { kind: 'disk', variant, targets, summary, data: { trouble: { ...diskFault } } };
+    const { programFaultMs } = context;
+    const wait = programFaultMs !== undefined &&
+      diskFault.slowMs === 0 && { rareCallWaitMs: Math.round(shareOfWait * programFaultMs) };
+    const trouble = { ...diskFault, ...wait };
+    return { kind: 'disk', variant, targets, summary, data: { trouble } };
   },
   async inject({ targets, data }, cluster) {
     const diskFault = data.trouble as unknown as DiskFault;

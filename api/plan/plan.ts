@@ -168,12 +168,12 @@ function chooseSwarm(
     focus,
     ownRanges:
       planned.hasOpaqueNodes &&
-      listProgramRanges(
-        system,
-        options.nodes ?? getDefaultNodes(system),
-        options.electionMs ?? defaultElectionMs,
-        options.hasCostlyStarts,
-      ),
+      listProgramRanges(system, {
+        nodes: options.nodes ?? getDefaultNodes(system),
+        electionMs: options.electionMs ?? defaultElectionMs,
+        nemesis: options.nemesis,
+        hasCostlyStarts: options.hasCostlyStarts,
+      }),
   });
 }
 

@@ -24,12 +24,19 @@ const restartsOften = anyOf(
 /** No other node can move on while a single one is paused. */
 const needsPeers = anyOf('pause', 'ambush:pause', 'ambush:isolate');
 
+export interface ProgramRangeOptions {
+  readonly nodes: number;
+  readonly electionMs: number;
+  /** The value of `--nemesis`. */
+  readonly nemesis?: string | undefined;
+  /** Whether a start of the program costs more than a run, as for a JVM. Default: false. */
+  readonly hasCostlyStarts?: boolean | undefined;
+}
+
 /** Lists the kinds of seeds that can affect a system. One that is listed twice is drawn twice as often. */
 export function listProgramRanges(
   { driver, extensions }: System,
-  nodes: number,
-  electionMs: number,
-  hasCostlyStarts = false,
+  { nodes, electionMs, nemesis = 'all', hasCostlyStarts = false }: ProgramRangeOptions,
 ): readonly SwarmRange[] {
   const { toMs } = createScale(electionMs);
   const timeMs = Math.max(minTimeMs, toMs(electionsPerRun));
@@ -66,6 +73,9 @@ export function listProgramRanges(
     }),
   };
   const [calls, failedCalls] = listStorageRanges(long, electionMs);
+  // Most loads are chosen for other faults, and write too little to reach a snapshot.
+  if (nemesis.split(',').some((fault) => fault.trim().split(':')[0] === 'disk'))
+    return [disks, failedCalls, failedCalls, failedCalls];
   // If starts are costly, the first one is spread over a longer run, and most seeds have few others.
   const lengthen = (range: SwarmRange): SwarmRange =>
     hasCostlyStarts ? { ...range, timeMs: 2 * timeMs } : range;

@@ -68,6 +68,39 @@ describe('node logs', () => {
     expect([valid, warnings.length]).toEqual([expected, expected === 'valid' ? 1 : 0]);
   });
 
+  describe('with a runtime error that the process survived', () => {
+    const inGo = ['http: panic serving 10.0.0.1:4711: runtime error: slice bounds out of range'];
+    const inPython = [
+      'Exception in thread Thread-1:',
+      'Traceback (most recent call last):',
+      '  File "kv.py", line 9, in serve',
+      'KeyError: 7',
+    ];
+    const lifetimes = [
+      { node: 'n1', startNs: 0, endNs: 5e9 },
+      { node: 'n1', startNs: 6e9, endNs: Infinity },
+    ];
+
+    it.each([
+      ['invalid', 'that process', inGo, { node: 'n1', atNs: 5e9 }],
+      ['invalid', 'that process', inPython, { node: 'n1', atNs: 5e9 }],
+      ['valid', 'a later process', inGo, { node: 'n1', atNs: 9e9 }],
+      ['valid', 'another node', inGo, { node: 'n2', atNs: 5e9 }],
+    ])('are %s if %s stopped serving after a disk error', async (expected, _, lines, where) => {
+      const labeled = lines.map((line) => `2.000000 | ${line}\n`).join('');
+      log('n1', `0.000000 | [dtest] started\n${labeled}6.000000 | [dtest] started\n`);
+      const stall = { kind: 'outage', ...where, cause: 'a stall', summary: 'a stall' } as const;
+      const findings = [{ ...stall, status: 'excused', excuse: 'a sync failed' } as const];
+      const outage = { checker: 'liveness', valid: 'valid', summary: '', findings } as const;
+      const { valid, reason, warnings } = await evaluate(
+        { hasOpaqueNodes: true },
+        { crashes: [], lifetimes, outage },
+      );
+      expect(valid).toBe(expected);
+      expect(expected === 'valid' ? JSON.stringify(warnings) : reason).toContain(lines.at(-1));
+    });
+  });
+
   it('violate a pattern of the user', async () => {
     log('n1', 'term 7 went back\n');
     const { reason } = await evaluate({ logViolations: ['term \\d+ went'] }, { crashes: [] });

@@ -172,6 +172,11 @@ export interface DiskFault {
   readonly failingSyncs: number;
   /** Writes fail with EROFS. Default: false. */
   readonly readOnly?: boolean;
+  /**
+   * How long the error waits for a rare call of a simulated program, such as the sync of a snapshot,
+   * before a common call gets it. Default: 0.
+   */
+  readonly rareCallWaitMs?: number;
 }
 
 export const healthyDisk: DiskFault = { slowMs: 0, full: false, failingSyncs: 0 };

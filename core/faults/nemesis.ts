@@ -46,6 +46,8 @@ export interface FaultContext {
   readonly isReal?: boolean;
   /** @internal Whether the cluster has a `TrafficHold`. */
   readonly canHoldTraffic?: boolean;
+  /** @internal How long the fault is planned to last, if the nodes are simulated programs. */
+  readonly programFaultMs?: number | undefined;
   readonly rng: Rng;
 }
 

@@ -13,6 +13,7 @@ import { type ChosenFault, actsOnNodes, canOverlap, shareState } from './overlap
 
 interface ChoiceContext extends StandbyContext {
   readonly preferred?: readonly NodeId[] | undefined;
+  readonly hasOpaqueNodes?: boolean | undefined;
 }
 
 interface DrawContext extends ChoiceContext {
@@ -81,9 +82,9 @@ function chooseScheduled(
 
 /** Lets the nemesis draw whatever the aim leaves open. Returns null if it finds no target. */
 export function drawFault(
-  aim: FaultAim,
+  aim: FaultAim & { readonly durationMs?: number },
   nemesis: Nemesis,
-  { cluster, observer, traits, preferred, move, faulted = new Set() }: DrawContext,
+  { cluster, observer, traits, preferred, move, hasOpaqueNodes, faulted = new Set() }: DrawContext,
 ): Fault | null {
   const nodes = cluster.nodes.map((node) => node.id);
   const named = aim.nodes?.map(move);
@@ -101,6 +102,7 @@ export function drawFault(
     isReal: worldTraits[cluster.world].hasRealProcesses,
     canHoldTraffic:
       cluster.network.hold !== undefined && cluster.network.stepAmbushes === undefined,
+    programFaultMs: hasOpaqueNodes === true ? aim.durationMs : undefined,
     rng: rngOf(aim.draw, aim.variant),
   };
   for (const scope of listFaultScopes(aim, nemesis, {

@@ -14,6 +14,8 @@ export interface FaultLoopOptions extends FailoverContext {
   readonly cluster: Cluster;
   /** Aborts if the user interrupts the run. `signal` also aborts at its regular end. */
   readonly interruption?: AbortSignal | undefined;
+  /** Whether the nodes are simulated programs. Default: false. */
+  readonly hasOpaqueNodes?: boolean | undefined;
   /** The id of the plan's first fault in the history. Default: 0. */
   readonly firstId?: number;
   /** Lists the nodes that a supervisor would restart. They are started whenever a fault ends. */

@@ -9,6 +9,7 @@ import {
   isDue,
   isOver,
   isTooEarlyForOutage,
+  isTooSoonAfterDiskFault,
   pollMs,
   waitForElections,
   waitForTraffic,
@@ -123,9 +124,10 @@ export class OpenFaults {
     const fault = chooseFault(planned, nemesis, injector.listActive(), { ...options, preferred });
     if (fault === null) return 'no target';
     if (fault === 'must wait') return fault;
-    if (isTooEarlyForOutage({ fault, nemesis }, planned, injector.lastHealed, options)) {
-      return 'must wait';
-    }
+    const isTooEarly = [isTooEarlyForOutage, isTooSoonAfterDiskFault].some((applies) =>
+      applies({ fault, nemesis }, planned, injector.lastHealed, options),
+    );
+    if (isTooEarly) return 'must wait';
     // An update may last only milliseconds, so nothing slow may come between it and the injection.
     const earlyCounts = updates && (await injector.countAffectedMessages());
     if (updates !== undefined) {

@@ -117,6 +117,28 @@ export function isTooEarlyForOutage(
   );
 }
 
+/** Enough for a few writes. The limit is for a program that has stopped serving. */
+const afterDiskFault = { minOperations: 20, maxNs: 0.5e9 };
+
+/**
+ * The mistakes of a simulated program after a failed call show in what it acknowledges next, such as
+ * records behind half a record. A random fault that has waited for that node would leave no time for them.
+ */
+export function isTooSoonAfterDiskFault(
+  { fault }: ChosenFault,
+  { isScheduled }: PlannedFault,
+  healed: HealedFault | undefined,
+  { hasOpaqueNodes, recorder }: FaultLoopOptions,
+): boolean {
+  if (hasOpaqueNodes !== true || isScheduled === true || healed?.fault.kind !== 'disk')
+    return false;
+  return (
+    fault.targets.some((node) => healed.fault.targets.includes(node)) &&
+    recorder.counts.ok - healed.ok < afterDiskFault.minOperations &&
+    recorder.nowNs() - healed.timeNs < afterDiskFault.maxNs
+  );
+}
+
 function listStoppedNodes({ fault, nemesis }: ChosenFault): readonly string[] {
   return nemesis.effects?.holdsProcess === 'down' ? fault.targets : [];
 }

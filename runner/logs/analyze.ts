@@ -18,7 +18,7 @@ import type { Circumstances, Declarations } from '../findings/observation.ts';
 import { type JudgedCrash, isViolation } from '../verdict/crashes.ts';
 import { classifyLogLine } from '../verdict/failure-kind.ts';
 import { parseAssertion } from './assertions.ts';
-import { reportsDefect } from './defects.ts';
+import { reportsDefect, reportsRuntimeError } from './defects.ts';
 import {
   type LineOrigin,
   type LogRecords,
@@ -27,6 +27,7 @@ import {
   identifyLine,
   removeTimeLabel,
 } from './line-times.ts';
+import { type SurvivedError, judgeSurvivedErrors } from './survived-errors.ts';
 import {
   type UncaughtException,
   findUncaughtExceptions,
@@ -37,6 +38,8 @@ export interface LogCheckerOptions extends Circumstances, LogRecords {
   /** Absent if dtest did not watch the nodes' processes. */
   readonly crashes?: readonly JudgedCrash[] | undefined;
   readonly wentDown?: readonly NodeId[] | undefined;
+  /** The findings about nodes that did not serve after the faults. */
+  readonly outages?: readonly RunFinding[] | undefined;
 }
 
 /** What the logs of a run's nodes contribute to its result. */
@@ -135,7 +138,7 @@ function sortLines(
   const isUnhandled = createUnhandledTest(node, exceptions, options);
   const locate = createLineLocator({ node, lines }, options);
   const findings: RunFinding[] = [];
-  const handled: { readonly name: string; readonly line: string; readonly where: string }[] = [];
+  const survived: SurvivedError[] = [];
   const kept = lines.map(removeTimeLabel).map((line, at) => {
     const assertion = parseAssertion(line);
     const name = assertion === undefined ? findLogPattern(line, patterns)?.name : undefined;
@@ -160,23 +163,25 @@ function sortLines(
         `failed assertion on ${node}: ${message} (${location})`,
       );
     }
-    if (name === undefined) return '';
+    if (name === undefined && (assertion !== undefined || !reportsRuntimeError(line))) return '';
     const text = normalizeLine(line);
     const crash = findCrash(text, () => locate(at));
     if (crash !== undefined) return isViolation(crash) ? line : '';
-    if (isUnhandled(line)) {
+    const isDefect =
+      reportsDefect(text) || exceptions.some((each) => each.at === at && each.isRuntimeError);
+    if (name !== undefined && isUnhandled(line)) {
       const cause = `a node logged a ${name}: ${classifyLogLine(text)}`;
-      const isDefect =
-        reportsDefect(text) || exceptions.some((each) => each.at === at && each.isRuntimeError);
       return report(cause, `${node} logged a ${name} ${where}: ${text}`, isDefect) ? line : '';
     }
-    if (findExpectedExit(seen, options) === undefined) handled.push({ name, line: text, where });
+    if (findExpectedExit(seen, options) === undefined)
+      survived.push({ name: name ?? 'runtime error', line: text, at, where, isDefect });
     return '';
   });
   // A correct server may let the thread of a broken connection die.
   for (const {
     message: line,
     isConclusive,
+    isRuntimeError,
     span: [at],
   } of exceptions) {
     const isCrash = crashes.some(({ cause }) => maskSecrets(cause) === line);
@@ -185,18 +190,20 @@ function sortLines(
       !isReported &&
       findExpectedExit({ kind: 'logged-failure', lines: [line] }, options) === undefined
     )
-      handled.push({
+      survived.push({
         name: 'uncaught exception',
         line,
+        at: Math.max(0, at),
         where: `near line ${Math.max(0, at) + 1} of ${file}`,
+        isDefect: isRuntimeError,
       });
   }
-  const warnings = [...Map.groupBy(handled, ({ name }) => name)].map(([name, all]) => {
-    const { line = '', where = '' } = all[0] ?? {};
-    const total = all.length === 1 ? '' : ` (lines: ${all.length})`;
-    return { summary: `${node} logged an error (${name}) ${where}${total}`, log: [line] };
+  const { findings: stalls, warnings } = judgeSurvivedErrors(survived, {
+    ...options,
+    node,
+    locate,
   });
-  return { log: { ...log, lines: kept }, findings, warnings };
+  return { log: { ...log, lines: kept }, findings: [...findings, ...stalls], warnings };
 }
 
 /**

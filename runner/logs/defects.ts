@@ -32,13 +32,18 @@ export function isAbort(status: ExitStatus): boolean {
   return ['SIGABRT', 'SIGTRAP'].includes(findSignal(status) ?? '');
 }
 
+/** Go and UBSan use these words, also for an error that the process survives, as `net/http` does in a handler. */
+export function reportsRuntimeError(line: string): boolean {
+  return line.includes('runtime error: ');
+}
+
 /** The reports of sanitizers, shells and the checks of glibc's heap and stack. */
 const memoryReport =
-  /WARNING: DATA RACE|Sanitizer|\bruntime error: |\bSIGSEGV\b|[Ss]egmentation fault|double free|^(?:free|malloc|realloc|munmap_chunk)\(\): |^corrupted (?:size|double-linked)|^\*\*\* .* detected \*\*\*/;
+  /WARNING: DATA RACE|Sanitizer|\bSIGSEGV\b|[Ss]egmentation fault|double free|^(?:free|malloc|realloc|munmap_chunk)\(\): |^corrupted (?:size|double-linked)|^\*\*\* .* detected \*\*\*/;
 
 /** Whether a single line of a log reports a memory error, a data race or undefined behavior. */
 export function reportsDefect(line: string): boolean {
-  return memoryReport.test(line);
+  return reportsRuntimeError(line) || memoryReport.test(line);
 }
 
 /**

@@ -57,6 +57,7 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
     run,
     ...trackers,
     faults: plan.faults,
+    hasOpaqueNodes: plan.hasOpaqueNodes,
     nemeses,
     cluster,
     observer,

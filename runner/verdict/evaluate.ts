@@ -48,7 +48,7 @@ export async function evaluateRun(
     ...context
   }: EvaluationContext,
 ): Promise<Results> {
-  const { history, crashes, wentDown, lifetimes, logSamples } = execution;
+  const { history } = execution;
   const reads = workload?.reads;
   const progressNs = listProgressTimes(history, getVisibilityOptions(plan, workload, execution));
   const stats = computeStats(plan, execution, progressNs);
@@ -71,7 +71,7 @@ export async function evaluateRun(
   // If the nodes' state is visible, invariants replace the search of their logs.
   const { verdicts: logVerdicts, warnings: logWarnings } = await analyzeLogs(
     getNodeTraits(plan).hasVisibleState ? [] : [...logs],
-    { ...circumstances, crashes, wentDown, lifetimes, logSamples },
+    { ...execution, ...circumstances, outages: execution.outage?.findings },
   );
 
   const facts = { plan, nemeses, execution, stats, faults, reads, historyVerdict, logVerdicts };

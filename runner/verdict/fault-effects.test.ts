@@ -70,7 +70,7 @@ describe('the effect of faults', () => {
 
   it.each([
     [0, 0, 0],
-    [0, 4, 1],
+    [0, 4, 0],
     [2, 0, 1],
   ])(
     'with %d strikes and %d dropped messages, credits an ambush with %d slow periods',

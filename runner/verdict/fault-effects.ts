@@ -113,8 +113,7 @@ function assessFault(window: FaultWindow, run: RunRecord): Finding {
   if (tally?.failedCalls === 0 && tally.slowCalls === 0) {
     return 'the node made no call that it could fail or delay. Raise --rate, or --nemesis-interval for longer faults';
   }
-  // An ambush may cut off a minority while it waits.
-  if (window.struck === 0 && (dropped ?? 0) === 0) {
+  if (window.struck === 0) {
     return 'the events that it waited for did not occur. Run longer, or add another kind of fault';
   }
   if (hitsStalledSystem(window, run)) {

@@ -119,6 +119,7 @@ export class RecoveryWait implements LongWait, Disposable {
         this.findings.push({
           kind: 'outage',
           node: node.id,
+          atNs: context.recorder.nowNs(),
           cause: 'a node stopped serving after a disk error',
           summary: `the cluster did not recover by itself after a ${failedCall} on ${node.id}`,
           ...judge({ ...seen, wasNotRestarted: true }, circumstances),
@@ -128,6 +129,7 @@ export class RecoveryWait implements LongWait, Disposable {
       this.findings.push({
         kind: 'outage',
         node: node.id,
+        atNs: context.recorder.nowNs(),
         cause: 'a node needed a restart after a disk error',
         summary: `the cluster had not recovered by itself, so dtest restarted ${node.id}`,
         ...judgment,

@@ -27,8 +27,28 @@ const thoroughFraction = 1 / 4;
  */
 export async function readWithStoppedNodes(context: RunContext): Promise<OutageReport | undefined> {
   const nodes = await listStoppableNodes(context);
+  if (nodes.length === 0) return readAfterFailedCalls(context);
   const stopped = chooseStops(nodes, context.observer.leaders(), context.test.plan.seed);
   return readWithoutEach(context, stopped);
+}
+
+/**
+ * A node without replicas has nobody to read from while it is stopped. But a process that has survived
+ * a failed call may serve from memory what its files lack, which shows only after its restart.
+ */
+async function readAfterFailedCalls(context: RunContext): Promise<OutageReport | undefined> {
+  const nodes = context.cluster.nodes.filter((node) => node.getStart?.()?.failedCall !== undefined);
+  if (nodes.length === 0 || !(await mustKeepData(context))) return undefined;
+  for (const node of nodes)
+    await whileStopped(context, { node, why: 'after a disk error' }, () => Promise.resolve());
+  const summary = await recoverWithRestarts(context);
+  if (summary !== null) return { scope: 'cluster', summary };
+  const { unread } = await readKeysOnEveryNode(context, { stage: 'recovery', retry: true });
+  if (unread.length === 0) return undefined;
+  return {
+    scope: 'cluster',
+    summary: `after a disk error and a restart, some keys could not be read (keys: ${unread.length})`,
+  };
 }
 
 /**
@@ -120,8 +140,16 @@ export function hasChangedLeaderSince(sinceNs: number, samples: readonly StatusS
   return new Set(led.slice(Math.max(0, lastBefore)).map(findLeader)).size > 1;
 }
 
-/** A quorum claims to survive the loss of a node if it saves its data, and elects or was restarted. */
 async function listStoppableNodes(context: RunContext): Promise<readonly Node[]> {
+  if (!(await mustKeepData(context))) return [];
+  const ids = listFailoverRoles(context.test.plan).flatMap((role) =>
+    countMinority(role) > 0 ? role.nodes : [],
+  );
+  return context.cluster.nodes.filter(({ id }) => ids.includes(id));
+}
+
+/** A system claims to survive the restart of a node if it saves its data, and elects or was restarted. */
+async function mustKeepData(context: RunContext): Promise<boolean> {
   const { test, cluster } = context;
   const { plan, system, workload } = test;
   const wasRestarted = cluster.nodes.some((node) => node.getStart?.()?.kind === 'restart');
@@ -133,12 +161,8 @@ async function listStoppableNodes(context: RunContext): Promise<readonly Node[]>
   const isReadFinal =
     workload.finalReads !== undefined && plan.checkerOptions?.settleMs === undefined;
   if (!plan.hasOpaqueNodes || plan.faults.length === 0 || !claimsToSurvive || !isReadFinal)
-    return [];
-  if (!(await storesData(cluster))) return [];
-  const ids = listFailoverRoles(plan).flatMap((role) =>
-    countMinority(role) > 0 ? role.nodes : [],
-  );
-  return cluster.nodes.filter(({ id }) => ids.includes(id));
+    return false;
+  return storesData(cluster);
 }
 
 /** Gives up silently, because the reads then show whether the nodes serve. */

@@ -27,12 +27,13 @@ function setUp(seed: number, nodes = 1) {
     suspend: () => undefined,
     wake: () => undefined,
   }));
-  const call = (verb: DataCall['verb'], path: string, isArmed = false, node = 0): boolean =>
-    ambushes.calls.observe(machines[node]!, {
+  const call = (verb: DataCall['verb'], path: string, error?: 'waiting' | 'overdue'): boolean =>
+    ambushes.calls.observe(machines[0]!, {
       verb,
       path,
       pattern: toPathPattern(path),
-      isArmed,
+      isArmed: error !== undefined,
+      isOverdue: error === 'overdue',
       error: verb === 'sync of' ? 'EIO' : undefined,
     });
   const emit = (kind: 'start' | 'reply' | 'receive', node = 0) =>
@@ -89,20 +90,18 @@ it('one run goes through every step of a sequence that is repeated', () => {
   }
 });
 
-it('an error waits for a rare sync once the common one has had some', () => {
-  const { ambushes, call, wait } = setUp(0);
-  const syncLog = (): boolean => {
-    wait(1);
-    return call('sync of', '/data/log', true);
-  };
-  for (let errors = 0; errors < 2;) if (syncLog()) errors++;
-  expect(Array.from({ length: electionMs }, syncLog)).not.toContain(true);
-  expect(call('sync of', '/data/snap-1', false)).toBe(false);
-  expect(call('sync of', '/data/snap-2', true)).toBe(true);
+it('once the common sync has had an error, the next one waits for a rare sync until it is overdue', () => {
+  const { ambushes, call } = setUp(0);
+  const syncLog = (error: 'waiting' | 'overdue'): boolean[] =>
+    Array.from({ length: 20 }, () => call('sync of', '/data/log', error));
+  expect(syncLog('waiting').filter(Boolean)).toHaveLength(1);
+  expect(call('sync of', '/data/snap-1')).toBe(false);
+  expect(call('sync of', '/data/snap-2', 'waiting')).toBe(true);
   expect(ambushes.calls.kinds.list()).toEqual([
-    { kind: 'sync of /data/log', powerLosses: 0, errors: 2 },
+    { kind: 'sync of /data/log', powerLosses: 0, errors: 1 },
     { kind: 'sync of /data/snap-*', powerLosses: 0, errors: 1 },
   ]);
+  expect(syncLog('overdue')).toContain(true);
 });
 
 it('a call of a restart is a kind of its own, and one of the first start is none', () => {
@@ -165,7 +164,7 @@ it('after a fault, the only majority is the damaged node and one that is behind'
 it('the next ambush cuts off a healthy node for one that had an error', () => {
   const { ambushes, call, emit, begin } = setUp(0, 3);
   for (const node of [0, 0, 2]) emit('receive', node);
-  expect(call('sync of', '/data/vote', true)).toBe(true);
+  expect(call('sync of', '/data/vote', 'waiting')).toBe(true);
   begin();
   expect(ambushes.steps.map(({ step }) => step)).toEqual(['n3 cut off']);
 });

@@ -24,8 +24,6 @@ const maxInterruptedStarts = 2;
 export class CallAmbushes {
   readonly kinds: CallKinds;
   readonly #options: CallAmbushOptions;
-  /** Since when the disk of each node has had an error ready. */
-  readonly #armedMs = new Map<string, number>();
   #move: AmbushMove | undefined;
   #machines: readonly Target[] = [];
   #cutOff: readonly Target[] = [];
@@ -58,7 +56,7 @@ export class CallAmbushes {
   observe(machine: Target, call: DataCall): boolean {
     const kind = this.kinds.record(machine.id, call);
     if (kind === undefined) return false;
-    if (this.#isErrorDue(machine, call, kind)) {
+    if (call.isArmed && this.kinds.isErrorDue(kind, call.isOverdue)) {
       this.kinds.recordHit(kind, 'error');
       this.#damaged = machine;
       if (this.#move !== undefined && this.#nowMs() >= this.#settledMs)
@@ -70,21 +68,11 @@ export class CallAmbushes {
     return false;
   }
 
-  #isErrorDue({ id }: Target, { error, isArmed }: DataCall, kind: CallKind): boolean {
-    if (error === undefined) return false;
-    const key = `${id} ${error}`;
-    const sinceMs = this.#armedMs.get(key) ?? this.#nowMs();
-    const isDue = isArmed && this.kinds.isDue(kind, 'error', this.#nowMs() - sinceMs);
-    if (isArmed && !isDue) this.#armedMs.set(key, sinceMs);
-    else this.#armedMs.delete(key);
-    return isDue;
-  }
-
   #isPowerLossDue({ isBeginning }: DataCall, kind: CallKind): boolean {
     if (kind.isDuringStart && this.#interruptedStarts >= maxInterruptedStarts) return false;
     // The power can fail on either side of a sync.
     if (isBeginning === true && this.#options.rng.float() < 0.5) return false;
-    return this.kinds.isDue(kind, 'power', this.#nowMs() - this.#settledMs);
+    return this.kinds.isPowerLossDue(kind, this.#nowMs() - this.#settledMs);
   }
 
   #cutPower(source: Target, call: DataCall, kind: CallKind): void {

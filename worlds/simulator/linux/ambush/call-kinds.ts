@@ -35,17 +35,19 @@ const minSequenceLength = { power: 6, error: 1 } as const;
 /** Names that look like words can still be random. */
 const maxKinds = 300;
 
-/** How many elections a kind must wait for its next fault. A program usually exits after an error. */
-const countElectionsToWait: Readonly<Record<CallFault, (hits: number) => number>> = {
-  power: (hits) => 0.1 * (1 + Math.min(hits, 10)),
-  error: (hits) => 0.1 * (3 ** hits - 1),
-};
-
 /**
- * In half of the runs, a kind waits this many times as long once it has been hit. Many programs flush or
- * compact when they start, and never do so while they serve if they are restarted every few seconds.
+ * A kind that has had a power loss waits this many elections for each one so far, up to a limit. With a
+ * shorter wait the appends to the log would take every fault, and with a longer one a run would have few.
  */
-const longWaitFactor = 15;
+const powerWait = { elections: 0.1, maxHits: 10 };
+/**
+ * Half of the runs are calm: a kind waits this many times as long for its second power loss.
+ * Many programs flush or compact when they start, and never do so while they serve if they
+ * are restarted every few seconds.
+ */
+const calmWaitFactor = 15;
+/** If every call that is due got the fault, it would always be the first of the calls that one commit makes. */
+const oddsOfCall = 0.5;
 
 export class CallKinds {
   readonly #options: CallKindOptions;
@@ -55,7 +57,7 @@ export class CallKinds {
   readonly #started = new Set<NodeId>();
   /** When each rare kind was passed over, since the last fault. */
   readonly #passedMs = { power: new Map<CallKind, number>(), error: new Map<CallKind, number>() };
-  readonly #waitFactor: number;
+  readonly #isCalm: boolean;
   #maxCount = 0;
   #kindsOfStarts = 0;
   #interruptedStarts = 0;
@@ -64,7 +66,7 @@ export class CallKinds {
   constructor(options: CallKindOptions) {
     this.#options = options;
     this.#turn = options.seed;
-    this.#waitFactor = options.rng.split('wait factor').pick([1, longWaitFactor]);
+    this.#isCalm = options.rng.split('wait factor').pick([false, true]);
   }
 
   observe(node: NodeId, { kind }: NodeEvent): void {
@@ -97,16 +99,24 @@ export class CallKinds {
     return kind;
   }
 
-  /** Whether the latest call of a kind gets a fault, which has been waiting for this long. */
-  isDue(kind: CallKind, fault: CallFault, waitedMs: number): boolean {
-    if (this.#isUntried(kind, fault)) return this.#isNextInTurn(kind, fault);
+  /** Whether the latest call of a kind gets a power loss, which has been waiting for this long. */
+  isPowerLossDue(kind: CallKind, waitedMs: number): boolean {
+    if (this.#isUntried(kind, 'power')) return this.#isNextInTurn(kind, 'power');
     const { rng, electionMs } = this.#options;
+    const hits = Math.min(kind.hits.power, powerWait.maxHits);
+    const factor = hits > 0 && this.#isCalm ? calmWaitFactor : 1;
     const share = kind.count / this.#maxCount;
-    const hits = kind.hits[fault];
-    const factor = hits === 0 ? 1 : this.#waitFactor;
-    const waitMs = electionMs * factor * countElectionsToWait[fault](hits) * (1 + share);
-    // Otherwise it would always be the first of the calls that one commit makes.
-    return waitedMs >= waitMs && rng.float() < 0.5;
+    const waitMs = electionMs * powerWait.elections * factor * (1 + hits) * (1 + share);
+    return waitedMs >= waitMs && rng.float() < oddsOfCall;
+  }
+
+  /**
+   * Whether the latest call of a kind gets the error of a disk fault. A fault has one error, and most
+   * programs exit after it, so a kind gets another one only if no untried kind has come in time.
+   */
+  isErrorDue(kind: CallKind, isOverdue: boolean): boolean {
+    if (this.#isUntried(kind, 'error')) return this.#isNextInTurn(kind, 'error');
+    return (isOverdue || kind.hits.error === 0) && this.#options.rng.float() < oddsOfCall;
   }
 
   recordHit(kind: CallKind, fault: CallFault): void {

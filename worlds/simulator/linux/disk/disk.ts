@@ -49,6 +49,8 @@ export interface StorageCall {
   readonly error?: 'EIO' | 'ENOSPC' | undefined;
   /** Whether the disk's fault is waiting for a call to give that error. */
   readonly isArmed: boolean;
+  /** Whether that fault has waited for as long as it can, so that any call will do. */
+  readonly isOverdue: boolean;
   /** A sync takes time, so it is reported twice: with this set, and when it completes. */
   readonly isBeginning?: boolean;
 }
@@ -67,7 +69,6 @@ const maxEntries = 512;
  * what undoes it until a sync or the kernel's writeback makes it durable.
  */
 export class Disk {
-  fault: DiskFault = healthyDisk;
   /** Default: every file is data. */
   classify: ((path: string) => PathKind) | undefined;
   /** Absent unless the run is recorded. */
@@ -83,6 +84,8 @@ export class Disk {
   /** When each file with dirty pages got the first of them. */
   readonly #dirtySinceMs = new Map<RegularFile, number>();
   readonly #writtenMs = new WeakMap<Inode, number>();
+  #fault: DiskFault = healthyDisk;
+  #faultSinceMs = 0;
   /** The fault under which the disk has run out of space. */
   #filledUnder: DiskFault | undefined;
   #sequence = 0;
@@ -94,6 +97,15 @@ export class Disk {
     this.#journal = new Journal(this.#isOrdered, ({ sequence, resize }) => {
       if (resize) this.#contents.get(resize.file)?.commitResize(sequence, resize);
     });
+  }
+
+  get fault(): DiskFault {
+    return this.#fault;
+  }
+
+  set fault(fault: DiskFault) {
+    this.#fault = fault;
+    this.#faultSinceMs = this.#nowMs();
   }
 
   holds(inode: Inode): boolean {
@@ -108,13 +120,14 @@ export class Disk {
   }
 
   /** Returns whether the call must fail. A failed sync uses up one of the fault's failures. */
-  reportCall(call: Omit<StorageCall, 'isArmed'>): boolean {
-    const { full, failingSyncs } = this.fault;
+  reportCall(call: Omit<StorageCall, 'isArmed' | 'isOverdue'>): boolean {
+    const { full, failingSyncs, rareCallWaitMs = 0 } = this.fault;
     const isArmed =
       call.error === 'EIO'
         ? failingSyncs > 0
         : call.error === 'ENOSPC' && full && this.#filledUnder !== this.fault;
-    const fails = this.onCall?.({ ...call, isArmed }) ?? isArmed;
+    const isOverdue = this.#nowMs() - this.#faultSinceMs >= rareCallWaitMs;
+    const fails = this.onCall?.({ ...call, isArmed, isOverdue }) ?? isArmed;
     if (fails && call.error === 'EIO')
       this.fault = { ...this.fault, failingSyncs: failingSyncs - 1 };
     return fails;

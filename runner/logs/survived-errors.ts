@@ -1,0 +1,82 @@
+// Judges the errors that a node logged and whose process went on running. A server may contain an error
+// within one request, so most of them are only warnings. But suppose that a failed sync leads to an index
+// out of range, which `net/http` recovers while a lock is still held. The node then hangs, and that is no
+// deliberate answer to the failed sync: the process did not survive the defect in any useful sense.
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import type { RunWarning } from '../../core/run/run.ts';
+import type { RunFinding } from '../../core/verdict/finding.ts';
+import { judge } from '../findings/judge.ts';
+import type { Circumstances } from '../findings/observation.ts';
+import { classifyLogLine } from '../verdict/failure-kind.ts';
+import { type LineOrigin, describeOrigin } from './line-times.ts';
+
+export interface SurvivedError {
+  /** The kind of error, such as `panic`. */
+  readonly name: string;
+  readonly line: string;
+  /** The index of the line in its log. */
+  readonly at: number;
+  /** The place of the line, such as `in line 7 of node.log`. */
+  readonly where: string;
+  /** Whether it is a memory fault or a runtime error. */
+  readonly isDefect: boolean;
+}
+
+export interface SurvivedErrorOptions extends Circumstances {
+  readonly node: NodeId;
+  readonly locate: (at: number) => LineOrigin;
+  readonly outages?: readonly RunFinding[] | undefined;
+}
+
+export interface JudgedErrors {
+  readonly findings: readonly RunFinding[];
+  /** One for each kind of error that did no visible harm. */
+  readonly warnings: readonly RunWarning[];
+}
+
+export function judgeSurvivedErrors(
+  errors: readonly SurvivedError[],
+  options: SurvivedErrorOptions,
+): JudgedErrors {
+  const { harmful = [], harmless = [] } = Object.groupBy(errors, (error) =>
+    error.isDefect && precedesOutage(error, options) ? 'harmful' : 'harmless',
+  );
+  const warnings = [...Map.groupBy(harmless, ({ name }) => name)].map(([name, all]) => {
+    const { line = '', where = '' } = all[0] ?? {};
+    const total = all.length === 1 ? '' : ` (lines: ${all.length})`;
+    return { summary: `${options.node} logged an error (${name}) ${where}${total}`, log: [line] };
+  });
+  return { findings: harmful.map((error) => createFinding(error, options)), warnings };
+}
+
+/** Whether the process that logged the error was later found not to serve. */
+function precedesOutage(
+  { at }: SurvivedError,
+  { node, locate, outages = [] }: SurvivedErrorOptions,
+): boolean {
+  return outages.some(({ node: stalled, atNs }) => {
+    if (stalled !== node || atNs === undefined) return false;
+    const { latestNs, lifetime } = locate(at);
+    return lifetime !== undefined && latestNs <= atNs && atNs <= lifetime.endNs + roundingNs;
+  });
+}
+
+/** dtest ends such a process at the time of the finding, and lifetimes are computed from milliseconds. */
+const roundingNs = 1000;
+
+function createFinding(
+  { line, at, where }: SurvivedError,
+  options: SurvivedErrorOptions,
+): RunFinding {
+  const { node, locate } = options;
+  const origin = describeOrigin(locate(at));
+  const kind = 'logged-failure';
+  return {
+    kind,
+    node,
+    cause: `a node stopped serving after a runtime error: ${classifyLogLine(line)}`,
+    summary: `${node} stopped serving after a runtime error ${where}: ${line}`,
+    atNs: origin.latestNs,
+    ...judge({ kind, node, lines: [line], manner: 'defect', ...origin }, options),
+  };
+}
