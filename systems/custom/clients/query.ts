@@ -1,3 +1,4 @@
+import { DefiniteFailure } from '../../../core/history/definite-failure.ts';
 import type { ClientOptions } from './client-options.ts';
 
 export interface QueryOptions extends Pick<ClientOptions, 'node' | 'transport'> {
@@ -7,10 +8,10 @@ export interface QueryOptions extends Pick<ClientOptions, 'node' | 'transport'> 
 /** Sends a hook's request in a client's protocol. Resolves with the text of a successful response. */
 export type Query = (request: string, options: QueryOptions) => Promise<string>;
 
-/** Splits a request such as `Join {"id": 2}` into its name and its JSON. */
+/** Splits a request such as `Join {"id": 2}` into its name and its JSON. A malformed request is never sent, so `setup` is not repeated for it. */
 export function splitCall(request: string): readonly [name: string, body: string] {
   const [, name, body = '{}'] = /^([\w-]+)\s*(\{.*)?$/s.exec(request.trim()) ?? [];
   if (name === undefined)
-    throw new Error(`expected a name and a JSON object, such as 'Join {"id": 2}'`);
+    throw new DefiniteFailure(`expected a name and a JSON object, such as 'Join {"id": 2}'`);
   return [name, body];
 }

@@ -75,6 +75,8 @@ export function listConstantFiles(hostname: string): Record<string, string> {
     [procPath('swaps')]: 'Filename\tType\tSize\tUsed\tPriority',
     [procPath('version')]: 'Linux version 6.1.0',
     [procPath('vmstat')]: 'pgpgin 0\npgpgout 0\npswpin 0\npswpout 0\npgfault 0\npgmajfault 0',
+    [sysPath('dev/block/0:1/queue/logical_block_size')]: '512',
+    [sysPath('dev/block/0:1/queue/physical_block_size')]: '512',
     [sysPath('devices/system/clocksource/clocksource0/current_clocksource')]: 'tsc',
   };
 }

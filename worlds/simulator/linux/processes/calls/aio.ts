@@ -184,6 +184,8 @@ export const aioCalls: Calls = {
     const { runningRequests, waiters } = getContext(process, id);
     if (runningRequests > 0) return { until: waiters };
     contextsByImage.get(process.image)?.delete(id);
+    // A thread in `io_getevents` now fails with `EINVAL`, which is how MariaDB ends its reader.
+    wakeAll(waiters);
     return 0;
   },
 };

@@ -123,6 +123,21 @@ IDIOM(kernel_aio) {
   SHOW(syscall(SYS_io_destroy, context));
 }
 
+static aio_context_t awaited_context;
+
+static void *await_event(void *) {
+  SHOW(syscall(SYS_io_getevents, awaited_context, 1, 1, bytes, NULL));
+  return NULL;
+}
+
+IDIOM(aio_destroyed_while_waiting) {
+  syscall(SYS_io_setup, 4, &awaited_context);
+  const pthread_t thread = start(await_event);
+  usleep(1000);
+  syscall(SYS_io_destroy, awaited_context);
+  pthread_join(thread, NULL);
+}
+
 IDIOM(transfer_flags) {
   const int file = open(".", O_TMPFILE | O_RDWR, 0600);
   const struct iovec part = {"abc", 3};
