@@ -1,0 +1,32 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { replayConditions } from '../../api/replay/conditions.ts';
+import { roundConditions } from '../../benchmark/run/conditions.ts';
+import { campaignConditions } from '../../campaign/conditions.ts';
+import { scenarioConditions } from '../../explore/conditions.ts';
+import { listConditions } from '../../explore/requests/conditions.ts';
+import { runConditions } from '../../runner/verdict/conditions.ts';
+
+const page = readFileSync(new URL('../../docs/guides/troubleshooting.md', import.meta.url), 'utf8');
+const section = page.split('\n## ').find((each) => each.startsWith('UNKNOWN verdicts\n')) ?? '';
+
+/** These are either met or violated. */
+const neverUnknown = [
+  'invariants-hold',
+  'no-data-was-lost',
+  'one-leader-remained',
+  'no-protocol-threw',
+  'no-run-failed',
+];
+
+it.each([
+  ['a run', runConditions],
+  ['a campaign', campaignConditions],
+  ['a replay', replayConditions],
+  ['a scenario', scenarioConditions],
+  ['a list of requests', listConditions],
+  ['a benchmark round', roundConditions],
+])('troubleshooting has an entry for each condition that can make %s UNKNOWN', (_, conditions) => {
+  const ids = conditions.map(({ id }) => id).filter((id) => !neverUnknown.includes(id));
+  expect(ids.filter((id) => !section.includes(`\`${id}\``))).toEqual([]);
+});
