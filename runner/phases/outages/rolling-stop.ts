@@ -133,11 +133,24 @@ function failsOver({ test, recorder, observer: { statusSamples } }: RunContext):
   return elects && !statusSamples.some(isSharded);
 }
 
-/** Healthy nodes may take turns at leading, which does not show that they can replace one that has failed. */
+/**
+ * Healthy nodes may take turns at leading, which does not show that they can replace one that has failed.
+ * If they did so before the first fault, and without an election, later changes show nothing either.
+ */
 export function hasChangedLeaderSince(sinceNs: number, samples: readonly StatusSample[]): boolean {
   const led = samples.filter((sample) => findLeader(sample) !== undefined);
   const lastBefore = led.findLastIndex(({ timeNs }) => timeNs < sinceNs);
-  return new Set(led.slice(Math.max(0, lastBefore)).map(findLeader)).size > 1;
+  const before = led.slice(0, lastBefore + 1);
+  const takesTurns = countLeaders(before) > 1 && countTerms(before) === 1;
+  return !takesTurns && countLeaders(led.slice(Math.max(0, lastBefore))) > 1;
+}
+
+function countLeaders(samples: readonly StatusSample[]): number {
+  return new Set(samples.map(findLeader)).size;
+}
+
+function countTerms(samples: readonly StatusSample[]): number {
+  return new Set(samples.map((sample) => sample.statuses[findLeader(sample) ?? '']?.term)).size;
 }
 
 async function listStoppableNodes(context: RunContext): Promise<readonly Node[]> {
