@@ -117,7 +117,7 @@ function mark(kind: string, labels: readonly string[], { fromMs, toMs }: TimeRan
 
 function describeGap(durationMs: number): string[] {
   const length = duration(durationMs);
-  return [`nothing succeeded for ${length}`, length];
+  return [`no progress for ${length}`, length];
 }
 
 function moveToPhaseLane(band: Band): Band {
