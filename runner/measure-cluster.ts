@@ -8,8 +8,8 @@ import { splitByShard } from './shards.ts';
 export const maxWaitMs = 30_000;
 const minPollMs = 20;
 const elections = 5;
-/** A JVM needs about half as many for an empty program. A restart of PostgreSQL needs far fewer. */
-const costlyStartRequests = 10_000;
+/** ZooKeeper, a small program for a JVM, restarts with about 4,400 requests and in over a CPU second. */
+const costlyStartRequests = 4000;
 
 interface Experiment extends ClusterContext {
   readonly observer: Observer;
@@ -69,11 +69,9 @@ export async function isRestartCostly(context: ClusterContext, node: Node): Prom
   await node.kill();
   await node.start();
   const isCostly = (): boolean => countRequests(node) >= costlyStartRequests;
-  await timeUntil(
-    context,
-    async () =>
-      isCostly() || !(await node.isRunning()) || (await observer.look()).statuses[node.id] !== null,
-  );
+  const isOver = async (): Promise<boolean> =>
+    isCostly() || !(await node.isRunning()) || isSettled(await observer.look());
+  await timeUntil(context, isOver);
   return isCostly();
 }
 
