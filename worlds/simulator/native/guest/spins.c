@@ -17,11 +17,13 @@
 #include <sys/resource.h>
 
 enum {
-  // A spin costs one or two ticks of real time. The kernel rounds this up to its own tick.
+  // A spin costs a few ticks of real time. The kernel rounds this up to its own tick.
   TICK_US = 2000,
-  // A step costs microseconds. A computation without traps gets a probe after 1, 2, 4… ticks, with
-  // this many steps for each tick so far, so that probes take a small part of its time.
-  STEPS_PER_TICK = 32,
+  // A step costs microseconds, so a probe begins only if a tick finds the registers of an earlier
+  // one, which hardly happens in a computation. That must happen 1, 2, 4… times, and each time
+  // allows this many more steps.
+  STEPS_PER_RECURRENCE = 256,
+  MAX_SAMPLES = 256,
   MAX_STEPS = 4096,
   MAX_SPIN_SECONDS = 10,
   LINE_BYTES = 64,
@@ -168,22 +170,47 @@ static long read_cpu_seconds(void) {
   return usage.ru_utime.tv_sec;
 }
 
+static bool is_power_of_two(long count) {
+  return (count & (count - 1)) == 0;
+}
+
+// What the ticks have seen since the latest trap.
+static struct {
+  long steps;
+  long ticks;
+  long since_seconds;
+  long recurrences;
+  uint64_t samples[MAX_SAMPLES];
+} quiet;
+
+// Remembers the registers, and returns whether a recent tick has found the same.
+static bool add_sample(const Frame *frame) {
+  const Registers registers = get_registers(frame);
+  uint64_t sample = 1;
+  for (size_t index = 0; index < sizeof registers.values / sizeof registers.values[0]; index++)
+    sample = mix_bits(sample + registers.values[index]);
+  bool is_known = false;
+  for (long index = 0; index < min(quiet.ticks, MAX_SAMPLES); index++)
+    is_known |= quiet.samples[index] == sample;
+  quiet.samples[quiet.ticks++ % MAX_SAMPLES] = sample;
+  return is_known;
+}
+
 // Real time decides when this runs, so it may end the run but must not change it.
 void on_cpu_tick(int, siginfo_t *, Frame *frame) {
-  static long known_steps;
-  static long quiet_ticks;
-  static long quiet_since_seconds;
   if (probe.phase != PROBE_IDLE) return;
-  quiet_ticks = steps == known_steps ? quiet_ticks + 1 : 0;
-  known_steps = steps;
-  if (quiet_ticks == 0) return;
   exit_if_abandoned();
-  if (quiet_ticks == 1) quiet_since_seconds = read_cpu_seconds();
-  if (read_cpu_seconds() - quiet_since_seconds > MAX_SPIN_SECONDS) {
-    quiet_ticks = 0;
+  if (steps != quiet.steps || quiet.ticks == 0) {
+    quiet.steps = steps;
+    quiet.ticks = 0;
+    quiet.recurrences = 0;
+    quiet.since_seconds = read_cpu_seconds();
+  }
+  if (read_cpu_seconds() - quiet.since_seconds > MAX_SPIN_SECONDS) {
+    quiet.ticks = 0;
     refuse_spin(frame);
-  } else if ((quiet_ticks & (quiet_ticks - 1)) == 0) {
-    begin_probe(frame, min(quiet_ticks * STEPS_PER_TICK, MAX_STEPS));
+  } else if (add_sample(frame) && is_power_of_two(++quiet.recurrences)) {
+    begin_probe(frame, min(quiet.recurrences * STEPS_PER_RECURRENCE, MAX_STEPS));
   }
 }
 
