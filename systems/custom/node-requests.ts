@@ -1,5 +1,4 @@
 import type { Node } from '../../core/cluster/cluster.ts';
-import { DefiniteFailure } from '../../core/history/definite-failure.ts';
 import type { Json } from '../../core/json.ts';
 import { discoverInHeaders, discoverSecrets } from '../../core/secrets/discover.ts';
 import type { Directory } from './directory.ts';
@@ -8,7 +7,7 @@ import { type HttpHeaders, resolveHeaders } from './clients/http-headers.ts';
 import { followRedirects } from './clients/http-redirects.ts';
 import { type ParsedRequest, extractValues, parseRequest } from './clients/http-requests.ts';
 import type { GrpcClient } from './clients/grpc.ts';
-import type { Query } from './clients/query.ts';
+import { MalformedRequest, type Query } from './clients/query.ts';
 import { type TextClient, parseTextRequest } from './clients/text-requests.ts';
 import { UnsupportedUse } from '../../core/simulation/unsupported-use.ts';
 import { formatError } from './outcomes.ts';
@@ -96,12 +95,11 @@ export function isHttpRequest(template: string): boolean {
   return /^[A-Z]+\s+\//.test(template);
 }
 
-/** A malformed request is never sent, and no repetition of `setup` can repair it. */
 function parseTemplate(template: string, parse: (text: string) => ParsedRequest): ParsedRequest {
   try {
     return parse(template);
   } catch (error) {
-    throw new DefiniteFailure(formatError(error));
+    throw new MalformedRequest(formatError(error));
   }
 }
 
@@ -121,7 +119,8 @@ async function sendQuery(
     return selectValues(group, request);
   } catch (error) {
     discoverSecrets(template);
-    throw new Error(excerpt(`${body.split(/\s/)[0] ?? ''}: ${formatError(error)}`));
+    const message = excerpt(`${body.split(/\s/)[0] ?? ''}: ${formatError(error)}`);
+    throw error instanceof MalformedRequest ? new MalformedRequest(message) : new Error(message);
   }
 }
 

@@ -3,6 +3,7 @@ import type { Node } from '../../core/cluster/cluster.ts';
 import type { NodeConfig, System } from '../../core/system/system.ts';
 import type { SystemDefinition } from './definition.ts';
 import { http } from './clients/http-requests.ts';
+import { program } from './clients/program.ts';
 import { createSystemFromDefinition } from './load.ts';
 import { createNodeNames } from './node-names.ts';
 import { attachSystem } from './testing/attached-system.ts';
@@ -87,16 +88,20 @@ describe('`setup`', () => {
     expect(seen).toEqual([{ mode: 'fast' }]);
   });
 
-  it('is not repeated after a request that dtest cannot parse', async () => {
+  it.each([
+    [client, 'join the cluster'],
+    [program(['true'], ['read']), 'a name and a JSON object'],
+  ])('is not repeated after a request that dtest cannot parse: %#', async (used, message) => {
     await using server = await oddServer();
     let attempts = 0;
     const system = await createSystem({
+      client: used,
       setup([node]) {
         attempts++;
         return node?.request('join the cluster');
       },
     });
-    await expect(system.driver.setup?.([server.node])).rejects.toThrow('join the cluster');
+    await expect(system.driver.setup?.([server.node])).rejects.toThrow(message);
     expect(attempts).toBe(1);
   });
 

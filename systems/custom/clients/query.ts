@@ -8,10 +8,13 @@ export interface QueryOptions extends Pick<ClientOptions, 'node' | 'transport'> 
 /** Sends a hook's request in a client's protocol. Resolves with the text of a successful response. */
 export type Query = (request: string, options: QueryOptions) => Promise<string>;
 
-/** Splits a request such as `Join {"id": 2}` into its name and its JSON. A malformed request is never sent, so `setup` is not repeated for it. */
+/** A malformed request is never sent, and no repetition of `setup` can repair it. */
+export class MalformedRequest extends DefiniteFailure {}
+
+/** Splits a request such as `Join {"id": 2}` into its name and its JSON. */
 export function splitCall(request: string): readonly [name: string, body: string] {
   const [, name, body = '{}'] = /^([\w-]+)\s*(\{.*)?$/s.exec(request.trim()) ?? [];
   if (name === undefined)
-    throw new DefiniteFailure(`expected a name and a JSON object, such as 'Join {"id": 2}'`);
+    throw new MalformedRequest(`expected a name and a JSON object, such as 'Join {"id": 2}'`);
   return [name, body];
 }
