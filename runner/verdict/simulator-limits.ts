@@ -92,12 +92,17 @@ function judgeOrder(finding: RunFinding, run: LimitedRun): RunFinding {
   return { ...finding, ...judge({ kind: 'possible-consequence', latestNs, crashNs }) };
 }
 
-/** A cluster that never passed the baseline has outlived none of its gaps. */
+/**
+ * A cluster that never passed the baseline has outlived none of its gaps. One node may hang at a gap,
+ * and its peers then exit because they cannot join, so the gaps of any node put a crash in doubt.
+ */
 function nameGapsOfStart(finding: RunFinding, { facts, baseline }: Execution): RunFinding {
   const { simulatorGaps = {} } = getSimulatorLimits(facts);
   const gaps = [...new Set(Object.values(simulatorGaps).flat())].toReversed();
-  const isAffected = baseline?.valid === 'unknown' && finding.kind === 'incomplete-check';
-  return isAffected && gaps.length > 0
+  const mayBeCaused =
+    finding.kind === 'incomplete-check' ||
+    (finding.kind === 'crash' && finding.status === 'violation');
+  return baseline?.valid === 'unknown' && mayBeCaused && gaps.length > 0
     ? { ...finding, status: 'doubt', remedy: blameGaps(gaps) }
     : finding;
 }
