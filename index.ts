@@ -67,11 +67,11 @@ export {
 } from './systems/custom/definition.ts';
 export type {
   BodyPattern,
-  Condition,
-  Conditions,
+  ResponseRule as Condition,
+  ResponseRules as Conditions,
   ResponsePattern,
   ServiceResponse,
-} from './systems/custom/clients/conditions.ts';
+} from './systems/custom/clients/response-rules.ts';
 export {
   type GrpcCall,
   type GrpcOperation,
@@ -149,7 +149,7 @@ export type { RunResult } from './api/run/run-result.ts';
 export type { RunOptions } from './api/run/run.ts';
 export type { ShrinkOptions } from './api/shrink/shrink.ts';
 export { type ClientTurn, type Clients, recordClients } from './api/record-clients.ts';
-export type { Finding } from './api/try/finding.ts';
+export type { TryCheck as Finding } from './api/try/try-check.ts';
 export type { RunFinding } from './core/verdict/finding.ts';
 export type { TryResult, TryOptions } from './api/try/try-system.ts';
 export type { ProgressOptions } from './api/progress-options.ts';

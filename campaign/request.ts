@@ -13,7 +13,7 @@ import { campaignFile, createCampaignDirectory, openCampaign } from './campaign-
 import { type CampaignPlan, isOfThisVersion, unmaskCampaign } from './campaign-plan.ts';
 import { planCombinations } from './axes.ts';
 import type { Planner } from './combinations.ts';
-import type { CampaignLimits } from './stop-condition.ts';
+import type { CampaignLimits } from './campaign-stop.ts';
 import { type CampaignChoices, campaignPlanOptions } from './options.ts';
 import { formatQueueAddress, parseQueueUrl } from './queue/queue-url.ts';
 import { type SavedProgress, restoreProgress } from './saved-progress.ts';

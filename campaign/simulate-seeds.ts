@@ -9,7 +9,7 @@ import { createClusterPool } from './cluster-pool.ts';
 import type { QueuedRuns } from './queue/queued-runs.ts';
 import type { RunId } from './run-order.ts';
 import { type CompletedRuns, assertReproducible } from './saved-progress.ts';
-import { type Ending, completeEnding, createStopCondition } from './stop-condition.ts';
+import { type Ending, completeEnding, createCampaignStop } from './campaign-stop.ts';
 import { type CampaignRequest, countRuns, countRunsPerCombination } from './request.ts';
 import type { ResultLine } from './result-line.ts';
 import { type FailureSaver, openFailureSaver } from './saver.ts';
@@ -119,7 +119,7 @@ async function runRemaining(
 ): Promise<Ending> {
   const { tally, groups, done } = request.earlier;
   const { signal, onProgress, onNote } = progress;
-  using stopCondition = createStopCondition(request.limits, signal);
+  using campaignStop = createCampaignStop(request.limits, signal);
   for (const line of request.heading) onNote?.(line);
   const results = join(request.path, resultsFile);
   await using journal = await openJournal<ResultLine>(results, { append: true });
@@ -145,7 +145,7 @@ async function runRemaining(
     tally.add(line);
     groups.add(line);
     saver.consider(line, plan, { saved: result.saved, ...(firstRun && { firstRun }) });
-    stopCondition.consider(line);
+    campaignStop.consider(line);
     const { runsPerSecond: seedsPerSecond, ...now } = currentProgress();
     const { workload, system } = plan;
     onProgress?.({ phase: 'simulating', ...now, seedsPerSecond, workload, system, seed });
@@ -153,7 +153,7 @@ async function runRemaining(
   const confirmations = new ConfirmationQueue((digest) => groups.sizeOf(digest) > 0);
   let isFirst = true;
   await pool.simulateAll(remainingJobs(request, done), {
-    signal: stopCondition.signal,
+    signal: campaignStop.signal,
     onResult(job, digest, wallMs) {
       if (digest.endsCampaign !== undefined)
         throw new Error(`seed ${job.seed}: ${digest.endsCampaign}`);
@@ -172,7 +172,7 @@ async function runRemaining(
   await confirmations.finished();
   if (saver.pending() > 0) onProgress?.({ phase: 'saving', pending: saver.pending() });
   await saver.finished();
-  return tally.done() < total ? stopCondition.why() : completeEnding;
+  return tally.done() < total ? campaignStop.why() : completeEnding;
 }
 
 /**

@@ -20,7 +20,7 @@ import {
 import type { Planner } from './combinations.ts';
 import type { FailureGroups } from './failure-groups.ts';
 import type { ResultLine } from './result-line.ts';
-import type { Ending } from './stop-condition.ts';
+import type { Ending } from './campaign-stop.ts';
 import { listCallKinds } from './storage-calls.ts';
 import { type Tally, listBuckets, totalRuns } from './tally.ts';
 import { describeSparedFiles } from '../api/plan/unsupported.ts';

@@ -14,7 +14,7 @@ import {
   createVerdict,
   createTallies,
   type Tallies,
-} from './findings.ts';
+} from './violations.ts';
 import { formatValue } from './models/value.ts';
 
 export interface BankOptions {
@@ -28,7 +28,7 @@ export interface BankOptions {
 
 type Balances = readonly (readonly [string, number])[];
 
-/** The findings so far. */
+/** The violations so far. */
 interface Analysis extends Tallies<'wrongTotal' | 'negative' | 'wrongAccounts'> {
   readonly at: (event: OpEvent) => string;
   readonly unreadable: OpEvent[];
@@ -39,7 +39,7 @@ interface Analysis extends Tallies<'wrongTotal' | 'negative' | 'wrongAccounts'> 
 /** The total that every read of one bank must show. */
 interface ExpectedTotal {
   readonly total: number;
-  /** The origin of the total, as a clause that follows "but" in a finding. */
+  /** The origin of the total, as a clause that follows "but" in a violation. */
   readonly source: string;
 }
 

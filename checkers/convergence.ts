@@ -13,7 +13,7 @@ import {
   outcomeOf,
   successOf,
   createVerdict,
-} from './findings.ts';
+} from './violations.ts';
 import { valueKey, toCanonicalJson, formatValue } from './models/value.ts';
 
 export interface ConvergenceOptions {
@@ -127,7 +127,7 @@ function checkKey(analysis: Analysis, key: string, own: readonly Operation[]): v
   }
 }
 
-/** Builds the finding for a key. `views` are its last reads, grouped by result. */
+/** Builds the violation for a key. `views` are its last reads, grouped by result. */
 function describeDivergence({ at }: Analysis, key: string, views: readonly (readonly OpEvent[])[]) {
   const bySize = views.toSorted((one, other) => other.length - one.length);
   const clauses = bySize.slice(0, 4).map((events) => {

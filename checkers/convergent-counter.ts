@@ -3,7 +3,7 @@ import type { OpEvent } from '../core/history/event.ts';
 import { type Operation, operationsOf } from '../core/history/history.ts';
 import { describeEarlyRead, isSettledRead, listLastFinalReads, nameReader } from './final-reads.ts';
 import {
-  type Finding,
+  type HistoryViolation,
   type Tally,
   createEventTimeFormatter,
   createVerdict,
@@ -13,10 +13,10 @@ import {
   inconclusive,
   outcomeOf,
   successOf,
-  hasFindings,
+  hasViolations,
   createTallies,
   type Tallies,
-} from './findings.ts';
+} from './violations.ts';
 import { formatValue } from './models/value.ts';
 
 export interface ConvergentCounterOptions {
@@ -47,7 +47,7 @@ export function convergentCounter(options: ConvergentCounterOptions): Checker {
   return {
     name,
     summary: 'all replicas converged on a sum that includes every acknowledged update once',
-    isIrrevocable: hasFindings('impossible'),
+    isIrrevocable: hasViolations('impossible'),
     check(history) {
       const operations = operationsOf(history);
       const problem =
@@ -116,7 +116,7 @@ function describeRead({ at }: Analysis, read: OpEvent): string {
   return `${nameReader(read)} returned ${formatValue(read.value)}${formatKeySuffix(read)} at ${at(read)}`;
 }
 
-function describeOutside(analysis: Analysis, read: OpEvent, { min, max }: Range): Finding {
+function describeOutside(analysis: Analysis, read: OpEvent, { min, max }: Range): HistoryViolation {
   return {
     severity: 0,
     message: `${describeRead(analysis, read)}, but the updates add up to ${min === max ? min : `between ${min} and ${max}`}`,
@@ -163,9 +163,9 @@ function checkFinalReads(analysis: Analysis, operations: readonly Operation[]): 
     return;
   }
   const isDue = reads.every((read) => isSettledRead(read, lastUpdateNs, settleMs));
-  const report = (tally: Tally, finding: Finding): void => {
-    if (isDue) tally.add(finding);
-    else inconclusiveReasons.push(describeEarlyRead(finding.message, settleMs));
+  const report = (tally: Tally, violation: HistoryViolation): void => {
+    if (isDue) tally.add(violation);
+    else inconclusiveReasons.push(describeEarlyRead(violation.message, settleMs));
   };
   const outside = results.find((read) => !isWithin(range, read));
   const other = results.find(({ value }) => (value ?? 0) !== (first.value ?? 0));

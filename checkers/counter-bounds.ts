@@ -12,7 +12,7 @@ import {
   successOf,
   inconclusive,
   createVerdict,
-} from './findings.ts';
+} from './violations.ts';
 import { findEndOfAdds, findFinalReads, findPossibleSums } from './final-sums.ts';
 import { formatValue } from './models/value.ts';
 

@@ -14,10 +14,10 @@ import {
   successOf,
   createVerdict,
   inconclusive,
-  hasFindings,
+  hasViolations,
   createTallies,
   type Tallies,
-} from './findings.ts';
+} from './violations.ts';
 import { valueKey, formatValue } from './models/value.ts';
 
 export interface DhtOptions {
@@ -62,7 +62,7 @@ export function dht({ nodes }: DhtOptions = {}): Checker {
     name: 'dht',
     summary:
       'once the cluster was stable, every node found every acknowledged key at one owner, and no get returned an unwritten value',
-    isIrrevocable: hasFindings('foreign'),
+    isIrrevocable: hasViolations('foreign'),
     check(history) {
       const operations = operationsOf(history);
       const problem = describeUnsupportedOps(operations, ['put', 'get', 'lookup']);

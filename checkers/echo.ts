@@ -9,12 +9,12 @@ import {
   successOf,
   createVerdict,
   inconclusive,
-} from './findings.ts';
+} from './violations.ts';
 import { sameValue, formatValue } from './models/value.ts';
 
 interface EchoFormat {
-  /** The names in a verdict's details: of the findings, and of the echoed value in each. */
-  readonly findingField: string;
+  /** The names in a verdict's details: of the violations, and of the echoed value in each. */
+  readonly violationField: string;
   readonly valueField: string;
   readonly getEchoedValue: (response: Json) => Json;
 }
@@ -24,7 +24,7 @@ interface EchoFormat {
  * response, as Maelstrom records it. Time is linear. Based on Maelstrom's `echo` workload.
  */
 export const echo = createEchoChecker({
-  findingField: 'different',
+  violationField: 'different',
   valueField: 'returned',
   getEchoedValue: (response) => (isObject(response) ? (response.echo ?? response) : response),
 });
@@ -61,7 +61,7 @@ export function createEchoChecker(format: EchoFormat): Checker {
       }
       return createVerdict({
         checker: 'echo',
-        violations: { [format.findingField]: different },
+        violations: { [format.violationField]: different },
         inconclusiveReasons: answered === 0 ? ['no request received a response'] : [],
         validSummary: `all ${answered} responses repeat their request`,
         details: { answered },

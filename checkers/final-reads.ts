@@ -50,6 +50,6 @@ export function isPastDeadline(read: OpEvent, updateNs: number, settleMs: number
 }
 
 /** Explains why a replica that lags in a final read is not a violation. */
-export function describeEarlyRead(finding: string, settleMs: number): string {
-  return `${finding}, but the replicas had not had ${settleMs / 1000} s to converge`;
+export function describeEarlyRead(violation: string, settleMs: number): string {
+  return `${violation}, but the replicas had not had ${settleMs / 1000} s to converge`;
 }

@@ -1,7 +1,7 @@
 import type { OpEvent } from '../core/history/event.ts';
 import type { Operation } from '../core/history/history.ts';
 import { listLastRecoveryReads } from './final-reads.ts';
-import { outcomeOf, successOf } from './findings.ts';
+import { outcomeOf, successOf } from './violations.ts';
 
 /** Closed ranges of integers, sorted and not adjacent. */
 export type Ranges = readonly (readonly [least: number, most: number])[];

@@ -5,9 +5,9 @@ import {
   createEventTimeFormatter,
   createVerdict,
   describeUnsupportedOps,
-  hasFindings,
+  hasViolations,
   inconclusive,
-} from './findings.ts';
+} from './violations.ts';
 import { type Anomalies, createAnomalies } from './kafka/anomalies.ts';
 import { checkConsumers, checkProducers } from './kafka/client-order.ts';
 import { checkCommitOrder } from './kafka/commit-order.ts';
@@ -37,7 +37,7 @@ import { valueKey } from './models/value.ts';
 export const kafka: Checker = {
   name: 'kafka',
   summary: 'logs kept what was committed, each message at one offset, and were polled in order',
-  isIrrevocable: hasFindings('conflicting', 'backwards', 'reordered'),
+  isIrrevocable: hasViolations('conflicting', 'backwards', 'reordered'),
   check(history) {
     const operations = operationsOf(history);
     const problem = describeUnsupportedOps(operations, kafkaOperations);

@@ -4,15 +4,15 @@ import type { OpEvent } from '../core/history/event.ts';
 import { type Operation, operationsOf } from '../core/history/history.ts';
 import { listLastFinalReads, nameReader } from './final-reads.ts';
 import {
-  type Finding,
+  type HistoryViolation,
   createEventTimeFormatter,
   createTally,
   createVerdict,
   describeUnsupportedOps,
   inconclusive,
   successOf,
-  hasFindings,
-} from './findings.ts';
+  hasViolations,
+} from './violations.ts';
 import { formatValue } from './models/value.ts';
 
 /** A node's report that it leads. The result of `leader` is an array of these. */
@@ -38,7 +38,7 @@ const name = 'leader-election';
 export const leaderElection: Checker = {
   name,
   summary: 'no term had two leaders, and one leader remained after all faults were healed',
-  isIrrevocable: hasFindings('sameTerm'),
+  isIrrevocable: hasViolations('sameTerm'),
   check(history) {
     const operations = operationsOf(history);
     const problem = describeUnsupportedOps(operations, ['leader']) ?? validateResults(operations);
@@ -108,7 +108,7 @@ function describeRivals(
   rivals: readonly Claim[],
   when: string,
   at: (event: OpEvent) => string,
-): Finding {
+): HistoryViolation {
   const events = rivals.map(({ event }) => event);
   const shard = rivals[0]?.shard;
   const nodes = events.map((event) => `${nameReader(event)} at ${at(event)}`).join(', ');

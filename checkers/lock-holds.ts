@@ -1,6 +1,6 @@
 import type { OpEvent } from '../core/history/event.ts';
 import type { Operation } from '../core/history/history.ts';
-import { outcomeOf } from './findings.ts';
+import { outcomeOf } from './violations.ts';
 
 /**
  * How long a lock is held if its holder does not release it: `none` means forever, a number means

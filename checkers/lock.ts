@@ -4,7 +4,7 @@ import { decodeNumber, encodeInteger, isExactNumber } from '../core/exact-json.t
 import { type Operation, operationsOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
 import {
-  type Finding,
+  type HistoryViolation,
   type Tally,
   createEventTimeFormatter,
   formatKeySuffix,
@@ -13,10 +13,10 @@ import {
   describeUnsupportedOps,
   createVerdict,
   inconclusive,
-  hasFindings,
+  hasViolations,
   createTallies,
   type Tallies,
-} from './findings.ts';
+} from './violations.ts';
 import {
   type Hold,
   type Lease,
@@ -74,7 +74,7 @@ export function lock(options: LockOptions = {}): Checker {
   return {
     name: 'lock',
     summary: `no two processes held a lock at once${hasTokens ? ', later holders got greater tokens, and older tokens were rejected' : ''}`,
-    isIrrevocable: hasFindings('twoHolders', 'tokenOrder', 'staleWrites'),
+    isIrrevocable: hasViolations('twoHolders', 'tokenOrder', 'staleWrites'),
     check(history) {
       const operations = operationsOf(history);
       const problem =
@@ -172,7 +172,7 @@ function checkHolds(analysis: Analysis, holds: readonly Hold[]): void {
   }
 }
 
-function describeOverlap({ at }: Analysis, first: Hold, second: Hold): Finding {
+function describeOverlap({ at }: Analysis, first: Hold, second: Hold): HistoryViolation {
   const { acquired: one, ended: end } = first;
   const other = second.acquired;
   const held = isDefinitelyHeld(first, other) ? 'had held' : 'may have held';
@@ -217,7 +217,7 @@ function describeTokenInversion(
   { at }: Analysis,
   before: Reading<Token>,
   after: Reading<Token>,
-): Finding {
+): HistoryViolation {
   return {
     severity: Number(before.value) - Number(after.value),
     message:

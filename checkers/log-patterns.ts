@@ -1,5 +1,5 @@
 import type { Checker } from '../core/verdict/checker.ts';
-import { type Tally, createTally, createVerdict } from './findings.ts';
+import { type Tally, createTally, createVerdict } from './violations.ts';
 
 /** The log of one node. Its lines are read once and not kept. */
 export interface NodeLog {

@@ -1,7 +1,7 @@
 import { findMax } from '../core/collections/arrays.ts';
 import type { OpEvent } from '../core/history/event.ts';
 import type { Operation } from '../core/history/history.ts';
-import { outcomeOf } from './findings.ts';
+import { outcomeOf } from './violations.ts';
 import { renewalNames } from './lock-holds.ts';
 
 /**

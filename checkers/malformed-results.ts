@@ -12,7 +12,7 @@ import {
   createVerdict,
   formatKeySuffix,
   truncateValue,
-} from './findings.ts';
+} from './violations.ts';
 import { formatValue } from './models/value.ts';
 import { isCompaction } from './watch.ts';
 

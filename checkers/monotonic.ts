@@ -9,7 +9,7 @@ import {
   formatKeySuffix,
   groupByKey,
   createVerdict,
-} from './findings.ts';
+} from './violations.ts';
 import { formatValue } from './models/value.ts';
 import { type Reading as AnyReading, pairWithPriorMaximum } from './rising.ts';
 

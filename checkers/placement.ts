@@ -9,8 +9,8 @@ import {
   successOf,
   createVerdict,
   inconclusive,
-  hasFindings,
-} from './findings.ts';
+  hasViolations,
+} from './violations.ts';
 import { formatValue } from './models/value.ts';
 
 /** The result of a `locate`. */
@@ -36,7 +36,7 @@ export const placement: Checker = {
   name: 'placement',
   summary:
     'among the same members every key had one owner, shares were even, and few keys moved between members that stayed',
-  isIrrevocable: hasFindings('owners'),
+  isIrrevocable: hasViolations('owners'),
   check(history) {
     const operations = operationsOf(history);
     const problem = describeUnsupportedOps(operations, ['locate']);

@@ -9,7 +9,7 @@ import {
   truncateValue,
   formatKeySuffix,
   groupByKey,
-  hasFindings,
+  hasViolations,
   outcomeOf,
   describeUnsupportedOps,
   successOf,
@@ -17,7 +17,7 @@ import {
   createVerdict,
   createTallies,
   type Tallies,
-} from './findings.ts';
+} from './violations.ts';
 import { valueKey, formatValue } from './models/value.ts';
 import { type LateElementCounter, createLateElementCounter } from './queue-takers.ts';
 
@@ -117,7 +117,7 @@ export function checkQueueDelivery(history: History, options: QueueAccountOption
 
 /** A missing element may still come out, but one that came out cannot be taken back. */
 export function hasExtraElements(delivery: Delivery): (verdict: Verdict) => boolean {
-  return hasFindings('unexpected', ...(delivery === 'at-least-once' ? [] : ['duplicated']));
+  return hasViolations('unexpected', ...(delivery === 'at-least-once' ? [] : ['duplicated']));
 }
 
 function summarize({ lost, duplicated, delivered, recovered, perhapsLost, left }: Account): string {

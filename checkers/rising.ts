@@ -1,6 +1,6 @@
 import type { OpEvent } from '../core/history/event.ts';
 import { type Operation } from '../core/history/history.ts';
-import { successOf } from './findings.ts';
+import { successOf } from './violations.ts';
 
 /** A successful operation's numeric value and its completion event. */
 export interface Reading<Value = number> {

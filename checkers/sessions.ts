@@ -4,7 +4,7 @@ import { type Operation, operationsOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import {
-  type Finding,
+  type HistoryViolation,
   createEventTimeFormatter,
   createTally,
   formatKeySuffix,
@@ -13,7 +13,7 @@ import {
   describeUnsupportedOps,
   createVerdict,
   inconclusive,
-} from './findings.ts';
+} from './violations.ts';
 import { valueKey, formatValue } from './models/value.ts';
 import { findConflicts } from './sessions/blame.ts';
 import { type Edge, describeCycle, findViolation } from './sessions/cycle.ts';
@@ -124,7 +124,7 @@ function describeViolation(
   cycle: readonly Edge[],
   conflicts: readonly (readonly Guarantee[])[],
   at: ReturnType<typeof createEventTimeFormatter>,
-): Finding {
+): HistoryViolation {
   const all = describeCycle(cycle);
   const steps = all.slice(0, maxShownSteps).map(({ words, event }) => ({
     words: event === null ? words : `process ${event.process} ${words} at ${at(event)}`,

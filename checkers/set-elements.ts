@@ -2,7 +2,7 @@ import { findPartitionPoint } from '../core/collections/binary-search.ts';
 import type { OpEvent } from '../core/history/event.ts';
 import type { Operation } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
-import { outcomeOf, successOf } from './findings.ts';
+import { outcomeOf, successOf } from './violations.ts';
 import { valueKey } from './models/value.ts';
 
 /** The history of one set element. */

@@ -13,10 +13,10 @@ import {
   successOf,
   inconclusive,
   createVerdict,
-  hasFindings,
+  hasViolations,
   createTallies,
   type Tallies,
-} from './findings.ts';
+} from './violations.ts';
 import { valueKey, formatValue } from './models/value.ts';
 import {
   type Element,
@@ -69,7 +69,8 @@ export function setFull(options: SetFullOptions & { readonly settleMs?: number }
         ? 'every read showed all elements that were known to be in the set, and no others than were added'
         : 'the last reads showed all elements that were known to be in the set, and no others than were added',
     isIrrevocable: (verdict) =>
-      verdict.details?.staleReads === 'convict' || hasFindings('unexpected', 'duplicated')(verdict),
+      verdict.details?.staleReads === 'convict' ||
+      hasViolations('unexpected', 'duplicated')(verdict),
     check(history) {
       const all = operationsOf(history);
       // A broadcast guarantees only eventual delivery.
@@ -284,15 +285,15 @@ function checkElement(
   }
   const lostIn = missedBy === last ? missedBy : finalMiss;
   if (lostIn !== undefined) {
-    const finding = describeMissing(analysis, element, { known, missedBy: lostIn.invoke });
+    const violation = describeMissing(analysis, element, { known, missedBy: lostIn.invoke });
     const { settleMs } = analysis;
     if (settleMs && !isPastDeadline(lostIn.invoke, element.added.timeNs, settleMs)) {
-      analysis.pending.add(finding);
+      analysis.pending.add(violation);
       return;
     }
     if (lostIn !== last) analysis.lostOnSomeReplicas++;
     analysis.survivedNs.push(Math.max(0, (element.seen?.timeNs ?? 0) - known.timeNs));
-    analysis.lost.add(finding);
+    analysis.lost.add(violation);
     return;
   }
   if (!element.acknowledged) analysis.recovered++;

@@ -10,7 +10,7 @@ import {
   groupByKey,
   successOf,
   createVerdict,
-} from './findings.ts';
+} from './violations.ts';
 import { valueKey, formatValue } from './models/value.ts';
 
 /**

@@ -15,7 +15,7 @@ import {
   inconclusive,
   createTallies,
   type Tallies,
-} from './findings.ts';
+} from './violations.ts';
 import { valueKey, formatValue } from './models/value.ts';
 
 /**

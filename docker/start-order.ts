@@ -16,11 +16,11 @@ export interface Member {
 }
 
 /** `available` means healthy if the service declares a health check, and otherwise started. */
-type Condition = Dependency['condition'] | 'available';
+type RequiredState = Dependency['condition'] | 'available';
 
 interface Prerequisite {
   readonly member: Member;
-  readonly condition: Condition;
+  readonly condition: RequiredState;
   readonly isRequired: boolean;
 }
 
@@ -90,7 +90,7 @@ export async function startInOrder(
 
 async function waitForCondition(
   { name, container, settings }: Member,
-  condition: Condition,
+  condition: RequiredState,
   { report, signal }: { readonly report: (message: string) => void; readonly signal: AbortSignal },
 ): Promise<void> {
   const check = settings?.healthCheck;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { historyOf } from '../core/history/history.ts';
-import type { Conditions } from '../core/simulation/conditions.ts';
+import type { SimulatedEnvironment } from '../core/simulation/environment.ts';
 import { markdown } from './markdown.ts';
 import { revealHiddenCharacters } from './markup/visible.ts';
 import { formatSummary } from './summary.ts';
@@ -39,7 +39,7 @@ describe('the terminal summary', () => {
 
   it('says if bursts have raised the latencies', () => {
     const run = sampleRun({ ops: 20, seconds: 2 });
-    const plan = { ...run.plan, conditions: { burstPeriodMs: 250 } as Conditions };
+    const plan = { ...run.plan, conditions: { burstPeriodMs: 250 } as SimulatedEnvironment };
     expect(formatSummary(run, { brief: true })).not.toContain('in bursts');
     expect(formatSummary({ ...run, plan }, { brief: true })).toContain('in bursts');
   });

@@ -6,7 +6,7 @@ import type { NodeId } from '../core/cluster/node-id.ts';
 import type { InvariantViolation } from '../core/protocol/invariant.ts';
 import type { Role } from '../core/system/roles.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
-import type { StopConditions } from './stop-conditions.ts';
+import type { EarlyStop } from './early-stop.ts';
 import type { Monitoring } from './monitor.ts';
 import { listViolatedAssumptions } from './faults/violated-assumptions.ts';
 import type { Settling } from './phases/settle.ts';
@@ -79,10 +79,10 @@ interface PhaseResults {
 
 /** Combines the results of all phases. */
 export function collectExecution(
-  { test, cluster, start, recorder, observer, stopConditions }: Recording,
+  { test, cluster, start, recorder, observer, earlyStop }: Recording,
   { main, aftermath, catchUp, measurements, finalChecks }: PhaseResults,
 ): Execution {
-  const lostControl = stopConditions.explainLostControl();
+  const lostControl = earlyStop.explainLostControl();
   return {
     ...measurements,
     history: recorder.history(),
@@ -107,10 +107,8 @@ export function collectExecution(
     kubeletRestarts: cluster.listKubeletRestarts?.().length,
     outside: listViolatedAssumptions(test),
     standbyRoles: observeStandbyRoles({ cluster, observer, traits: test.system.traits }),
-    cutShort: main.isDecided
-      ? 'ended at a violation (--full-run would continue)'
-      : stopConditions.why(),
-    invariantViolations: stopConditions.invariantViolations,
+    cutShort: main.isDecided ? 'ended at a violation (--full-run would continue)' : earlyStop.why(),
+    invariantViolations: earlyStop.invariantViolations,
     originNs: test.clock.nowNs() - recorder.nowNs(),
     thrown: cluster.thrown,
   };
@@ -118,7 +116,7 @@ export function collectExecution(
 
 /** Returns the execution of a run that ended before clients began. */
 export function collectFailedStart(
-  { test, cluster, stopConditions }: ClusterContext,
+  { test, cluster, earlyStop }: ClusterContext,
   {
     notReady,
     baseline,
@@ -127,7 +125,7 @@ export function collectFailedStart(
     distances,
   }: FailedStart & Partial<Pick<Start, 'distances'>>,
 ): Execution {
-  const empty = createEmptyExecution(cluster, stopConditions, notReady);
+  const empty = createEmptyExecution(cluster, earlyStop, notReady);
   // The run's clock has never started, so the times of the crashes count back from now.
   const origin = test.plan.hasOpaqueNodes && { originNs: test.clock.nowNs() };
   const logs = logEnds.length > 0 && { logs: { gaps: [], warnings: logEnds } };
@@ -142,13 +140,13 @@ export function collectFailedStart(
 
 /** Returns what was recorded before the harness failed, which may already prove a violation. */
 export async function collectAfterError(run: Recording): Promise<Execution> {
-  const { test, cluster, recorder, observer, stopConditions, monitor } = run;
+  const { test, cluster, recorder, observer, earlyStop, monitor } = run;
   // Rejects if the disk is full, for which no node is to blame.
   await recorder.flush();
   const monitoring = await monitor.finish('gives-up').catch((): Monitoring => ({}));
   const isEventual = test.workload.guarantee?.(test.plan).mayHoldLater !== undefined;
   return {
-    ...createEmptyExecution(cluster, stopConditions, ''),
+    ...createEmptyExecution(cluster, earlyStop, ''),
     ...monitoring,
     leaderReports: await checkLeaderReports(run).catch(() => undefined),
     history: recorder.history(),
@@ -163,7 +161,7 @@ export async function collectAfterError(run: Recording): Promise<Execution> {
 
 function createEmptyExecution(
   cluster: Cluster,
-  { invariantViolations }: StopConditions,
+  { invariantViolations }: EarlyStop,
   why: string,
 ): Execution {
   return {

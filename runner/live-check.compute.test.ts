@@ -6,7 +6,7 @@ import { historyOf } from '../core/history/history.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import type { OpEvent } from '../core/history/event.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
-import { startLiveCheck } from './stop-conditions.ts';
+import { startLiveCheck } from './early-stop.ts';
 import { type Script, createStore, runScript } from './testing/scripted-cluster.ts';
 
 const invalid: Verdict = { checker: 'no-seven', valid: 'invalid', summary: 'there was a 7' };

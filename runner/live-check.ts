@@ -7,7 +7,7 @@ import { listFaultWindows } from './faults/fault-windows.ts';
 import { checkLeaderReports } from './leader-reports/check.ts';
 import { hasCrashed } from './monitor.ts';
 import type { RunContext } from './run-context.ts';
-import { startLiveCheck } from './stop-conditions.ts';
+import { startLiveCheck } from './early-stop.ts';
 
 // These checks run between operations, so a hard history must not delay the load for long. The
 // final check has a separate budget.

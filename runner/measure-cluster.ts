@@ -85,7 +85,7 @@ function createObserver({ cluster, test: { system, clock } }: ClusterContext): O
 
 /** Returns the time until a condition holds, to within a tenth, or undefined if it does not. */
 async function timeUntil(
-  { test: { clock }, stopConditions: { signal } }: ClusterContext,
+  { test: { clock }, earlyStop: { signal } }: ClusterContext,
   isDone: () => Promise<boolean>,
 ): Promise<number | undefined> {
   const startNs = clock.nowNs();

@@ -2,7 +2,7 @@ import type { Cluster } from '../core/cluster/cluster.ts';
 import type { OpGenerator } from '../core/workload/generator.ts';
 import { rngOf } from '../core/math/rng.ts';
 import type { Workload } from '../core/workload/workload.ts';
-import type { StopConditions } from './stop-conditions.ts';
+import type { EarlyStop } from './early-stop.ts';
 import type { Observer } from './observer.ts';
 import { type OpSource, createOpSource } from './clients/op-source.ts';
 import type { ProgressMeter } from './progress.ts';
@@ -21,11 +21,11 @@ export interface ClusterContext {
   readonly test: Test;
   readonly cluster: Cluster;
   readonly meter: ProgressMeter;
-  readonly stopConditions: StopConditions;
+  readonly earlyStop: EarlyStop;
 }
 
 /** What the start of a run has learned about the system and the machine. */
-export interface StartFindings {
+export interface StartFacts {
   /** The test's nemeses. An optional one that does not work here fails each injection. */
   readonly nemeses: Test['nemeses'];
   /** Whether the client ignores keys, so that all operations reach one object. */
@@ -36,7 +36,7 @@ export interface StartFindings {
 
 /** What exists while operations are recorded. A phase picks the parts that it uses. */
 export interface RunContext extends ClusterContext {
-  readonly start: StartFindings;
+  readonly start: StartFacts;
   readonly recorder: Recorder;
   readonly observer: Observer;
   readonly workers: Workers;

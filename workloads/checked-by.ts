@@ -1,6 +1,6 @@
 import { checkMismatches } from '../checkers/cas-mismatches.ts';
 import { defaultSettleMs } from '../checkers/final-reads.ts';
-import { hasFindings } from '../checkers/findings.ts';
+import { hasViolations } from '../checkers/violations.ts';
 import { type CheckerEntry, type CheckerOptions, checkers } from '../checkers/index.ts';
 import { allowStaleReads } from '../checkers/stale-reads.ts';
 import type { Checker } from '../core/verdict/checker.ts';
@@ -17,25 +17,25 @@ const convergentRegisters: Guarantee = {
 };
 const convergentCounters: Guarantee = {
   name: 'convergent, stale reads allowed',
-  mayHoldLater: (verdict) => !hasFindings('impossible')(verdict),
+  mayHoldLater: (verdict) => !hasViolations('impossible')(verdict),
 };
 
 /** The guarantees of the registered checkers that have several, or an eventual one. */
 const guarantees: Readonly<Record<string, (options: CheckerOptions) => Guarantee>> = {
   'set-full': ({ staleReads }) =>
     staleReads === 'allow'
-      ? { name: 'convergent, stale reads allowed', mayHoldLater: hasFindings('lost') }
+      ? { name: 'convergent, stale reads allowed', mayHoldLater: hasViolations('lost') }
       : { name: 'linearizable elements' },
   'counter-bounds': ({ staleReads }) =>
     staleReads === 'allow' ? { name: 'convergent, stale reads allowed', mayHoldLater: always } : {},
   convergence: () => ({ mayHoldLater: always }),
   'convergent-register': () => convergentRegisters,
   'convergent-counter': () => convergentCounters,
-  'leader-election': () => ({ mayHoldLater: (verdict) => !hasFindings('sameTerm')(verdict) }),
+  'leader-election': () => ({ mayHoldLater: (verdict) => !hasViolations('sameTerm')(verdict) }),
   'total-queue': ({ delivery = 'exactly-once' }) => ({
     name: `${delivery} delivery`,
     ...(delivery !== 'at-most-once' && {
-      mayHoldLater: hasFindings('lost'),
+      mayHoldLater: hasViolations('lost'),
       mayBeDecidedLater: ({ details }) => Number(details?.probablyLost) > 0,
     }),
   }),

@@ -1,7 +1,7 @@
 import { createWriteStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { describeUnrecognized } from '../../histories/mapping/findings.ts';
+import { describeUnrecognized } from '../../histories/mapping/input-report.ts';
 import { type EventWriter, writers } from '../../histories/formats/write-jepsen.ts';
 import type { HistoryEvent } from '../../core/history/event.ts';
 import { escapeOutput } from '../../reports/markup/terminal.ts';

@@ -1,7 +1,7 @@
 import { type Fault, type Nemesis, isRelativeToLeader } from '../../core/faults/nemesis.ts';
 import type { Topology } from '../../core/system/roles.ts';
 import type { PlannedFault } from '../../core/run/run.ts';
-import { getEndMs } from '../../runner/faults/timeline.ts';
+import { getEndMs } from '../../runner/faults/fault-sequence.ts';
 import type { LostFault } from '../../runner/schedule/schedule.ts';
 import { formatDuration } from '../durations.ts';
 import type { ScheduledFault } from './fault-schedule.ts';

@@ -20,7 +20,7 @@ import { explainInterruption } from '../../runner/phases/readiness.ts';
 import type { FailedStart } from '../../runner/phases/start-check.ts';
 import { startCluster } from '../../runner/phases/start-cluster.ts';
 import type { RunListener, Test } from '../../runner/test.ts';
-import { defaultConditions } from '../../worlds/simulator/conditions.ts';
+import { defaultEnvironment } from '../../worlds/simulator/environment.ts';
 import { createSimulatedWorld } from '../../worlds/simulator/world.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import type { Parts } from '../registry/parts.ts';
@@ -131,8 +131,8 @@ function createMeasuringPlan(draft: Plan): Plan {
     faults: [],
     thresholds: [],
     conditions: {
-      ...defaultConditions,
-      clocks: { ...draft.conditions?.clocks, ...defaultConditions.clocks },
+      ...defaultEnvironment,
+      clocks: { ...draft.conditions?.clocks, ...defaultEnvironment.clocks },
     },
   };
 }
@@ -181,14 +181,14 @@ async function experiment(
   await using cleanup = new AsyncDisposableStack();
   const started = await startCluster(test, listener, cleanup);
   const ready = await makeReady(started, cleanup);
-  const { cluster, stopConditions } = started;
+  const { cluster, earlyStop } = started;
   if ('notReady' in ready) throw new Error(describeFailedStart(ready, cluster));
   const costlyNode = wanted.starts ? findCostlyStart(cluster.nodes) : undefined;
   const electionMs = wanted.elections ? await measureElections(ready) : undefined;
   // It comes last, so that the other results are the same without it.
   const hasCostlyStarts = costlyNode !== undefined && (await isRestartCostly(ready, costlyNode));
-  if (stopConditions.signal.aborted)
-    throw new Error(stopConditions.explainLostControl() ?? 'it was interrupted');
+  if (earlyStop.signal.aborted)
+    throw new Error(earlyStop.explainLostControl() ?? 'it was interrupted');
   // Only a program with elections is measured by every command, which must all give one plan.
   const hasUnusedKeys = wanted.elections && ready.readsAbsentKeys && ready.firstKey === 0;
   return {

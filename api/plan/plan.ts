@@ -10,10 +10,10 @@ import { parseThreshold } from '../../runner/verdict/thresholds.ts';
 import {
   defaultElectionMs,
   randomBursts,
-  randomConditions,
+  randomEnvironment,
   randomGoroutines,
-  steadyConditions,
-} from '../../worlds/simulator/conditions.ts';
+  steadyEnvironment,
+} from '../../worlds/simulator/environment.ts';
 import { findBug } from './bug.ts';
 import { createChecker, planCheckerOptions } from './checker-options.ts';
 import { type FaultOptions, chooseFaults } from './choose-faults.ts';
@@ -209,7 +209,7 @@ function planSimulation(
   { seed, electionMs, hasUnusedKeys, date }: Choices & Pick<Plan, 'seed'>,
   mode: Mode,
 ): Pick<Plan, 'mode' | 'conditions' | 'electionMs' | 'hasUnusedKeys'> {
-  const drawn = randomConditions(seed);
+  const drawn = randomEnvironment(seed);
   const conditions = {
     ...drawn,
     ...((launch.isUserProgram ?? date) !== undefined && {
@@ -220,7 +220,7 @@ function planSimulation(
   };
   return {
     mode,
-    conditions: mode === 'liveness' ? steadyConditions(conditions) : conditions,
+    conditions: mode === 'liveness' ? steadyEnvironment(conditions) : conditions,
     ...(electionMs !== undefined && { electionMs }),
     ...(hasUnusedKeys && { hasUnusedKeys }),
   };

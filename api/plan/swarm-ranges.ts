@@ -1,7 +1,7 @@
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { Rng } from '../../core/math/rng.ts';
 import type { Plan } from '../../core/run/run.ts';
-import { randomConditions } from '../../worlds/simulator/conditions.ts';
+import { randomEnvironment } from '../../worlds/simulator/environment.ts';
 
 /** The client load of a run. */
 export type Load = Pick<Plan, 'concurrency' | 'rate' | 'keys' | 'readRatio'>;
@@ -220,7 +220,7 @@ export function listWideRanges(seed: number, defaultNodes: number): readonly Swa
     const usual = [mixed, mixed, tight, backlog].map((range) => ({ ...range, nodes }));
     return [...usual, { ...turnover, nodes: [dozens] }];
   }
-  const [, maxDelayMs] = randomConditions(seed).network.delayMs;
+  const [, maxDelayMs] = randomEnvironment(seed).network.delayMs;
   const fitting = maxDelayMs > 10 ? backlog : split;
   return [mixed, mixed, tight, fitting, fitting];
 }

@@ -1,4 +1,4 @@
-import type { Conditions, RangeMs } from '../../core/simulation/conditions.ts';
+import type { SimulatedEnvironment, RangeMs } from '../../core/simulation/environment.ts';
 import type { CampaignHints } from '../../core/system/system.ts';
 import type { Load, SwarmRange } from './swarm-ranges.ts';
 
@@ -17,7 +17,7 @@ interface PaceContext {
   readonly hints: CampaignHints;
   readonly range: SwarmRange;
   readonly nodes: number;
-  readonly conditions: Conditions;
+  readonly conditions: SimulatedEnvironment;
 }
 
 /** A timeout or a fault interval is at least this many times the latency of an operation. */
@@ -53,7 +53,7 @@ export function fitPace(drawn: Pace, context: PaceContext): Pace {
 const resendMs = 100;
 
 /** Estimates the mean time of a request, a disk sync and a response, without faults. */
-function estimateRoundTripMs({ network, disk }: Conditions): number {
+function estimateRoundTripMs({ network, disk }: SimulatedEnvironment): number {
   const { delayMs, reordering, slowMs, loss } = network;
   const oneWayMs = meanOf(delayMs) + reordering * meanOf(slowMs) + loss * resendMs;
   return 2 * oneWayMs + meanOf(disk.syncMs);

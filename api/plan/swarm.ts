@@ -4,7 +4,7 @@ import type { SettingSpec, Settings } from '../../core/options/settings.ts';
 import type { CampaignHints, WeakerMode } from '../../core/system/system.ts';
 import type { NemesisChoice } from '../../runner/faults/fault-plan.ts';
 import { clientStallSetting } from '../../systems/client-stalls.ts';
-import { randomConditions } from '../../worlds/simulator/conditions.ts';
+import { randomEnvironment } from '../../worlds/simulator/environment.ts';
 import { type Pace, fitPace } from './swarm-scaling.ts';
 import {
   type Load,
@@ -92,7 +92,7 @@ export function createSwarm(seed: number, options: SwarmOptions): Swarm {
     ...pace
   } = hints === undefined
     ? drawnPace
-    : fitPace(drawnPace, { hints, range, nodes: size, conditions: randomConditions(seed) });
+    : fitPace(drawnPace, { hints, range, nodes: size, conditions: randomEnvironment(seed) });
   return {
     isWide,
     nodes: size,

@@ -2,7 +2,7 @@ import { type WorldName, formatWorld } from '../../core/cluster/cluster.ts';
 import type { Plan, PlannedFault } from '../../core/run/run.ts';
 import { defaultOf } from '../../core/options/settings.ts';
 import { isAvailableIn } from '../../core/faults/nemesis.ts';
-import { defaultConditions } from '../../worlds/simulator/conditions.ts';
+import { defaultEnvironment } from '../../worlds/simulator/environment.ts';
 import { type System, getDefaultNodes } from '../../core/system/system.ts';
 import { getNemeses } from '../registry/parts.ts';
 import {
@@ -45,7 +45,7 @@ export function moveToWorld(plan: Plan, world: WorldName, system: System, drop: 
   const moved = { ...rest, ...planNodes(system, world), settings };
   if (worldTraits[world].hasRealProcesses) return moved;
   drop('network and disk delays and clock errors: the simulation has almost none');
-  return { ...moved, conditions: defaultConditions };
+  return { ...moved, conditions: defaultEnvironment };
 }
 
 /** Returns the size of a system's cluster that is closest to the wanted one. */

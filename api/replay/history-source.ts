@@ -4,7 +4,7 @@ import { nodeIds } from '../../core/cluster/node-id.ts';
 import { getDefaultNodes } from '../../core/system/system.ts';
 import { openSource } from '../../histories/check/history-source.ts';
 import { ensureOrdered } from '../../histories/check/in-order.ts';
-import { describeUnrecognized } from '../../histories/mapping/findings.ts';
+import { describeUnrecognized } from '../../histories/mapping/input-report.ts';
 import { duration } from '../../reports/format.ts';
 import { createSchedule } from '../../runner/schedule/schedule.ts';
 import { readingOptions } from '../check/options.ts';

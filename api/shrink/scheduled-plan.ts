@@ -1,5 +1,5 @@
 import type { Plan, PlannedFault } from '../../core/run/run.ts';
-import { getEndMs } from '../../runner/faults/timeline.ts';
+import { getEndMs } from '../../runner/faults/fault-sequence.ts';
 import { type RecordedRun, readRunFaults } from '../../runner/schedule/run-faults.ts';
 import { createSchedule } from '../../runner/schedule/schedule.ts';
 import { replaceFaults } from '../plan/choose-faults.ts';

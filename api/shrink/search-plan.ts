@@ -11,7 +11,7 @@ import { listPlanPasses } from '../../runner/shrink/plan-passes.ts';
 import type { Rerun } from '../../runner/shrink/rerun-search.ts';
 import { type Shrunk, type Test, shrink } from '../../runner/shrink/search.ts';
 import { type Setup, extractSetup } from '../../runner/shrink/setup.ts';
-import { defaultConditions } from '../../worlds/simulator/conditions.ts';
+import { defaultEnvironment } from '../../worlds/simulator/environment.ts';
 import { type Parts, loadParts } from '../registry/parts.ts';
 import { simulate } from '../plan/simulate.ts';
 import type { Budget } from './budget.ts';
@@ -54,7 +54,7 @@ export async function searchPlan(
   const { best, isMinimal } = await shrink(setup.without(first), {
     passes: listPlanPasses({
       settings: system.settings,
-      calm: defaultConditions,
+      calm: defaultEnvironment,
       clue: findClue(recorded, verdict),
     }),
     tests: minSeedsPerRound.map(testWith),

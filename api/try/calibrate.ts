@@ -5,14 +5,14 @@
 import type { Outcome } from '../../core/history/event.ts';
 import {
   type Sample,
-  listAbsentConditions,
-  listOkConditions,
-  listSharedFieldConditions,
+  listAbsentRules,
+  listOkRules,
+  listSharedFieldRules,
   mayMeanAbsence,
   statesSuccess,
 } from './candidates.ts';
 import { formatOutcome } from './deviation.ts';
-import { type Change, type Finding } from './finding.ts';
+import { type Change, type TryCheck } from './try-check.ts';
 import { type RoundTrip, marker } from './first-write.ts';
 import { adviseOnDroppedWrites } from './other-nodes.ts';
 import { containsNumber, isAlike, listAnswers, isRefusal, parseResponse } from './responses.ts';
@@ -26,7 +26,7 @@ import {
 } from './trial.ts';
 
 /** A response that the client does not understand. */
-interface Mismatch extends Pick<Finding, 'did' | 'came' | 'expected'> {
+interface Mismatch extends Pick<TryCheck, 'did' | 'came' | 'expected'> {
   readonly attempts: readonly Attempt[];
   readonly candidates: readonly Change[];
   /** Repeats the experiment with a changed client. */
@@ -34,11 +34,11 @@ interface Mismatch extends Pick<Finding, 'did' | 'came' | 'expected'> {
   /** What a change that passed has shown. */
   readonly evidence: string;
   /** What to say if none did. */
-  readonly otherwise: Pick<Finding, 'result' | 'concernsService' | 'next'>;
+  readonly otherwise: Pick<TryCheck, 'result' | 'concernsService' | 'next'>;
 }
 
 export interface Calibration {
-  readonly findings: readonly Finding[];
+  readonly findings: readonly TryCheck[];
   /** The trial with all proposed changes. */
   readonly trial: Trial;
   /** Whether the client understands enough for the remaining checks. */
@@ -55,7 +55,7 @@ const noLine = 'dtest found no line to propose';
 
 /** Runs the checks in order, each with the changes that the earlier ones found. */
 export async function calibrate(given: Trial, roundTrip: RoundTrip): Promise<Calibration> {
-  const findings: Finding[] = [];
+  const findings: TryCheck[] = [];
   let trial: Trial = { ...given, settleMs };
   const checks: readonly Check[] = [checkValue, checkAcknowledgment, checkAbsence, checkFollowers];
   for (const check of checks) {
@@ -176,9 +176,8 @@ async function listWriteChanges(
 ): Promise<readonly Change[]> {
   const second = await overwrite(trial, roundTrip);
   const overwrites = second === null ? [] : toSamples(second, roundTrip.read.outcome);
-  const shared =
-    overwrites.length === 0 ? [] : listSharedFieldConditions([...samples, ...overwrites]);
-  return [...listOkConditions(samples), ...shared].map((condition) => ({ op: 'write', condition }));
+  const shared = overwrites.length === 0 ? [] : listSharedFieldRules([...samples, ...overwrites]);
+  return [...listOkRules(samples), ...shared].map((condition) => ({ op: 'write', condition }));
 }
 
 /** Whether a client acknowledges first writes and overwrites that take effect, and no write that does not. */
@@ -268,7 +267,7 @@ async function checkAbsence(trial: Trial, { key, read }: RoundTrip): Promise<Mis
     came: formatOutcome(outcome),
     expected: 'null',
     attempts: [{ node, outcome }],
-    candidates: listAbsentConditions(samples).map((condition) => ({ op: 'read', condition })),
+    candidates: listAbsentRules(samples).map((condition) => ({ op: 'read', condition })),
     passes: async (changed) =>
       (await holdsRepeatedly(async () => {
         const missing = await readMissing(changed, node);

@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
-import { type Sample, listAbsentConditions, listOkConditions } from './candidates.ts';
+import { type Sample, listAbsentRules, listOkRules } from './candidates.ts';
 
 const session = (result: string): string => `Connected to primary\n${result}\nBye`;
 
@@ -28,7 +28,7 @@ it.each([
   [0, session('[c-0b5137] OK (9.1 ms)'), '[c-ffa012] OK (1s)', '[c-ffa012] not OK (1s)'],
   [0, session('Dec 26 8:16 AM SUCCESS'), 'Jan 2 1:00 PM SUCCESS', 'Jan 2 1:00 PM NO SUCCESS'],
 ])('generalizes the acknowledgment %i %j, but not to an error', (status, body, same, error) => {
-  const conditions = listOkConditions([sample(status, body)]);
+  const conditions = listOkRules([sample(status, body)]);
   expect(matches(conditions[0], same)).toBe(true);
   expect(conditions.filter((each) => matches(each, error))).toEqual([]);
 });
@@ -45,7 +45,7 @@ it.each([
   [202, '{}'],
   [500, 'stored'],
 ])('proposes no `ok` for %i %j, even if the write took effect', (status, body) => {
-  expect(listOkConditions([sample(status, body)])).toEqual([]);
+  expect(listOkRules([sample(status, body)])).toEqual([]);
 });
 
 it.each([
@@ -57,7 +57,7 @@ it.each([
   [0, session('> not found'), 'Connected to replica\n> not found', session('> leader not found')],
   [200, 'via 2\nValue = "", e = <nil>', 'Value = "", e = <nil>', 'Value = "", e = closed'],
 ])('generalizes the missing key %i %j, but not to an error', (status, body, same, error) => {
-  const conditions = listAbsentConditions([sample(status, body)]);
+  const conditions = listAbsentRules([sample(status, body)]);
   expect(matches(conditions[0], same)).toBe(true);
   expect(conditions.filter((each) => matches(each, error))).toEqual([]);
 });
@@ -71,11 +71,11 @@ it.each([
   [500, 'leader not found'],
   [503, 'key not found'],
 ])('proposes no `absent` for %i %j', (status, body) => {
-  expect(listAbsentConditions([sample(status, body)])).toEqual([]);
+  expect(listAbsentRules([sample(status, body)])).toEqual([]);
 });
 
 it('covers the wording of each node, but not a refusal', () => {
   const bodies = ['no value', 'the leader has no value', 'not the leader'];
-  const [condition] = listAbsentConditions(bodies.map((body) => sample(0, body)));
+  const [condition] = listAbsentRules(bodies.map((body) => sample(0, body)));
   expect(bodies.map((body) => matches(condition, body))).toEqual([true, true, false]);
 });

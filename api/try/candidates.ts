@@ -62,7 +62,7 @@ export function mayMeanAbsence(sample: Sample): boolean {
 }
 
 /** Lists conditions for the responses to writes. Empty if the first may be an error. */
-export function listOkConditions([first, ...others]: readonly Sample[]): readonly string[] {
+export function listOkRules([first, ...others]: readonly Sample[]): readonly string[] {
   if (first === undefined || !mayMeanSuccess(first)) return [];
   return combine([first, ...others.filter(statesSuccess)], hasSuccessWord).map(
     (each) => `ok: ${each}`,
@@ -73,7 +73,7 @@ export function listOkConditions([first, ...others]: readonly Sample[]): readonl
  * Returns a condition on the JSON fields that all of these acknowledgments share, if there are any.
  * The others may describe the previous value or the key, rather than the outcome.
  */
-export function listSharedFieldConditions(samples: readonly Sample[]): readonly string[] {
+export function listSharedFieldRules(samples: readonly Sample[]): readonly string[] {
   const [first] = samples;
   if (first === undefined || !mayMeanSuccess(first)) return [];
   const body = formatSharedFields(samples.map(({ response }) => tryParseJson(response.body)));
@@ -101,7 +101,7 @@ function formatSharedFields(bodies: readonly unknown[]): string | null {
 }
 
 /** Lists conditions for the responses to reads of missing keys. Empty if the first may be an error. */
-export function listAbsentConditions(samples: readonly Sample[]): readonly string[] {
+export function listAbsentRules(samples: readonly Sample[]): readonly string[] {
   if (samples[0] === undefined || !mayMeanAbsence(samples[0])) return [];
   const isDecisive = (line: string): boolean => saysAbsent(line) || /[=:] ?""/.test(line);
   return combine(samples.filter(mayMeanAbsence), isDecisive).map((each) => `absent: ${each}`);

@@ -8,7 +8,7 @@ import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { planCheckerOptions } from '../plan/checker-options.ts';
 import { defaultRunOptions } from '../plan/options.ts';
 import { formatRequest, formatOutcome } from './deviation.ts';
-import { type Finding, unknownCause } from './finding.ts';
+import { type TryCheck, unknownCause } from './try-check.ts';
 import { adviceOnLoss, whyRestartUnsupported, restartAll } from './restart.ts';
 import { type Trial, invokeOnce } from './trial.ts';
 
@@ -19,8 +19,8 @@ const operations = 30;
  * model must accept it. Then repeats it with all nodes killed
  * halfway, which acknowledged operations must survive.
  */
-export async function tryCustomWorkloads(trial: Trial, node: Node): Promise<readonly Finding[]> {
-  const findings: Finding[] = [];
+export async function tryCustomWorkloads(trial: Trial, node: Node): Promise<readonly TryCheck[]> {
+  const findings: TryCheck[] = [];
   for (const definition of trial.system.extensions?.workloads ?? []) {
     trial.signal?.throwIfAborted();
     const workload = createCustomWorkload(definition);
@@ -39,7 +39,7 @@ interface Attempt {
   readonly isKilled: boolean;
 }
 
-async function tryWorkload(trial: Trial, node: Node, attempt: Attempt): Promise<Finding> {
+async function tryWorkload(trial: Trial, node: Node, attempt: Attempt): Promise<TryCheck> {
   const { workload, isKilled } = attempt;
   const did = `${workload.name}: ${operations} operations, one after the other${isKilled ? ', and all nodes killed and started again half-way' : ''}`;
   const common = {

@@ -1,7 +1,7 @@
 import type { Link } from '../../core/cluster/cluster.ts';
 import { healthyLinks } from '../../core/cluster/cluster.ts';
 import { plural } from '../../reports/format.ts';
-import { type Finding, unknownCause } from './finding.ts';
+import { type TryCheck, unknownCause } from './try-check.ts';
 import { type Trial, createUpdate, invokeOnce, whyNotReady } from './trial.ts';
 
 const cutMs = 3000;
@@ -11,7 +11,7 @@ const pollIntervalMs = 50;
  * Checks that nodes communicate over links that partitions can cut. All links are cut briefly while
  * every node gets an update, and the blocked messages are counted.
  */
-export async function tryLinks(trial: Trial): Promise<readonly Finding[]> {
+export async function tryLinks(trial: Trial): Promise<readonly TryCheck[]> {
   const { cluster } = trial;
   if (cluster.nodes.length < 2) return [];
   const common = {

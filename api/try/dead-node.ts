@@ -1,7 +1,7 @@
 import type { Node } from '../../core/cluster/cluster.ts';
 import type { Op, Outcome } from '../../core/history/event.ts';
 import { formatOutcome } from './deviation.ts';
-import { type Finding, toExchanges } from './finding.ts';
+import { type TryCheck, toExchanges } from './try-check.ts';
 import { describeNoRecovery, startAgain } from './restart.ts';
 import { type Trial, createUpdate, invokeOnce, connectClient, readUntil } from './trial.ts';
 
@@ -10,7 +10,7 @@ import { type Trial, createUpdate, invokeOnce, connectClient, readUntil } from '
  * new one. A write reported as failed must not appear later, or runs would report violations in a
  * correct system.
  */
-export async function tryDeadNode(trial: Trial, serving: Node): Promise<readonly Finding[]> {
+export async function tryDeadNode(trial: Trial, serving: Node): Promise<readonly TryCheck[]> {
   const [old, fresh] = [createUpdate(trial, 6), createUpdate(trial, 7)];
   if (old === undefined || fresh === undefined) return [];
   const { op: change } = old;

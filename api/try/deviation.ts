@@ -1,7 +1,7 @@
 import type { Outcome } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { sameData } from '../../core/collections/same-data.ts';
-import { type Finding, quoteResponse, unknownCause } from './finding.ts';
+import { type TryCheck, quoteResponse, unknownCause } from './try-check.ts';
 import type { ProbeStep, Expected } from './probe-cases.ts';
 import { findPath } from './responses.ts';
 
@@ -9,7 +9,7 @@ import { findPath } from './responses.ts';
 export function findDeviation(
   { op, value, wanted }: ProbeStep,
   outcome: Outcome,
-): Pick<Finding, 'came' | 'expected' | 'next'> | null {
+): Pick<TryCheck, 'came' | 'expected' | 'next'> | null {
   const came = `${formatRequest(op, value)} → ${formatOutcome(outcome)}`;
   if (wanted.kind === 'refused' && !('needsCondition' in outcome)) {
     if (outcome.phase === 'fail' || 'failedAfterRedirect' in outcome) return null;

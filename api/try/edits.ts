@@ -4,7 +4,7 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, extname, join, relative } from 'node:path';
 import type { System } from '../../core/system/system.ts';
 import { loadSystem } from '../../systems/custom/load.ts';
-import type { Change, Finding } from './finding.ts';
+import type { Change, TryCheck } from './try-check.ts';
 
 const literal = String.raw`'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"`;
 
@@ -32,8 +32,8 @@ export async function loadChanged(
 /** Gives the last finding about each line an `edit` that has all changes of that line. */
 export async function proposeEdits(
   { file }: System,
-  findings: readonly Finding[],
-): Promise<readonly Finding[]> {
+  findings: readonly TryCheck[],
+): Promise<readonly TryCheck[]> {
   if (file === undefined) return findings;
   const original = await readLines(file.path);
   const byTarget = Map.groupBy(findings, ({ change }) => change && getTarget(change));

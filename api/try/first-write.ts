@@ -3,7 +3,7 @@ import type { Node } from '../../core/cluster/cluster.ts';
 import type { Key, Outcome } from '../../core/history/event.ts';
 import { suggestsIndeterminate } from '../../systems/custom/clients/failure-signals.ts';
 import { formatOutcome, formatRequest } from './deviation.ts';
-import { type Finding, unknownCause } from './finding.ts';
+import { type TryCheck, unknownCause } from './try-check.ts';
 import { type ProbeStep, listProbeCases } from './probe-cases.ts';
 import { isRefusal, parseResponse } from './responses.ts';
 import { type Attempt, type Trial, invokeOnce, listExchanges, sortLeaderFirst } from './trial.ts';
@@ -11,7 +11,7 @@ import { type Attempt, type Trial, invokeOnce, listExchanges, sortLeaderFirst } 
 /** The node that accepted a write, or why the remaining checks would be meaningless. */
 export type FirstWrite =
   | { readonly serving: Node; readonly roundTrip?: RoundTrip }
-  | { readonly problem: Finding };
+  | { readonly problem: TryCheck };
 
 /** A write of `marker`, and a read whose response contains it. The client may understand neither. */
 export interface RoundTrip {
@@ -35,7 +35,7 @@ export async function waitForFirstWrite(trial: Trial): Promise<FirstWrite> {
     ? { op: 'write', value: marker, wanted: { kind: 'done' } }
     : listProbeCases(operations)[0]?.steps[0];
   const endNs = clock.nowNs() + maxWaitMs * 1e6;
-  let unreadable: Finding | undefined;
+  let unreadable: TryCheck | undefined;
   for (;;) {
     const attempts: Attempt[] = [];
     for (const node of await sortLeaderFirst(trial)) {
@@ -105,7 +105,7 @@ function isUnknownRoute({ outcome }: Attempt): boolean {
   return /^(?:404|405|501)\b/.test(outcome.raw?.response ?? '') && !isRefusal(outcome);
 }
 
-function describeUnreadable(trial: Trial, write: Attempt, reads: readonly Attempt[]): Finding {
+function describeUnreadable(trial: Trial, write: Attempt, reads: readonly Attempt[]): TryCheck {
   const proxies =
     'The nodes see the addresses of the link proxies here. If they recognize each other by address, give them network namespaces (`dtest doctor` says how), or an image and --world docker';
   const outcomes = new Set(reads.map(({ outcome }) => formatOutcome(outcome)));
@@ -119,7 +119,7 @@ function describeUnreadable(trial: Trial, write: Attempt, reads: readonly Attemp
   };
 }
 
-function describeRefusals({ op, value }: ProbeStep, attempts: readonly Attempt[]): Finding {
+function describeRefusals({ op, value }: ProbeStep, attempts: readonly Attempt[]): TryCheck {
   const outcomes = attempts.map(({ outcome }) => outcome);
   return {
     did: `${formatRequest(op, value)} through every node`,

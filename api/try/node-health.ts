@@ -11,7 +11,7 @@ import {
   logsWereRead,
   noNodeCrashed,
 } from '../../runner/verdict/shared-conditions.ts';
-import type { Finding } from './finding.ts';
+import type { TryCheck } from './try-check.ts';
 import type { Trial } from './trial.ts';
 
 interface NodeFacts {
@@ -30,7 +30,7 @@ const conditions: readonly Condition<NodeFacts>[] = [
 export async function tryNodeHealth(
   { system, settings, cluster: { nodes }, clock }: Trial,
   startNs: number,
-): Promise<Finding[]> {
+): Promise<TryCheck[]> {
   if (!nodes.some(isMonitored)) return [];
   const context = { system, plan: { settings }, nemeses: new Map(), windows: [] };
   const logs = await readLogs(nodes, context);

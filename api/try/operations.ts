@@ -2,7 +2,7 @@ import type { Node } from '../../core/cluster/cluster.ts';
 import type { Op, OpName, Outcome } from '../../core/history/event.ts';
 import { listOperations } from '../../workloads/define-workload.ts';
 import { findDeviation, formatExpected, formatOutcome } from './deviation.ts';
-import { type Exchange, type Finding, toExchanges, unknownCause } from './finding.ts';
+import { type Exchange, type TryCheck, toExchanges, unknownCause } from './try-check.ts';
 import { type ProbeCase, type ProbeStep, listProbeCases } from './probe-cases.ts';
 import { isRefusal } from './responses.ts';
 import { trySmokeTests } from './smoke-tests.ts';
@@ -12,10 +12,10 @@ const maxAttempts = 5;
 const retryIntervalMs = 1000;
 
 /** Sends each kind of operation through a node that accepts writes, and checks the responses. */
-export async function tryOperations(trial: Trial, serving: Node): Promise<readonly Finding[]> {
+export async function tryOperations(trial: Trial, serving: Node): Promise<readonly TryCheck[]> {
   const { operations } = trial.system.driver;
   const cases = trial.hasKeys ? listProbeCases(operations, trial) : [];
-  const findings: Finding[] = [];
+  const findings: TryCheck[] = [];
   const readsNull = ({ wanted }: ProbeStep): boolean =>
     wanted.kind === 'answer' && wanted.value === null;
   for (const each of cases.filter(({ steps }) => trial.readsAbsentKeys || !steps.some(readsNull))) {
@@ -33,7 +33,7 @@ export async function tryOperations(trial: Trial, serving: Node): Promise<readon
 async function tryUncoveredOperations(
   trial: Trial,
   covered: readonly OpName[],
-): Promise<readonly Finding[]> {
+): Promise<readonly TryCheck[]> {
   const { driver, extensions } = trial.system;
   const custom = (extensions?.workloads ?? []).flatMap(listOperations);
   const { findings, sent } = await trySmokeTests(trial, [...covered, ...custom]);
@@ -46,13 +46,13 @@ async function tryCase(
   serving: Node,
   probe: ProbeCase,
   attempts: number,
-): Promise<Finding> {
+): Promise<TryCheck> {
   const { did, steps } = probe;
   const key = trial.freshKey();
   const exchanges: Exchange[] = [];
   let came = '';
   let expected = '';
-  let advice: Pick<Finding, 'next'> = {};
+  let advice: Pick<TryCheck, 'next'> = {};
   for (const each of steps) {
     const isExpected = (read: Outcome): boolean => findDeviation(each, read) === null;
     const { node, outcome } = await invokeServing(trial, serving, {
@@ -111,7 +111,7 @@ const staleReadAdvice =
   'A run may report that as a violation. If the service allows stale reads by design, ' +
   "set `checkerOptions: { staleReads: 'allow' }`";
 
-function describeUnknownOperation(op: string): Finding {
+function describeUnknownOperation(op: string): TryCheck {
   return {
     did: op,
     came: 'not sent',

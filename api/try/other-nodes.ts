@@ -1,13 +1,13 @@
 import type { Node } from '../../core/cluster/cluster.ts';
 import type { Outcome } from '../../core/history/event.ts';
 import { formatOutcome } from './deviation.ts';
-import { type Finding, quoteResponse, unknownCause } from './finding.ts';
+import { type TryCheck, quoteResponse, unknownCause } from './try-check.ts';
 import { marker } from './first-write.ts';
 import { containsNumber, isAlike, isRefusal } from './responses.ts';
 import { type Attempt, type Trial, invokeOnce, listExchanges, readUntil } from './trial.ts';
 
 /** Reads and writes through every node other than the one that is known to accept writes. */
-export async function tryOtherNodes(trial: Trial, serving: Node): Promise<readonly Finding[]> {
+export async function tryOtherNodes(trial: Trial, serving: Node): Promise<readonly TryCheck[]> {
   const others = trial.clientNodes.filter((node) => node !== serving);
   const { driver, traits } = trial.system;
   const canReadBack = driver.operations.includes('read') && driver.operations.includes('write');
@@ -19,12 +19,12 @@ export async function tryOtherNodes(trial: Trial, serving: Node): Promise<readon
 const readsExpectation = `${marker}, or that a node does not serve reads`;
 
 /** Whether a finding says that a node that serves reads did not return a value. */
-export function isUnreplicated({ expected, result }: Finding): boolean {
+export function isUnreplicated({ expected, result }: TryCheck): boolean {
   return expected === readsExpectation && result === 'wrong';
 }
 
 /** Whether a finding says that every node that serves reads returned the value. */
-export function isReplicated({ expected, result }: Finding): boolean {
+export function isReplicated({ expected, result }: TryCheck): boolean {
   return expected === readsExpectation && result !== 'wrong';
 }
 
@@ -33,7 +33,7 @@ async function tryReads(
   trial: Trial,
   serving: Node,
   others: readonly Node[],
-): Promise<readonly Finding[]> {
+): Promise<readonly TryCheck[]> {
   const key = trial.freshKey();
   const isWritten = (read: Outcome): boolean => read.phase === 'ok' && read.value === marker;
   await invokeOnce(trial, serving, { op: 'write', key, value: marker });
@@ -79,7 +79,7 @@ async function tryReads(
 }
 
 /** A node that acknowledges a write must not drop it. */
-async function tryWrites(trial: Trial, serving: Node, others: readonly Node[]): Promise<Finding> {
+async function tryWrites(trial: Trial, serving: Node, others: readonly Node[]): Promise<TryCheck> {
   const isWritten = (read: Outcome): boolean => read.phase === 'ok' && read.value === 4;
   const results = await Promise.all(
     others.map(async (node) => {
@@ -154,7 +154,7 @@ export function adviseOnDroppedWrites(
 }
 
 /** Describes writes that took effect, although their responses did not count as a success. */
-function describeApplied(applied: readonly Attempt[]): Omit<Finding, 'did' | 'expected'> {
+function describeApplied(applied: readonly Attempt[]): Omit<TryCheck, 'did' | 'expected'> {
   const isCalledFailed = applied.some(({ outcome }) => outcome.phase === 'fail');
   return {
     came: `the write through ${formatNodes(applied.map(({ node }) => node))} took effect, but the client does not count its response as a success`,
@@ -172,7 +172,7 @@ function describeApplied(applied: readonly Attempt[]): Omit<Finding, 'did' | 'ex
 function checkRefusals(
   op: string,
   responses: readonly Attempt[],
-): Omit<Finding, 'did' | 'came' | 'expected'> {
+): Omit<TryCheck, 'did' | 'came' | 'expected'> {
   const unclear = responses.filter(
     ({ outcome }) => outcome.phase !== 'ok' && !isDeliberate(op, outcome),
   );

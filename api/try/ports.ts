@@ -3,7 +3,7 @@ import type { Node } from '../../core/cluster/cluster.ts';
 import type { Outcome } from '../../core/history/event.ts';
 import { listListeningPorts } from '../../worlds/local/listening-ports.ts';
 import type { LocalNode } from '../../worlds/local/node.ts';
-import type { Change } from './finding.ts';
+import type { Change } from './try-check.ts';
 import { parseResponse } from './responses.ts';
 import { type Trial, createUpdate, invokeOnce } from './trial.ts';
 

@@ -1,16 +1,16 @@
 import type { VisibilityTest } from '../../core/workload/smoke-test.ts';
 import { type Propagation, mustJoin, traceUpdates } from '../../runner/phases/visibility.ts';
-import { type Finding, unknownCause } from './finding.ts';
-import { type TrialWorkload, openSession, toFindingExchanges } from './smoke-tests.ts';
+import { type TryCheck, unknownCause } from './try-check.ts';
+import { type TrialWorkload, openSession, toCheckExchanges } from './smoke-tests.ts';
 import type { Trial } from './trial.ts';
 
 /** Sends an update of each workload through every node, and looks for it on the next one. */
 export async function tryPropagation(
   trial: Trial,
   workloads: readonly TrialWorkload[],
-): Promise<readonly Finding[]> {
+): Promise<readonly TryCheck[]> {
   if (trial.clientNodes.length < 2 || trial.system.traits?.asksAllNodes === true) return [];
-  const findings: Finding[] = [];
+  const findings: TryCheck[] = [];
   for (const { workload, visibility, settleMs } of workloads) {
     await using session = openSession(trial, workload);
     const results = await traceUpdates(visibility, session, trial.settleMs ?? settleMs);
@@ -44,11 +44,11 @@ function assess(
   { cluster, system }: Trial,
   visibility: VisibilityTest,
   results: readonly Propagation[],
-): Pick<Finding, 'result' | 'concernsService' | 'next' | 'exchanges'> {
+): Pick<TryCheck, 'result' | 'concernsService' | 'next' | 'exchanges'> {
   const problem = results.find(({ kind }) => kind === 'lost' || kind === 'unshared');
   if (problem === undefined)
     return { result: results.some(({ kind }) => kind === 'shared') ? 'good' : 'skipped' };
-  const exchanges = toFindingExchanges(problem.exchanges);
+  const exchanges = toCheckExchanges(problem.exchanges);
   if (problem.kind === 'lost') {
     const next = `${unknownCause}. If this response is a refusal, describe it with a \`fail\` condition`;
     return { result: 'wrong', next, exchanges };

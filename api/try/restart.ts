@@ -9,11 +9,11 @@ import {
 import type { OpenSession } from '../../runner/phases/smoke-test.ts';
 import { waitForUpdate } from '../../runner/phases/visibility.ts';
 import { formatOutcome } from './deviation.ts';
-import { type Finding, unknownCause } from './finding.ts';
-import { type TrialWorkload, openSession, toFindingExchanges } from './smoke-tests.ts';
+import { type TryCheck, unknownCause } from './try-check.ts';
+import { type TrialWorkload, openSession, toCheckExchanges } from './smoke-tests.ts';
 import { type Trial, whyNotReady } from './trial.ts';
 
-type Result = Omit<Finding, 'did' | 'expected'>;
+type Result = Omit<TryCheck, 'did' | 'expected'>;
 
 /** Returns why all nodes cannot be restarted, or null. */
 export function whyRestartUnsupported(trial: Trial): string | null {
@@ -26,11 +26,11 @@ export async function tryRestart(
   trial: Trial,
   workloads: readonly TrialWorkload[],
   afterRestart?: () => Promise<unknown>,
-): Promise<readonly Finding[]> {
+): Promise<readonly TryCheck[]> {
   const describe = (
     { visibility: { update, lookup } }: TrialWorkload,
     result: Result,
-  ): Finding => ({
+  ): TryCheck => ({
     did: `${update}, kill all nodes, start them again, then ${lookup}`,
     expected: `that the ${update} is still in effect`,
     ...result,
@@ -87,7 +87,7 @@ async function sendUpdate(
   if (sent !== 'refused') return sent;
   return {
     ...describeNoRecovery(`after the checks above, no ${update} succeeded: ${formatLast(session)}`),
-    exchanges: toFindingExchanges(session.exchanges.slice(-1)),
+    exchanges: toCheckExchanges(session.exchanges.slice(-1)),
   };
 }
 
@@ -102,7 +102,7 @@ function assess(
       came: `the nodes respond, but the ${update} may rightly have no effect by now`,
       result: 'skipped',
     };
-  const exchanges = toFindingExchanges(session.exchanges.slice(-1));
+  const exchanges = toCheckExchanges(session.exchanges.slice(-1));
   // A lookup that fails does not show that the update is lost.
   if (found === 'refused') return { ...describeNoRecovery(formatLast(session)), exchanges };
   if (mayBeLate) {

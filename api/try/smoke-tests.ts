@@ -12,7 +12,7 @@ import { listSupportedWorkloads } from '../registry/parts.ts';
 import { adaptToWorkload } from '../registry/workload-support.ts';
 import { planCheckerOptions, withApplicableOptions } from '../plan/checker-options.ts';
 import { defaultRunOptions } from '../plan/options.ts';
-import type { Exchange, Finding } from './finding.ts';
+import type { Exchange, TryCheck } from './try-check.ts';
 import { type Trial, defaultSettleMs, highKeys } from './trial.ts';
 
 const load = { keys: 1, opsPerKey: Infinity, readRatio: 0.5, concurrency: 1 };
@@ -24,11 +24,11 @@ const load = { keys: 1, opsPerKey: Infinity, readRatio: 0.5, concurrency: 1 };
 export async function trySmokeTests(
   trial: Trial,
   alreadySent: readonly OpName[],
-): Promise<{ readonly findings: readonly Finding[]; readonly sent: readonly OpName[] }> {
+): Promise<{ readonly findings: readonly TryCheck[]; readonly sent: readonly OpName[] }> {
   const { driver, extensions } = trial.system;
   const custom = extensions?.workloads?.map(({ name }) => name) ?? [];
   const sent = [...alreadySent];
-  const findings: Finding[] = [];
+  const findings: TryCheck[] = [];
   for (const workload of listSupportedWorkloads(trial.system)) {
     const own = workload.operations.filter((op) => driver.operations.includes(op));
     if (custom.includes(workload.name) || own.every((op) => sent.includes(op))) continue;
@@ -59,7 +59,7 @@ export interface TrialWorkload {
  */
 export function listTrialWorkloads(
   trial: Trial,
-  findings: readonly Finding[],
+  findings: readonly TryCheck[],
 ): readonly TrialWorkload[] {
   const { driver, extensions } = trial.system;
   const listed: TrialWorkload[] = [];
@@ -92,7 +92,7 @@ export function openSession(trial: Trial, workload: Workload): OpenSession {
   return openSmokeSession({ system, cluster, clock, settings, timeoutMs, signal, firstKey });
 }
 
-export function toFindingExchanges(exchanges: OpenSession['exchanges']): readonly Exchange[] {
+export function toCheckExchanges(exchanges: OpenSession['exchanges']): readonly Exchange[] {
   return exchanges.flatMap(({ node, outcome: { raw } }) =>
     raw === undefined ? [] : { node, ...raw },
   );
@@ -104,7 +104,7 @@ function planOptions(trial: Trial, workload: Workload): WorkloadOptions {
   return { ...options, ...planCheckerOptions({ workload, system }, defaultRunOptions, options) };
 }
 
-async function tryWorkload(trial: Trial, workload: Workload): Promise<Finding> {
+async function tryWorkload(trial: Trial, workload: Workload): Promise<TryCheck> {
   const test = getSmokeTest(workload, planOptions(trial, workload));
   await using session = openSession(trial, workload);
   const problem = await runSmokeTest(test, session);
@@ -122,6 +122,6 @@ async function tryWorkload(trial: Trial, workload: Workload): Promise<Finding> {
     came: error === undefined ? problem.what : `${problem.what}: ${error}`,
     result: 'wrong',
     next: problem.advice,
-    exchanges: toFindingExchanges(problem.exchanges),
+    exchanges: toCheckExchanges(problem.exchanges),
   };
 }

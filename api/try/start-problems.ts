@@ -3,7 +3,7 @@ import { messageOf } from '../../core/failure.ts';
 import { ExitedAtStart, findExitAtStart } from '../../core/cluster/incarnation.ts';
 import { OutageError } from '../../runner/clients/unused-keys.ts';
 import { formatOutcome } from './deviation.ts';
-import { type Finding, toExchanges, unknownCause } from './finding.ts';
+import { type TryCheck, toExchanges, unknownCause } from './try-check.ts';
 import { describeMisplacedPorts } from './ports.ts';
 import { type Trial, readMissing } from './trial.ts';
 
@@ -24,7 +24,7 @@ export function adviseOnStartError(error: unknown): string {
 export async function explainUnreadiness(
   trial: Trial,
   error: unknown,
-): Promise<Pick<Finding, 'next' | 'exchanges'>> {
+): Promise<Pick<TryCheck, 'next' | 'exchanges'>> {
   if (error instanceof ExitedAtStart) return { next: adviseOnStartError(error) };
   const misplaced = await describeMisplacedPorts(trial);
   if (misplaced !== null) return { next: misplaced };
@@ -36,7 +36,7 @@ export async function explainUnreadiness(
 }
 
 /** Reports why no unused keys were found: the service went down, or every key seems to have a value. */
-export async function explainKeySearch(trial: Trial, error: unknown): Promise<Finding> {
+export async function explainKeySearch(trial: Trial, error: unknown): Promise<TryCheck> {
   const did = 'look for unused keys';
   if (error instanceof OutageError)
     return { did, came: error.message, expected: 'a response', result: 'wrong' };

@@ -1,7 +1,7 @@
 /* Tests the proposed lines against a response that is certainly an error. */
 import type { Node } from '../../core/cluster/cluster.ts';
 import { formatOutcome } from './deviation.ts';
-import { type Change, type Finding, toExchanges } from './finding.ts';
+import { type Change, type TryCheck, toExchanges } from './try-check.ts';
 import { marker } from './first-write.ts';
 import { type Trial, invokeOnce } from './trial.ts';
 
@@ -13,8 +13,8 @@ import { type Trial, invokeOnce } from './trial.ts';
 export async function withdrawUnsafeProposals(
   trial: Trial,
   node: Node,
-  findings: readonly Finding[],
-): Promise<readonly Finding[]> {
+  findings: readonly TryCheck[],
+): Promise<readonly TryCheck[]> {
   // Other clients get no response from a dead node.
   const runsProgram = trial.system.traits?.startsProcessPerOperation === true;
   const mayKill = trial.cluster.world !== 'there' && trial.whyUnsupported('kill') === null;

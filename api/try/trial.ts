@@ -6,7 +6,7 @@ import type { Client, System } from '../../core/system/system.ts';
 import { waitForReadiness } from '../../runner/phases/readiness.ts';
 import { leaseMs } from '../../workloads/critical-sections.ts';
 import { messageOf } from '../../core/failure.ts';
-import { type Change, type Exchange, toExchanges } from './finding.ts';
+import { type Change, type Exchange, toExchanges } from './try-check.ts';
 
 /** The cluster of `dtest try`. It has no other clients and no faults but those of the checks. */
 export interface Trial {

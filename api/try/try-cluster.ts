@@ -20,7 +20,7 @@ import { calibrate } from './calibrate.ts';
 import { tryLinks } from './cut-links.ts';
 import { tryDeadNode } from './dead-node.ts';
 import { loadChanged } from './edits.ts';
-import { type Change, type Finding, unknownCause } from './finding.ts';
+import { type Change, type TryCheck, unknownCause } from './try-check.ts';
 import { waitForFirstWrite } from './first-write.ts';
 import { tryOperations } from './operations.ts';
 import { tryCustomWorkloads } from './custom-workloads.ts';
@@ -55,7 +55,7 @@ export interface ClusterTrial {
 }
 
 export interface TriedCluster {
-  readonly findings: readonly Finding[];
+  readonly findings: readonly TryCheck[];
   readonly logs: Readonly<Record<NodeId, readonly string[]>>;
   /** Set if no write was read back, or if it did not reach the other nodes. */
   readonly startProblem?: StartProblem;
@@ -63,7 +63,7 @@ export interface TriedCluster {
 
 /** A problem that another way to start the cluster may solve. */
 interface StartProblem {
-  readonly finding: Finding;
+  readonly finding: TryCheck;
   readonly isWritable: boolean;
   readonly alternatives: readonly Change[];
 }
@@ -98,8 +98,8 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
   await using _system = { [Symbol.asyncDispose]: async () => system.driver.close?.() };
   const trial = createTrial(request, cluster);
   const giveUp = async (
-    finding: Finding,
-    earlier: readonly Finding[] = [],
+    finding: TryCheck,
+    earlier: readonly TryCheck[] = [],
   ): Promise<TriedCluster> => ({
     findings: [...earlier, finding],
     logs: await readLogTails(cluster),
@@ -113,7 +113,7 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
   if (problem !== null) return await giveUp({ ...start, result: 'wrong', ...problem });
   const afterMs = Math.round((trial.clock.nowNs() - startedNs) / 1e6);
   const came = `ready after ${afterMs} ms${await describeLeader(trial)}`;
-  const ready: Finding = { ...start, came, result: 'good' };
+  const ready: TryCheck = { ...start, came, result: 'good' };
   if (request.hasOnlyScenarios === true)
     return { findings: [ready], logs: await readLogTails(cluster) };
   const [leader] = await sortLeaderFirst(trial);
@@ -154,7 +154,7 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
 async function prepareCluster(
   trial: Trial,
   { world, onNote }: ClusterTrial,
-): Promise<Pick<Finding, 'came' | 'next' | 'exchanges'> | null> {
+): Promise<Pick<TryCheck, 'came' | 'next' | 'exchanges'> | null> {
   using monitor = monitorStart(trial.cluster.nodes, trial.clock, world.time ? undefined : onNote);
   const onProgress = monitor.update;
   // A command of `setup` may be what makes a node open its port.
@@ -187,7 +187,7 @@ async function runChecks(
   calibrated: Trial,
   serving: Node,
   onProgress: ClusterTrial['onProgress'],
-): Promise<readonly Finding[]> {
+): Promise<readonly TryCheck[]> {
   const startNs = calibrated.clock.nowNs();
   const keys = await findUnusedKeys({
     ...calibrated,
@@ -195,7 +195,7 @@ async function runChecks(
   }).catch((error: unknown) => ({ error }));
   if ('error' in keys) return [await explainKeySearch(calibrated, keys.error)];
   const trial = { ...calibrated, freshKey: createKeySource(calibrated.cluster, keys.firstKey) };
-  const findings: Finding[] = [];
+  const findings: TryCheck[] = [];
   let workloads: readonly TrialWorkload[] | undefined;
   const getWorkloads = () => (workloads ??= listTrialWorkloads(trial, findings));
   const listBundled = () => getWorkloads().filter(({ isCustom }) => !isCustom);

@@ -6,7 +6,7 @@ import type { SystemDefinition } from '../../systems/custom/definition.ts';
 import { type HttpRequest, http } from '../../systems/custom/clients/http-requests.ts';
 import type { Operations } from '../../systems/custom/operations.ts';
 import { reservePorts } from '../../worlds/local/ports.ts';
-import type { Finding } from './finding.ts';
+import type { TryCheck } from './try-check.ts';
 import { type TryResult, trySystem } from './try-system.ts';
 
 const requests = {
@@ -41,7 +41,7 @@ const tried = (system: SystemDefinition<unknown>): Promise<TryResult> =>
 /** The action of each failed check, with its advice. */
 function listProblems({ findings }: TryResult): readonly string[] {
   const found = findings.filter(({ result }) => result !== 'good');
-  return found.map(({ did, next }: Finding) => `${did}: ${next ?? ''}`);
+  return found.map(({ did, next }: TryCheck) => `${did}: ${next ?? ''}`);
 }
 
 it('finds nothing to fix in a correct definition whose nodes reject the first writes', async () => {

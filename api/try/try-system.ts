@@ -26,7 +26,7 @@ import { removeLeftovers } from '../worlds/clean-worlds.ts';
 import { assertValidSettings, assertWorldSupported } from '../worlds/compatibility.ts';
 import { type WorldChooser, guessWorld } from '../worlds/worlds.ts';
 import { loadChanged, proposeEdits } from './edits.ts';
-import { type Finding, getFindingValidity } from './finding.ts';
+import { type TryCheck, getCheckValidity } from './try-check.ts';
 import { isReplicated } from './other-nodes.ts';
 import { type TryFlags, tryOptions } from './options.ts';
 import { type ClusterTrial, type TriedCluster, tryCluster } from './try-cluster.ts';
@@ -56,7 +56,7 @@ export interface TryResult {
   /** The roles of the nodes. Absent if the system declares none. */
   readonly roles?: Plan['roles'];
   /** The checks, in the order in which they ran. */
-  readonly findings: readonly Finding[];
+  readonly findings: readonly TryCheck[];
   /** The workloads that the system supports, the default one first. */
   readonly workloads: readonly string[];
   /** The scenarios that its file exports for `dtest explore`. Absent if there are none. */
@@ -95,7 +95,7 @@ async function tryInWorld(call: TryOptions, chooseWorld: WorldChooser): Promise<
     ...(roles === undefined ? {} : { roles }),
     workloads: listSupportedWorkloads(system).map(({ name }) => name),
   };
-  const open = findOpenItems(system.file).map(({ location, text, advice }): Finding => ({
+  const open = findOpenItems(system.file).map(({ location, text, advice }): TryCheck => ({
     did: `read ${location}`,
     came: text,
     expected: 'no placeholder',
@@ -135,7 +135,7 @@ async function tryInWorld(call: TryOptions, chooseWorld: WorldChooser): Promise<
     };
     const work = () => tryAlternatives({ ...request, changes: [] });
     const tried = await (world.time === undefined ? work() : world.time.run(work));
-    const valid = mergeValidity(tried.findings.map(getFindingValidity));
+    const valid = mergeValidity(tried.findings.map(getCheckValidity));
     const findings = await proposeEdits(system, tried.findings);
     return maskData({
       ...common,

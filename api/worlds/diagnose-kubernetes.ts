@@ -3,7 +3,7 @@ import { type KubernetesFacts, inspectKubernetes } from '../../worlds/kubernetes
 import { chooseHelperImage } from '../../worlds/kubernetes/world.ts';
 import { messageOf } from '../../core/failure.ts';
 import { isOwnerAlive, ownerMark } from '../owner.ts';
-import type { Finding } from './finding.ts';
+import type { MachineCheck } from './machine-check.ts';
 import { findHelperImage } from './worlds.ts';
 
 const what = 'world kubernetes';
@@ -12,7 +12,7 @@ const what = 'world kubernetes';
 export async function diagnoseKubernetes(
   context: string,
   helperImage: KubernetesOptions['helperImage'],
-): Promise<readonly Finding[]> {
+): Promise<readonly MachineCheck[]> {
   const helper = await chooseHelperImage(helperImage, findHelperImage);
   let facts: KubernetesFacts;
   try {
@@ -31,18 +31,21 @@ export async function diagnoseKubernetes(
   ];
 }
 
-function describeStorage({ storageClass }: KubernetesFacts): readonly Finding[] {
+function describeStorage({ storageClass }: KubernetesFacts): readonly MachineCheck[] {
   if (storageClass === undefined) return [];
-  const finding = { what: 'default storage class', state: 'info' } as const;
+  const check = { what: 'default storage class', state: 'info' } as const;
   if (storageClass === null) {
-    return [{ ...finding, found: 'none; every volume claim must name a storageClassName' }];
+    return [{ ...check, found: 'none; every volume claim must name a storageClassName' }];
   }
-  if (!storageClass.retains) return [{ ...finding, state: 'good', found: storageClass.name }];
+  if (!storageClass.retains) return [{ ...check, state: 'good', found: storageClass.name }];
   const found = `${storageClass.name} has the reclaim policy Retain, so every run leaves its volumes behind`;
-  return [{ ...finding, found, help: 'use a storage class with the policy Delete' }];
+  return [{ ...check, found, help: 'use a storage class with the policy Delete' }];
 }
 
-function describeNamespaces({ namespaces }: KubernetesFacts, context: string): readonly Finding[] {
+function describeNamespaces(
+  { namespaces }: KubernetesFacts,
+  context: string,
+): readonly MachineCheck[] {
   return namespaces
     .filter(({ isTerminating }) => !isTerminating)
     .map(({ name, runId, owner }) => ({

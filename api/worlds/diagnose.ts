@@ -5,7 +5,7 @@ import type { NamespaceProblem } from '../../worlds/local/namespaces/support.ts'
 import { messageOf } from '../../core/failure.ts';
 import { ownerMark } from '../owner.ts';
 import { readPackageJson } from '../package-root.ts';
-import type { Finding } from './finding.ts';
+import type { MachineCheck } from './machine-check.ts';
 import { loadWorld } from './worlds.ts';
 import { findToolchain } from '../../core/host/go-build.ts';
 import { whyOsUnsupported, whyToolchainUnsupported } from '../../worlds/simulator/go/support.ts';
@@ -19,7 +19,7 @@ import { createNativeGuest } from '../../worlds/simulator/native/guest.ts';
 export async function diagnoseMachine({
   context,
   helperImage,
-}: KubernetesOptions): Promise<readonly Finding[]> {
+}: KubernetesOptions): Promise<readonly MachineCheck[]> {
   if (context !== undefined) {
     const { diagnoseKubernetes } = await import('./diagnose-kubernetes.ts');
     return [...machine(), ...(await diagnoseKubernetes(context, helperImage))];
@@ -28,12 +28,12 @@ export async function diagnoseMachine({
     ...machine(),
     describeSimulator(),
     describeGo(),
-    ...(await localFindings()),
-    ...(await dockerFindings()),
+    ...(await describeLocalWorld()),
+    ...(await describeDocker()),
   ];
 }
 
-function machine(): Finding[] {
+function machine(): MachineCheck[] {
   const gib = (totalmem() / 2 ** 30).toFixed(0);
   return [
     { what: 'dtest', state: 'info', found: readPackageJson().version },
@@ -46,7 +46,7 @@ function machine(): Finding[] {
   ];
 }
 
-function describeSimulator(): Finding {
+function describeSimulator(): MachineCheck {
   const what = 'simulator';
   try {
     const { code, log } = runAlone(createNativeGuest(), 1, {
@@ -64,7 +64,7 @@ function describeSimulator(): Finding {
   }
 }
 
-function describeGo(): Finding {
+function describeGo(): MachineCheck {
   const what = 'Go';
   try {
     const toolchain = findToolchain({ directory: process.cwd(), path: '.' });
@@ -85,7 +85,7 @@ function describeGo(): Finding {
   }
 }
 
-async function localFindings(): Promise<Finding[]> {
+async function describeLocalWorld(): Promise<MachineCheck[]> {
   const reason = await (await loadWorld('local')).unavailable();
   if (reason !== null) return [{ what: 'world local', state: 'missing', found: reason }];
   const { inspectLocal } = await import('../../worlds/local/doctor.ts');
@@ -93,12 +93,12 @@ async function localFindings(): Promise<Finding[]> {
   return [
     { what: 'world local', state: 'good', found: 'child processes; no root needed' },
     describeLocalLinks(namespaces),
-    ...mechanismFindings('local volumes', disks),
-    ...mechanismFindings('local wall clocks', clocks),
+    ...describeMechanisms('local volumes', disks),
+    ...describeMechanisms('local wall clocks', clocks),
   ];
 }
 
-function describeLocalLinks(problem: NamespaceProblem | null): Finding {
+function describeLocalLinks(problem: NamespaceProblem | null): MachineCheck {
   const what = 'local links';
   if (problem === null) return { what, state: 'good', found: 'a network namespace per node' };
   const { reason, remedy, command } = problem;
@@ -113,15 +113,17 @@ function describeLocalLinks(problem: NamespaceProblem | null): Finding {
   };
 }
 
-async function dockerFindings(): Promise<Finding[]> {
+async function describeDocker(): Promise<MachineCheck[]> {
   const { inspectDocker } = await import('../../docker/doctor.ts');
   try {
     const facts = await inspectDocker(ownerMark());
-    const images = Object.entries(facts.images).map(([name, { reference, present }]): Finding => ({
-      what: `image ${name}`,
-      state: present ? 'good' : 'info',
-      found: present ? reference : `${reference} is not there yet; the first run builds it`,
-    }));
+    const images = Object.entries(facts.images).map(
+      ([name, { reference, present }]): MachineCheck => ({
+        what: `image ${name}`,
+        state: present ? 'good' : 'info',
+        found: present ? reference : `${reference} is not there yet; the first run builds it`,
+      }),
+    );
     return [
       {
         what: 'world docker',
@@ -134,9 +136,9 @@ async function dockerFindings(): Promise<Finding[]> {
         state: facts.buildWithoutRegistry === null ? 'good' : 'info',
         found: facts.buildWithoutRegistry ?? 'works, from Debian packages',
       },
-      ...mechanismFindings('cutting links', facts.linkFaults),
-      ...mechanismFindings('slow and lossy links', facts.linkImpairments),
-      ...mechanismFindings('volumes', facts.disks),
+      ...describeMechanisms('cutting links', facts.linkFaults),
+      ...describeMechanisms('slow and lossy links', facts.linkImpairments),
+      ...describeMechanisms('volumes', facts.disks),
       {
         what: 'changing processes in containers',
         state: facts.reachesProcesses ? 'good' : 'info',
@@ -157,10 +159,10 @@ async function dockerFindings(): Promise<Finding[]> {
   }
 }
 
-function mechanismFindings(
+function describeMechanisms(
   purpose: string,
   mechanisms: Readonly<Record<string, string | null>> | undefined,
-): Finding[] {
+): MachineCheck[] {
   if (mechanisms === undefined) {
     const found = 'can be tested once the helper image is built';
     return [{ what: `${purpose} in docker`, state: 'info', found }];

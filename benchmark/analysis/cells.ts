@@ -9,7 +9,7 @@ export interface Subject {
   readonly system: string;
   readonly settings: Settings;
   /** Returns the settings with the defaults that suit a cell's distances. */
-  readonly scaleSettings?: (cell: CellConditions) => Settings;
+  readonly scaleSettings?: (cell: CellParameters) => Settings;
 }
 
 /** The parameters of a benchmark. Every combination of their values is one cell. */
@@ -36,18 +36,18 @@ export function buildCells(axes: Axes): readonly BenchCell[] {
   const { world, keys } = axes;
   const cells: BenchCell[] = [];
   for (const fault of axes.faults)
-    for (const conditions of listConditions(axes))
+    for (const parameters of listCellParameters(axes))
       for (const load of axes.loads)
         for (const subject of axes.subjects)
-          cells.push(createCell(subject, { world, ...conditions, load, keys, fault }));
+          cells.push(createCell(subject, { world, ...parameters, load, keys, fault }));
   return cells;
 }
 
 /** The parameters of a cell that a rate search does not vary. */
-export type CellConditions = Pick<BenchCell, 'geography' | 'nodes' | 'valueBytes' | 'mix'>;
+export type CellParameters = Pick<BenchCell, 'geography' | 'nodes' | 'valueBytes' | 'mix'>;
 
-export function listConditions(axes: Omit<Axes, 'faults'>): readonly CellConditions[] {
-  const all: CellConditions[] = [];
+export function listCellParameters(axes: Omit<Axes, 'faults'>): readonly CellParameters[] {
+  const all: CellParameters[] = [];
   for (const geography of axes.geographies ?? [undefined])
     for (const nodes of axes.nodes)
       for (const valueBytes of axes.valueBytes)

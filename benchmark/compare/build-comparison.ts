@@ -1,6 +1,6 @@
 import { mergeValidity } from '../../core/verdict/verdict.ts';
 import type { Comparison, GateOutcome } from '../../reports/comparison/comparison.ts';
-import { listFindings } from '../../reports/comparison/findings.ts';
+import { listComparisonHeadlines } from '../../reports/comparison/headlines.ts';
 import { adviseOnLimit, formatRoundsNeeded } from '../../reports/comparison/format.ts';
 import { plural } from '../../reports/format.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
@@ -78,11 +78,11 @@ export function buildComparison(request: ComparisonRequest): Comparison {
     gates: outcomes,
     warnings,
   } as const;
-  const [finding] = listFindings(comparison);
+  const [first] = listComparisonHeadlines(comparison);
   return {
     ...comparison,
     reason:
-      summarizeGates(outcomes, comparison) ?? finding?.sentence ?? 'no metric was measured in both',
+      summarizeGates(outcomes, comparison) ?? first?.sentence ?? 'no metric was measured in both',
     exitCode: chooseExitCode(candidates, outcomes, request),
   };
 }

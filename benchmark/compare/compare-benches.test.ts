@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Bench, BenchRound } from '../../core/run/bench.ts';
-import { chooseTone, listOtherFindings } from '../../reports/comparison/findings.ts';
+import { chooseTone, listOtherHeadlines } from '../../reports/comparison/headlines.ts';
 import { type SavedBench, compareBenches } from './compare-benches.ts';
 import { parseGates } from './gate.ts';
 import { type SampleOptions, sampleBench } from './testing/sample-bench.ts';
@@ -218,7 +218,7 @@ describe('a comparison of benchmarks', () => {
   it('reports cells whose differences cancel out', () => {
     const crossing = compareBenches(withRatios([0.5, 0.5, 0.5], [2, 2, 2]), none);
     expect(crossing.reason).toContain('on average');
-    expect(listOtherFindings(crossing)).toEqual([
+    expect(listOtherHeadlines(crossing)).toEqual([
       "paxos: 0.50 to 2.0 times raft's throughput in 2 of 2 cells",
     ]);
   });

@@ -4,7 +4,7 @@ import { listSubjects } from '../compare/bench-side.ts';
 import { minRounds } from '../compare/intervals.ts';
 import type { Bench } from '../../core/run/bench.ts';
 import {
-  describeSharedConditions,
+  describeSharedParameters,
   describeSubjectCell,
 } from '../../reports/benchmark/cell-labels.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
@@ -115,7 +115,7 @@ function assertComparable({ bench, label }: SavedBench, { cells }: PlannedBench)
   if (haveCommonCell(bench, { ...bench, cells })) return;
   const names = (all: Bench['cells']): string => {
     const first = all.slice(0, 3).map((cell) => describeSubjectCell(cell, all));
-    return `${first.join('; ')}, …; all with ${describeSharedConditions(all)}`;
+    return `${first.join('; ')}, …; all with ${describeSharedParameters(all)}`;
   };
   throw new UsageError(
     `expected a cell that ${label} also measured (${names(bench.cells)}), got ${names(cells)}; ` +

@@ -1,6 +1,6 @@
 import type { World } from '../../core/cluster/world.ts';
 import { plural, formatRoughDuration } from '../../reports/format.ts';
-import { listConditions } from '../analysis/cells.ts';
+import { listCellParameters } from '../analysis/cells.ts';
 import { computeRoundMs } from '../analysis/warm-up.ts';
 import { stages } from '../compare/stages.ts';
 import { planRounds } from './execute.ts';
@@ -24,7 +24,7 @@ const checkFraction = 0.1;
 /** Estimates how long a benchmark will take. */
 export function estimateDuration(request: BenchRequest, world: World): Estimate {
   const { objectives, subjects } = request;
-  const searches = objectives.length * subjects.length * listConditions(request).length;
+  const searches = objectives.length * subjects.length * listCellParameters(request).length;
   const overhead = subjects.every(isNullSystem) ? 300 : overheadMs[world.name];
   const loadMs = computeRoundMs(request.timeMs);
   return {

@@ -1,6 +1,6 @@
 import type { ObjectiveFound, BenchCell } from '../../core/run/bench.ts';
-import { formatConditionsId } from '../../reports/benchmark/cell-labels.ts';
-import { type Subject, createCell, listConditions } from '../analysis/cells.ts';
+import { formatParametersId } from '../../reports/benchmark/cell-labels.ts';
+import { type Subject, createCell, listCellParameters } from '../analysis/cells.ts';
 import { chooseNextRate, findBestRate } from '../analysis/slo-search.ts';
 import { attemptRound, isSkipped } from './attempt.ts';
 import { evaluateObjective } from './objective.ts';
@@ -22,7 +22,7 @@ export async function searchAll(
 ): Promise<void> {
   const { firstRate, clients, arrivals, threshold } = objective;
   const { world, keys } = context.request;
-  for (const condition of listConditions(context.request)) {
+  for (const parameters of listCellParameters(context.request)) {
     // A search that cannot be measured is dropped. That differs from finding no rate.
     const searches = new Set(
       context.request.subjects.map((subject): Search => ({
@@ -36,13 +36,13 @@ export async function searchAll(
         const rate = chooseNextRate(search.outcomes, { firstRate, precision, maxTries });
         if (rate === null) continue;
         const load = { kind: 'open', clients, rate, arrivals } as const;
-        const cell = createCell(search.subject, { ...condition, world, keys, load, fault: null });
+        const cell = createCell(search.subject, { ...parameters, world, keys, load, fault: null });
         const met = await tryRate({ ...search, rate, cell }, objective, context, state);
         if (met === null) searches.delete(search);
         else search.outcomes.set(rate, met);
       }
     }
-    const about = { conditions: formatConditionsId(condition), objective: threshold.text };
+    const about = { conditions: formatParametersId(parameters), objective: threshold.text };
     for (const { subject, outcomes, tried } of searches) {
       state.objectives.push({
         subject: subject.name,

@@ -25,7 +25,7 @@ import { type CompletedRuns, restoreProgress } from '../saved-progress.ts';
 import { countSeeds, iterateSeeds, parseSeeds } from '../seeds.ts';
 import { parseShard, shardIncludes } from '../shard.ts';
 import { hasReachedTimeLimit } from '../older-results.ts';
-import { completeEnding } from '../stop-condition.ts';
+import { completeEnding } from '../campaign-stop.ts';
 import { summarizeCampaign } from '../summarize.ts';
 import { writeSummary } from '../write-summary.ts';
 import { type OrderedResults, indexResults } from './ordered-results.ts';

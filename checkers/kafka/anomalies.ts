@@ -1,5 +1,5 @@
 import type { OpEvent } from '../../core/history/event.ts';
-import { type Tallies, createTallies, truncateValue } from '../findings.ts';
+import { type Tallies, createTallies, truncateValue } from '../violations.ts';
 import { type Message, describeMessage } from './transactions.ts';
 
 const kinds = [
@@ -32,7 +32,7 @@ export interface Observation {
 export interface Anomalies {
   readonly tallies: Tallies<AnomalyKind>;
   readonly formatTime: (event: OpEvent) => string;
-  /** Adds a finding whose sentence is the observation, followed by the reason. */
+  /** Adds a violation whose sentence is the observation, followed by the reason. */
   report(kind: AnomalyKind, observation: Observation, reason: string): void;
 }
 

@@ -1,6 +1,6 @@
 // A message can be polled only after its transaction has committed, and a transaction commits only
 // after its own polls. These two rules order the commits, and that order must fit real time.
-import { maxExamples } from '../findings.ts';
+import { maxExamples } from '../violations.ts';
 import type { Anomalies, Observation } from './anomalies.ts';
 import { type Log, findOnlySource } from './log.ts';
 import { type Message, type Transaction, listPolledMessages } from './transactions.ts';

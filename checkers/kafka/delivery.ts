@@ -1,7 +1,7 @@
 // Every committed message must reach a consumer, in a transaction that does not abort.
 import { type ExactNumber, compareExact } from '../../core/exact-json.ts';
 import type { OpEvent } from '../../core/history/event.ts';
-import { truncateValue } from '../findings.ts';
+import { truncateValue } from '../violations.ts';
 import type { Anomalies } from './anomalies.ts';
 import type { Log, Send } from './log.ts';
 import {

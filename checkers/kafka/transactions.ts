@@ -3,7 +3,7 @@ import { type ExactNumber, isExactNumber } from '../../core/exact-json.ts';
 import type { OpEvent } from '../../core/history/event.ts';
 import type { Operation } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
-import { outcomeOf } from '../findings.ts';
+import { outcomeOf } from '../violations.ts';
 import { formatValue, sameValue } from '../models/value.ts';
 
 export const kafkaOperations: readonly string[] = [

@@ -3,7 +3,7 @@ import type { LinearizabilityFailure } from '../../core/verdict/evidence.ts';
 import type { Operation } from '../../core/history/history.ts';
 import { hasUsableTimes, findTimeWindow } from '../event-times.ts';
 import { toEvidenceOperation } from '../evidence-operation.ts';
-import { createEventTimeFormatter } from '../findings.ts';
+import { createEventTimeFormatter } from '../violations.ts';
 import type { Partition } from '../linearizability/partition.ts';
 import type { Model } from '../models/model.ts';
 import { type Program, type ProgramOperation, buildProgram } from './program.ts';

@@ -2,7 +2,7 @@ import { pushAll } from '../../core/collections/arrays.ts';
 import type { OpEvent } from '../../core/history/event.ts';
 import type { Operation } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
-import { outcomeOf } from '../findings.ts';
+import { outcomeOf } from '../violations.ts';
 import { valueKey, formatValue } from '../models/value.ts';
 import type { Edge, NodeId } from './cycle.ts';
 

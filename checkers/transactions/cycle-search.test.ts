@@ -10,7 +10,7 @@ import {
   listImpliedAnomalies,
   orders,
 } from './anomaly.ts';
-import { type CycleFindings, searchCycles } from './cycle-search.ts';
+import { type CycleSearchResult, searchCycles } from './cycle-search.ts';
 import {
   type DependencyGraph,
   createGraphBuilder,
@@ -31,7 +31,7 @@ function graphOf(transactions: number, edges: readonly Edge[]): DependencyGraph 
   return builder.build();
 }
 
-const search = (graph: DependencyGraph): CycleFindings =>
+const search = (graph: DependencyGraph): CycleSearchResult =>
   runToCompletion(searchCycles(graph, { steps: 1e6 }));
 
 /** Finds every simple cycle of up to five transactions by exhaustive search. */

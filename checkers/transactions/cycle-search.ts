@@ -24,7 +24,7 @@ import {
 import { createNodeMap, extractSubgraph, withoutAdjacentRw } from './subgraph.ts';
 
 /** The result of a search for cycles. */
-export interface CycleFindings {
+export interface CycleSearchResult {
   /** For each kind, example cycles (shortest first) and the number of components that have one. */
   readonly found: ReadonlyMap<CycleAnomaly, CyclesOfKind>;
   /** Cycles that exhibit another anomaly besides their class. */
@@ -53,7 +53,7 @@ export const defaultCycleSteps = 50_000_000;
  * within the budget. If the budget runs out and there is a cycle without adjacent rw edges,
  * G-single is `undecided`. A component reports a kind only if it has no more severe one.
  */
-export function* searchCycles(graph: DependencyGraph, budget: Budget): Work<CycleFindings> {
+export function* searchCycles(graph: DependencyGraph, budget: Budget): Work<CycleSearchResult> {
   const found = new Map<CycleAnomaly, CyclesOfKind>();
   const shown = new Map<PlainAnomaly, CyclesOfKind>();
   const undecided = new Set<CycleAnomaly>();

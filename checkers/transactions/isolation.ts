@@ -4,7 +4,7 @@ import type { History } from '../../core/history/history.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import { attempt } from '../attempt.ts';
-import { maxExamples, inconclusive } from '../findings.ts';
+import { maxExamples, inconclusive } from '../violations.ts';
 import { type Work, runToCompletion, runWithinLimits } from '../work.ts';
 import { defaultCycleSteps, searchCycles } from './cycle-search.ts';
 import { cycleEvidence } from './evidence.ts';

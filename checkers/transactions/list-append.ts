@@ -1,7 +1,7 @@
 import type { CheckContext, Checker } from '../../core/verdict/checker.ts';
 import type { History } from '../../core/history/history.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { inconclusive } from '../findings.ts';
+import { inconclusive } from '../violations.ts';
 import { formatValue } from '../models/value.ts';
 import { type Work, runWithinLimits } from '../work.ts';
 import { defaultCycleSteps } from './cycle-search.ts';

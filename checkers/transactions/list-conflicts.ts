@@ -2,7 +2,7 @@
 // two such appends to a key can decide whether it holds.
 import type { Work } from '../work.ts';
 import { type Anomaly, type CycleAnomaly, orders } from './anomaly.ts';
-import { type CycleFindings, searchCycles } from './cycle-search.ts';
+import { type CycleSearchResult, searchCycles } from './cycle-search.ts';
 import { estimateGraphCost } from './dependency-graph.ts';
 import { findRuledOutLevels } from './levels.ts';
 import {
@@ -22,8 +22,8 @@ export function* searchListCycles(
   history: ListHistory,
   plain: readonly Anomaly[],
   budget: Budget,
-): Work<CycleFindings> {
-  function* search(assumed: readonly WriteOrder[]): Work<CycleFindings> {
+): Work<CycleSearchResult> {
+  function* search(assumed: readonly WriteOrder[]): Work<CycleSearchResult> {
     const graph = buildListGraph(history, assumed);
     yield estimateGraphCost(graph);
     return yield* searchCycles(graph, budget);

@@ -63,8 +63,8 @@ function listText(elements: readonly string[]): string {
 function listAt({ transactions, lists }: ListHistory, each: number): readonly number[] {
   const { microKind, microKey, microValue } = transactions;
   const read = microValue[each] ?? 0;
-  const timeline = lists.timelines[lists.readTimeline[read] ?? -1];
-  const others = timeline?.elements.slice(0, lists.readLength[read]) ?? [];
+  const sequence = lists.sequences[lists.readSequence[read] ?? -1];
+  const others = sequence?.elements.slice(0, lists.readLength[read]) ?? [];
   const own: number[] = [];
   for (let before = each - 1; own.length < (lists.readOwn[read] ?? 0); before--) {
     if (before < 0) throw new Error('expected own appends before a read that shows them, got none');

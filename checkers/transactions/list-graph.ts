@@ -141,7 +141,7 @@ export function findLastObserved(
   if (version === 0) return null;
   const start = versions.start[transactions.microKey[each] ?? 0] ?? 0;
   if (version !== null) return versions.order[start + version - 1] ?? null;
-  const elements = lists.timelines[lists.readTimeline[read] ?? -1]?.elements ?? [];
+  const elements = lists.sequences[lists.readSequence[read] ?? -1]?.elements ?? [];
   const isCommitted = (element: number): boolean =>
     versions.committed[versions.writer[element] ?? noTransaction] === 1;
   return elements.slice(0, lists.readLength[read]).findLast(isCommitted) ?? null;

@@ -3,7 +3,7 @@ import { describeTransaction } from './evidence.ts';
 import type { ListHistory } from './list-graph.ts';
 import { type ListExplainer, keyName } from './list-explainer.ts';
 import { micro } from './transaction.ts';
-import { maxExamples } from '../findings.ts';
+import { maxExamples } from '../violations.ts';
 
 /**
  * Checks each transaction's internal consistency (axiom INT of Cerone, Bernardi & Gotsman 2015): a
@@ -93,11 +93,11 @@ function agrees(
   const earlier = transactions.microValue[lastRead] ?? 0;
   const length = lists.readLength[read] ?? 0;
   if (lists.readLength[earlier] !== length) return false;
-  const one = lists.readTimeline[earlier] ?? -1;
-  const other = lists.readTimeline[read] ?? -1;
+  const one = lists.readSequence[earlier] ?? -1;
+  const other = lists.readSequence[read] ?? -1;
   if (one === other) return true;
-  const elements = lists.timelines[one]?.elements ?? [];
-  const others = lists.timelines[other]?.elements ?? [];
+  const elements = lists.sequences[one]?.elements ?? [];
+  const others = lists.sequences[other]?.elements ?? [];
   for (let at = 0; at < length; at++) if (elements[at] !== others[at]) return false;
   return true;
 }
@@ -143,6 +143,6 @@ function shows({ lists, versions }: ListHistory, read: number, element: number):
   const version = versions.versionOf(read);
   const place = versions.position[element] ?? -1;
   if (version !== null) return place !== -1 && place < version;
-  const at = lists.timelines[lists.readTimeline[read] ?? -1]?.elements.indexOf(element) ?? -1;
+  const at = lists.sequences[lists.readSequence[read] ?? -1]?.elements.indexOf(element) ?? -1;
   return at !== -1 && at < (lists.readLength[read] ?? 0);
 }

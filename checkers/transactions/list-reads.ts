@@ -2,12 +2,12 @@ import type { PlainAnomaly } from './anomaly.ts';
 import type { Anomalies, Description } from './verdict.ts';
 import { describeTransaction } from './evidence.ts';
 import { type ListHistory, findLastObserved } from './list-graph.ts';
-import type { Timeline } from './list-values.ts';
+import type { ElementSequence } from './list-values.ts';
 import { type ListExplainer, keyName } from './list-explainer.ts';
 import { micro, outcome } from './transaction.ts';
 import { noTransaction } from './version-order.ts';
 
-/** For each defect, the shortest prefix of a timeline that has it; Infinity if none does. */
+/** For each defect, the shortest prefix of a sequence that has it; Infinity if none does. */
 interface Defects {
   readonly garbage: number;
   readonly duplicate: number;
@@ -25,13 +25,13 @@ export function checkReads(
   explainer: ListExplainer,
   anomalies: Anomalies,
 ): void {
-  const { timelines } = history.lists;
-  const faults = timelines.map((timeline) => findDefects(history, timeline));
-  let readers: ReadonlyMap<Timeline, number> | undefined;
-  const getReader = (timeline: Timeline): number | undefined =>
-    (readers ??= findFullReaders(history)).get(timeline);
+  const { sequences } = history.lists;
+  const faults = sequences.map((sequence) => findDefects(history, sequence));
+  let readers: ReadonlyMap<ElementSequence, number> | undefined;
+  const getReader = (sequence: ElementSequence): number | undefined =>
+    (readers ??= findFullReaders(history)).get(sequence);
   forEachRead(history, (transaction, each, read) => {
-    const fault = faults[history.lists.readTimeline[read] ?? -1];
+    const fault = faults[history.lists.readSequence[read] ?? -1];
     if (fault === undefined) return;
     const context = { history, explainer, anomalies, getReader, transaction, each, read };
     reportDefects(context, fault);
@@ -52,14 +52,14 @@ function forEachRead(
   }
 }
 
-/** Finds the first transaction that read each timeline to its end. */
-function findFullReaders(history: ListHistory): ReadonlyMap<Timeline, number> {
-  const { timelines, readTimeline, readLength } = history.lists;
-  const readers = new Map<Timeline, number>();
+/** Finds the first transaction that read each sequence to its end. */
+function findFullReaders(history: ListHistory): ReadonlyMap<ElementSequence, number> {
+  const { sequences, readSequence, readLength } = history.lists;
+  const readers = new Map<ElementSequence, number>();
   forEachRead(history, (transaction, _, read) => {
-    const timeline = timelines[readTimeline[read] ?? -1];
-    if (timeline === undefined || readers.has(timeline)) return;
-    if (readLength[read] === timeline.elements.length) readers.set(timeline, transaction);
+    const sequence = sequences[readSequence[read] ?? -1];
+    if (sequence === undefined || readers.has(sequence)) return;
+    if (readLength[read] === sequence.elements.length) readers.set(sequence, transaction);
   });
   return readers;
 }
@@ -68,16 +68,16 @@ interface ReadContext {
   readonly history: ListHistory;
   readonly explainer: ListExplainer;
   readonly anomalies: Anomalies;
-  /** Returns a transaction that read a whole timeline. */
-  readonly getReader: (timeline: Timeline) => number | undefined;
+  /** Returns a transaction that read a whole sequence. */
+  readonly getReader: (sequence: ElementSequence) => number | undefined;
   readonly transaction: number;
   readonly each: number;
   readonly read: number;
 }
 
-function findDefects({ transactions, versions }: ListHistory, timeline: Timeline): Defects {
-  const { elements } = timeline;
-  const main = versions.main(timeline.key)?.elements ?? [];
+function findDefects({ transactions, versions }: ListHistory, sequence: ElementSequence): Defects {
+  const { elements } = sequence;
+  const main = versions.main(sequence.key)?.elements ?? [];
   const lengthAt = (test: (element: number, at: number) => boolean): number => {
     const at = elements.findIndex(test);
     return at === -1 ? Infinity : at + 1;
@@ -105,8 +105,8 @@ function reportDefects(context: ReadContext, faults: Defects): void {
   const { history, explainer, read } = context;
   const { transactions, lists, versions } = history;
   const length = lists.readLength[read] ?? 0;
-  const timeline = lists.timelines[lists.readTimeline[read] ?? -1];
-  const idAt = (place: number): number => timeline?.elements[place - 1] ?? 0;
+  const sequence = lists.sequences[lists.readSequence[read] ?? -1];
+  const idAt = (place: number): number => sequence?.elements[place - 1] ?? 0;
   const elementAt = (place: number): string => explainer.element(idAt(place));
   if (length >= faults.garbage) {
     report(context, 'garbage-read', `but ${elementAt(faults.garbage)} was never appended`, {
@@ -127,7 +127,7 @@ function reportDefects(context: ReadContext, faults: Defects): void {
     });
   }
   if (length >= faults.incompatible) {
-    const main = versions.main(timeline?.key ?? 0);
+    const main = versions.main(sequence?.key ?? 0);
     const other = main?.elements[faults.incompatible - 1] ?? 0;
     const mine = elementAt(faults.incompatible);
     const theirs = explainer.element(other);
@@ -150,8 +150,8 @@ function checkAppendOrder(context: ReadContext, { misplaced }: Defects): void {
   const { history, explainer, read } = context;
   const { transactions, lists, versions } = history;
   if ((lists.readLength[read] ?? 0) < misplaced) return;
-  const timeline = lists.timelines[lists.readTimeline[read] ?? -1];
-  const element = timeline?.elements[misplaced - 1] ?? 0;
+  const sequence = lists.sequences[lists.readSequence[read] ?? -1];
+  const element = sequence?.elements[misplaced - 1] ?? 0;
   const who = describeTransaction(transactions, versions.writer[element] ?? 0);
   const named = [element, versions.ownBefore[element] ?? 0];
   const [shown, missing] = named.map(explainer.element);

@@ -5,10 +5,10 @@ import type { MicroValues } from './transaction.ts';
 
 /**
  * A sequence of elements observed for one key. Every read is a prefix of one of its key's
- * timelines, so only its length is stored. A correct history has one timeline per key: the longest
+ * sequences, so only its length is stored. A correct history has one sequence per key: the longest
  * read.
  */
-export interface Timeline {
+export interface ElementSequence {
   readonly key: number;
   /** The numbers of the elements, in their order. */
   readonly elements: readonly number[];
@@ -19,11 +19,11 @@ export interface Timeline {
  * transaction's appends has two parts: other transactions' elements, then its own.
  */
 export interface Lists {
-  readonly timelines: readonly Timeline[];
-  /** For each key, the numbers of its timelines. */
-  readonly timelinesOf: readonly (readonly number[])[];
-  /** For each read, its timeline; -1 for a read of nothing. */
-  readonly readTimeline: Int32Array;
+  readonly sequences: readonly ElementSequence[];
+  /** For each key, the numbers of its sequences. */
+  readonly sequencesOf: readonly (readonly number[])[];
+  /** For each read, its sequence; -1 for a read of nothing. */
+  readonly readSequence: Int32Array;
   /** For each read, the number of elements, without the own ones at the end. */
   readonly readLength: Uint32Array;
   /**
@@ -40,12 +40,12 @@ export interface ListValues extends MicroValues {
 }
 
 /**
- * A list is compared with this many timelines before it starts a new one. Only a broken history has
+ * A list is compared with this many sequences before it starts a new one. Only a broken history has
  * more.
  */
-const maxTimelinesTried = 8;
+const maxSequencesTried = 8;
 
-interface MutableTimeline {
+interface MutableSequence {
   readonly number: number;
   readonly key: number;
   readonly list: Json[];
@@ -58,23 +58,23 @@ interface MutableTimeline {
  */
 export function createListValues(): ListValues {
   const elements = createElements();
-  const timelines: MutableTimeline[] = [];
-  const perKey: MutableTimeline[][] = [];
-  const readTimeline = createInt32Column();
+  const sequences: MutableSequence[] = [];
+  const perKey: MutableSequence[][] = [];
+  const readSequence = createInt32Column();
   const readLength = createUint32Column();
   const readOwn = createUint32Column();
   const own = new Map<number, Json[]>();
-  const timelineOf = (key: number, list: readonly Json[], length: number): number => {
+  const sequenceOf = (key: number, list: readonly Json[], length: number): number => {
     const known = (perKey[key] ??= []);
-    const tried = Math.max(0, known.length - maxTimelinesTried);
+    const tried = Math.max(0, known.length - maxSequencesTried);
     for (let at = known.length - 1; at >= tried; at--) {
-      const timeline = known[at];
-      if (timeline !== undefined && extendIfCompatible(timeline.list, list, length))
-        return timeline.number;
+      const sequence = known[at];
+      if (sequence !== undefined && extendIfCompatible(sequence.list, list, length))
+        return sequence.number;
     }
-    const timeline = { number: timelines.length, key, list: list.slice(0, length) };
-    known.push(timeline);
-    return timelines.push(timeline) - 1;
+    const sequence = { number: sequences.length, key, list: list.slice(0, length) };
+    known.push(sequence);
+    return sequences.push(sequence) - 1;
   };
   return {
     allowed: ['r', 'append'],
@@ -91,18 +91,18 @@ export function createListValues(): ListValues {
       const tail = own.get(key) ?? [];
       const parted = endsWith(list, tail) ? tail.length : 0;
       const length = list.length - parted;
-      readTimeline.push(length === 0 ? -1 : timelineOf(key, list, length));
+      readSequence.push(length === 0 ? -1 : sequenceOf(key, list, length));
       readLength.push(length);
       readOwn.push(parted);
       return readLength.length() - 1;
     },
     finish: () => ({
-      timelines: timelines.map(({ key, list }) => ({
+      sequences: sequences.map(({ key, list }) => ({
         key,
         elements: list.map((value) => elements.of(key, value)),
       })),
-      timelinesOf: perKey.map((own) => own.map(({ number }) => number)),
-      readTimeline: readTimeline.values(),
+      sequencesOf: perKey.map((own) => own.map(({ number }) => number)),
+      readSequence: readSequence.values(),
       readLength: readLength.values(),
       readOwn: readOwn.values(),
       elements: elements.count(),
@@ -112,14 +112,14 @@ export function createListValues(): ListValues {
 }
 
 /**
- * Returns whether one list is a prefix of the other, and extends `timeline` if `list` is longer.
+ * Returns whether one list is a prefix of the other, and extends `sequence` if `list` is longer.
  */
-function extendIfCompatible(timeline: Json[], list: readonly Json[], length: number): boolean {
-  const common = Math.min(timeline.length, length);
+function extendIfCompatible(sequence: Json[], list: readonly Json[], length: number): boolean {
+  const common = Math.min(sequence.length, length);
   for (let at = 0; at < common; at++) {
-    if (!isSame(timeline[at] ?? null, list[at] ?? null)) return false;
+    if (!isSame(sequence[at] ?? null, list[at] ?? null)) return false;
   }
-  for (let at = common; at < length; at++) timeline.push(list[at] ?? null);
+  for (let at = common; at < length; at++) sequence.push(list[at] ?? null);
   return true;
 }
 

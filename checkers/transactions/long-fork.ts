@@ -11,7 +11,7 @@ import {
   describeUnsupportedOps,
   createVerdict,
   inconclusive,
-} from '../findings.ts';
+} from '../violations.ts';
 import { valueKey, toCanonicalJson, formatValue } from '../models/value.ts';
 import { type Work, runWithinLimits } from '../work.ts';
 

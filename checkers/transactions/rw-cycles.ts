@@ -1,6 +1,6 @@
 import type { Work } from '../work.ts';
 import { type CycleAnomaly, type Order, type PlainAnomaly, orders } from './anomaly.ts';
-import { type CycleFindings, type CyclesOfKind, searchCycles } from './cycle-search.ts';
+import { type CycleSearchResult, type CyclesOfKind, searchCycles } from './cycle-search.ts';
 import {
   type DependencyGraph,
   allKindsMask,
@@ -69,7 +69,7 @@ export function isCyclic(graph: DependencyGraph): boolean {
 
 /** The cycles, and the order of versions that they follow from. */
 export interface FoundCycles {
-  readonly findings: CycleFindings;
+  readonly searchResult: CycleSearchResult;
   /** The cycles whose name is weaker than their edges suggest. */
   readonly inferred: readonly NamedCycle[];
   readonly known: KnownVersions;
@@ -100,16 +100,16 @@ export function* findCycles(
       if (!certain && found.has(`G-single${order}`)) continue;
       const graph = buildRegisterGraph(accesses, { edges: known.edges, ...reasons, ...more });
       yield estimateGraphCost(graph);
-      const findings = yield* searchCycles(graph, budget);
-      for (const each of findings.undecided) undecided.add(each);
-      for (const [anomaly, { examples }] of findings.found) {
+      const searchResult = yield* searchCycles(graph, budget);
+      for (const each of searchResult.undecided) undecided.add(each);
+      for (const [anomaly, { examples }] of searchResult.found) {
         for (const cycle of examples.filter(isNew)) {
           const name = certain ? anomaly : classifyInferredCycle(cycle, order);
           add(found, name, cycle);
           if (name !== anomaly) inferred.push({ anomaly: name, cycle });
         }
       }
-      for (const [anomaly, { examples }] of certain ? findings.shown : []) {
+      for (const [anomaly, { examples }] of certain ? searchResult.shown : []) {
         for (const cycle of examples.filter(isNew)) add(shown, anomaly, cycle);
       }
       before.push(graph);
@@ -122,7 +122,7 @@ export function* findCycles(
   );
   // The graphs above show only those write cycles that need no read-modify-write.
   for (const [anomaly, cycles] of writeCycles.found) found.set(anomaly, cycles);
-  return { findings: { found, shown, undecided }, inferred, known };
+  return { searchResult: { found, shown, undecided }, inferred, known };
 }
 
 /**

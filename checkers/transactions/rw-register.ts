@@ -3,7 +3,7 @@ import type { History } from '../../core/history/history.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import { attempt } from '../attempt.ts';
-import { maxExamples, inconclusive } from '../findings.ts';
+import { maxExamples, inconclusive } from '../violations.ts';
 import { formatValue } from '../models/value.ts';
 import { type Work, runWithinLimits } from '../work.ts';
 import { defaultCycleSteps } from './cycle-search.ts';
@@ -148,7 +148,7 @@ function* checkRwRegister(
     consistency: level,
     transactions: registers.transactions,
     anomalies,
-    cycles: found.findings,
+    cycles: found.searchResult,
     explainer,
     inconclusiveReasons: proof.kind === 'open' ? [...noReadsReasons, proof.how] : noReadsReasons,
     details: { keys: registers.transactions.keys.length, proof: { ...proof } },
@@ -158,7 +158,9 @@ function* checkRwRegister(
     return yield* addPossibleWriteCycle(result, accesses, { known: found.known, steps });
   }
   if (result.valid !== 'invalid') return result;
-  const candidates = [...findLevelsLeft([...anomalies.found().keys(), ...found.findings.undecided])]
+  const candidates = [
+    ...findLevelsLeft([...anomalies.found().keys(), ...found.searchResult.undecided]),
+  ]
     .filter((each) => hasReads && each !== level && !(lacksRealTime && needsRealTime(each)))
     .filter((each) => faulty.length === 0 || isBasic(each));
   const holding = yield* proveLevels(accesses, new Set(candidates), { known: found.known, steps });
@@ -216,16 +218,16 @@ function* addPossibleWriteCycle(
 }
 
 const noCycles = (known: KnownVersions): FoundCycles => ({
-  findings: { found: new Map(), shown: new Map(), undecided: new Set() },
+  searchResult: { found: new Map(), shown: new Map(), undecided: new Set() },
   inferred: [],
   known,
 });
 
-function levelsLeft(anomalies: Anomalies, { findings }: FoundCycles): ReadonlySet<Level> {
+function levelsLeft(anomalies: Anomalies, { searchResult }: FoundCycles): ReadonlySet<Level> {
   return findLevelsLeft([
     ...anomalies.found().keys(),
-    ...findings.found.keys(),
-    ...findings.shown.keys(),
+    ...searchResult.found.keys(),
+    ...searchResult.shown.keys(),
   ]);
 }
 

@@ -2,7 +2,7 @@ import type { TransactionCycle } from '../../core/verdict/evidence.ts';
 import type { Json, JsonObject } from '../../core/json.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import { attempt } from '../attempt.ts';
-import { maxExamples } from '../findings.ts';
+import { maxExamples } from '../violations.ts';
 import {
   type Anomaly,
   type CycleAnomaly,
@@ -12,7 +12,7 @@ import {
   orders,
   plainAnomalies,
 } from './anomaly.ts';
-import type { CycleFindings, CyclesOfKind } from './cycle-search.ts';
+import type { CycleSearchResult, CyclesOfKind } from './cycle-search.ts';
 import { cycleEvidence, describeCycle, transactionEvidence, type Explainer } from './evidence.ts';
 import {
   type Level,
@@ -36,7 +36,7 @@ export interface Anomalies {
     element?: number,
   ) => void;
   /** The anomalies so far, the worst kind first. */
-  readonly found: () => ReadonlyMap<Anomaly, AnomalyFindings>;
+  readonly found: () => ReadonlyMap<Anomaly, AnomalyTally>;
 }
 
 /** An anomaly in a sentence, and the elements that an explanation should follow through the run. */
@@ -45,7 +45,7 @@ export interface Description {
   readonly list?: { readonly key: Json; readonly elements: Json[] };
 }
 
-export interface AnomalyFindings {
+export interface AnomalyTally {
   count: number;
   readonly examples: (Description & { readonly transactions: readonly number[] })[];
 }
@@ -60,7 +60,7 @@ const describeMissingEvidence = (reason: string): string =>
 
 /** Creates a collector that counts anomalies and describes the first few of each kind. */
 export function createAnomalyCollector(): Anomalies {
-  const found = new Map<Anomaly, AnomalyFindings>();
+  const found = new Map<Anomaly, AnomalyTally>();
   const counted = new Set<number>();
   return {
     add(anomaly, transactions, describe, element) {
@@ -80,13 +80,13 @@ export function createAnomalyCollector(): Anomalies {
 }
 
 /** The inputs of the verdict on a transactional history. */
-export interface TransactionFindings {
+export interface TransactionVerdictInput {
   readonly checker: string;
   /** The level that the system guarantees. */
   readonly consistency: Level;
   readonly transactions: Transactions;
   readonly anomalies: Anomalies;
-  readonly cycles: CycleFindings;
+  readonly cycles: CycleSearchResult;
   readonly explainer: Explainer;
   /** Reasons why the verdict is `unknown` if no anomaly forbids the level. */
   readonly inconclusiveReasons: readonly string[];
@@ -98,18 +98,18 @@ export interface TransactionFindings {
  * there is an inconclusive reason or an undecided anomaly that would rule it out; otherwise valid.
  * The verdict lists all anomalies, including those that the level allows.
  */
-export function createTransactionVerdict(findings: TransactionFindings): Verdict {
-  const { checker, consistency, transactions, anomalies, cycles } = findings;
-  const drawn = collectCycles(findings);
+export function createTransactionVerdict(input: TransactionVerdictInput): Verdict {
+  const { checker, consistency, transactions, anomalies, cycles } = input;
+  const drawn = collectCycles(input);
   const found = anomalies.found();
   const isForbidden = (anomaly: Anomaly): boolean => findRuledOutLevels([anomaly]).has(consistency);
   const inconclusiveReasons = [
-    ...findings.inconclusiveReasons,
+    ...input.inconclusiveReasons,
     ...[...cycles.undecided]
       .filter(isForbidden)
       .map((anomaly) => `the search for ${anomaly} ran out of steps`),
   ].slice(0, maxExamples);
-  const details = buildDetails(findings, found, { drawn, inconclusiveReasons });
+  const details = buildDetails(input, found, { drawn, inconclusiveReasons });
   const counts = [...found].map(([anomaly, { count }]) => `${anomaly}: ${count}`).join(', ');
   const worst = [...found].find(([anomaly]) => isForbidden(anomaly));
   if (worst !== undefined) {
@@ -139,8 +139,8 @@ const maxRenderedCycleLength = 100;
  * Adds the cycles to the anomalies. Returns examples of every kind to render, the most severe
  * first.
  */
-function collectCycles(findings: TransactionFindings): readonly TransactionCycle[] {
-  const { transactions, anomalies, cycles, explainer } = findings;
+function collectCycles(input: TransactionVerdictInput): readonly TransactionCycle[] {
+  const { transactions, anomalies, cycles, explainer } = input;
   const drawn: (readonly TransactionCycle[])[] = [];
   const kinds = new Map<Anomaly, CyclesOfKind>([...cycles.shown, ...cycles.found]);
   for (const anomaly of worstFirst) {
@@ -166,8 +166,8 @@ function collectCycles(findings: TransactionFindings): readonly TransactionCycle
 }
 
 function buildDetails(
-  { transactions, consistency, details }: TransactionFindings,
-  found: ReadonlyMap<Anomaly, AnomalyFindings>,
+  { transactions, consistency, details }: TransactionVerdictInput,
+  found: ReadonlyMap<Anomaly, AnomalyTally>,
   more: {
     readonly drawn: readonly TransactionCycle[];
     readonly inconclusiveReasons: readonly string[];
@@ -177,7 +177,7 @@ function buildDetails(
   const left = findLevelsLeft(found.keys());
   const described = [...found].map(([anomaly, own]) => [
     anomaly,
-    describeFindings(transactions, anomaly, own),
+    describeTally(transactions, anomaly, own),
   ]);
   return {
     ...details,
@@ -205,10 +205,10 @@ function countOutcomes({ outcome: how }: Transactions): { ok: number; info: numb
   return counts;
 }
 
-function describeFindings(
+function describeTally(
   transactions: Transactions,
   anomaly: Anomaly,
-  { count, examples }: AnomalyFindings,
+  { count, examples }: AnomalyTally,
 ): JsonObject {
   return {
     means: describeAnomaly(anomaly),

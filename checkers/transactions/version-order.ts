@@ -1,4 +1,4 @@
-import type { Lists, Timeline } from './list-values.ts';
+import type { Lists, ElementSequence } from './list-values.ts';
 import { type Transactions, micro, outcome } from './transaction.ts';
 
 /** Means that no transaction appended the element. */
@@ -36,8 +36,8 @@ export interface VersionOrder {
    * For each key, the elements of committed transactions that no read showed. They come after all others.
    */
   readonly unseen: readonly (readonly number[])[];
-  /** The timeline that gave the order of a key. */
-  readonly main: (key: number) => Timeline | null;
+  /** The sequence that gave the order of a key. */
+  readonly main: (key: number) => ElementSequence | null;
   /** The version that a read showed; null if the read contradicts the order. */
   readonly versionOf: (read: number) => number | null;
   /**
@@ -68,19 +68,19 @@ export function orderVersions(transactions: Transactions, lists: Lists): Version
     start[key + 1] = order.length;
   });
   const ordered = { start, order: Uint32Array.from(order), position };
-  const main = (key: number): Timeline | null => mains[key] ?? null;
+  const main = (key: number): ElementSequence | null => mains[key] ?? null;
   const versionOf = createVersions(lists, main, ordered);
   const unseen = findUnseen(transactions, committed, seenIn(lists, ownBefore));
   const written = { writer, isLast, ownBefore, appendedTwice: twice };
   return { ...written, committed, ...ordered, unseen, main, versionOf };
 }
 
-function longestOf({ timelines, timelinesOf }: Lists, key: number): Timeline | null {
-  let longest: Timeline | null = null;
-  for (const number of timelinesOf[key] ?? []) {
-    const timeline = timelines[number];
-    if (timeline === undefined) continue;
-    if (timeline.elements.length > (longest?.elements.length ?? 0)) longest = timeline;
+function longestOf({ sequences, sequencesOf }: Lists, key: number): ElementSequence | null {
+  let longest: ElementSequence | null = null;
+  for (const number of sequencesOf[key] ?? []) {
+    const sequence = sequences[number];
+    if (sequence === undefined) continue;
+    if (sequence.elements.length > (longest?.elements.length ?? 0)) longest = sequence;
   }
   return longest;
 }
@@ -122,12 +122,12 @@ function findWriters(transactions: Transactions, { elements }: Lists): Writers {
 
 function findCommitted(
   { count, outcome: how }: Transactions,
-  { timelines }: Lists,
+  { sequences }: Lists,
   writer: Int32Array,
 ): Uint8Array {
   const committed = new Uint8Array(count);
   for (let at = 0; at < count; at++) if (how[at] === outcome.ok) committed[at] = 1;
-  for (const { elements } of timelines) {
+  for (const { elements } of sequences) {
     for (const element of elements) {
       const by = writer[element] ?? noTransaction;
       if (by !== noTransaction && how[by] === outcome.info) committed[by] = 1;
@@ -140,10 +140,10 @@ function findCommitted(
  * Marks the elements that reads showed, and those that their transactions appended before them,
  * whose position is known too.
  */
-function seenIn({ timelines, elements }: Lists, ownBefore: Int32Array): Uint8Array {
+function seenIn({ sequences, elements }: Lists, ownBefore: Int32Array): Uint8Array {
   const seen = new Uint8Array(elements);
-  for (const timeline of timelines) {
-    for (const shown of timeline.elements) {
+  for (const sequence of sequences) {
+    for (const shown of sequence.elements) {
       for (let each = shown; each !== -1 && seen[each] === 0; each = ownBefore[each] ?? -1) {
         seen[each] = 1;
       }
@@ -170,33 +170,33 @@ function findUnseen(
 }
 
 /**
- * Finds the version that a list shows. If a timeline agrees with the order from its beginning, the
+ * Finds the version that a list shows. If a sequence agrees with the order from its beginning, the
  * length of the list is the version. Otherwise the version is the number of elements that are in
- * the order, as far as the timeline agrees with the main one.
+ * the order, as far as the sequence agrees with the main one.
  */
 function createVersions(
-  { timelines, readTimeline, readLength }: Lists,
+  { sequences, readSequence, readLength }: Lists,
   main: VersionOrder['main'],
   { start, position }: Pick<VersionOrder, 'start' | 'position'>,
 ): VersionOrder['versionOf'] {
   const odd = new Map<number, readonly number[]>();
-  timelines.forEach((timeline, number) => {
-    const longest = main(timeline.key);
-    const ordered = (start[timeline.key + 1] ?? 0) - (start[timeline.key] ?? 0);
-    if (timeline === longest && timeline.elements.length === ordered) return;
-    odd.set(number, versionsAlong(timeline, longest?.elements ?? [], position));
+  sequences.forEach((sequence, number) => {
+    const longest = main(sequence.key);
+    const ordered = (start[sequence.key + 1] ?? 0) - (start[sequence.key] ?? 0);
+    if (sequence === longest && sequence.elements.length === ordered) return;
+    odd.set(number, versionsAlong(sequence, longest?.elements ?? [], position));
   });
   return (read) => {
-    const timeline = readTimeline[read] ?? -1;
+    const sequence = readSequence[read] ?? -1;
     const length = readLength[read] ?? 0;
-    const versions = odd.get(timeline);
+    const versions = odd.get(sequence);
     return versions === undefined ? length : (versions[length] ?? null);
   };
 }
 
-/** The version after each element, as far as the timeline agrees with the main one. */
+/** The version after each element, as far as the sequence agrees with the main one. */
 function versionsAlong(
-  { elements }: Timeline,
+  { elements }: ElementSequence,
   main: readonly number[],
   position: Int32Array,
 ): readonly number[] {

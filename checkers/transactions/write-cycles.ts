@@ -1,6 +1,6 @@
 import type { Work } from '../work.ts';
 import type { Order } from './anomaly.ts';
-import { type CycleFindings, searchCycles } from './cycle-search.ts';
+import { type CycleSearchResult, searchCycles } from './cycle-search.ts';
 import { createGraphBuilder, estimateGraphCost } from './dependency-graph.ts';
 import { addProcessOrder, addRealTimeOrder } from './order-edges.ts';
 import type { Budget } from './path-finder.ts';
@@ -23,7 +23,7 @@ export function* findWriteCycles(
   { registers: { transactions, writer } }: Accesses,
   { edges, reasons, order }: WriteOrder,
   budget: Budget,
-): Work<CycleFindings> {
+): Work<CycleSearchResult> {
   const builder = createGraphBuilder(transactions.count);
   for (let edge = 0; edge < edges.count; edge++) {
     if (!reasons.has(edges.reason(edge))) continue;

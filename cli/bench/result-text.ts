@@ -1,7 +1,7 @@
 import { formatWorld } from '../../core/cluster/cluster.ts';
 import { sumReasons } from '../../core/history/errors.ts';
 import type { Bench } from '../../core/run/bench.ts';
-import { describeSharedConditions } from '../../reports/benchmark/cell-labels.ts';
+import { describeSharedParameters } from '../../reports/benchmark/cell-labels.ts';
 import {
   type MeasuredCell,
   chooseLeadGroup,
@@ -68,7 +68,7 @@ export function formatBench(bench: Bench, outcome: BenchOutcome): string {
 function factLines(bench: Bench, { path, problem, verbose }: BenchOutcome): string[] {
   const valid = bench.rounds.filter(({ verdict }) => verdict.valid === 'valid');
   return [
-    `measured   ${oneLine(describeSharedConditions(bench.cells), 300)}`,
+    `measured   ${oneLine(describeSharedParameters(bench.cells), 300)}`,
     `valid      ${valid.length} of ${plural(bench.rounds.length, 'round')}${verbose ? '' : '; --verbose prints every cell'}`,
     `saved      ${path}/bench.json`,
     ...(bench.rounds.length === 0 ? [] : [`report     ${problem ?? `${path}/bench-report.html`}`]),

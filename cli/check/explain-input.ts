@@ -3,7 +3,7 @@ import { createCheckProcess } from '../../api/check/check-process.ts';
 import type { ExplainedEvent, ExplainedInput } from '../../histories/review/explain-input.ts';
 import { runTaskOnFile } from '../../api/check/run-task.ts';
 import { type HistoryOptions, createSettings } from '../../api/check/settings.ts';
-import { describeUnrecognized } from '../../histories/mapping/findings.ts';
+import { describeUnrecognized } from '../../histories/mapping/input-report.ts';
 import { exitCodeOf, exitCodes } from '../../core/verdict/exit-codes.ts';
 import { interruptible } from '../shared/interrupt.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';

@@ -2,7 +2,7 @@ import { Flags } from '@oclif/core';
 import { kubernetesOptions } from '../../api/options/kubernetes.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { BaseCommand } from '../shared/base-command.ts';
-import { formatFindings, listAvailableWorlds } from './format.ts';
+import { formatChecks, listAvailableWorlds } from './format.ts';
 
 export default class Doctor extends BaseCommand {
   static override readonly summary =
@@ -34,7 +34,7 @@ export default class Doctor extends BaseCommand {
       context: flags.context,
       helperImage: flags['helper-image'],
     });
-    this.say(formatFindings(findings));
+    this.say(formatChecks(findings));
     process.exitCode = listAvailableWorlds(findings).length > 0 ? exitCodes.valid : exitCodes.error;
     return { findings };
   }

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { formatFindings } from './format.ts';
+import { formatChecks } from './format.ts';
 
 it('all text starts in one column, whatever the length of a name', () => {
-  const text = formatFindings([
+  const text = formatChecks([
     { what: 'world local', state: 'good', found: 'FOUND' },
     { what: 'a name that is longer than thirty characters', state: 'info', found: 'FOUND\nFOUND' },
     { what: 'world docker', state: 'missing', found: 'FOUND '.repeat(9).trim(), help: 'FOUND' },
@@ -13,7 +13,7 @@ it('all text starts in one column, whatever the length of a name', () => {
 
 it('a command is not wrapped, so that it can be copied', () => {
   const command = `run ${'--flag '.repeat(20)}`.trim();
-  const text = formatFindings([
+  const text = formatChecks([
     { what: 'links', state: 'info', found: `use \`${command}\``, command },
   ]);
   expect(text.split('\n')).toContain(command);

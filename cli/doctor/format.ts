@@ -1,4 +1,4 @@
-import type { Finding } from '../../api/worlds/finding.ts';
+import type { MachineCheck } from '../../api/worlds/machine-check.ts';
 import { terminalWidth } from '../../reports/text-table.ts';
 import { wrapText } from '../../reports/wrap.ts';
 
@@ -6,8 +6,8 @@ import { wrapText } from '../../reports/wrap.ts';
  * Lists the worlds (environments in which a test cluster can run) that `dtest doctor` found usable
  * on this machine.
  */
-export function listAvailableWorlds(findings: readonly Finding[]): readonly string[] {
-  return findings
+export function listAvailableWorlds(checks: readonly MachineCheck[]): readonly string[] {
+  return checks
     .filter(({ what, state }) => what.startsWith('world ') && state === 'good')
     .map(({ what }) => what.slice('world '.length));
 }
@@ -16,10 +16,10 @@ export function listAvailableWorlds(findings: readonly Finding[]): readonly stri
  * Formats the results of `dtest doctor`, followed by a line that names the environments in which
  * tests can run.
  */
-export function formatFindings(findings: readonly Finding[]): string {
-  const nameWidth = Math.max(0, ...findings.map(({ what }) => what.length));
-  const rows = findings.map((finding) => formatFinding(finding, nameWidth));
-  return [...rows, '', formatAdvice(listAvailableWorlds(findings))].join('\n');
+export function formatChecks(checks: readonly MachineCheck[]): string {
+  const nameWidth = Math.max(0, ...checks.map(({ what }) => what.length));
+  const rows = checks.map((check) => formatCheck(check, nameWidth));
+  return [...rows, '', formatAdvice(listAvailableWorlds(checks))].join('\n');
 }
 
 function formatAdvice(worlds: readonly string[]): string {
@@ -33,7 +33,10 @@ const marks = { good: 'ok  ', missing: 'none', info: '    ' } as const;
 /** Keeps the last column readable beside a long name, at the price of a wider line. */
 const minTextWidth = 40;
 
-function formatFinding({ what, state, found, help, command }: Finding, nameWidth: number): string {
+function formatCheck(
+  { what, state, found, help, command }: MachineCheck,
+  nameWidth: number,
+): string {
   const name = `${marks[state]} ${what.padEnd(nameWidth)}  `;
   const width = Math.max(terminalWidth - name.length, minTextWidth);
   const text = [found, ...(help === undefined ? [] : [help])]

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import type { Finding } from '../../api/try/finding.ts';
+import type { TryCheck } from '../../api/try/try-check.ts';
 import type { TryResult } from '../../api/try/try-system.ts';
 import { formatTryResult } from './format.ts';
 
-const links: Finding = {
+const links: TryCheck = {
   did: 'cut all links',
   came: 'nothing was held back',
   expected: 'something',
@@ -20,7 +20,7 @@ it('suggests the next command, with faults that the system supports', () => {
   const run = 'next: npx dtest run register --system ./kv.ts --set a=b';
   expect(lastLine({})).toBe(run);
   expect(lastLine({ findings: [{ ...links, nemesis: 'kill' }] })).toBe(`${run} --nemesis kill`);
-  const wrong: Finding = { ...links, result: 'wrong', nemesis: 'kill' };
+  const wrong: TryCheck = { ...links, result: 'wrong', nemesis: 'kill' };
   const again = '1 to fix, then: npx dtest try ./kv.ts --set a=b';
   expect(lastLine({ valid: 'invalid', findings: [wrong] })).toBe(again);
 });

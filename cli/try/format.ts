@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
-import type { Exchange, Finding } from '../../api/try/finding.ts';
+import type { Exchange, TryCheck } from '../../api/try/try-check.ts';
 import type { TryResult } from '../../api/try/try-system.ts';
 import { findFirstError } from '../../core/cluster/log-summary.ts';
 import { nameNodesInData } from '../../reports/node-names.ts';
@@ -20,7 +20,7 @@ export function formatTryResult(
 ): string {
   const findings = nameNodesInData(tried.findings, tried);
   return [
-    ...findings.flatMap(formatFinding),
+    ...findings.flatMap(formatCheck),
     ...(findings.some(isUnexplained) ? formatLogs(tried) : []),
     ...(tried.worldFallback === undefined
       ? []
@@ -30,11 +30,11 @@ export function formatTryResult(
   ].join('\n');
 }
 
-function isUnexplained({ result, change }: Finding): boolean {
+function isUnexplained({ result, change }: TryCheck): boolean {
   return result === 'wrong' && change === undefined;
 }
 
-function formatFinding(finding: Finding): readonly string[] {
+function formatCheck(finding: TryCheck): readonly string[] {
   const { did, came, expected, result, next, exchanges = [], edit } = finding;
   const wanted = result === 'good' || result === 'skipped' ? '' : `; expected ${expected}`;
   const details = [

@@ -1,6 +1,6 @@
 import type { Clock } from '../time/clock.ts';
 import type { Cluster, Node, WorldName } from './cluster.ts';
-import type { Conditions } from '../simulation/conditions.ts';
+import type { SimulatedEnvironment } from '../simulation/environment.ts';
 import type { FaultNeeds } from '../faults/fault-needs.ts';
 import type { ReportedViolation } from '../protocol/invariant.ts';
 import type { NodeId } from './node-id.ts';
@@ -58,7 +58,7 @@ export interface WorldOptions extends FaultNeeds {
   /** The seed of the nodes' random choices and, in the simulator, of the environment's. */
   readonly seed?: number;
   /** The behavior of the simulated environment. Other worlds ignore it. */
-  readonly conditions?: Conditions;
+  readonly conditions?: SimulatedEnvironment;
   /** The time scale of the faults that are aimed at a simulated Go program. */
   readonly electionMs?: number | undefined;
   /**

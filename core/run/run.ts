@@ -1,5 +1,5 @@
 import type { WorldName } from '../cluster/cluster.ts';
-import type { Conditions } from '../simulation/conditions.ts';
+import type { SimulatedEnvironment } from '../simulation/environment.ts';
 import type { Reasons } from '../history/errors.ts';
 import type { Op } from '../history/event.ts';
 import type { Upgrade } from '../faults/fault-needs.ts';
@@ -104,7 +104,7 @@ export interface Plan {
    */
   readonly invariants?: 'off';
   /** How the simulated network, disks and clocks behave; absent in other worlds. */
-  readonly conditions?: Conditions;
+  readonly conditions?: SimulatedEnvironment;
   /**
    * The clients' operations, if the plan fixes them, as for a replay or a shrunk run. Otherwise the
    * workload generates them. They are saved separately, in `operations.jsonl`.

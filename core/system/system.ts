@@ -15,7 +15,7 @@ import type { CoveragePoint } from '../protocol/coverage-point.ts';
 import type { KnownNode } from '../cluster/known-node.ts';
 import type { LoadClient, LoadTarget, OnEnd } from './load-client.ts';
 import type { Nemesis } from '../faults/nemesis.ts';
-import type { FileSystemRules } from '../simulation/conditions.ts';
+import type { FileSystemRules } from '../simulation/environment.ts';
 import type { NodeId } from '../cluster/node-id.ts';
 import type { StartKind } from '../cluster/node-start.ts';
 import type { LeaderReports, NodeStatus } from '../cluster/node-status.ts';

@@ -27,7 +27,7 @@ interface Observation {
   readonly retried?: Outcome | undefined;
 }
 
-interface Finding extends Failure {
+interface RequestFailure extends Failure {
   readonly finding: RequestFinding;
 }
 
@@ -45,7 +45,7 @@ const lateJobDoubt =
  */
 export class ComparingRunner extends Runner {
   /** A finding is left out if another one covers it. */
-  readonly findings = new Map<Finding, Deviation>();
+  readonly findings = new Map<RequestFailure, Deviation>();
   /** The entries of `accept` that have matched. */
   readonly usedEntries = new Set<string>();
   specification: Specification;
@@ -230,7 +230,7 @@ export class ComparingRunner extends Runner {
   }
 
   /** What does not fail needs no entry, so one example for each table and column is enough. */
-  #isCovered(deviation: Deviation, others: readonly Finding[]): boolean {
+  #isCovered(deviation: Deviation, others: readonly RequestFailure[]): boolean {
     const { kind, subjects, differences } = deviation;
     const level = this.#rate(deviation);
     const alike = others
@@ -255,7 +255,7 @@ export class ComparingRunner extends Runner {
     return failure.finding.level === 'invalid' ? { run, failure } : { run };
   }
 
-  #describe(plan: Case, { steps, problem }: CaseRun, deviation: Deviation): Finding {
+  #describe(plan: Case, { steps, problem }: CaseRun, deviation: Deviation): RequestFailure {
     const { kind, subjects, differences, doubt } = deviation;
     const requests = this.#names;
     const names =

@@ -1,4 +1,4 @@
-import type { Unrecognized } from '../mapping/findings.ts';
+import type { Unrecognized } from '../mapping/input-report.ts';
 import { isTimeout } from '../../checkers/work.ts';
 import type { CheckContext } from '../../core/verdict/checker.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';

@@ -1,4 +1,4 @@
-import { type Unrecognized, describeUnrecognized } from '../mapping/findings.ts';
+import { type Unrecognized, describeUnrecognized } from '../mapping/input-report.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { ReadDiagnostics, CheckOutcome } from './check-request.ts';
 

@@ -6,7 +6,7 @@ import { inferLayout } from '../mapping/infer-layout.ts';
 import type { Layout } from '../mapping/layout.ts';
 import { matchLetterCase, respellLateFields } from '../mapping/letter-case.ts';
 import { RecordDecoder } from '../mapping/record-decoder.ts';
-import { recordGuesses, reportFindings } from './report-findings.ts';
+import { recordGuesses, publishInputReport } from './publish-input-report.ts';
 import { TimeFields } from '../mapping/time-fields.ts';
 import { createProcessNumbers } from './process-numbers.ts';
 import type { HistoryRecord } from '../record.ts';
@@ -35,16 +35,16 @@ export class FilePass {
     this.absentPaths = absent;
     this.layout = layout ?? inferLayout(beginning, mapping, null, options.checksVersions);
     this.decoder = new RecordDecoder(this.layout, options);
-    this.times = new TimeFields(this.layout, sample, this.decoder.findings);
-    for (const note of notes) this.decoder.findings.notes.add(note);
-    if (layout === undefined) recordGuesses(this.layout, this.decoder.findings);
+    this.times = new TimeFields(this.layout, sample, this.decoder.inputReport);
+    for (const note of notes) this.decoder.inputReport.notes.add(note);
+    if (layout === undefined) recordGuesses(this.layout, this.decoder.inputReport);
     options.onLayout?.(this.layout);
   }
 
   /** Spells the mapped fields that first appear after the beginning as the layout does. */
   respell(records: Batches<HistoryRecord>): Batches<HistoryRecord> {
     if (this.absentPaths.length === 0) return records;
-    const { notes } = this.decoder.findings;
+    const { notes } = this.decoder.inputReport;
     return records.mapBatches((batch) =>
       batch.map((record) => respellLateFields(record, this.absentPaths, notes)),
     );
@@ -69,7 +69,7 @@ export class FilePass {
   finish(): void {
     const { decoder, options, skipped, firstSkipped } = this;
     decoder.finish();
-    reportFindings(decoder.findings, options);
+    publishInputReport(decoder.inputReport, options);
     const names = this.processes.guesses();
     if (names !== null) options.onNote?.(names);
     if (firstSkipped === undefined) return;

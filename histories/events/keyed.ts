@@ -6,7 +6,7 @@ import {
 } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
 import { queries, updates } from '../mapping/conventions.ts';
-import { type Unrecognized, quote } from '../mapping/findings.ts';
+import { type Unrecognized, quote } from '../mapping/input-report.ts';
 
 /** Rewrites a client event into the form that checkers expect. */
 export type EventTransform = (event: OpEvent) => OpEvent;

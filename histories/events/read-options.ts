@@ -1,6 +1,6 @@
 import type { EventSummary } from './loose-event.ts';
 import type { MappingFunction } from '../mapping/mapping-function.ts';
-import type { Unrecognized } from '../mapping/findings.ts';
+import type { Unrecognized } from '../mapping/input-report.ts';
 import type { Layout } from '../mapping/layout.ts';
 import type { Mapping } from '../mapping/mapping.ts';
 import type { Ambiguity } from '../mapping/ambiguity.ts';

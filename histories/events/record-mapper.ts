@@ -3,7 +3,7 @@ import { BadInput } from '../bad-input.ts';
 import type { ReadOptions } from './read-options.ts';
 import type { MappingFunction } from '../mapping/mapping-function.ts';
 import { outcomes } from '../mapping/conventions.ts';
-import { quote } from '../mapping/findings.ts';
+import { quote } from '../mapping/input-report.ts';
 import { type Field, type Layout, isBlank } from '../mapping/layout.ts';
 import { type Mapping, type Role, roles, splitScope } from '../mapping/mapping.ts';
 import { type MappedSample, describeOmittedResults } from '../mapping/omitted-results.ts';

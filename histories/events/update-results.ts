@@ -4,7 +4,7 @@ import { isLabeledResult } from '../../checkers/models/kv.ts';
 import { parseSum } from '../../checkers/models/value.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
-import { quote } from '../mapping/findings.ts';
+import { quote } from '../mapping/input-report.ts';
 import { type Layout, nameField } from '../mapping/layout.ts';
 import { type ResultMeaning, hasInterpretedResult } from '../mapping/result-meanings.ts';
 import { type Reply, ResultSample, fitsMeaning, parseExistence } from './infer-results.ts';

@@ -1,7 +1,7 @@
 import type { Batches } from '../batches.ts';
 import { freeArray } from './free-array.ts';
 import { type Lane, createLanes } from './lanes.ts';
-import { quote } from '../mapping/findings.ts';
+import { quote } from '../mapping/input-report.ts';
 import { nameField } from '../mapping/layout.ts';
 import { type Interval, OperationTable } from './operation-table.ts';
 import { orderIntervals } from './order/intervals.ts';
@@ -27,7 +27,7 @@ export function* readWholeOperations(
   const operations = new OperationTable();
   for (const batch of records.arrays())
     for (const record of batch) addOperation(operations, record, pass);
-  const { notes } = pass.decoder.findings;
+  const { notes } = pass.decoder.inputReport;
   const order = orderIntervals(operations, (isExact) => {
     notes.add(exactTies);
     if (!isExact) notes.add(looseTies);
@@ -104,7 +104,7 @@ function addOperation(operations: OperationTable, record: HistoryRecord, pass: F
 
 function readInterval(
   { fields, where: { line } }: HistoryRecord,
-  { decoder: { get, findings }, times, layout }: FilePass,
+  { decoder: { get, inputReport }, times, layout }: FilePass,
 ): Interval {
   const start = get.start(fields);
   const end = get.end(fields);
@@ -115,7 +115,7 @@ function readInterval(
   if (durationNs !== undefined && endNs !== undefined) startNs ??= endNs - durationNs;
   if (durationNs !== undefined && startNs !== undefined) endNs ??= startNs + durationNs;
   if (startNs === undefined) {
-    findings.report(`time ${nameField(layout, 'start')}`, {
+    inputReport.report(`time ${nameField(layout, 'start')}`, {
       field: nameField(layout, 'start'),
       line,
       problem: 'this operation has no start time',
@@ -126,7 +126,7 @@ function readInterval(
   // A return that never came may be negative, or the zero value of a number or of Go's time.Time.
   if (!(Number(end) <= 0) && !(typeof end === 'string' && end.startsWith('0001-01-01'))) {
     const field = nameField(layout, 'end');
-    findings.report('negative duration', {
+    inputReport.report('negative duration', {
       field,
       line,
       problem: `this operation ends (${quote(field)}: ${quote(end)}) before it starts (${quote(start)})`,

@@ -6,7 +6,7 @@ import { FlatJsonParser } from './flat-json.ts';
 import { splitForms } from './forms.ts';
 import { parseJson } from '../json.ts';
 import { LineSplitter } from './lines.ts';
-import { quote } from '../mapping/findings.ts';
+import { quote } from '../mapping/input-report.ts';
 import { type HistoryRecord, lazily } from '../record.ts';
 import { ifSo } from '../mapping/ambiguity.ts';
 

@@ -2,8 +2,8 @@ import type { OpEvent } from '../../core/history/event.ts';
 import type { JsonObject } from '../../core/json.ts';
 import type { ReadOptions } from '../events/read-options.ts';
 import { FieldAudit } from '../mapping/field-audit.ts';
-import { Findings } from '../mapping/findings.ts';
-import { reportFindings } from '../events/report-findings.ts';
+import { InputReport } from '../mapping/input-report.ts';
+import { publishInputReport } from '../events/publish-input-report.ts';
 import { FileTotals, type RecordContext } from '../mapping/file-totals.ts';
 
 /** Every field of an `OpEvent`. The type makes a new field a compile error here. */
@@ -64,9 +64,9 @@ export function createNativeAudit(options: ReadOptions): NativeAudit {
       if (audit.needsInspection(record)) audit.inspect(record, context);
     },
     finish() {
-      const findings = new Findings();
-      audit.finish(totals, findings);
-      reportFindings(findings, options);
+      const inputReport = new InputReport();
+      audit.finish(totals, inputReport);
+      publishInputReport(inputReport, options);
     },
   };
 }

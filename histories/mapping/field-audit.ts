@@ -1,7 +1,7 @@
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
 import { etcdNames, irrelevantNames, normalizeName } from './conventions.ts';
 import type { FileTotals, RecordContext } from './file-totals.ts';
-import { type Findings, quote } from './findings.ts';
+import { type InputReport, quote } from './input-report.ts';
 import { type Field, type Layout, isBlank } from './layout.ts';
 import { UnknownField, lacksKey } from './unknown-field.ts';
 
@@ -78,25 +78,27 @@ export class FieldAudit {
     }
   }
 
-  finish(totals: FileTotals, findings: Findings): void {
+  finish(totals: FileTotals, inputReport: InputReport): void {
     if (totals.hasNumberKeys && totals.hasStringKeys) {
-      findings.notes.add('some keys are numbers and others strings; 1 and "1" are different keys');
+      inputReport.notes.add(
+        'some keys are numbers and others strings; 1 and "1" are different keys',
+      );
     }
     const harmless = [...this.irrelevant];
     const paths = [...this.unknown.keys()];
     for (const [path, field] of this.unknown) {
       if (this.options.dialect !== 'etcd' && field.canBeKey(totals))
-        findings.proposeKey(path, { ignore: [path] });
+        inputReport.proposeKey(path, { ignore: [path] });
       if (this.irrelevant.has(path)) continue;
       const problem = field.assess(totals, this.options.dialect);
-      if (problem !== null) findings.report(`unknown ${path}`, problem);
+      if (problem !== null) inputReport.report(`unknown ${path}`, problem);
       // An object that is sometimes null is listed by its fields.
       else if (!paths.some((other) => other.startsWith(`${path}.`))) harmless.push(path);
     }
     if (harmless.length === 0) return;
     const rest = harmless.length - maxListedFields;
     const listed = harmless.slice(0, maxListedFields).map(quote).join(', ');
-    findings.notes.add(`fields not used: ${listed}${rest > 0 ? `, and ${rest} more` : ''}`);
+    inputReport.notes.add(`fields not used: ${listed}${rest > 0 ? `, and ${rest} more` : ''}`);
   }
 
   private settleNew(name: string, value: Json | undefined): boolean {

@@ -1,7 +1,7 @@
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
 import { BadInput } from '../bad-input.ts';
 import type { HistoryRecord } from '../record.ts';
-import { quote } from './findings.ts';
+import { quote } from './input-report.ts';
 import { type Mapping, type ValueMap, splitScope } from './mapping.ts';
 
 /** A mapping whose fields are spelled as in one file. */

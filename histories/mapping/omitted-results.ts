@@ -1,7 +1,7 @@
 // A mapping function may use a field for the results of reads, and drop what updates return in it.
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
 import { isAcknowledgement, queries, updates } from './conventions.ts';
-import { quote } from './findings.ts';
+import { quote } from './input-report.ts';
 import { isBlank, readPath } from './layout.ts';
 import { formatValue } from './mapping.ts';
 import { findStandardOpName } from './op-names.ts';

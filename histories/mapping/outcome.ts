@@ -20,7 +20,7 @@ import {
   statusValues,
   transportError,
 } from './conventions.ts';
-import { type Findings, quote } from './findings.ts';
+import { type InputReport, quote } from './input-report.ts';
 import {
   type Field,
   type Getter,
@@ -106,7 +106,7 @@ const unqualified: Readonly<Record<Completion['type'], DecodedOutcome>> = {
 /** Combines the type, the outcome fields and the error of a completion. */
 export class OutcomeDecoder {
   private readonly layout: Layout;
-  private readonly findings: Findings;
+  private readonly inputReport: InputReport;
   private readonly sources: Source[];
   private readonly errorSources: Source[];
   private readonly scopedSources: readonly Source[];
@@ -116,9 +116,9 @@ export class OutcomeDecoder {
   /** Questions about reads that failed without an error text. */
   private readonly unexplainedFailures = new Map<Json | undefined, Ambiguity>();
 
-  constructor(layout: Layout, findings: Findings) {
+  constructor(layout: Layout, inputReport: InputReport) {
     this.layout = layout;
-    this.findings = findings;
+    this.inputReport = inputReport;
     this.getKey = compileGetter(layout.fields.key);
     this.sources = layout.fields.outcome.map((field) => createSource(field));
     this.errorSources = layout.fields.error.map((field) => createSource(field, errorValues));
@@ -136,7 +136,7 @@ export class OutcomeDecoder {
     const field: Field = { path, segments: [path], source: 'guessed', values };
     if (isError) this.errorSources.push(createSource(field, errorValues));
     else this.sources.push(createSource(field));
-    this.findings.guessedFields.add(`${isError ? 'error' : 'outcome'}=${path}`);
+    this.inputReport.guessedFields.add(`${isError ? 'error' : 'outcome'}=${path}`);
     return true;
   }
 
@@ -259,7 +259,7 @@ export class OutcomeDecoder {
     const succeeded = { condition: 'if it succeeded anyway', reading: mean('ok') };
     const isConfirmed = completion.type === 'ok' || all.some((each) => each.signal === 'ok');
     const others = [...(op === 'delete' ? [absent] : []), ...(isConfirmed ? [succeeded] : [])];
-    this.findings.addAmbiguity(ask(queries.has(op) ? absent : failed, ...others));
+    this.inputReport.addAmbiguity(ask(queries.has(op) ? absent : failed, ...others));
   }
 
   /** The flag such as `found`, if the records have one. */
@@ -281,14 +281,14 @@ export class OutcomeDecoder {
     if (isGiven || (signal !== 'refused' && signal !== 'fail')) return;
     const { path } = source.field;
     if (!isPlainNegative(value)) {
-      this.findings.noteFailure(path, value, line);
+      this.inputReport.noteFailure(path, value, line);
       return;
     }
     // The meaning of `false` depends on the operation.
     const scope = signal === 'refused' ? op : undefined;
-    if (decisive.signal === 'info') this.findings.trustFailure(path, value, scope);
+    if (decisive.signal === 'info') this.inputReport.trustFailure(path, value, scope);
     else if (statement === decisive && decidePhase(signal, op) === 'fail')
-      this.findings.doubtFailure(path, value, line, scope);
+      this.inputReport.doubtFailure(path, value, line, scope);
   }
 
   /** Reports a second field that contradicts the one that decides the outcome. */
@@ -307,10 +307,10 @@ export class OutcomeDecoder {
     // A read has no effect either way.
     if (success === undefined && queries.has(completion.op)) return;
     const isOverflow =
-      this.findings.ambiguities.size >= maxPatterns && this.errorSources.includes(source);
+      this.inputReport.ambiguities.size >= maxPatterns && this.errorSources.includes(source);
     const pattern = isOverflow ? '*' : toErrorPattern(changed, this.getKey(record));
     const doubt = success === undefined ? 'can it have taken effect?' : 'did it succeed?';
-    this.findings.addAmbiguity({
+    this.inputReport.addAmbiguity({
       question: `line ${completion.line}: this operation has ${describe(decisive)}, but also ${describe(other)}; ${doubt}`,
       assumed: translate(decisive.source.field.path, value, signal),
       alternatives: ifSo(translate(source.field.path, pattern, other.signal)),
@@ -331,15 +331,15 @@ export class OutcomeDecoder {
   finish({ hasEmptyResults }: FileTotals, isFromJepsen: boolean): void {
     // Another recorder may borrow Jepsen's field names without its conventions.
     const isBorrowed = !isFromJepsen && !hasEmptyResults;
-    this.readErrors.finish(this.findings, isCustomLayout(this.layout) || isBorrowed);
+    this.readErrors.finish(this.inputReport, isCustomLayout(this.layout) || isBorrowed);
     // A recorder that reports an absent key as a success does not also report it as a failure.
     if (!hasEmptyResults)
-      for (const each of this.unexplainedFailures.values()) this.findings.addAmbiguity(each);
+      for (const each of this.unexplainedFailures.values()) this.inputReport.addAmbiguity(each);
     for (const { field, confirmed, omitted } of this.sources) {
       for (const [op, line] of omitted) {
         // Go omits `"ok": false`, possibly in every cas of a file.
         if (!confirmed.has(op) && !(op === 'cas' && confirmed.size > 0)) continue;
-        this.findings.report(`omitted ${field.path}`, {
+        this.inputReport.report(`omitted ${field.path}`, {
           field: field.path,
           line,
           problem: `this ${op} has no ${quote(field.path)}, but successful operations have one`,
@@ -411,7 +411,7 @@ export class OutcomeDecoder {
     const phase = decidePhase(signal, op);
     const meaning = signal === 'not-found' ? signal : phase;
     if (!isGiven && !isAmbiguous && value !== meaning)
-      this.findings.guessValue(source.field.path, value, meaning);
+      this.inputReport.guessValue(source.field.path, value, meaning);
     const explanation = phase === 'ok' ? undefined : `${source.field.path}: ${formatValue(value)}`;
     const hasNoOutput = queries.has(op) ? signal === 'not-found' : source.field.op !== undefined;
     return {
@@ -428,7 +428,7 @@ export class OutcomeDecoder {
     const { source, value, completion } = observed;
     const { path } = source.field;
     const meaning = guessHttpOutcome(value, completion.op);
-    this.findings.report(`outcome ${path} ${formatValue(value)}`, {
+    this.inputReport.report(`outcome ${path} ${formatValue(value)}`, {
       field: path,
       line: completion.line,
       problem: `${describe(observed)} ${problem}`,

@@ -10,7 +10,7 @@ import {
   statusValues,
   transportError,
 } from './conventions.ts';
-import { type Findings, quote } from './findings.ts';
+import { type InputReport, quote } from './input-report.ts';
 import { formatValue } from './mapping.ts';
 import { parseWithUnit } from './times.ts';
 
@@ -47,7 +47,7 @@ export class ReadErrors {
   }
 
   /** By Jepsen's convention a failed read shows nothing, so there only a known word for "not found" is a question. */
-  finish(findings: Findings, isCustom: boolean): void {
+  finish(inputReport: InputReport, isCustom: boolean): void {
     const dropped: string[] = [];
     for (const [pattern, { path, value, op, line }] of this.ofReads) {
       const isKnown = [value].flat().some((part) => lookUpValue(errorValues, part) === 'not-found');
@@ -56,7 +56,7 @@ export class ReadErrors {
         dropped.push(quote(value));
         continue;
       }
-      findings.addAmbiguity({
+      inputReport.addAmbiguity({
         question: `line ${line}: does ${quote(path)}: ${quote(value)} mean that the ${op} found nothing?`,
         assumed: translate(path, pattern, 'info'),
         alternatives: ifSo(translate(path, pattern, 'not-found')),
@@ -65,7 +65,7 @@ export class ReadErrors {
       });
     }
     if (dropped.length === 0) return;
-    findings.notes.add(
+    inputReport.notes.add(
       `reads with errors such as ${dropped.slice(0, maxNamedErrors).join(', ')} were dropped; if one means "not found", use --map-value error:TEXT=not-found`,
     );
   }

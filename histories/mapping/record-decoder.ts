@@ -14,7 +14,7 @@ import {
   updates,
 } from './conventions.ts';
 import { FieldAudit } from './field-audit.ts';
-import { Findings, quote } from './findings.ts';
+import { InputReport, quote } from './input-report.ts';
 import {
   type Field,
   type Getter,
@@ -66,7 +66,7 @@ export type Invocation = Pick<DecodedRecord, 'op' | 'key' | 'input'>;
 
 /** Applies a layout to the records of one file, and audits whatever the layout does not cover. */
 export class RecordDecoder {
-  readonly findings = new Findings();
+  readonly inputReport = new InputReport();
   readonly outcomes: OutcomeDecoder;
   readonly get: Readonly<Record<Role, Getter>>;
   private readonly layout: Layout;
@@ -107,7 +107,7 @@ export class RecordDecoder {
       .filter((name) => name.endsWith(suffix) && options.hasCustomModel !== true)
       .map((name) => name.slice(0, -suffix.length))
       .filter((op) => updates.has(op));
-    this.outcomes = new OutcomeDecoder(layout, this.findings);
+    this.outcomes = new OutcomeDecoder(layout, this.inputReport);
     this.fieldAudit = new FieldAudit({
       dialect: layout.dialect,
       fields: Object.values(layout.fields).flat(),
@@ -117,7 +117,7 @@ export class RecordDecoder {
     this.valueAudit =
       options.hasCustomModel === true
         ? undefined
-        : new ValueAudit(layout, this.findings, options.checksVersions);
+        : new ValueAudit(layout, this.inputReport, options.checksVersions);
   }
 
   decode(record: HistoryRecord, kind: RecordKind, invocation?: Invocation): DecodedRecord {
@@ -184,22 +184,22 @@ export class RecordDecoder {
     const type = parseEventType(written);
     const field = this.layout.fields.type[0];
     if (type !== 'fail' || field === undefined) return type;
-    if (isPlainNegative(written)) this.findings.doubtFailure(field.path, written, line);
+    if (isPlainNegative(written)) this.inputReport.doubtFailure(field.path, written, line);
     else if (translateValue(field, readPath(fields, field.segments)) === undefined)
-      this.findings.noteFailure(field.path, written, line);
+      this.inputReport.noteFailure(field.path, written, line);
     return type;
   }
 
-  /** Completes the findings. */
+  /** Completes the input report. */
   finish(): void {
-    this.fieldAudit.finish(this.totals, this.findings);
+    this.fieldAudit.finish(this.totals, this.inputReport);
     this.outcomes.finish(this.totals, this.isFromJepsen);
     this.valueAudit?.finish(this.totals);
     this.doubtStatedFailures();
     const [node] = this.layout.fields.node;
     if (node === undefined || node.source === 'given' || this.totals.hasKeys) return;
     if (this.layout.dialect !== 'custom' || this.nodes.size < 2) return;
-    this.findings.proposeKey(node.path, { fields: { node: node.path } });
+    this.inputReport.proposeKey(node.path, { fields: { node: node.path } });
   }
 
   /** A recorder that never reports an indeterminate outcome may call a timeout a failure. */
@@ -207,8 +207,8 @@ export class RecordDecoder {
     const isRecorded =
       this.layout.dialect === 'custom' && this.completions >= minRecordedOperations;
     if (!isRecorded || this.hasIndeterminate || !this.hasError) return;
-    for (const [value, { path, line }] of this.findings.statedFailures)
-      this.findings.doubtFailure(path, value, line);
+    for (const [value, { path, line }] of this.inputReport.statedFailures)
+      this.inputReport.doubtFailure(path, value, line);
   }
 
   /** Whether the input field of a read contains its output or a zero value, not an argument. */
@@ -235,7 +235,7 @@ export class RecordDecoder {
     const op = this.get.operation(fields) ?? undefined;
     if (op === undefined || typeof op === 'string') return op;
     const field = nameField(this.layout, 'operation');
-    this.findings.report(`operation ${formatValue(op)}`, {
+    this.inputReport.report(`operation ${formatValue(op)}`, {
       field,
       line,
       problem: `${quote(field)}: ${quote(op)} is not the name of an operation`,
@@ -257,7 +257,7 @@ export class RecordDecoder {
     }
     if (!isZero(expected)) {
       const field = nameField(layout, 'expected');
-      this.findings.report('condition', {
+      this.inputReport.report('condition', {
         field,
         line,
         problem: `this ${op} has the expected value ${quote(expected)}, but only cas takes one`,
@@ -311,9 +311,9 @@ export class RecordDecoder {
   /** The mapping may come from a history in which no client wrote or expected this value. */
   private reportPlaceholder(op: string, init: Json): void {
     const problem = `the mapping takes a ${op} of ${quote(init)} for 'not-found', which is checked as null`;
-    if (!isBlank(init)) this.findings.notes.add(problem);
+    if (!isBlank(init)) this.inputReport.notes.add(problem);
     if (this.init !== undefined) return;
-    this.findings.addAmbiguity({
+    this.inputReport.addAmbiguity({
       question: `is ${quote(init)} the value of an absent key?`,
       assumed: { options: { init: null } },
       alternatives: ifSo({ options: { init } }),
@@ -334,7 +334,7 @@ export class RecordDecoder {
     if (key === '') return;
     const field = nameField(this.layout, 'key');
     const invoked = invocation.key === undefined ? 'none' : quote(invocation.key);
-    this.findings.report('key change', {
+    this.inputReport.report('key change', {
       field,
       line,
       problem: `this completion has the key ${quote(key)}, but its invocation has ${invoked}`,

@@ -11,7 +11,7 @@ import {
   parseWithUnit,
   timeUnits,
 } from './times.ts';
-import { type Findings, quote } from './findings.ts';
+import { type InputReport, quote } from './input-report.ts';
 import { type Layout, compileGetter, nameField } from './layout.ts';
 
 type TimeRole = 'time' | 'start' | 'end';
@@ -19,13 +19,13 @@ type TimeRole = 'time' | 'start' | 'end';
 /** Reads the times and durations of one file in nanoseconds since its first time. */
 export class TimeFields {
   private readonly layout: Layout;
-  private readonly findings: Findings;
+  private readonly inputReport: InputReport;
   private readonly clock: Clock;
   readonly units: Readonly<Record<TimeRole | 'duration', TimeUnit>>;
 
-  constructor(layout: Layout, sample: readonly JsonObject[], findings: Findings) {
+  constructor(layout: Layout, sample: readonly JsonObject[], inputReport: InputReport) {
     this.layout = layout;
-    this.findings = findings;
+    this.inputReport = inputReport;
     const main =
       (['start', 'end'] as const).find((role) => layout.fields[role].length > 0) ?? 'time';
     const times = sample
@@ -43,7 +43,7 @@ export class TimeFields {
       scale = { unit: epochUnit, source: 'guessed' };
     const isKnown = scale.source === 'stated' || epochUnit !== undefined;
     const duration = hasDuration ? this.chooseDurationUnit(scale, main, isKnown) : scale.unit;
-    if (scale.source === 'guessed') findings.notes.add(`guessed --time-unit ${scale.unit}`);
+    if (scale.source === 'guessed') inputReport.notes.add(`guessed --time-unit ${scale.unit}`);
     const end = given ?? parseUnitSuffix(nameField(layout, 'end')) ?? scale.unit;
     this.units = { time: scale.unit, start: scale.unit, end, duration };
   }
@@ -72,13 +72,13 @@ export class TimeFields {
 
   /** The units of the time and of the duration decide which operations overlap, so both must be known. */
   private chooseDurationUnit(scale: TimeScale, main: TimeRole, isScaleKnown: boolean): TimeUnit {
-    const { layout, findings } = this;
+    const { layout, inputReport } = this;
     const { durationUnit, timeUnit } = layout.mapping;
     const unit = durationUnit ?? parseUnitSuffix(nameField(layout, 'duration')) ?? timeUnit;
     if (unit !== undefined && isScaleKnown) return unit;
     const field = nameField(layout, unit === undefined ? 'duration' : main);
     const flag = unit === undefined && isScaleKnown ? '--duration-unit' : '--time-unit';
-    findings.report('unit', {
+    inputReport.report('unit', {
       field,
       problem: `the unit of ${quote(field)} is unknown (${flag} states it)`,
     });
@@ -89,7 +89,7 @@ export class TimeFields {
     const field = nameField(this.layout, role);
     const expected =
       role === 'duration' ? 'a number' : 'a number or a date such as 2026-01-31T12:00:00.5Z';
-    this.findings.report(`time ${field}`, {
+    this.inputReport.report(`time ${field}`, {
       field,
       line,
       problem: `${quote(field)}: ${quote(value)} is not ${expected}`,

@@ -13,7 +13,7 @@ import {
   statusValues,
 } from './conventions.ts';
 import { Counts, type FileTotals, type RecordContext } from './file-totals.ts';
-import { type Unrecognized, quote } from './findings.ts';
+import { type Unrecognized, quote } from './input-report.ts';
 import type { Layout } from './layout.ts';
 import { type Role, formatValue } from './mapping.ts';
 

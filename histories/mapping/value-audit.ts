@@ -9,7 +9,7 @@ import {
   queries,
   updates,
 } from './conventions.ts';
-import { type Findings, type Unrecognized, quote } from './findings.ts';
+import { type InputReport, type Unrecognized, quote } from './input-report.ts';
 import {
   type Getter,
   type Layout,
@@ -27,7 +27,7 @@ import { hasInterpretedResult } from './result-meanings.ts';
 /** Finds inputs and outputs that the built-in checkers would drop or misread. */
 export class ValueAudit {
   private readonly layout: Layout;
-  private readonly findings: Findings;
+  private readonly inputReport: InputReport;
   private readonly isCustom: boolean;
   private readonly checksVersions: boolean;
   /** False if the "output" of a write is only its input field. */
@@ -41,10 +41,10 @@ export class ValueAudit {
   private structuredRead: RecordContext | undefined;
   private readsScalars = false;
 
-  constructor(layout: Layout, findings: Findings, checksVersions = false) {
+  constructor(layout: Layout, inputReport: InputReport, checksVersions = false) {
     this.checksVersions = checksVersions;
     this.layout = layout;
-    this.findings = findings;
+    this.inputReport = inputReport;
     this.isCustom = isCustomLayout(layout);
     const isSeparate = hasSeparateOutput(layout);
     this.updatesHaveOutput = isSeparate || layout.shape === 'events';
@@ -64,8 +64,8 @@ export class ValueAudit {
     if (isInvocation) this.checkInput(op, input, line);
     if (context.output === false && this.isCustom && definiteRefusals.has(op)) {
       const field = nameField(this.layout, 'output');
-      if (!isOk) this.findings.trustFailure(field, false, op);
-      else if (context.isOutcomeAssumed) this.findings.doubtFailure(field, false, line, op);
+      if (!isOk) this.inputReport.trustFailure(field, false, op);
+      else if (context.isOutcomeAssumed) this.inputReport.doubtFailure(field, false, line, op);
     }
     if (!isOk || (this.checksVersions && hasVersion(context.output))) return;
     if (queries.has(op)) this.checkQuery(op, context, this.getOtherValue?.(fields) ?? null);
@@ -119,7 +119,7 @@ export class ValueAudit {
     const field = nameField(this.layout, 'output');
     const isSum = op === 'add' && typeof output === 'number';
     if (!this.isCustom && !isSum) {
-      this.findings.notes.add(`the output of ${op} differs from its input and is not checked`);
+      this.inputReport.notes.add(`the output of ${op} differs from its input and is not checked`);
       return;
     }
     const step =
@@ -153,7 +153,7 @@ export class ValueAudit {
   }
 
   private report(role: Role, kind: string, problem: Omit<Unrecognized, 'field'>): void {
-    this.findings.report(`${kind} ${role}`, { field: nameField(this.layout, role), ...problem });
+    this.inputReport.report(`${kind} ${role}`, { field: nameField(this.layout, role), ...problem });
   }
 }
 

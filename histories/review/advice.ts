@@ -1,7 +1,7 @@
 // Finds flags that resolve unrecognized input. A flag is advised only if the history supports it.
 import { findPartitionPoint } from '../../core/collections/binary-search.ts';
 import { type Reading, mergeReadings } from '../mapping/ambiguity.ts';
-import type { Unrecognized } from '../mapping/findings.ts';
+import type { Unrecognized } from '../mapping/input-report.ts';
 import { formatValue } from '../mapping/mapping.ts';
 import { type Operation, operationsOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';

@@ -7,8 +7,8 @@ import { count, digits, plural, rate } from '../format.ts';
  * load, it names only what differs between the given cells.
  */
 export function describeCell(cell: BenchCell, all: readonly BenchCell[]): string {
-  const shared = listSharedConditions(all);
-  const varying = listConditions(cell, all).filter((text) => !shared.includes(text));
+  const shared = listSharedParameters(all);
+  const varying = listParameters(cell, all).filter((text) => !shared.includes(text));
   const { load } = cell;
   const clients = plural(load.clients, 'client');
   const offered = load.kind === 'open' ? `${rate(load.rate)} from ${clients}` : clients;
@@ -27,7 +27,7 @@ export function describeCellById({ cells }: Pick<Bench, 'cells'>, id: string): s
 }
 
 /** Formats the value of `ObjectiveFound.conditions`: `n3 r0.5 v16`. */
-export function formatConditionsId({
+export function formatParametersId({
   nodes,
   mix,
   valueBytes,
@@ -42,28 +42,28 @@ export function describeSearch(
   { cells }: Pick<Bench, 'cells'>,
   { conditions = '' }: ObjectiveFound,
 ): string {
-  const cell = cells.find((each) => formatConditionsId(each) === conditions);
-  return cell === undefined ? conditions : listConditions(cell, cells).slice(0, -1).join(', ');
+  const cell = cells.find((each) => formatParametersId(each) === conditions);
+  return cell === undefined ? conditions : listParameters(cell, cells).slice(0, -1).join(', ');
 }
 
 /** Describes the conditions that all cells share, such as `3 nodes, 128-byte values, no fault`. */
-export function describeSharedConditions(cells: readonly BenchCell[]): string {
-  return listSharedConditions(cells).join(', ');
+export function describeSharedParameters(cells: readonly BenchCell[]): string {
+  return listSharedParameters(cells).join(', ');
 }
 
 /** Every cell of a benchmark is described against the same list. */
-const sharedConditions = new WeakMap<readonly BenchCell[], readonly string[]>();
+const sharedParameters = new WeakMap<readonly BenchCell[], readonly string[]>();
 
-function listSharedConditions(cells: readonly BenchCell[]): readonly string[] {
-  const known = sharedConditions.get(cells);
+function listSharedParameters(cells: readonly BenchCell[]): readonly string[] {
+  const known = sharedParameters.get(cells);
   if (known !== undefined) return known;
-  const [first = [], ...others] = cells.map((cell) => listConditions(cell, cells));
+  const [first = [], ...others] = cells.map((cell) => listParameters(cell, cells));
   const shared = first.filter((text, at) => others.every((each) => each[at] === text));
-  sharedConditions.set(cells, shared);
+  sharedParameters.set(cells, shared);
   return shared;
 }
 
-function listConditions(cell: BenchCell, all: readonly BenchCell[]): readonly string[] {
+function listParameters(cell: BenchCell, all: readonly BenchCell[]): readonly string[] {
   const { nodes, mix, valueBytes, fault } = cell;
   return [
     plural(nodes, 'node'),

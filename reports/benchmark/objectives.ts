@@ -1,8 +1,8 @@
 import type { Bench, ObjectiveFound } from '../../core/run/bench.ts';
-import type { Finding } from '../comparison/findings.ts';
+import type { Headline } from '../comparison/headlines.ts';
 import { count, plural } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
-import { describeSearch, formatConditionsId } from './cell-labels.ts';
+import { describeSearch, formatParametersId } from './cell-labels.ts';
 import { findLimit } from './cells.ts';
 
 /**
@@ -12,7 +12,7 @@ import { findLimit } from './cells.ts';
 export function describeObjective(
   bench: Bench,
   objective: ObjectiveFound,
-): Pick<Finding, 'sentence'> & { readonly outcome?: 'inconclusive' } {
+): Pick<Headline, 'sentence'> & { readonly outcome?: 'inconclusive' } {
   const { subject, objective: text, rate, tried } = objective;
   const conditions = describeSearch(bench, objective);
   const where = conditions === '' ? subject : `${subject} (${conditions})`;
@@ -40,7 +40,7 @@ function isLimited(
   const cell = cells.find(
     (each) =>
       each.subject === subject &&
-      formatConditionsId(each) === conditions &&
+      formatParametersId(each) === conditions &&
       each.load.kind === 'open' &&
       each.load.rate === rate,
   );

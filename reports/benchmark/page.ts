@@ -1,7 +1,7 @@
 import type { Bench } from '../../core/run/bench.ts';
 import { mergeValidity } from '../../core/verdict/verdict.ts';
 import type { Comparison, MetricOutcome } from '../comparison/comparison.ts';
-import { listFindings } from '../comparison/findings.ts';
+import { listComparisonHeadlines } from '../comparison/headlines.ts';
 import { renderChangeSection } from '../comparison/page.ts';
 import { comparisonStyle } from '../comparison/style.ts';
 import { renderRanking } from '../comparison/tables.ts';
@@ -22,7 +22,7 @@ import { renderPage } from '../page/frame.ts';
 import { renderHtmlTable } from '../table.ts';
 import { markVerdict } from '../verdict-marks.ts';
 import { type MeasuredCell, summarizeCells, groupBySubject } from './cells.ts';
-import { describeSharedConditions } from './cell-labels.ts';
+import { describeSharedParameters } from './cell-labels.ts';
 import { chartSection, renderChartGrid } from './chart-section.ts';
 import type { BenchCharts, ChartSection } from './charts.ts';
 import { buildBenchTable } from './metrics-table.ts';
@@ -77,16 +77,16 @@ function resultSection(
 ): Markup {
   const validity = mergeValidity(bench.rounds.map(({ verdict }) => verdict.valid));
   const valid = validity === 'valid' && (bench.failures ?? []).length > 0 ? 'unknown' : validity;
-  const findings = listHeadlines(bench, comparison);
-  const [first, ...others] = findings;
-  const isOpen = findings.some(({ outcome }) => outcome === 'inconclusive');
+  const headlines = listHeadlines(bench, comparison);
+  const [first, ...others] = headlines;
+  const isOpen = headlines.some(({ outcome }) => outcome === 'inconclusive');
   const openTone = first?.outcome === 'inconclusive' ? 'unknown' : 'open';
   const tone = valid === 'valid' && isOpen ? openTone : valid;
   const problems = listProblems(bench).slice(0, 20);
   const notes = [...others.map(({ sentence }) => sentence), ...listNotes(bench).flat()];
   const passed = markup`<p>${renderMark(markVerdict('valid'))}: every round passed the check.</p>`;
   return markup`<section id="verdict" class="verdict ${tone}">
-<p class="about small">${renderValue(bench.name, 200)}: ${shorten(describeSharedConditions(bench.cells), 200)};
+<p class="about small">${renderValue(bench.name, 200)}: ${shorten(describeSharedParameters(bench.cells), 200)};
 ${plural(bench.cells.length, 'cell')}, ${plural(bench.rounds.length, 'round')},
 started ${formatStartTime(bench.startedAt)} UTC</p>
 <h1><span class="word value">${shorten(first?.sentence ?? 'Nothing was measured', 600)}</span></h1>
@@ -107,7 +107,9 @@ function listHeadlines(
   if (bench.objectives.length > 0 && comparison === null) {
     return bench.objectives.map((objective) => describeObjective(bench, objective));
   }
-  return comparison === null ? describePeaks(summarizeCells(bench)) : listFindings(comparison);
+  return comparison === null
+    ? describePeaks(summarizeCells(bench))
+    : listComparisonHeadlines(comparison);
 }
 
 /**

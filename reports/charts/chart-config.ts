@@ -12,7 +12,7 @@ export function chartConfig(
 ): ChartConfiguration<'scatter'> {
   const size = theme.fontSize;
   const lanes = laneSpace(definition, theme);
-  const isTimeline =
+  const isTimeSeries =
     definition.series[0]?.drawn === 'line' && (definition.xAxis ?? 'time') === 'time';
   const font = { family: theme.font, size };
   const heading = (text: string, scale: number, bottom: number) => ({
@@ -36,8 +36,8 @@ export function chartConfig(
       font,
       color: theme.text,
       interaction: {
-        mode: isTimeline ? 'index' : 'nearest',
-        intersect: !isTimeline,
+        mode: isTimeSeries ? 'index' : 'nearest',
+        intersect: !isTimeSeries,
       },
       scales: {
         x: buildXAxis(definition, theme),

@@ -2,7 +2,7 @@ import { cell } from '../markup/markdown-text.ts';
 import { formatMarkdownTable } from '../table.ts';
 import { verdictStyles } from '../verdict-marks.ts';
 import type { Comparison, ComparedMetric } from './comparison.ts';
-import { chooseTone, listOtherFindings } from './findings.ts';
+import { chooseTone, listOtherHeadlines } from './headlines.ts';
 import { describeConfidence } from './format.ts';
 import { buildGateTable, buildChangeTable, buildRankingTable } from './tables.ts';
 
@@ -19,7 +19,7 @@ export function renderComparisonMarkdown(comparison: Comparison): string {
   const { emoji } = verdictStyles[chooseTone(comparison)];
   const parts = [
     `## ${emoji} ${cell(reason, 500)}`,
-    ...listOtherFindings(comparison).map((each) => cell(each, 500)),
+    ...listOtherHeadlines(comparison).map((each) => cell(each, 500)),
     `Baseline ${cell(baseline?.label ?? '')} against ${candidates.map(({ label }) => cell(label)).join(', ')}.`,
     formatMarkdownTable(buildGateTable(comparison, 3)),
     formatMarkdownTable(buildRankingTable(comparison)),

@@ -3,7 +3,7 @@ import { oneLine } from '../markup/one-line.ts';
 import { shorten } from '../markup/visible.ts';
 import { formatTextTable } from '../table.ts';
 import type { Comparison } from './comparison.ts';
-import { listOtherFindings } from './findings.ts';
+import { listOtherHeadlines } from './headlines.ts';
 import { describeConfidence, markGate } from './format.ts';
 import { buildChangeTable, buildRankingTable } from './tables.ts';
 
@@ -20,7 +20,7 @@ const maxBriefNotes = 4;
 /** Formats the answer for the terminal: the summary, the ranking and the gates. */
 export function formatConclusion(comparison: Comparison, options: TextOptions): string {
   return joinParagraphs([
-    [comparison.reason, ...listOtherFindings(comparison)].map((line) => oneLine(line, 500)),
+    [comparison.reason, ...listOtherHeadlines(comparison)].map((line) => oneLine(line, 500)),
     [formatTextTable(buildRankingTable(comparison), options)],
     comparison.gates.flatMap((gate) => [
       `gate  ${oneLine(gate.text, 100)}  ${markGate(gate).text}`,

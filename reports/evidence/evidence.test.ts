@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { invalidRun, staleRead } from '../testing/invalid-run.ts';
-import { type Bar, type TimelineItem, barHeight, layOut } from './layout.ts';
+import { type Bar, type LaneItem, barHeight, layOut } from './layout.ts';
 import { type Violation, listViolations } from './violations.ts';
 
 function listIn(details: JsonObject): Violation[] {
@@ -58,7 +58,7 @@ function withOperation(change: JsonObject): JsonObject {
   return { ...staleRead, operations: [{ ...operations[0], ...change }, ...operations.slice(1)] };
 }
 
-const items: fc.Arbitrary<TimelineItem[]> = fc.array(
+const items: fc.Arbitrary<LaneItem[]> = fc.array(
   fc
     .record({
       lane: fc.constantFrom('process 1', 'process 2', 'n1'),
@@ -79,7 +79,7 @@ const items: fc.Arbitrary<TimelineItem[]> = fc.array(
 
 const end = (bar: Bar): number => bar.x + bar.width;
 
-describe('a timeline', () => {
+describe('a lane chart', () => {
   it('keeps the order of starts and ends exactly', () => {
     fc.assert(
       fc.property(items, (drawn) => {

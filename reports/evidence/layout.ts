@@ -1,7 +1,7 @@
 import { shorten } from '../markup/visible.ts';
 
-/** Something that a timeline shows: an operation, a fault, a period of leadership or a node's step. */
-export interface TimelineItem {
+/** Something that a lane chart shows: an operation, a fault, a period of leadership or a node's step. */
+export interface LaneItem {
   readonly lane: string;
   readonly fromNs: number;
   /** Null if it never ended. Equal to `fromNs` for an instant. */
@@ -15,8 +15,8 @@ export interface TimelineItem {
   readonly description: string;
 }
 
-/** The layout of a timeline, in pixels. */
-export interface Timeline {
+/** The layout of a lane chart, in pixels. */
+export interface LaneChartLayout {
   readonly width: number;
   readonly height: number;
   readonly lanes: readonly {
@@ -30,7 +30,7 @@ export interface Timeline {
 }
 
 export interface Bar {
-  readonly item: TimelineItem;
+  readonly item: LaneItem;
   readonly x: number;
   readonly y: number;
   readonly width: number;
@@ -45,9 +45,9 @@ const topSpace = 26;
 const characterWidth = 7.3;
 
 /** Lays out items in lanes, in the order in which the lanes first occur. Overlapping items get separate rows. */
-export function layOut(items: readonly TimelineItem[]): Timeline {
+export function layOut(items: readonly LaneItem[]): LaneChartLayout {
   const { xOf, end } = layOutColumns(items);
-  const lanes: Timeline['lanes'][number][] = [];
+  const lanes: LaneChartLayout['lanes'][number][] = [];
   const bars: Bar[] = [];
   let y = topSpace;
   for (const [label, own] of Map.groupBy(items, ({ lane }) => lane)) {
@@ -64,7 +64,7 @@ export function layOut(items: readonly TimelineItem[]): Timeline {
     lanes.push({ y, height: rowEnds.length * rowHeight, label });
     y += rowEnds.length * rowHeight;
   }
-  const ticks: Timeline['ticks'][number][] = [];
+  const ticks: LaneChartLayout['ticks'][number][] = [];
   for (const [timeNs, x] of xOf)
     if (x - (ticks.at(-1)?.x ?? -Infinity) >= 92) ticks.push({ x, timeNs });
   const width = Math.max(end, ...bars.map((bar) => bar.x + bar.width)) + 28;
@@ -76,7 +76,7 @@ export function layOut(items: readonly TimelineItem[]): Timeline {
  * root of the time, so that a timeout does not squeeze everything else, and are widened until each
  * label fits its bar.
  */
-function layOutColumns(items: readonly TimelineItem[]): { xOf: Map<number, number>; end: number } {
+function layOutColumns(items: readonly LaneItem[]): { xOf: Map<number, number>; end: number } {
   const times = [...new Set(items.flatMap(({ fromNs, toNs }) => [fromNs, toNs ?? fromNs]))].sort(
     (one, other) => one - other,
   );
@@ -100,7 +100,7 @@ function layOutColumns(items: readonly TimelineItem[]): { xOf: Map<number, numbe
 }
 
 /** The width that an item's text needs. */
-function measure({ label, caption }: TimelineItem): number {
+function measure({ label, caption }: LaneItem): number {
   const [first = 0, second = 0] = [label, caption].map((text) =>
     countColumns(shorten(text, maxLabelLength)),
   );

@@ -53,7 +53,7 @@ export function listViolations({ checker, valid, details = {}, parts = [] }: Ver
     ...filterItems(details.breaches, isInvariantViolation).map(fromInvariant),
     ...filterItems(details.failures, isFailure).map((each) => fromFailure(each, checker)),
     ...filterItems(details.cycles, isCycle).map(fromCycle),
-    ...(valid === 'invalid' ? listFindings(details) : []),
+    ...(valid === 'invalid' ? listExamples(details) : []),
     ...parts.flatMap(listViolations),
   ];
 }
@@ -155,7 +155,7 @@ const standardNames: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** The examples of each kind of finding that a checker counted. */
-function listFindings(details: JsonObject): Violation[] {
+function listExamples(details: JsonObject): Violation[] {
   return Object.entries(details).flatMap(([field, found]) =>
     filterItems(isObject(found) && found.examples, isObject).flatMap((example) => {
       const { words, node, value, least } = example;
@@ -170,7 +170,7 @@ function listFindings(details: JsonObject): Violation[] {
         // A sum outside its bounds is not a value that anything wrote.
         value: least === undefined ? value : undefined,
         elements: listElements(example),
-        references: listFindingReferences(example),
+        references: listExampleReferences(example),
       };
     }),
   );
@@ -182,7 +182,7 @@ function listElements({ list }: JsonObject): Access[] {
   return list.elements.map((value) => ({ key, value }));
 }
 
-function listFindingReferences({ events, transactions }: JsonObject): Reference[] {
+function listExampleReferences({ events, transactions }: JsonObject): Reference[] {
   if (isList(events)) {
     return events.map((index, at) => ({
       matches: ({ invoke, complete }) => invoke.index === index || complete?.index === index,

@@ -1,7 +1,7 @@
 import { labelInvariant } from '../../core/protocol/display-labels.ts';
-import type { TimelineItem } from '../evidence/layout.ts';
+import type { LaneItem } from '../evidence/layout.ts';
 import { drawCycle } from '../evidence/ring.ts';
-import { drawTimeline } from '../evidence/timeline.ts';
+import { drawLaneChart } from '../evidence/lane-chart.ts';
 import { type Violation, listViolations } from '../evidence/violations.ts';
 import { findCounterexample } from '../evidence/witness.ts';
 import { plural } from '../format.ts';
@@ -27,18 +27,18 @@ export function renderExplanationSection(
   const items = listItems(explanation);
   const isTimed = !steps.some(({ when }) => when.startsWith('event'));
   return markup`<section id="explanation"><h2>What happened</h2>
-${items.length > 1 && renderTimeline(items, isTimed)}
+${items.length > 1 && renderLaneChart(items, isTimed)}
 <div class="cycle"><ol class="story">${steps.map(renderStep)}</ol>${violation.kind === 'cycle' && drawCycle(violation.cycle, 'cycle')}</div>
 ${notes.map((note) => markup`<p class="value">${clip(note, 1000)}</p>`)}
 ${shrink !== null && markup`<p>To find out which faults are necessary:</p>${renderCommand(shrink, 'shrink')}`}
 ${others}</section>`;
 }
 
-function renderTimeline(items: readonly TimelineItem[], isTimed: boolean): Markup {
+function renderLaneChart(items: readonly LaneItem[], isTimed: boolean): Markup {
   return markup`<div class="failure"><p class="small faint">
 The order from left to right is exact, but long waits are compressed.
 The numbers are those of the steps below, and ✗ marks the one that exposed the violation.
-On a narrow screen, scroll sideways for the others.</p>${drawTimeline(items, isTimed)}</div>`;
+On a narrow screen, scroll sideways for the others.</p>${drawLaneChart(items, isTimed)}</div>`;
 }
 
 function renderStep(step: ExplainedStep): Markup {
@@ -57,13 +57,13 @@ ${quoted.length > 0 && quotation}</li>`;
 const maxLanesPerStep = 3;
 
 /** Puts operations in the lanes of their clients, and everything else in those of the nodes. */
-function listItems({ steps, leaders }: Explanation): TimelineItem[] {
+function listItems({ steps, leaders }: Explanation): LaneItem[] {
   // An observation without a node sums up the run, and has no place in a lane.
   const dated = steps.filter(
     ({ when, kind, nodes }) => when !== '' && (kind !== 'observation' || nodes.length > 0),
   );
   const firstNs = Math.min(...dated.map(({ timeNs }) => timeNs));
-  const numbered = dated.flatMap((step): TimelineItem[] => {
+  const numbered = dated.flatMap((step): LaneItem[] => {
     const { kind, who, nodes, timeNs, endNs = timeNs, isBlamed, label, text } = step;
     const styles = { operation: 'operation', fault: 'fault', role: 'leader' } as const;
     const own = kind === 'fault' ? nodes : [who.replace(/^client/u, 'process')];
@@ -84,7 +84,7 @@ function listItems({ steps, leaders }: Explanation): TimelineItem[] {
       ({ node, fromNs }) =>
         !dated.some((step) => step.kind === 'role' && step.who === node && step.timeNs === fromNs),
     )
-    .map(({ node, role, fromNs, toNs }): TimelineItem => ({
+    .map(({ node, role, fromNs, toNs }): LaneItem => ({
       lane: node,
       fromNs: Math.max(fromNs, firstNs),
       toNs,
@@ -94,7 +94,7 @@ function listItems({ steps, leaders }: Explanation): TimelineItem[] {
       caption: '',
       description: `${node} is ${role}`,
     }));
-  const isClient = ({ lane }: TimelineItem): number => Number(lane.startsWith('process '));
+  const isClient = ({ lane }: LaneItem): number => Number(lane.startsWith('process '));
   return [...numbered, ...leading].sort(
     (one, other) =>
       isClient(other) - isClient(one) ||

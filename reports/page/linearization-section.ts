@@ -1,8 +1,8 @@
 import type { Linearization } from '../../core/verdict/evidence.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import type { TimelineItem } from '../evidence/layout.ts';
+import type { LaneItem } from '../evidence/layout.ts';
 import { listLinearizations } from '../evidence/linearizations.ts';
-import { drawTimeline } from '../evidence/timeline.ts';
+import { drawLaneChart } from '../evidence/lane-chart.ts';
 import { count, plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { shorten } from '../markup/visible.ts';
@@ -35,7 +35,7 @@ function renderKey({ key, order, omitted }: Linearization): Markup {
     operations.length < total
       ? `the first ${count(operations.length)} of ${count(total)} steps`
       : plural(total, 'step');
-  const items = operations.map(({ process, callNs, returnNs, label, state }, at): TimelineItem => ({
+  const items = operations.map(({ process, callNs, returnNs, label, state }, at): LaneItem => ({
     lane: `process ${process}`,
     fromNs: callNs,
     toNs: returnNs,
@@ -48,5 +48,5 @@ function renderKey({ key, order, omitted }: Linearization): Markup {
   // A history without timestamps has event indexes as times.
   const isTimed = operations.some(({ callNs, returnNs }) => (returnNs ?? callNs) - callNs >= 1000);
   return markup`<article class="failure linearization"><h3 class="value">${name}: ${extent}</h3>
-${drawTimeline(items, isTimed)}</article>`;
+${drawLaneChart(items, isTimed)}</article>`;
 }

@@ -5,7 +5,7 @@ import type { PlannedFault } from '../../core/run/run.ts';
 import { Injector } from './injector.ts';
 import type { FaultLoopOptions, NumberedFault } from './loop-options.ts';
 import { OpenFaults } from './open-faults.ts';
-import { type Step, Timeline } from './timeline.ts';
+import { type Step, FaultSequence } from './fault-sequence.ts';
 
 /** Injects the planned faults at their times, and heals them. */
 export interface FaultLoop {
@@ -33,7 +33,7 @@ export interface FaultLoop {
 export function createFaultLoop(options: FaultLoopOptions): FaultLoop {
   const { faults, firstId = 0, pace } = options;
   const injector = new Injector(options);
-  const timeline = new Timeline(injector, options);
+  const sequence = new FaultSequence(injector, options);
   const openFaults = new OpenFaults(injector, options);
   const all = faults.map((planned, index) => ({ id: firstId + index, planned }));
   const exact = all.filter(({ planned }) => isExact(planned));
@@ -62,7 +62,7 @@ export function createFaultLoop(options: FaultLoopOptions): FaultLoop {
     async run() {
       // All other faults are healed before the first failure is reported.
       const outcomes = await Promise.allSettled([
-        timeline.run(exact, onStep),
+        sequence.run(exact, onStep),
         ...open.map(async (each) => finish(each, await openFaults.run(each))),
       ]);
       const broken = outcomes.find((each) => each.status === 'rejected');
@@ -72,8 +72,8 @@ export function createFaultLoop(options: FaultLoopOptions): FaultLoop {
     active: () => injector.listActive().map(({ fault }) => fault.summary),
     isKindPending: () => [...unfinished].some(isPending),
     delayNs: () => injector.measureBusyNs(),
-    postponedNs: () => (unfinished.size === 0 ? 0 : (pace?.delayNs() ?? timeline.measureLagNs())),
-    lagNs: () => timeline.measureLagNs(),
+    postponedNs: () => (unfinished.size === 0 ? 0 : (pace?.delayNs() ?? sequence.measureLagNs())),
+    lagNs: () => sequence.measureLagNs(),
     exactFaultsBegun: begun.promise,
   };
 }

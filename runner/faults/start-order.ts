@@ -30,7 +30,7 @@ export function withStartOrder(nemesis: Nemesis, context: RunContext): Nemesis {
 /** Gives up silently, because the wait for recovery reports a node that stays down. */
 async function waitUntilResponding(
   nodes: readonly NodeId[],
-  { test: { plan, clock, system }, cluster, observer, stopConditions: { signal } }: RunContext,
+  { test: { plan, clock, system }, cluster, observer, earlyStop: { signal } }: RunContext,
 ): Promise<void> {
   const endNs = clock.nowNs() + getRecoveryTimeoutMs(plan.world, system.traits) * 1e6;
   while (!signal.aborted && clock.nowNs() < endNs) {

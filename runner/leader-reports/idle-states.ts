@@ -14,8 +14,8 @@ const maxRests = 6;
 export async function sampleStates({
   test,
   observer,
-  stopConditions: { signal },
-}: Pick<RunContext, 'test' | 'observer' | 'stopConditions'>): Promise<void> {
+  earlyStop: { signal },
+}: Pick<RunContext, 'test' | 'observer' | 'earlyStop'>): Promise<void> {
   const { reports } = observer;
   const shards = [...(reports?.shards.values() ?? [])];
   if (reports === undefined || shards.every(({ nodesWithHashes }) => nodesWithHashes.size === 0))

@@ -31,21 +31,21 @@ export async function recoverFromFaults(
   run: RunContext,
   { driver, mainEndNs, unhealed, isDecided }: MainPhase,
 ): Promise<Aftermath> {
-  const { test, workers, stopConditions } = run;
+  const { test, workers, earlyStop } = run;
   const isWorthWaiting = !isDecided && unhealed === null;
   using longWait = isWorthWaiting ? new RecoveryWait(run) : undefined;
   const context = { ...run, longWait };
-  const isHealed = (): boolean => unhealed === null && stopConditions.explainLostControl() === null;
+  const isHealed = (): boolean => unhealed === null && earlyStop.explainLostControl() === null;
   const facts = await verifyHealingIfPossible(context, unhealed);
   const notRecovered = await waitUntilHealthy(context, unhealed);
-  await workers.awaitLateResponses(stopConditions.signal);
+  await workers.awaitLateResponses(earlyStop.signal);
   if (isDecided) {
     const recovery = await readBack(context, notRecovered);
     const storesNoData = isHealed() && test.plan.fullRestart && !(await shouldRestart(context));
     return { ...recovery, facts: { ...facts, ...(storesNoData && { storesNoData }) } };
   }
   const recovery = await checkRecovery(context, { driver, mainEndNs, notRecovered });
-  if (!isHealed() || stopConditions.violated()) return { ...recovery, facts };
+  if (!isHealed() || earlyStop.violated()) return { ...recovery, facts };
   const splitBrain =
     recovery.phases.healing.status === 'failed' ? await detectSplitBrain(context) : undefined;
   if (splitBrain !== undefined) return { ...recovery, facts, splitBrain };
@@ -66,19 +66,14 @@ async function findOutage(
 }
 
 async function verifyHealingIfPossible(
-  {
-    test,
-    cluster,
-    start,
-    stopConditions,
-  }: Pick<RunContext, 'test' | 'cluster' | 'start' | 'stopConditions'>,
+  { test, cluster, start, earlyStop }: Pick<RunContext, 'test' | 'cluster' | 'start' | 'earlyStop'>,
   unhealed: string | null,
 ): Promise<Cluster['facts']> {
   const { world, faults } = test.plan;
   if (!worldTraits[world].canProbeLinks || faults.length === 0 || unhealed !== null) return {};
   return verifyHealing(cluster, { plan: test.plan, nemeses: start.nemeses }).catch(
     (error: unknown) => {
-      if (stopConditions.explainLostControl() === null) throw error;
+      if (earlyStop.explainLostControl() === null) throw error;
       return {};
     },
   );
@@ -92,7 +87,7 @@ async function waitUntilHealthy(
   context: RunContext,
   unhealed: string | null,
 ): Promise<string | null> {
-  const { stopConditions } = context;
-  if (stopConditions.violated()) return null;
-  return unhealed ?? stopConditions.explainLostControl() ?? recoverWithRestarts(context);
+  const { earlyStop } = context;
+  if (earlyStop.violated()) return null;
+  return unhealed ?? earlyStop.explainLostControl() ?? recoverWithRestarts(context);
 }

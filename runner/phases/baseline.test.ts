@@ -8,7 +8,7 @@ import {
   createStore,
 } from '../testing/scripted-cluster.ts';
 import { classifyReason } from '../verdict/failure-kind.ts';
-import { defaultConditions } from '../../worlds/simulator/conditions.ts';
+import { defaultEnvironment } from '../../worlds/simulator/environment.ts';
 
 const unclear = { phase: 'fail', reason: 'unclear', error: 'no field "value"' } as const;
 const brief = { nemesis: 'none', time: '1s' };
@@ -83,12 +83,12 @@ describe('the baseline gives UNKNOWN and shows the exchange', () => {
 
 it('the failed baselines of a simulated program state their delays, and are of one kind', async () => {
   const slow = {
-    ...defaultConditions,
-    network: { ...defaultConditions.network, loss: 0.05, reordering: 0.1 },
+    ...defaultEnvironment,
+    network: { ...defaultEnvironment.network, loss: 0.05, reordering: 0.1 },
     goroutines: { stallingLocks: 0.1, maxStallMs: 50 },
   };
   const reasons: string[] = [];
-  for (const conditions of [defaultConditions, slow]) {
+  for (const conditions of [defaultEnvironment, slow]) {
     const run = await runScript({ respond: () => rejected }, brief, (plan) => ({
       ...plan,
       hasOpaqueNodes: true,

@@ -2,7 +2,7 @@ import type { Cluster } from '../../core/cluster/cluster.ts';
 import type { Op, OpEvent } from '../../core/history/event.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { rngOf } from '../../core/math/rng.ts';
-import type { Conditions } from '../../core/simulation/conditions.ts';
+import type { SimulatedEnvironment } from '../../core/simulation/environment.ts';
 import { listClientNodes } from '../../core/system/roles.ts';
 import { type SmokeTest, readDeadlineMs, writeDeadlineMs } from '../../core/workload/smoke-test.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
@@ -209,7 +209,7 @@ function toVerdict(system: Test['system'], problem: Problem, plan?: Test['plan']
   };
 }
 
-function formatDelays({ network, disk, goroutines }: Conditions): string {
+function formatDelays({ network, disk, goroutines }: SimulatedEnvironment): string {
   const delayMs = network.delayMs[1] + (network.reordering > 0 ? network.slowMs[1] : 0);
   const stallMs = goroutines?.stallingLocks === 0 ? 0 : (goroutines?.maxStallMs ?? 0);
   return [

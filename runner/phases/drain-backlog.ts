@@ -14,8 +14,8 @@ const maxDrainNs = 300e9;
 export async function drainBacklog({
   test,
   observer,
-  stopConditions,
-}: Pick<RunContext, 'test' | 'observer' | 'stopConditions'>): Promise<number> {
+  earlyStop,
+}: Pick<RunContext, 'test' | 'observer' | 'earlyStop'>): Promise<number> {
   if (!mustServeEverything(test)) return 0;
   const { clock } = test;
   const countApplied = async (): Promise<number> => {
@@ -25,7 +25,7 @@ export async function drainBacklog({
   const startNs = clock.nowNs();
   let drainedNs = 0;
   let before = await countApplied();
-  while (drainedNs < maxDrainNs && !stopConditions.violated()) {
+  while (drainedNs < maxDrainNs && !earlyStop.violated()) {
     await clock.sleep(pollIntervalMs);
     const applied = await countApplied();
     if (applied - before <= maxIdleEntries) break;

@@ -50,7 +50,7 @@ export async function readKeysOnEveryNode(
   context: RunContext,
   options: KeyReadOptions,
 ): Promise<KeyReadResult> {
-  const { test, recorder, workers, listener, stopConditions } = context;
+  const { test, recorder, workers, listener, earlyStop } = context;
   const { clock, plan, workload } = test;
   const reading = new Reading(context, workload.finalReads?.(plan, recorder.history()) ?? []);
   const deadlineNs = deadlinesMs[options.stage] * 1e6;
@@ -58,7 +58,7 @@ export async function readKeysOnEveryNode(
   const isLate = (): boolean => clock.nowNs() > endNs;
   // Reads of keys without a result continue for as long as they make progress.
   const isOver = (): boolean =>
-    stopConditions.violated() ||
+    earlyStop.violated() ||
     (options.stage === 'readback' ? isLate() : clock.nowNs() > reading.progressNs + deadlineNs);
   const turns = Math.ceil(workers.nodes.length / plan.concurrency);
 

@@ -41,7 +41,7 @@ export interface MainPhase {
  * it, then heals the faults.
  */
 export async function runMainPhase(context: RunContext): Promise<MainPhase> {
-  const { test, cluster, recorder, observer, workers, meter, stopConditions, listener } = context;
+  const { test, cluster, recorder, observer, workers, meter, earlyStop, listener } = context;
   const { plan, clock } = test;
   const { nemeses } = context.start;
   const formerLeader = findClientLeader(plan);
@@ -76,8 +76,8 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
     source.stop();
     ended.abort();
   };
-  stopConditions.signal.addEventListener('abort', stop, { once: true });
-  if (stopConditions.signal.aborted) stop();
+  earlyStop.signal.addEventListener('abort', stop, { once: true });
+  if (earlyStop.signal.aborted) stop();
   meter.enter('running', { recorder, observer, faults });
   void warnOfIdleLinks(context, ended.signal).catch(() => undefined);
   let isDecided = false;
@@ -88,7 +88,7 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
       test.workload.finalGenerator === undefined &&
       test.world.time === undefined
     ) {
-      stopConditions.onViolation();
+      earlyStop.onViolation();
       return;
     }
     isDecided = true;
@@ -100,12 +100,12 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   injecting.catch(stop);
   const heal = async (): Promise<string | null> => {
     stop();
-    stopConditions.signal.removeEventListener('abort', stop);
+    earlyStop.signal.removeEventListener('abort', stop);
     stabilizeNetwork(test, cluster);
     meter.enter('healing', { recorder, observer, faults });
     // Faults cannot be healed in a cluster that is out of control.
     await Promise.allSettled([injecting]);
-    return stopConditions.explainLostControl() ?? injecting;
+    return earlyStop.explainLostControl() ?? injecting;
   };
   const tracked = trackOperations(source, trackers);
   const worked = workers.work(run?.clients.wrap(tracked) ?? tracked, recorder).then(() =>

@@ -48,9 +48,9 @@ export function startRecording(
   sink: EventSink,
   cleanup: AsyncDisposableStack,
 ): Recording {
-  const { test, cluster, start, listener, stopConditions } = ready;
+  const { test, cluster, start, listener, earlyStop } = ready;
   const { system, clock } = test;
-  const recorder = createRecorder(sink, clock, stopConditions.see);
+  const recorder = createRecorder(sink, clock, earlyStop.see);
   // The run's clock starts after the baseline.
   for (const event of start.baselineEvents) recorder.append({ ...event, timeNs: 0 });
   const observer = observe({

@@ -54,13 +54,13 @@ const restartDowntimeMs = 200;
  * every kind of operation has succeeded again, and reads every key on every node.
  */
 export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Promise<Recovery> {
-  const { test, recorder, meter, observer, stopConditions } = context;
+  const { test, recorder, meter, observer, earlyStop } = context;
   const { driver, mainEndNs } = main;
   let { notRecovered } = main;
   let resumed: ResumeResult | undefined;
   let restart: Restart | undefined;
   let early: FinalState | null = null;
-  const isReady = (): boolean => notRecovered === null && !stopConditions.violated();
+  const isReady = (): boolean => notRecovered === null && !earlyStop.violated();
   const listPhases = (finished: Partial<Recovery['phases']>): Recovery['phases'] => ({
     // After a violation, the run does not wait for the nodes to become ready.
     healing: isReady() || notRecovered !== null ? finishPhase(notRecovered) : unfinished,
@@ -74,7 +74,7 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
   // Further updates can end the lag of a replica that would stay behind without them.
   if (isReady() && test.plan.hasOpaqueNodes && test.plan.operations === undefined)
     lag = await catchUp();
-  if (isReady() && !stopConditions.signal.aborted && (await shouldRestart(context))) {
+  if (isReady() && !earlyStop.signal.aborted && (await shouldRestart(context))) {
     early = await settleBeforeRestart(context);
     if (early !== null && isStuck(early.settling?.outcome)) {
       const finalReads = finishPhase(describeUnread(early.reads));
@@ -91,7 +91,7 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
     const sinceNs = Math.max(findLastFault(context).timeNs, mainEndNs - recentNs);
     resumed = await resumeWorkload(context, driver, { stage: 'resume', sinceNs });
   }
-  if (stopConditions.violated()) return { phases: listPhases({}) };
+  if (earlyStop.violated()) return { phases: listPhases({}) };
   if (isReady() && resumed !== undefined && resumed.failing.length > 0)
     await restartReplicas(context);
   if (isReady() && resumed?.isComplete === true) lag ??= await catchUp();
@@ -103,7 +103,7 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
   const finalReads = finishPhase(describeUnread(reads));
   const restarted = restart?.isDone === true;
   const isComplete = resumed.isComplete && (restarted || test.plan.fullRestart !== true);
-  if (stopConditions.signal.aborted && !isComplete) {
+  if (earlyStop.signal.aborted && !isComplete) {
     return { phases: listPhases({ finalReads }), settling };
   }
   const recovery = createRecoveryVerdict(context, { resumed, reads, restarted, settling });
@@ -165,7 +165,7 @@ interface Restart {
  * before any write, which could trigger a lazy recovery.
  */
 async function restartAllNodes(context: RunContext, driver: WorkloadDriver): Promise<Restart> {
-  const { test, recorder, meter, stopConditions } = context;
+  const { test, recorder, meter, earlyStop } = context;
   const { plan } = test;
   meter.say('restarting all nodes');
   await readKeysOnEveryNode(context, { stage: 'readback', retry: true });
@@ -187,7 +187,7 @@ async function restartAllNodes(context: RunContext, driver: WorkloadDriver): Pro
   }
   const isFailing =
     (plan.operations === undefined && load.failing.length > 0) || load.failingNodes.length > 0;
-  if (killing === undefined && (isFailing || stopConditions.signal.aborted)) {
+  if (killing === undefined && (isFailing || earlyStop.signal.aborted)) {
     return { isDone: false, load, notRecovered: null };
   }
   const notRecovered = (await startKilling()) ?? (await recoverWithRestarts(context));
@@ -205,11 +205,11 @@ async function restartAllNodes(context: RunContext, driver: WorkloadDriver): Pro
  * reads can then check what they did to it before they got stuck. The run cannot become valid.
  */
 async function restartReplicas(context: RunContext): Promise<void> {
-  const { test, meter, stopConditions } = context;
+  const { test, meter, earlyStop } = context;
   const nodes = listFaultableRoles(test.plan).flatMap((role) =>
     role.kind === 'replicas' ? role.nodes : [],
   );
-  if (nodes.length === 0 || test.plan.fullRestart !== true || stopConditions.signal.aborted) return;
+  if (nodes.length === 0 || test.plan.fullRestart !== true || earlyStop.signal.aborted) return;
   meter.say('restarting the replicas, which no longer serve clients');
   await createRestart(context, { nodes }).run();
   await recoverWithRestarts(context);
@@ -217,7 +217,7 @@ async function restartReplicas(context: RunContext): Promise<void> {
 
 /** Creates a loop that kills all nodes, or the given ones, and starts them again. */
 function createRestart(context: RunContext, targets: Pick<PlannedFault, 'nodes'> = {}): FaultLoop {
-  const { test, cluster, recorder, observer, stopConditions } = context;
+  const { test, cluster, recorder, observer, earlyStop } = context;
   const { plan, clock } = test;
   const { nemeses } = context.start;
   return createFaultLoop({
@@ -230,7 +230,7 @@ function createRestart(context: RunContext, targets: Pick<PlannedFault, 'nodes'>
     observer,
     clock,
     recorder,
-    signal: stopConditions.signal,
+    signal: earlyStop.signal,
     traits: test.system.traits,
   });
 }

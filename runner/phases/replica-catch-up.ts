@@ -23,8 +23,8 @@ export function stabilizeNetwork({ clock }: Test, cluster: Cluster): void {
  * compares their states. The phase fails with the nodes that lag at the deadline.
  */
 export async function waitForReplicas(context: RunContext): Promise<PhaseOutcome> {
-  const { test, cluster, observer, stopConditions } = context;
-  if (stopConditions.violated()) return unfinished;
+  const { test, cluster, observer, earlyStop } = context;
+  if (earlyStop.violated()) return unfinished;
   if (!hasQuiescence(cluster) || test.plan.hasOpaqueNodes) return finishPhase(null);
   const { clock } = test;
   // A node with a damaged disk may never catch up.

@@ -65,7 +65,7 @@ export async function resumeWorkload(
   driver: WorkloadDriver,
   { stage: name, sinceNs, minMs = 0, onSuccess }: ResumeOptions,
 ): Promise<ResumeResult> {
-  const { test, recorder, workers, stopConditions } = context;
+  const { test, recorder, workers, earlyStop } = context;
   const tally = new Tally(sinceNs, test.workload.setup ?? []);
   const service = new NodeService(listNodesThatMustServe(context), () =>
     context.observer.statusSamples.at(-1),
@@ -86,7 +86,7 @@ export async function resumeWorkload(
     !isReplay && tally.isComplete() && areNodesBack() && recorder.nowNs() >= startNs + minMs * 1e6;
 
   let overloadedTurns = 0;
-  while (!isDone() && !stopConditions.signal.aborted) {
+  while (!isDone() && !earlyStop.signal.aborted) {
     if (recorder.nowNs() >= endNs) {
       if ((await context.longWait?.extend()) !== true) break;
       // One turn for each group of nodes, and one to replace the connections that have died meanwhile.
@@ -102,7 +102,7 @@ export async function resumeWorkload(
       service.add(event);
       hasSent = true;
       if (isDone()) onSuccess?.();
-      if (isDone() || stopConditions.signal.aborted) source.stop();
+      if (isDone() || earlyStop.signal.aborted) source.stop();
     };
     const isActive = chooseActiveWorkers(context, overloadedTurns);
     const take: WorkSource['take'] = (worker) =>
@@ -122,7 +122,7 @@ export async function resumeWorkload(
     endNs += await drainBacklog(context);
     overloadedTurns++;
   }
-  await workers.awaitLateResponses(stopConditions.signal);
+  await workers.awaitLateResponses(earlyStop.signal);
   const failingNodes = service.listFailing();
   const sample = context.observer.statusSamples.at(-1);
   return {

@@ -56,15 +56,15 @@ export async function readWithoutDeadline(
   context: RunContext,
   retry: boolean,
 ): Promise<FinalState> {
-  const { test, meter, stopConditions } = context;
+  const { test, meter, earlyStop } = context;
   meter.say('reading every key on every node');
   await runFinalOperations(context, retry);
   const reads = await readKeysOnEveryNode(context, { stage: 'recovery', retry });
-  const { signal } = stopConditions;
+  const { signal } = earlyStop;
   if (!retry || signal.aborted || !(await mayOnlyLag(context))) return { reads };
   meter.say(`a node lacks an update; reading again in ${defaultSettleMs / 1000} s`);
   await test.clock.sleep(defaultSettleMs + 1, signal);
-  if (!stopConditions.signal.aborted)
+  if (!earlyStop.signal.aborted)
     await readKeysOnEveryNode(context, { stage: 'recovery', retry: false });
   return { reads };
 }
@@ -141,7 +141,7 @@ async function pollUntilSettled(
   context: RunContext,
   { settleMs, retry, isFinal }: PollOptions,
 ): Promise<FinalState> {
-  const { test, recorder, meter, stopConditions } = context;
+  const { test, recorder, meter, earlyStop } = context;
   const startNs = recorder.nowNs();
   const elapsedMs = (): number => (recorder.nowNs() - startNs) / 1e6;
   meter.say('reading every key on every node');
@@ -152,7 +152,7 @@ async function pollUntilSettled(
     const isUnchanged = before?.results.symmetricDifference(poll.results).size === 0;
     let outcome = isUnchanged ? null : await assess(context, poll);
     if (afterMs >= settleMs) outcome ??= 'timed-out';
-    if (stopConditions.signal.aborted) outcome ??= 'interrupted';
+    if (earlyStop.signal.aborted) outcome ??= 'interrupted';
     if (outcome !== null) {
       const stage = isFinal(outcome) ? 'recovery' : 'readback';
       for (const event of poll.events) recorder.append({ ...event, stage });
@@ -170,7 +170,7 @@ async function pollUntilSettled(
     // The interval grows with the wait, which bounds the error of the measurement to about a tenth.
     const intervalMs = Math.min(maxIntervalMs, Math.max(minIntervalMs, elapsedMs() / 10));
     const leftMs = Math.max(0, settleMs - elapsedMs()) + 1;
-    await test.clock.sleep(Math.min(intervalMs, leftMs), stopConditions.signal);
+    await test.clock.sleep(Math.min(intervalMs, leftMs), earlyStop.signal);
   }
 }
 
@@ -201,8 +201,8 @@ async function assess(
   {
     test: { plan, workload },
     recorder,
-    stopConditions,
-  }: Pick<RunContext, 'test' | 'recorder' | 'stopConditions'>,
+    earlyStop,
+  }: Pick<RunContext, 'test' | 'recorder' | 'earlyStop'>,
   { events, results }: Poll,
 ): Promise<Settling['outcome'] | null> {
   const checker = workload.checker({
@@ -210,7 +210,7 @@ async function assess(
     checkerOptions: { ...plan.checkerOptions, settleMs: 0 },
   });
   const history = historyOf([...recorder.since(0), ...events]);
-  const { signal } = stopConditions;
+  const { signal } = earlyStop;
   // A checker that throws does so again after the run, when the cluster is stopped and its logs are saved.
   const verdict = await Promise.resolve()
     .then(() => checker.check(history, { signal }))
@@ -232,7 +232,7 @@ const finalOperationsDeadlineMs = 30_000;
  * operation succeeds: the leader may have stepped down before the first request arrived.
  */
 async function runFinalOperations(context: RunContext, retry: boolean): Promise<void> {
-  const { test, recorder, workers, stopConditions } = context;
+  const { test, recorder, workers, earlyStop } = context;
   const { clock, plan } = test;
   const before = { ...recorder.counts };
   const hasOnlyFailed = ({ ok, fail, info }: Recorder['counts']): boolean =>
@@ -244,7 +244,7 @@ async function runFinalOperations(context: RunContext, retry: boolean): Promise<
     const source = createPhaseSource(context, 'final', generator);
     const cancel = clock.after((endNs - clock.nowNs()) / 1e6, () => source.stop());
     await exhaustSource(source, context).finally(cancel);
-    if (!retry || !hasOnlyFailed(recorder.counts) || stopConditions.violated()) return;
+    if (!retry || !hasOnlyFailed(recorder.counts) || earlyStop.violated()) return;
     await workers.extendTimeout();
     await workers.rotate();
     endNs += await drainBacklog(context);

@@ -27,9 +27,9 @@ interface Rivals {
  * still claim to lead one election at the `--settle` deadline, and with nothing as soon as they do not.
  */
 export async function detectSplitBrain(
-  context: Pick<RunContext, 'test' | 'recorder' | 'observer' | 'meter' | 'stopConditions'>,
+  context: Pick<RunContext, 'test' | 'recorder' | 'observer' | 'meter' | 'earlyStop'>,
 ): Promise<Verdict | undefined> {
-  const { test, observer, meter, stopConditions } = context;
+  const { test, observer, meter, earlyStop } = context;
   const { system, plan, clock } = test;
   const mustElectOne =
     system.driver.reportsLeader === true &&
@@ -38,7 +38,7 @@ export async function detectSplitBrain(
   if (!mustElectOne) return undefined;
   const settleMs = plan.checkerOptions?.settleMs ?? defaultDeadlineMs;
   const healedNs = findLastFault(context).timeNs;
-  for (let polls = 0; !stopConditions.signal.aborted; polls++) {
+  for (let polls = 0; !earlyStop.signal.aborted; polls++) {
     const { timeNs, statuses } = await observer.look();
     const rivals = findRivals(observer.statusSamples, timeNs);
     if (rivals === undefined) return undefined;
@@ -50,7 +50,7 @@ export async function detectSplitBrain(
     // The leaders keep changing.
     if (overtimeNs > minOverlapNs && polls * pollIntervalMs * 1e6 > minOverlapNs) return undefined;
     if (polls === 0) meter.say(`waiting up to ${settleMs / 1000} s (--settle) for a single leader`);
-    await clock.sleep(pollIntervalMs, stopConditions.signal);
+    await clock.sleep(pollIntervalMs, earlyStop.signal);
   }
   return undefined;
 }

@@ -7,7 +7,7 @@ import { getSimulatorLimits } from '../../core/simulation/simulator-limits.ts';
 import { UnsupportedUse } from '../../core/simulation/unsupported-use.ts';
 import { messageOf } from '../../core/message-of.ts';
 import { hasStorage } from '../../core/cluster/real-node.ts';
-import type { ClusterContext, StartFindings } from '../run-context.ts';
+import type { ClusterContext, StartFacts } from '../run-context.ts';
 import { createNotReadyVerdict, runBaseline } from './baseline.ts';
 import { prepareCluster } from './prepare-cluster.ts';
 import { NotReady, SeveralLeaders } from './readiness.ts';
@@ -19,7 +19,7 @@ import type { JudgedCrash } from '../verdict/crashes.ts';
 import { runPreflight } from '../faults/check-faults.ts';
 
 /** A start after which clients can begin. */
-export interface Start extends StartFindings {
+export interface Start extends StartFacts {
   readonly baseline: Verdict | undefined;
   /** The operations of the baseline that the history must begin with. */
   readonly baselineEvents: readonly OpEvent[];
@@ -76,7 +76,7 @@ interface Readiness {
  * user-defined cluster that runs but never forms.
  */
 async function checkReadiness(context: ClusterContext): Promise<Readiness> {
-  const { test, cluster, listener, stopConditions, meter } = context;
+  const { test, cluster, listener, earlyStop, meter } = context;
   const { plan, system } = test;
   const timers = test.world.time === undefined ? test.clock : listener.realTimers;
   using monitor = monitorStart(cluster.nodes, timers ?? test.clock, timers && listener.onNote);
@@ -96,7 +96,7 @@ async function checkReadiness(context: ClusterContext): Promise<Readiness> {
   const isSimulated = !worldTraits[plan.world].hasRealProcesses;
   // A violated invariant or an exception is a finding, which a failed baseline must not hide.
   const hasViolation = (): boolean =>
-    isSimulated && (stopConditions.violated() || (cluster.thrown ?? []).length > 0);
+    isSimulated && (earlyStop.violated() || (cluster.thrown ?? []).length > 0);
   try {
     await prepareCluster(test, cluster, startListener, say);
   } catch (error) {

@@ -3,7 +3,7 @@ import { nodeIds } from '../../core/cluster/node-id.ts';
 import { collectFaultNeeds, isStreamFault } from '../../core/faults/fault-needs.ts';
 import { assertFaultsSupported } from '../faults/check-faults.ts';
 import { withAdministration } from '../faults/administrator.ts';
-import { createStopConditions } from '../stop-conditions.ts';
+import { createEarlyStop } from '../early-stop.ts';
 import { type FinalLogs, saveLogsOnDispose } from '../logs/read.ts';
 import { createProgressMeter } from '../progress.ts';
 import { explainInterruption } from './readiness.ts';
@@ -22,25 +22,21 @@ export async function startCluster(
   cleanup: AsyncDisposableStack,
 ): Promise<StartedCluster> {
   const { system, clock } = test;
-  const stopConditions = createStopConditions(test, listener);
+  const earlyStop = createEarlyStop(test, listener);
   const meter = cleanup.use(createProgressMeter(test, listener));
   meter.enter('starting');
-  const starting = startNodes(test, { meter, stopConditions, listener });
+  const starting = startNodes(test, { meter, earlyStop, listener });
   const started = cleanup.use(await explainInterruption(starting, listener));
   const cluster = withAdministration(started, system, clock);
   const logs = cleanup.use(saveLogsOnDispose(cluster, test, listener.onLog));
   assertFaultsSupported(test, cluster);
   cleanup.defer(async () => system.driver.close?.());
-  return { test, cluster, listener, meter, stopConditions, logs };
+  return { test, cluster, listener, meter, earlyStop, logs };
 }
 
 function startNodes(
   { plan, system, world, cluster, nemeses }: Test,
-  {
-    meter,
-    stopConditions,
-    listener,
-  }: Pick<ClusterContext, 'meter' | 'stopConditions' | 'listener'>,
+  { meter, earlyStop, listener }: Pick<ClusterContext, 'meter' | 'earlyStop' | 'listener'>,
 ): Promise<Cluster> {
   // A world refuses to start if it cannot meet a need, which an optional fault must not cause.
   const needed = plan.faults.filter(({ isOptional }) => isOptional !== true);
@@ -68,7 +64,7 @@ function startNodes(
     onLog: listener.onLog,
     onNodes: listener.onNodes,
     onWarning: (message) => listener.onNote?.(`warning: ${message}`),
-    onControlLost: stopConditions.onControlLost,
-    onInvariantViolation: stopConditions.onInvariantViolation,
+    onControlLost: earlyStop.onControlLost,
+    onInvariantViolation: earlyStop.onInvariantViolation,
   });
 }

@@ -10,7 +10,7 @@ import {
 import { isExact } from '../../core/faults/planned-fault.ts';
 import type { PlannedFault, RunWarning } from '../../core/run/run.ts';
 import type { NumberedFault } from '../faults/loop-options.ts';
-import { listSteps } from '../faults/timeline.ts';
+import { listSteps } from '../faults/fault-sequence.ts';
 import type { RecordedRun } from './run-faults.ts';
 
 type ScheduledRun = Pick<RecordedRun, 'plan' | 'history'>;

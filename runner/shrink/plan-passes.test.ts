@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Plan } from '../../core/run/run.ts';
 import { oneOf, integerSetting } from '../../core/options/setting-kinds.ts';
-import { defaultConditions } from '../../worlds/simulator/conditions.ts';
+import { defaultEnvironment } from '../../worlds/simulator/environment.ts';
 import { listPlanPasses } from './plan-passes.ts';
 import { type Test, shrink } from './search.ts';
 
@@ -29,8 +29,8 @@ const wild: Plan = {
   thresholds: [],
   settings: { reads: 'local', batch: '7' },
   conditions: {
-    ...defaultConditions,
-    network: { ...defaultConditions.network, loss: 0.1, reordering: 0.2, holds: true },
+    ...defaultEnvironment,
+    network: { ...defaultEnvironment.network, loss: 0.1, reordering: 0.2, holds: true },
   },
   operations: Array.from({ length: 200 }, (_, at) => ({
     worker: at % 10,
@@ -50,7 +50,7 @@ const wild: Plan = {
 
 const smallest = (fails: (plan: Plan) => boolean): Promise<Plan> => {
   const test: Test<Plan> = (plan) => Promise.resolve(fails(plan) ? plan : null);
-  const passes = listPlanPasses({ settings, calm: defaultConditions });
+  const passes = listPlanPasses({ settings, calm: defaultEnvironment });
   const search = { passes, tests: [test], isSpent: () => false };
   return shrink(wild, search).then(({ best }) => best);
 };
@@ -70,8 +70,8 @@ it('keeps exactly what the failure needs, and resets everything else', async () 
   expect([plan.nemesis, plan.nodes, plan.concurrency]).toEqual([['pause'], 4, 3]);
   expect(plan.settings).toEqual({ reads: 'local', batch: '256' });
   expect(plan.conditions).toEqual({
-    ...defaultConditions,
-    network: { ...defaultConditions.network, loss: 0.025 },
+    ...defaultEnvironment,
+    network: { ...defaultEnvironment.network, loss: 0.025 },
   });
   expect(plan.faults[0]?.durationMs).toBe(100);
   expect(plan.timeMs).toBeLessThan(10_000);
@@ -94,7 +94,7 @@ it('tries only the operations just before the failure, since bisection may lose 
     const isLucky = left === 1 || left < 0.1;
     return Promise.resolve(isLucky && values.has(197) && values.has(199) ? plan : null);
   };
-  const passes = listPlanPasses({ settings, calm: defaultConditions });
+  const passes = listPlanPasses({ settings, calm: defaultEnvironment });
   const { best } = await shrink(wild, { passes, tests: [test], isSpent: () => false });
   expect(best.operations?.map(({ value }) => value)).toEqual([
     192, 193, 194, 195, 196, 197, 198, 199,

@@ -8,7 +8,7 @@ import {
   createEvidenceOnlyPass,
   thinningPass,
 } from './big-cuts.ts';
-import { conditionsPass } from './conditions-pass.ts';
+import { environmentPass } from './environment-pass.ts';
 import { ddmin } from './ddmin.ts';
 import { getPlannedOperations, withFaults, withOperations } from './plan-parts.ts';
 import type { Pass, Search } from './search.ts';
@@ -37,7 +37,7 @@ export function listPlanPasses({ settings, calm, clue }: PassesOptions): readonl
     thinningPass,
     groupPass('clients', 'worker'),
     groupPass('keys', 'key'),
-    conditionsPass(calm),
+    environmentPass(calm),
     listPass('operations', getPlannedOperations, withOperations),
     { name: 'nodes', run: fewerNodes },
     { name: 'clients', run: renumberWorkers },

@@ -4,7 +4,7 @@
  */
 import type { Plan } from '../../core/run/run.ts';
 import type { Witness } from '../../core/verdict/witness.ts';
-import { getEndMs } from '../faults/timeline.ts';
+import { getEndMs } from '../faults/fault-sequence.ts';
 import { faultsPass } from './plan-passes.ts';
 import type { Pass } from './search.ts';
 import { earlier, listTimes } from './time-passes.ts';

@@ -64,10 +64,10 @@ export function assessFaults(
   const faults = kinds.map((kind): FaultEffect => {
     const all = windows.filter((window) => window.fault === kind && !window.isCheck);
     const injected = all.filter((window) => window.activeNs !== undefined);
-    const findings = injected.map((window) => assessFault(window, run));
-    const own = injected.filter((_, at) => findings[at] === true);
+    const results = injected.map((window) => assessFault(window, run));
+    const own = injected.filter((_, at) => results[at] === true);
     const whyNoEffect =
-      findings.find((finding) => typeof finding === 'string') ??
+      results.find((result) => typeof result === 'string') ??
       all.find(({ error }) => error !== undefined)?.error;
     effective.push(...own);
     return {
@@ -92,10 +92,10 @@ interface RunRecord extends Observations, AssessmentOptions {
 }
 
 /** Whether a fault had an effect. A string is a specific reason why it had none. */
-type Finding = boolean | string;
+type EffectResult = boolean | string;
 
 /** Prefers counts taken where the fault acts. Symptoms that clients see are the last resort. */
-function assessFault(window: FaultWindow, run: RunRecord): Finding {
+function assessFault(window: FaultWindow, run: RunRecord): EffectResult {
   const { fault, hasData, tally, dropped, impaired } = window;
   const { counter, endangers } = getEvidence(run.nemeses, fault);
   if (hasData === false) {
@@ -158,7 +158,7 @@ function adviseOnIdleLinks({ facts }: RunRecord): string {
 /** An operation this slow was held up by the cut, and not by a busy machine. */
 const minStallNs = 0.5e9;
 
-function assessPartition(window: FaultWindow, run: RunRecord): Finding {
+function assessPartition(window: FaultWindow, run: RunRecord): EffectResult {
   const { links, lifetimes, windows } = run;
   if (links?.error !== undefined) return 'what it blocked is unknown';
   if (links !== undefined && lifetimes !== undefined) {

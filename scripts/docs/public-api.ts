@@ -47,13 +47,30 @@ export function readPublicApi(root: string): ApiItem[] {
   if (module === undefined || aliasesStart < 0) {
     throw new Error(`expected ${entry} to be a module with the comment "${aliasesComment}"`);
   }
-  return checker
+  const exported = checker
     .getExportsOfModule(module)
     .filter((symbol) => findDeclaration(symbol).getStart() < aliasesStart)
     .sort((a, b) => findDeclaration(a).pos - findDeclaration(b).pos)
-    .map((symbol) => resolveExport(checker, symbol))
-    .filter(isDocumented)
-    .map((symbol) => readItem(checker, symbol, root));
+    .map((symbol) => ({ publicName: symbol.name, symbol: resolveExport(checker, symbol) }))
+    .filter(({ symbol }) => isDocumented(symbol));
+  const publicNames = new Map(exported.map(({ symbol, publicName }) => [symbol.name, publicName]));
+  return exported.map(({ symbol }) => applyNames(readItem(checker, symbol, root), publicNames));
+}
+
+/** A type may be exported under another name than it has in the source. Users see only that name. */
+function applyNames(item: ApiItem, publicNames: ReadonlyMap<string, string>): ApiItem {
+  const rename = (code: string): string =>
+    code.replaceAll(/\w+/g, (word) => publicNames.get(word) ?? word);
+  return {
+    ...item,
+    name: rename(item.name),
+    declaration: rename(item.declaration),
+    fields: item.fields.map((field) => ({
+      ...field,
+      type: rename(field.type),
+      declaredIn: field.declaredIn && rename(field.declaredIn),
+    })),
+  };
 }
 
 function findDeclaration(symbol: ts.Symbol): ts.Declaration {

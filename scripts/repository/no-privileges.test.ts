@@ -159,7 +159,7 @@ const exceptions: readonly Exception[] = [
   },
   {
     files: ['workloads/maelstrom/kafka-checker.ts'],
-    imports: ['checkers/findings.ts', 'checkers/models/value.ts'],
+    imports: ['checkers/violations.ts', 'checkers/models/value.ts'],
     reason:
       'It formats findings for the reports, whose form is not promised. Custom checkers return `evidence`.',
   },

@@ -3,7 +3,7 @@ import { getDistanceDefaults, resolveSettings } from '../../api/plan/settings.ts
 import { nodeIds } from '../../core/cluster/node-id.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import type { Settings } from '../../core/options/settings.ts';
-import { defaultConditions } from '../../worlds/simulator/conditions.ts';
+import { defaultEnvironment } from '../../worlds/simulator/environment.ts';
 import { createSimulatedWorld } from '../../worlds/simulator/world.ts';
 import { bundledSystems } from '../index.ts';
 
@@ -33,8 +33,8 @@ async function countRoundTrips(name: string, given: Settings, rttMs: number) {
       settings,
       seed: 1,
       conditions: {
-        network: { ...defaultConditions.network, delayMs: [rttMs / 2, rttMs / 2] },
-        disk: { ...defaultConditions.disk, syncMs: [0.01, 0.01] },
+        network: { ...defaultEnvironment.network, delayMs: [rttMs / 2, rttMs / 2] },
+        disk: { ...defaultEnvironment.disk, syncMs: [0.01, 0.01] },
         clocks: { drift: 0 },
       },
     });

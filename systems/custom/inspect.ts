@@ -3,7 +3,7 @@ import type { Outcome } from '../../core/history/event.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { Client, NodeStatus } from '../../core/system/system.ts';
 import type { StartHooks } from './after-start.ts';
-import { needsCondition } from './clients/classify.ts';
+import { needsRule } from './clients/classify.ts';
 import { createDeadline } from './deadline.ts';
 import type { RoleDefinition, SystemDefinition } from './definition.ts';
 import { isNotLeaderText } from './clients/failure-signals.ts';
@@ -209,7 +209,7 @@ function createReadProbe(
     await using client = await reader(node);
     const outcome = await client.invoke({ op: 'read', key: 'dtest-ready', value: null });
     // Waiting cannot supply a missing condition. The operations of the run report it.
-    now.problem = outcome.phase === 'ok' || needsCondition(outcome) ? null : outcome.error;
+    now.problem = outcome.phase === 'ok' || needsRule(outcome) ? null : outcome.error;
     const isRefusal = isLastingRefusal(outcome);
     if (isRefusal || isLocalProcess) now.refusedMs = before?.refusedMs ?? nowMs;
     if (nowMs - (now.refusedMs ?? nowMs) >= (isRefusal ? maxRefusalMs : maxFailureMs))

@@ -4,7 +4,7 @@ import { endless } from '../generators/combinators.ts';
 
 /** The client has already selected the echoed value. Saved runs have these field names. */
 const echoChecker = createEchoChecker({
-  findingField: 'changed',
+  violationField: 'changed',
   valueField: 'got',
   getEchoedValue: (response) => response,
 });

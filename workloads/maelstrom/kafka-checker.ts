@@ -4,7 +4,7 @@ import {
   createTally,
   successOf,
   createVerdict,
-} from '../../checkers/findings.ts';
+} from '../../checkers/violations.ts';
 import { valueKey, formatValue } from '../../checkers/models/value.ts';
 import type { Checker } from '../../core/verdict/checker.ts';
 import type { OpEvent } from '../../core/history/event.ts';
@@ -18,7 +18,7 @@ interface Log {
   readonly offsets: Map<string | number, number>;
 }
 
-interface Findings {
+interface Analysis {
   readonly at: (event: OpEvent) => string;
   readonly logs: Map<string, Log>;
   readonly changed: Tally;
@@ -41,7 +41,7 @@ export const kafkaChecker: Checker = {
   isIrrevocable: () => true,
   check(history) {
     const operations = operationsOf(history);
-    const findings: Findings = {
+    const analysis: Analysis = {
       at: createEventTimeFormatter(operations),
       logs: new Map(),
       changed: createTally(),
@@ -50,10 +50,10 @@ export const kafkaChecker: Checker = {
       skipped: createTally(),
       overcommitted: createTally(),
     };
-    const sent = learnMessages(findings, operations);
-    const polls = checkPolls(findings, operations);
-    checkCommitted(findings, operations);
-    const { changed, twice, disordered, skipped, overcommitted } = findings;
+    const sent = learnMessages(analysis, operations);
+    const polls = checkPolls(analysis, operations);
+    checkCommitted(analysis, operations);
+    const { changed, twice, disordered, skipped, overcommitted } = analysis;
     return createVerdict({
       checker: 'kafka',
       violations: { skipped, changed, twice, disordered, overcommitted },
@@ -61,13 +61,13 @@ export const kafkaChecker: Checker = {
         ...(polls === 0 ? ['no poll returned a message'] : []),
         ...(polls > 0 && sent === 0 ? ['no send returned its offset as a number'] : []),
       ],
-      validSummary: `${sent} messages kept their places in ${findings.logs.size} logs, and ${polls} polls left out none`,
+      validSummary: `${sent} messages kept their places in ${analysis.logs.size} logs, and ${polls} polls left out none`,
       details: { sent, polls },
     });
   },
 };
 
-function learnMessages(findings: Findings, operations: readonly Operation[]): number {
+function learnMessages(analysis: Analysis, operations: readonly Operation[]): number {
   let sent = 0;
   for (const operation of operations) {
     const event = successOf(operation);
@@ -75,30 +75,30 @@ function learnMessages(findings: Findings, operations: readonly Operation[]): nu
     if (event === null) continue;
     if (op === 'send' && typeof event.value === 'number') {
       sent++;
-      learn(findings, event, String(key), [event.value, value]);
+      learn(analysis, event, String(key), [event.value, value]);
     }
     if (op !== 'poll') continue;
     for (const [log, pairs] of listPolledMessages(event.value)) {
-      for (const pair of pairs) learn(findings, event, log, pair);
+      for (const pair of pairs) learn(analysis, event, log, pair);
     }
   }
   return sent;
 }
 
-function learn(findings: Findings, event: OpEvent, key: string, [offset, message]: Pair): void {
-  const log: Log = findings.logs.get(key) ?? { messages: new Map(), offsets: new Map() };
-  findings.logs.set(key, log);
+function learn(analysis: Analysis, event: OpEvent, key: string, [offset, message]: Pair): void {
+  const log: Log = analysis.logs.get(key) ?? { messages: new Map(), offsets: new Map() };
+  analysis.logs.set(key, log);
   const there = log.messages.get(offset);
   const place = log.offsets.get(valueKey(message));
   if (there !== undefined && valueKey(there) !== valueKey(message)) {
-    findings.changed.add({
+    analysis.changed.add({
       severity: 0,
-      message: `offset ${offset} of ${key} held ${formatValue(there)}, and ${formatValue(message)} at ${findings.at(event)}`,
+      message: `offset ${offset} of ${key} held ${formatValue(there)}, and ${formatValue(message)} at ${analysis.at(event)}`,
       events: [event],
       evidence: { key, offset, index: event.index },
     });
   } else if (place !== undefined && place !== offset) {
-    findings.twice.add({
+    analysis.twice.add({
       severity: 0,
       message: `message ${formatValue(message)}, sent once to ${key}, stands at offsets ${place} and ${offset}`,
       events: [event],
@@ -109,9 +109,9 @@ function learn(findings: Findings, event: OpEvent, key: string, [offset, message
   log.offsets.set(valueKey(message), place ?? offset);
 }
 
-function checkPolls(findings: Findings, operations: readonly Operation[]): number {
+function checkPolls(analysis: Analysis, operations: readonly Operation[]): number {
   const known = new Map(
-    [...findings.logs].map(([key, { messages }]) => [
+    [...analysis.logs].map(([key, { messages }]) => [
       key,
       [...messages.keys()].sort((one, other) => one - other),
     ]),
@@ -125,7 +125,7 @@ function checkPolls(findings: Findings, operations: readonly Operation[]): numbe
     if (answers.length > 0) polls++;
     for (const [key, pairs] of answers) {
       const offsets = pairs.map(([offset]) => offset);
-      checkPoll(findings, { event, key, offsets, from: asked[key] ?? 0 }, known.get(key) ?? []);
+      checkPoll(analysis, { event, key, offsets, from: asked[key] ?? 0 }, known.get(key) ?? []);
     }
   }
   return polls;
@@ -138,11 +138,11 @@ interface Poll {
   readonly offsets: readonly number[];
 }
 
-function checkPoll(findings: Findings, poll: Poll, known: readonly number[]): void {
+function checkPoll(analysis: Analysis, poll: Poll, known: readonly number[]): void {
   const { event, key, from, offsets } = poll;
-  const about = `process ${event.process} asked for ${key} from offset ${from} at ${findings.at(event)}`;
+  const about = `process ${event.process} asked for ${key} from offset ${from} at ${analysis.at(event)}`;
   if (offsets.some((offset, at) => offset < (at === 0 ? from : (offsets[at - 1] ?? 0) + 1))) {
-    findings.disordered.add({
+    analysis.disordered.add({
       severity: 0,
       message: `${about} and got offsets ${formatValue(offsets)}`,
       events: [event],
@@ -156,7 +156,7 @@ function checkPoll(findings: Findings, poll: Poll, known: readonly number[]): vo
   if (end - first + 1 === offsets.length) return;
   const returned = new Set(offsets);
   const missing = known.slice(first, end).filter((offset) => !returned.has(offset));
-  findings.skipped.add({
+  analysis.skipped.add({
     severity: missing.length,
     message: `${about} and got messages up to offset ${last}, but not ${missing.slice(0, 5).join(', ')}, where there is one`,
     events: [event],
@@ -175,7 +175,7 @@ function lowerBound(sorted: readonly number[], offset: number): number {
   return low;
 }
 
-function checkCommitted(findings: Findings, operations: readonly Operation[]): void {
+function checkCommitted(analysis: Analysis, operations: readonly Operation[]): void {
   const most = new Map<string, number>();
   for (const { invoke } of operations) {
     if (invoke.op !== 'commit_offsets') continue;
@@ -190,9 +190,9 @@ function checkCommitted(findings: Findings, operations: readonly Operation[]): v
       const limit = most.get(key) ?? -1;
       // Some programs report 0 if nothing is committed, which loses nothing.
       if (typeof offset !== 'number' || offset <= Math.max(0, limit)) continue;
-      findings.overcommitted.add({
+      analysis.overcommitted.add({
         severity: offset - limit,
-        message: `offset ${offset} of ${key} was told as committed at ${findings.at(event)}, but clients committed ${limit < 0 ? 'none' : `no more than ${limit}`}`,
+        message: `offset ${offset} of ${key} was told as committed at ${analysis.at(event)}, but clients committed ${limit < 0 ? 'none' : `no more than ${limit}`}`,
         events: [event],
         evidence: { key, offset, limit, index: event.index },
       });

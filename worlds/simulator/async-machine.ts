@@ -1,6 +1,6 @@
 import type { SimulatedMachine } from '../../bundled/async-node/simulated/machine.ts';
 import type { Rng } from '../../core/math/rng.ts';
-import { sampleMs } from './conditions.ts';
+import { sampleMs } from './environment.ts';
 import { delaySyncMs } from './mounted-disk.ts';
 import { createFileSystem } from './file-system.ts';
 import { type MachineState, unlessHung, whileUp } from './machine-state.ts';

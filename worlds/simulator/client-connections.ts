@@ -7,7 +7,7 @@ import type { RespResult, RespConnection, RespCommand } from '../../core/wire/re
 import { type ReplyParser, type RespReply, createReplyParser } from '../../core/wire/resp-reply.ts';
 import { encodeLatin1, decodeLatin1 } from './byte-strings.ts';
 import { type MachineState, whileUp } from './machine-state.ts';
-import { sampleMs } from './conditions.ts';
+import { sampleMs } from './environment.ts';
 
 /** Client connections to one machine. Like TCP, they are ordered and lossless. */
 export interface ClientConnections {

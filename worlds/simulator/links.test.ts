@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { NetworkConditions } from '../../core/simulation/conditions.ts';
+import type { NetworkBehavior } from '../../core/simulation/environment.ts';
 import { rngOf } from '../../core/math/rng.ts';
-import { defaultConditions } from './conditions.ts';
+import { defaultEnvironment } from './environment.ts';
 import { type Links, createLinks } from './links.ts';
 import { type Simulation, createSimulation } from './virtual-time.ts';
 
@@ -18,9 +18,9 @@ interface Line {
   send(count: number): Promise<void>;
 }
 
-function line(conditions: Partial<NetworkConditions> = {}, seed = 1): Line {
+function line(conditions: Partial<NetworkBehavior> = {}, seed = 1): Line {
   const time = createSimulation();
-  const network = createLinks(time, { ...defaultConditions.network, ...conditions }, rngOf(seed));
+  const network = createLinks(time, { ...defaultEnvironment.network, ...conditions }, rngOf(seed));
   const arrived: Arrival[] = [];
   return {
     time,

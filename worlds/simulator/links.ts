@@ -1,8 +1,8 @@
 import type { Link, LinkImpairments } from '../../core/cluster/cluster.ts';
-import type { NetworkConditions } from '../../core/simulation/conditions.ts';
+import type { NetworkBehavior } from '../../core/simulation/environment.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { Rng } from '../../core/math/rng.ts';
-import { sampleMs } from './conditions.ts';
+import { sampleMs } from './environment.ts';
 import type { Simulation } from './virtual-time.ts';
 
 /** The impairments that end connections. */
@@ -39,7 +39,7 @@ export interface LinkCounts {
 
 interface Network {
   readonly simulation: Simulation;
-  conditions: NetworkConditions;
+  conditions: NetworkBehavior;
   extraDelayMs: number;
   readonly rng: Rng;
   /** By sender, then by receiver. */
@@ -72,11 +72,7 @@ const noImpairments: LinkImpairments = { loss: 0, duplication: 0, slowMs: 0 };
 const maxHeldMessages = 1000;
 
 /** Creates the simulated network between nodes. */
-export function createLinks(
-  simulation: Simulation,
-  conditions: NetworkConditions,
-  rng: Rng,
-): Links {
+export function createLinks(simulation: Simulation, conditions: NetworkBehavior, rng: Rng): Links {
   const counts = { sent: 0, lost: 0, duplicated: 0, reordered: 0, cut: 0 };
   const network: Network = {
     simulation,

@@ -1,4 +1,4 @@
-import type { ClockConditions } from '../../core/simulation/conditions.ts';
+import type { ClockBehavior } from '../../core/simulation/environment.ts';
 import type { Rng } from '../../core/math/rng.ts';
 import type { Simulation } from './virtual-time.ts';
 
@@ -64,7 +64,7 @@ const maxSkewMs = 10;
 /** Creates clocks with a random offset and skew, whose rate is off by at most `drift`. */
 export function createMachineClock(
   simulation: Simulation,
-  { drift, date }: ClockConditions,
+  { drift, date }: ClockBehavior,
   rng: Rng,
 ): LocalClock {
   const clock = {

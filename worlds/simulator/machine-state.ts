@@ -1,5 +1,5 @@
 import type { PowerMoment, Thrown } from '../../core/cluster/cluster.ts';
-import type { Conditions } from '../../core/simulation/conditions.ts';
+import type { SimulatedEnvironment } from '../../core/simulation/environment.ts';
 import type { CoveragePoint } from '../../core/protocol/coverage-point.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { Protocol } from '../../core/protocol/protocol.ts';
@@ -18,7 +18,7 @@ export interface MachineOptions {
   readonly id: NodeId;
   readonly nodes: readonly NodeId[];
   readonly simulation: Simulation;
-  readonly conditions: Conditions;
+  readonly conditions: SimulatedEnvironment;
   readonly protocol: Protocol<unknown, unknown>;
   readonly settings: Settings;
   readonly rng: Rng;

@@ -3,7 +3,7 @@ import { defineKillPoints } from '../../core/protocol/coverage-point.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import { type SingleState, single } from '../../bundled/server/testing/single.ts';
 import type { RespConnection } from '../../core/wire/resp-connection.ts';
-import { defaultConditions } from './conditions.ts';
+import { defaultEnvironment } from './environment.ts';
 import { type Machine, createMachine } from './machine.ts';
 import { createCopyingCodec } from './message-codec.ts';
 import { createNodeConnections } from './node-connections.ts';
@@ -35,7 +35,7 @@ async function booted(work: (bench: Bench) => Promise<void>, syncMs = 2): Promis
     simulation: time,
     protocol: single,
     rng: rngOf(1),
-    conditions: { ...defaultConditions, disk: { syncMs: [syncMs, syncMs], segmentBytes: 300 } },
+    conditions: { ...defaultEnvironment, disk: { syncMs: [syncMs, syncMs], segmentBytes: 300 } },
     settings: { gossip: 'on' },
     codec: createCopyingCodec(),
     send: (to) => void sent.push({ to, atMs: time.nowNs() / 1e6 }),

@@ -23,7 +23,7 @@ import {
   whileUp,
 } from './machine-state.ts';
 import { createMachineClock } from './local-clock.ts';
-import { sampleMs } from './conditions.ts';
+import { sampleMs } from './environment.ts';
 import { mountDisk } from './mounted-disk.ts';
 import type { MessageInFlight } from './message-codec.ts';
 import { startProcess } from './process.ts';

@@ -1,14 +1,14 @@
 import type { DiskFault } from '../../core/cluster/cluster.ts';
-import type { DiskConditions } from '../../core/simulation/conditions.ts';
+import type { DiskBehavior } from '../../core/simulation/environment.ts';
 import type { Rng } from '../../core/math/rng.ts';
 import type { Disk, DiskFile } from '../../bundled/server/wal/disk.ts';
-import { sampleMs } from './conditions.ts';
+import { sampleMs } from './environment.ts';
 import type { Drive, FileId } from './drive.ts';
 
 /** Options for one process's view of a drive, in which operations take time and may fail. */
 export interface MountOptions {
   readonly drive: Drive;
-  readonly conditions: DiskConditions;
+  readonly conditions: DiskBehavior;
   readonly rng: Rng;
   readonly health: DiskHealth;
   /**

@@ -6,7 +6,7 @@ import { rngOf } from '../../core/math/rng.ts';
 import type { World, WorldOptions } from '../../core/cluster/world.ts';
 import { type Ambushes, createAmbushes } from './ambush/ambushes.ts';
 import { type BehaviorWatch, watchBehavior } from './behavior-watch.ts';
-import { defaultConditions, describeConditions } from './conditions.ts';
+import { defaultEnvironment, describeEnvironment } from './environment.ts';
 import { createLinks } from './links.ts';
 import { type Machine, createMachine } from './machine.ts';
 import type { MachineOptions } from './machine-state.ts';
@@ -78,7 +78,7 @@ async function start(
   options: WorldOptions,
   onThrow?: (thrown: Thrown) => void,
 ): Promise<Cluster & Quiescence & Ambushable> {
-  const { system, nodes, settings, seed = 0, conditions = defaultConditions } = options;
+  const { system, nodes, settings, seed = 0, conditions = defaultEnvironment } = options;
   const protocol = system.simulation?.createProtocol?.(settings);
   if (protocol === undefined) {
     throw new Error(
@@ -142,7 +142,7 @@ async function start(
     },
     ...ambushes.port,
     thrown,
-    facts: describeConditions(conditions),
+    facts: describeEnvironment(conditions),
     calm: () => network.calm(),
     atRest: () => invariantWatch.atRest(runningStates(machines)),
     async [Symbol.asyncDispose]() {

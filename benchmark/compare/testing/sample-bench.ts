@@ -75,14 +75,14 @@ function cellOf(subject: string, clients: number, fault: string | null): BenchCe
   };
 }
 
-interface Conditions {
+interface RoundInput {
   readonly cell: BenchCell;
   readonly round: number;
   readonly speed: number;
   readonly rng: Rng;
 }
 
-function roundOf({ cell, round, speed, rng }: Conditions): BenchRound {
+function roundOf({ cell, round, speed, rng }: RoundInput): BenchRound {
   const measuredMs = 5000;
   const rate = 2000 * speed;
   const ok = Math.round((rate * measuredMs) / 1000);

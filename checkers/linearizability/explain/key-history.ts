@@ -6,7 +6,7 @@ import {
   historyOf,
   operationsOf,
 } from '../../../core/history/history.ts';
-import { outcomeOf } from '../../findings.ts';
+import { outcomeOf } from '../../violations.ts';
 import type { Model, ModelOperation } from '../../models/model.ts';
 import type { ObjectView } from '../../models/view.ts';
 import type { Partition } from '../partition.ts';

@@ -9,7 +9,7 @@ import {
   createDepthFirstSearch,
 } from './depth-first.ts';
 import type { SearchTables } from './search-tables.ts';
-import type { Timeline } from './timeline.ts';
+import type { CallIndex } from './call-index.ts';
 import { createWindow } from './window.ts';
 
 /**
@@ -58,12 +58,12 @@ const turnsPerRound = 4;
  */
 export function createAlternatingSearch(
   tables: SearchTables,
-  timeline: Timeline,
+  callIndex: CallIndex,
   options: AlternatingSearchOptions,
 ): AlternatingSearch {
   const { work, transitions, usedSets } = tables;
   const { strategy, maxBytes } = options;
-  const breadthFirst = createBreadthFirst(tables, timeline);
+  const breadthFirst = createBreadthFirst(tables, callIndex);
   let depthFirst: DepthFirstSearch | null = null;
   /**
    * The level from which depth-first search last reached the memory limit. It does not restart
@@ -89,7 +89,7 @@ export function createAlternatingSearch(
     if (strategy === 'depth' || (strategy === 'both' && ++depthFirstTurns <= turnsWithoutBeam))
       return false;
     if (beam === null || beam.farthest() < breadthFirst.level)
-      beam = startBeam(tables, timeline, breadthFirst);
+      beam = startBeam(tables, callIndex, breadthFirst);
     const isAhead = beam.farthest() > (depthFirst?.farthest() ?? 0);
     return strategy === 'beam' || isAhead === (depthFirstTurns % turnsPerRound !== 0);
   };
@@ -101,7 +101,7 @@ export function createAlternatingSearch(
     levelBegan = breadthFirst.level;
     if (!isDepthFirstTurn || (depthFirst !== null && depthFirst.farthest() >= breadthFirst.level))
       return;
-    depthFirst = startDepthFirst(tables, timeline, breadthFirst);
+    depthFirst = startDepthFirst(tables, callIndex, breadthFirst);
   };
   const endTurn = (): void => {
     if (isDepthFirstTurn && depthFirst !== null && 2 * depthFirst.bytes() > maxBytes) {
@@ -140,7 +140,7 @@ export function createAlternatingSearch(
   };
 }
 
-/** The breadth-first search of a timeline. */
+/** The breadth-first search of a call index. */
 interface BreadthFirstSearch {
   readonly frontier: Frontier;
   /** The number of returns that it has passed. */
@@ -148,20 +148,20 @@ interface BreadthFirstSearch {
   run(maxSteps: number): SearchResult;
 }
 
-function createBreadthFirst(tables: SearchTables, timeline: Timeline): BreadthFirstSearch {
-  const { window, crashed, cursor } = createSearchPosition(tables, timeline);
+function createBreadthFirst(tables: SearchTables, callIndex: CallIndex): BreadthFirstSearch {
+  const { window, crashed, cursor } = createSearchPosition(tables, callIndex);
   const frontier = createFrontier(tables, window, crashed);
   let isInFlight = false;
   const self = {
     frontier,
     level: 0,
     run(maxSteps: number): SearchResult {
-      while (self.level < timeline.levels) {
+      while (self.level < callIndex.levels) {
         if (tables.work.steps >= maxSteps) return null;
         if (!isInFlight) {
           cursor.moveTo(self.level);
-          const returning = timeline.returning[self.level] as number;
-          frontier.begin(timeline.slotOf[returning] as number);
+          const returning = callIndex.returning[self.level] as number;
+          frontier.begin(callIndex.slotOf[returning] as number);
         }
         isInFlight = !frontier.advance(maxSteps);
         if (isInFlight) return null;
@@ -176,28 +176,28 @@ function createBreadthFirst(tables: SearchTables, timeline: Timeline): BreadthFi
 
 function startDepthFirst(
   tables: SearchTables,
-  timeline: Timeline,
+  callIndex: CallIndex,
   { frontier, level }: BreadthFirstSearch,
 ): DepthFirstSearch {
-  const depthFirst = createDepthFirstSearch(tables, createSearchPosition(tables, timeline));
+  const depthFirst = createDepthFirstSearch(tables, createSearchPosition(tables, callIndex));
   depthFirst.start(level, frontier.rows(), frontier.live());
   return depthFirst;
 }
 
 function startBeam(
   tables: SearchTables,
-  timeline: Timeline,
+  callIndex: CallIndex,
   { frontier, level }: BreadthFirstSearch,
 ): BeamSearch {
-  const position = createSearchPosition(tables, timeline);
+  const position = createSearchPosition(tables, callIndex);
   const stride = getRowStride(position.window.words);
   const rows = frontier.live().map((at) => frontier.rows().slice(at * stride, (at + 1) * stride));
   return createBeamSearch(tables, position, { level, rows });
 }
 
-function createSearchPosition(tables: SearchTables, timeline: Timeline): SearchPosition {
+function createSearchPosition(tables: SearchTables, callIndex: CallIndex): SearchPosition {
   const { classes, transitions, usedSets } = tables;
-  const window = createWindow(classes, transitions, countBitSetWords(timeline.slots));
+  const window = createWindow(classes, transitions, countBitSetWords(callIndex.slots));
   const crashed = createIndeterminateOperations(classes, transitions, usedSets);
-  return { window, crashed, cursor: createCursor(timeline, window, crashed) };
+  return { window, crashed, cursor: createCursor(callIndex, window, crashed) };
 }

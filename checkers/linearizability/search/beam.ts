@@ -65,7 +65,7 @@ function* searchBeam(
   position: SearchPosition,
   start: Checkpoint,
 ): Generator<number, boolean> {
-  const { levels, slots } = position.cursor.timeline;
+  const { levels, slots } = position.cursor.callIndex;
   const advance = createAdvance(tables, position);
   const checkpoints = [start];
   let current = start;
@@ -95,7 +95,7 @@ function* searchBeam(
 /** Creates the step that passes one return, and keeps at most `width` configurations at any time. */
 function createAdvance(tables: SearchTables, position: SearchPosition) {
   const { window, crashed, cursor } = position;
-  const { slotOf, returning } = cursor.timeline;
+  const { slotOf, returning } = cursor.callIndex;
   const stride = getRowStride(window.words);
   const expansion = createExpansion(tables, window, crashed);
   const createScore = createScoring(tables, position);
@@ -136,7 +136,7 @@ function createAdvance(tables: SearchTables, position: SearchPosition) {
 }
 
 function createScoring({ usedSets }: SearchTables, { window, cursor }: SearchPosition) {
-  const { operations, returning, slots } = cursor.timeline;
+  const { operations, returning, slots } = cursor.callIndex;
   const levelOf = new Int32Array(operations);
   for (const [level, operation] of returning.entries()) levelOf[operation] = level;
   /** By bit of the done and the droppable set. */

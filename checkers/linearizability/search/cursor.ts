@@ -1,10 +1,10 @@
 import type { IndeterminateOperations } from './indeterminate.ts';
-import type { Timeline } from './timeline.ts';
+import type { CallIndex } from './call-index.ts';
 import type { Window } from './window.ts';
 
-/** Moves a window over a timeline. */
-export interface TimelineCursor {
-  readonly timeline: Timeline;
+/** Moves a window over a call index. */
+export interface LevelCursor {
+  readonly callIndex: CallIndex;
   /**
    * Moves the window to a level: it has everything that was called before that return and is still
    * open.
@@ -17,11 +17,11 @@ export interface TimelineCursor {
  * (the open operations) and `crashed` (the indeterminate ones) up to date.
  */
 export function createCursor(
-  timeline: Timeline,
+  callIndex: CallIndex,
   window: Window,
   crashed: IndeterminateOperations,
-): TimelineCursor {
-  const { classOf, slotOf, returning, calledBefore } = timeline;
+): LevelCursor {
+  const { classOf, slotOf, returning, calledBefore } = callIndex;
   /** The level of the window; -1 before the first call. */
   let level = -1;
   let called = 0;
@@ -48,7 +48,7 @@ export function createCursor(
     enter(returning[level] as number);
   };
   return {
-    timeline,
+    callIndex,
     moveTo(target) {
       while (level < target) forward();
       while (level > target) backward();

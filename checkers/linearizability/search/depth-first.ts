@@ -1,7 +1,7 @@
 import { getRowStride } from './configuration.ts';
 import { createConfigurationSet } from './configuration-set.ts';
 import type { IndeterminateOperations } from './indeterminate.ts';
-import type { TimelineCursor } from './cursor.ts';
+import type { LevelCursor } from './cursor.ts';
 import { createExpansion } from './expansion.ts';
 import type { SearchTables } from './search-tables.ts';
 import { createConfigurationStack } from './configuration-stack.ts';
@@ -22,11 +22,11 @@ export interface DepthFirstSearch {
   run(maxSteps: number): 'valid' | 'invalid' | null;
 }
 
-/** A search's position on the timeline, with the operations that are open there. */
+/** A search's position in the call index, with the operations that are open there. */
 export interface SearchPosition {
   readonly window: Window;
   readonly crashed: IndeterminateOperations;
-  readonly cursor: TimelineCursor;
+  readonly cursor: LevelCursor;
 }
 
 /** Creates a backtracking depth-first search for a linearization. */
@@ -35,9 +35,9 @@ export function createDepthFirstSearch(
   { window, crashed, cursor }: SearchPosition,
 ): DepthFirstSearch {
   const { work } = tables;
-  const { timeline } = cursor;
+  const { callIndex } = cursor;
   const expansion = createExpansion(tables, window, crashed);
-  const preference = createPreference(tables, timeline, window.words);
+  const preference = createPreference(tables, callIndex, window.words);
   /** Configurations that were expanded: they failed, or they led to the present one. */
   const tried = createConfigurationSet(tables, window);
   const stack = createConfigurationStack(window.words);
@@ -53,7 +53,7 @@ export function createDepthFirstSearch(
   const visit = (): void => {
     work.steps++;
     cursor.moveTo(level);
-    const slot = timeline.slotOf[timeline.returning[level] as number] as number;
+    const slot = callIndex.slotOf[callIndex.returning[level] as number] as number;
     children.clear();
     if (!expansion.passNow(row, 0, slot, sink) && tried.offer(row, 0, level)) {
       expansion.expand(row, 0, slot, sink);
@@ -75,7 +75,7 @@ export function createDepthFirstSearch(
         if (work.steps >= maxSteps) return null;
         level = stack.pop(row);
         farthest = Math.max(farthest, level);
-        if (level === timeline.levels) return 'valid';
+        if (level === callIndex.levels) return 'valid';
         visit();
       }
       return 'invalid';

@@ -2,7 +2,7 @@ import { doneField, hasBit, stateField, getRowStride, usedField } from './config
 import type { SearchTables } from './search-tables.ts';
 import { operationKind } from './operation-classes.ts';
 import type { ConfigurationStack } from './configuration-stack.ts';
-import type { Timeline } from './timeline.ts';
+import type { CallIndex } from './call-index.ts';
 import { impossible } from './transitions.ts';
 
 /** The heuristic that orders successor configurations for depth-first search. */
@@ -21,11 +21,11 @@ const lookAhead = 8;
  */
 export function createPreference(
   tables: SearchTables,
-  timeline: Timeline,
+  callIndex: CallIndex,
   words: number,
 ): Preference {
   const { classes, transitions, usedSets } = tables;
-  const { returning, slotOf, classOf, calledBefore, levels } = timeline;
+  const { returning, slotOf, classOf, calledBefore, levels } = callIndex;
   const stride = getRowStride(words);
 
   const hasWantedState = (rows: Int32Array, at: number, from: number, called: number): boolean => {

@@ -2,7 +2,7 @@ import type { Model } from '../../models/model.ts';
 import type { Decider } from '../decider.ts';
 import type { Operations } from '../operations.ts';
 import { createSearchTables } from './search-tables.ts';
-import { buildTimeline } from './timeline.ts';
+import { buildCallIndex } from './call-index.ts';
 import { type SearchStrategy, createAlternatingSearch } from './alternating-search.ts';
 
 export interface SearchOptions {
@@ -28,8 +28,8 @@ export function createSearch(
   { maxMemoryMb = defaultMaxMemoryMb, strategy = 'both' }: SearchOptions = {},
 ): Decider {
   const tables = createSearchTables(model);
-  const timeline = buildTimeline(operations, tables.classes);
-  const search = createAlternatingSearch(tables, timeline, {
+  const callIndex = buildCallIndex(operations, tables.classes);
+  const search = createAlternatingSearch(tables, callIndex, {
     strategy,
     maxBytes: maxMemoryMb * 1e6,
   });
@@ -38,8 +38,8 @@ export function createSearch(
     steps: () => tables.work.steps,
     isFull: () => search.isFull(),
     stuck: () => {
-      const operation = timeline.returning[search.farthest()];
-      return operation === undefined ? null : timeline.placeOf(operation);
+      const operation = callIndex.returning[search.farthest()];
+      return operation === undefined ? null : callIndex.placeOf(operation);
     },
     run: (maxSteps) => search.run(maxSteps),
   };

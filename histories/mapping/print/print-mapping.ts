@@ -1,7 +1,7 @@
 // Prints the reader's understanding of a file as a mapping function, with a gap for each open question.
 import { models } from '../../../checkers/models/index.ts';
 import { nonEventTypes, operationsWithInput, queries, updates } from '../conventions.ts';
-import { describeUnrecognized } from '../findings.ts';
+import { describeUnrecognized } from '../input-report.ts';
 import { type Field, hasSeparateOutput, nameField } from '../layout.ts';
 import { type Role, formatValue } from '../mapping.ts';
 import { findStandardOpName } from '../op-names.ts';
@@ -112,12 +112,12 @@ function printFunction(transcript: Transcript): readonly string[] {
 }
 
 /** Prints the problems that are not about the value of an outcome. */
-function printQuestions({ decoder: { findings } }: Transcript): readonly string[] {
+function printQuestions({ decoder: { inputReport } }: Transcript): readonly string[] {
   const questions = [
-    ...[...findings.unrecognized.values()]
+    ...[...inputReport.unrecognized.values()]
       .filter(({ value }) => value === undefined)
       .map(describeUnrecognized),
-    ...[...findings.ambiguities.values()]
+    ...[...inputReport.ambiguities.values()]
       .filter(({ assumed }) => assumed.fields !== undefined)
       .map(({ question }) => question),
   ];

@@ -90,10 +90,10 @@ function formatTest(field: Field, value: Json | undefined, isError: boolean): st
 /** Returns the code of an outcome, which is a gap if the reader has a question about it. */
 function decide(
   { op, signals, outcome, decidedBy, record }: OutcomeCase,
-  { decoder: { findings } }: Transcript,
+  { decoder: { inputReport } }: Transcript,
   fields: readonly Field[],
 ): { readonly result: string; readonly question?: string } {
-  const unknown = [...findings.unrecognized.values()].find(
+  const unknown = [...inputReport.unrecognized.values()].find(
     ({ field, value }) =>
       value !== undefined &&
       fields.some(
@@ -103,7 +103,7 @@ function decide(
   );
   if (unknown !== undefined)
     return { result: gapMarker, question: `${unknown.problem}. What does it mean?` };
-  const open = [...findings.ambiguities.values()].filter(({ assumed: { values = {} } }) =>
+  const open = [...inputReport.ambiguities.values()].filter(({ assumed: { values = {} } }) =>
     [...signals].some(([path, value]) =>
       Object.hasOwn(
         { ...values[path], ...(path === decidedBy && values[`${path}@${op}`]) },

@@ -54,13 +54,13 @@ export class Transcript {
     this.times = new TimeFields(
       this.layout,
       sample.map(({ fields }) => fields),
-      this.decoder.findings,
+      this.decoder.inputReport,
     );
     for (const record of sample) this.take(record);
   }
 
   take(record: HistoryRecord): void {
-    const { get, findings } = this.decoder;
+    const { get, inputReport } = this.decoder;
     if (get.process(record.fields) === 'nemesis') {
       this.hasFaults = true;
       return;
@@ -70,7 +70,7 @@ export class Transcript {
       this.decode(record);
     } catch (error) {
       if (!(error instanceof BadInput)) throw error;
-      findings.report('bad input', { field: '', problem: error.message });
+      inputReport.report('bad input', { field: '', problem: error.message });
     }
   }
 

@@ -29,7 +29,7 @@ export async function requestUntilDone(
     const sending = sendToLeader(context, request);
     const wasIdle = await wasMostlyIdle(context, sending);
     const { kind, response } = await sending;
-    if (kind === 'done' || context.stopConditions.signal.aborted) {
+    if (kind === 'done' || context.earlyStop.signal.aborted) {
       return { failure: null, lostResponse };
     }
     if (kind === 'unknown' && wasIdle) lostResponse = response;
@@ -90,6 +90,6 @@ export async function waitForEffect(
   describe: (sample: StatusSample) => string | null,
 ): Promise<string | null> {
   const wrong = describe(await pollStatuses(context, (sample) => describe(sample) === null));
-  if (wrong === null || context.stopConditions.signal.aborted) return null;
+  if (wrong === null || context.earlyStop.signal.aborted) return null;
   return `${wrong} ${deadlineMs / 1000} s after the acknowledgement`;
 }

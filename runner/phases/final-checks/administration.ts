@@ -35,7 +35,7 @@ export async function findMembershipFailure(
   for (const wanted of [changed, members]) {
     const nodes = wanted.map(({ id }) => id);
     const cause = `after a request to ${wanted.includes(toggled) ? 'add' : 'remove'} ${toggled.id}`;
-    context.stopConditions.annotateViolations(`in a final check, ${cause}`);
+    context.earlyStop.annotateViolations(`in a final check, ${cause}`);
     await waitForGossip(context);
     const completion = await requestUntilDone(context, { op: 'members', nodes });
     completions.push(completion);
@@ -65,7 +65,7 @@ async function findUnknownMember(context: CheckContext): Promise<string | null> 
   const nodes = [...context.members.map(({ id }) => id), `n${context.cluster.nodes.length + 1}`];
   for (let attempt = 1; ; attempt++) {
     const { kind, response } = await sendToLeader(context, { op: 'members', nodes });
-    if (kind === 'refused' || context.stopConditions.signal.aborted) return null;
+    if (kind === 'refused' || context.earlyStop.signal.aborted) return null;
     if (kind === 'done' || attempt === maxRejectionAttempts) {
       return `a request to add a node that does not exist was not rejected (${response})`;
     }
@@ -84,7 +84,7 @@ export async function findTransferFailure(context: CheckContext): Promise<string
     const leader = findLeader(await observer.look());
     const to = rng.pick(members.filter(({ id }) => id !== leader)).id;
     const cause = `after a request to make ${to} the leader`;
-    context.stopConditions.annotateViolations(`in a final check, ${cause}`);
+    context.earlyStop.annotateViolations(`in a final check, ${cause}`);
     const completion = await requestUntilDone(context, { op: 'transfer', to });
     completions.push(completion);
     const describe = (sample: StatusSample): string | null =>
@@ -110,7 +110,7 @@ function findWrongMembers(context: CheckContext, wanted: readonly Node[]): Promi
 
 async function restartAll(context: CheckContext, wanted: readonly Node[]): Promise<string | null> {
   const { cluster } = context;
-  context.stopConditions.annotateViolations('in a final check, after a restart of all nodes');
+  context.earlyStop.annotateViolations('in a final check, after a restart of all nodes');
   await Promise.all(cluster.nodes.map((node) => node.kill()));
   await Promise.all(cluster.nodes.map((node) => node.start()));
   const failure = (await waitForRecovery(context)) ?? (await findWrongMembers(context, wanted));

@@ -36,17 +36,13 @@ export function chooseProbedNodes(nodes: readonly Node[], rng: Rng): readonly No
 
 /** Polls the nodes until the condition holds or the deadline passes. Resolves with the last sample. */
 export async function pollStatuses(
-  {
-    test: { clock },
-    observer,
-    stopConditions,
-  }: Pick<RunContext, 'test' | 'observer' | 'stopConditions'>,
+  { test: { clock }, observer, earlyStop }: Pick<RunContext, 'test' | 'observer' | 'earlyStop'>,
   isDone: (sample: StatusSample) => boolean,
 ): Promise<StatusSample> {
   const endNs = clock.nowNs() + deadlineMs * 1e6;
   for (;;) {
     const sample = await observer.look();
-    if (isDone(sample) || stopConditions.signal.aborted || clock.nowNs() >= endNs) return sample;
+    if (isDone(sample) || earlyStop.signal.aborted || clock.nowNs() >= endNs) return sample;
     await clock.sleep(pollIntervalMs);
   }
 }

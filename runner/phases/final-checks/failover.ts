@@ -29,7 +29,7 @@ export async function findFailoverFailure(
   const target = rng.pick(leading.length > 0 && rng.float() < 0.5 ? leading : members);
   const others = members.filter((node) => node !== target);
   const cause = await inject(context, fault, target, others);
-  context.stopConditions.annotateViolations(`in a final check, with ${cause}`);
+  context.earlyStop.annotateViolations(`in a final check, with ${cause}`);
   const failure = await findServiceFailure(context, prober, {
     nodes: chooseProbedNodes(fault === 'cut-link' ? members : others, rng),
     kinds,

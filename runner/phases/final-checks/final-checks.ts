@@ -59,7 +59,7 @@ export async function runFinalChecks(
   if (!isHealthy) return { outcome: unfinished };
   const stuck = await findHiddenFailure(context);
   if (stuck !== null) return { outcome: finishPhase(stuck.summary), stuck };
-  return { outcome: context.stopConditions.signal.aborted ? unfinished : finishPhase(null) };
+  return { outcome: context.earlyStop.signal.aborted ? unfinished : finishPhase(null) };
 }
 
 /**
@@ -89,7 +89,7 @@ async function findHiddenFailure(run: RunContext): Promise<Verdict | null> {
 }
 
 async function findProbeFailure(run: RunContext): Promise<string | null> {
-  const { test, cluster, observer, stopConditions } = run;
+  const { test, cluster, observer, earlyStop } = run;
   if (hasQuiescence(cluster)) cluster.calm();
   const rng = rngOf(test.plan.seed, `final checks of ${test.plan.workload}`);
   // In a fixed order for each seed, so that removing other faults from a plan keeps the choice.
@@ -100,7 +100,7 @@ async function findProbeFailure(run: RunContext): Promise<string | null> {
   const service = { nodes: chooseProbedNodes(members, rng), kinds: prober.kinds };
   const failure = await findServiceFailure(run, prober, service);
   if (failure !== null) return `on the healed cluster, ${failure}`;
-  if (disturbance === undefined || stopConditions.signal.aborted) return null;
+  if (disturbance === undefined || earlyStop.signal.aborted) return null;
   return disturbance.findFailure({ ...run, members, prober, rng });
 }
 

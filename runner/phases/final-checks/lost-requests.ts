@@ -30,7 +30,7 @@ interface Attempt {
  * when the same client sends it alone. Nothing is recorded, so nothing may be read afterwards.
  */
 export async function checkForLostRequests(context: RunContext): Promise<Verdict | null> {
-  const { test, cluster, recorder, workers, stopConditions } = context;
+  const { test, cluster, recorder, workers, earlyStop } = context;
   const ops = listOpsIfAnyFailed(recorder.history());
   if (ops.length === 0 || !hasQuiescence(cluster)) return null;
   cluster.calm();
@@ -42,7 +42,7 @@ export async function checkForLostRequests(context: RunContext): Promise<Verdict
   let slowestMs = 0;
   let rounds = 0;
   while (rounds < (losses.length === 0 ? minRounds : maxRounds)) {
-    if (stopConditions.signal.aborted) return null;
+    if (earlyStop.signal.aborted) return null;
     const first = rounds++ * maxClients;
     const attempts = await Promise.all(
       [...clients].map((worker) => send(context, worker, ops[(first + worker) % ops.length] as Op)),

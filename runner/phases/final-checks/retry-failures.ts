@@ -18,7 +18,7 @@ const maxRetriedTransactions = 4;
  * to be unique, so nothing may be read afterwards.
  */
 export async function retryFailedOperations(context: RunContext): Promise<Verdict | null> {
-  const { test, recorder, workers, stopConditions } = context;
+  const { test, recorder, workers, earlyStop } = context;
   const { clock, plan } = test;
   const failed = listFailedOperations(recorder.history());
   if (failed.length > 0) await workers.extendTimeout();
@@ -27,7 +27,7 @@ export async function retryFailedOperations(context: RunContext): Promise<Verdic
   for (const op of failed) {
     const endNs = clock.nowNs() + deadlineMs * 1e6;
     const untried = new Set(workers.nodes);
-    for (let attempts = 1; !stopConditions.signal.aborted; attempts++) {
+    for (let attempts = 1; !earlyStop.signal.aborted; attempts++) {
       const node = workers.nodeOf(worker);
       const outcome = await workers.send(worker, op);
       if (outcome.phase === 'ok' || outcome.reason === 'mismatch') break;

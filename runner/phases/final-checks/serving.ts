@@ -29,7 +29,7 @@ export async function findServiceFailure(
 }
 
 async function probeUntilServed(
-  { test: { clock, plan }, stopConditions }: Pick<RunContext, 'test' | 'stopConditions'>,
+  { test: { clock, plan }, earlyStop }: Pick<RunContext, 'test' | 'earlyStop'>,
   prober: Prober,
   { nodes, kind, isOneEnough = false }: Service & { readonly kind: ProbeKind },
 ): Promise<string | null> {
@@ -38,7 +38,7 @@ async function probeUntilServed(
   const responded = new Set<Node>();
   let isServed = kind === 'unsupported';
   const isOver = (node: Node): boolean =>
-    stopConditions.signal.aborted || (isServed && (isOneEnough || responded.has(node)));
+    earlyStop.signal.aborted || (isServed && (isOneEnough || responded.has(node)));
   const probe = async (node: Node): Promise<ProbeResult> => {
     for (;;) {
       const result = await prober.send(node, kind);

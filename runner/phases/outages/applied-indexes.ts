@@ -42,7 +42,7 @@ export async function waitForAppliedTargets(
   targets: AppliedTargets,
   sendUpdates: () => Promise<unknown>,
 ): Promise<OutageReport | undefined> {
-  const { test, recorder, observer, stopConditions, longWait } = context;
+  const { test, recorder, observer, earlyStop, longWait } = context;
   if (targets.size === 0) return undefined;
   const deadlineNs =
     recorder.nowNs() + getRecoveryTimeoutMs(test.plan.world, test.system.traits) * 1e6;
@@ -69,7 +69,7 @@ export async function waitForAppliedTargets(
         };
     }
     const isLate = recorder.nowNs() > deadlineNs;
-    if (stopConditions.signal.aborted || (isLate && (mayStayDown || !(await longWait?.extend())))) {
+    if (earlyStop.signal.aborted || (isLate && (mayStayDown || !(await longWait?.extend())))) {
       const seconds = Math.round((longWait?.elapsedMs ?? 0) / 1000);
       const summary = `${seconds} s after all faults were healed, replicas had not caught up (${lag})`;
       return { scope: 'node', cause, summary };

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { rngOf } from '../../../core/math/rng.ts';
-import { defaultConditions } from '../../../worlds/simulator/conditions.ts';
+import { defaultEnvironment } from '../../../worlds/simulator/environment.ts';
 import { createLinks } from '../../../worlds/simulator/links.ts';
 import { createSimulation } from '../../../worlds/simulator/virtual-time.ts';
 import { createRecorder, noSink } from '../../recorder.ts';
@@ -17,7 +17,7 @@ function waitForLoop({
 }) {
   const time = createSimulation();
   const { clock } = time;
-  const network = createLinks(time, defaultConditions.network, rngOf(1, 'links'));
+  const network = createLinks(time, defaultEnvironment.network, rngOf(1, 'links'));
   const recorder = createRecorder(noSink, clock);
   const op = { op: 'write', value: 1 } as const;
   const call = { process: 0, op, node: 'n1', stage: undefined };
@@ -55,7 +55,7 @@ function waitForLoop({
       observer: { restFor: () => undefined, look: () => Promise.resolve({ statuses: {} }) },
       start: { nemeses: new Map() },
       meter: { say: () => undefined },
-      stopConditions: new AbortController(),
+      earlyStop: new AbortController(),
     } as unknown as RunContext;
     using wait = new RecoveryWait(context);
     while (await wait.extend()) fastSeconds = (time.nowNs() - slowUntilNs) / 1e9;

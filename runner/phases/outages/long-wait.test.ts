@@ -19,7 +19,7 @@ function measureWait(eventsPerSecond: number, traits = {}, violatedMs = Infinity
       cluster: { nodes: [], network: { setExtraDelay: () => undefined } },
       observer: { restFor: () => undefined },
       meter: { say: () => undefined },
-      stopConditions: new AbortController(),
+      earlyStop: new AbortController(),
     } as unknown as RunContext;
     await clock.sleep(10_000);
     rate = eventsPerSecond;

@@ -51,8 +51,8 @@ export class RecoveryWait implements LongWait, Disposable {
   }
 
   async extend(): Promise<boolean> {
-    const { test, observer, meter, recorder, stopConditions } = this.#context;
-    const { signal } = stopConditions;
+    const { test, observer, meter, recorder, earlyStop } = this.#context;
+    const { signal } = earlyStop;
     this.#throttle.isSuspended = false;
     if (this.#totalMs === 0 || signal.aborted) return false;
     // The wait could only add an outage to the violation, at the price of most of the run's CPU time.

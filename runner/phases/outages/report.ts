@@ -33,7 +33,7 @@ export async function reportOutage(
   context: RunContext,
   found: OutageReport | undefined,
 ): Promise<JudgedVerdict | null> {
-  const { test, longWait, stopConditions } = context;
+  const { test, longWait, earlyStop } = context;
   if (getNodeTraits(test.plan).hasVisibleState) return null;
   const findings = [...(longWait?.findings ?? [])];
   const outage = found ?? (await findMissingNodes(context));
@@ -41,8 +41,7 @@ export async function reportOutage(
     findings.push(reportGap(`${outage.summary}; after a violation, dtest did not wait longer`));
   } else if (outage !== undefined && !(await isDownAfterCrash(context))) {
     const { isWaitOver = longWait?.isOver === true } = outage;
-    const isLasting =
-      isWaitOver && test.plan.hasOpaqueNodes === true && !stopConditions.signal.aborted;
+    const isLasting = isWaitOver && test.plan.hasOpaqueNodes === true && !earlyStop.signal.aborted;
     findings.push(await createFinding(context, outage, isLasting));
   }
   return summarizeFindings('liveness', findings);

@@ -72,11 +72,11 @@ async function readWithoutEach(
   context: RunContext,
   nodes: readonly Node[],
 ): Promise<OutageReport | undefined> {
-  const { stopConditions } = context;
+  const { earlyStop } = context;
   // A restart may repair a replica that has diverged.
   if (nodes.length > 0) await sampleStates(context);
   for (const node of nodes) {
-    if (stopConditions.violated()) return undefined;
+    if (earlyStop.violated()) return undefined;
     if (node !== nodes[0]) await waitForRejoin(context);
     const outage = await readWithout(context, node);
     if (outage !== undefined) return outage;

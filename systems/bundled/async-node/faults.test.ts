@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { healthyDisk } from '../../../core/cluster/cluster.ts';
-import { defaultConditions, randomConditions } from '../../../worlds/simulator/conditions.ts';
+import { defaultEnvironment, randomEnvironment } from '../../../worlds/simulator/environment.ts';
 import { type ProbedNode, runNatively, runSimulated, simulateProbes } from './testing/cluster.ts';
 import type { Probe } from './testing/probe.ts';
 
@@ -297,7 +297,7 @@ describe('a connection between simulated nodes', () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(), async (seed) => {
         const network = {
-          ...randomConditions(seed).network,
+          ...randomEnvironment(seed).network,
           loss: 0.2,
           duplication: 0.2,
           reordering: 0.3,
@@ -313,7 +313,7 @@ describe('a connection between simulated nodes', () => {
             await sleep(15_000);
             expect(await n2.ask(getSeen)).toEqual([...[...Array(30).keys()].map(String), 'closed']);
           },
-          { seed, conditions: { ...defaultConditions, network } },
+          { seed, conditions: { ...defaultEnvironment, network } },
         );
       }),
       { numRuns: 15 },

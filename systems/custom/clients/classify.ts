@@ -3,12 +3,12 @@ import type { Op, Outcome } from '../../../core/history/event.ts';
 import type { Json } from '../../../core/json.ts';
 import type { IndeterminateReason } from '../../../core/history/reason.ts';
 import {
-  type Conditions,
+  type ResponseRules,
   type ServiceResponse,
-  conditionNames,
-  matchesCondition,
+  ruleNames,
+  matchesRule,
   substituteKey,
-} from './conditions.ts';
+} from './response-rules.ts';
 import {
   findFailureSignal,
   isHtml,
@@ -36,7 +36,7 @@ export type StatusMeaning =
 export interface Classification {
   readonly op: Op;
   readonly request: ParsedRequest;
-  readonly client: Conditions & { readonly notDone?: readonly ServiceResponse['status'][] };
+  readonly client: ResponseRules & { readonly notDone?: readonly ServiceResponse['status'][] };
   readonly response: ServiceResponse;
   /** The parsed body, or undefined if it is not JSON. */
   readonly json: Json | undefined;
@@ -72,7 +72,7 @@ const queries: ReadonlySet<string> = new Set([
  */
 export function classifyResponse(exchange: Classification): Outcome {
   try {
-    return applyConditions(exchange) ?? applyDefaults(exchange);
+    return applyRules(exchange) ?? applyDefaults(exchange);
   } catch (error) {
     return indeterminateOutcome(
       exchange.op,
@@ -86,17 +86,17 @@ export function classifyResponse(exchange: Classification): Outcome {
  * Returns whether the node served the request, but the user's system file lacks a rule for
  * classifying the response.
  */
-export function needsCondition(outcome: Outcome): boolean {
-  return 'needsCondition' in outcome;
+export function needsRule(outcome: Outcome): boolean {
+  return 'needsRule' in outcome;
 }
 
-function askForCondition(exchange: Classification, advice: string): Outcome {
+function askForRule(exchange: Classification, advice: string): Outcome {
   const { op, response, summarize } = exchange;
   // A follower's refusal is certainly neither a success nor a missing key, so a run can do without.
   const isFollower = isNotLeaderText(response.text);
   if (isFollower && lookups.has(op.op)) return reportNotLeader(exchange);
   const outcome = indeterminateOutcome(op, 'unclear', `${summarize()}; ${advice}`);
-  return isFollower ? outcome : Object.assign(outcome, { needsCondition: true });
+  return isFollower ? outcome : Object.assign(outcome, { needsRule: true });
 }
 
 /** An `absent` condition for this response would turn each refusal into a lost write. */
@@ -105,7 +105,7 @@ function reportNotLeader({ op, summarize }: Classification): Outcome {
 }
 
 /** Finds the first of these conditions that matches: among the operation's, then the client's. */
-export function findCondition<Name extends keyof Conditions>(
+export function findRule<Name extends keyof ResponseRules>(
   { op, request, client, response, json, isKeyLost }: Omit<Classification, 'summarize'>,
   names: readonly Name[],
 ): { readonly name: Name; readonly isForClient: boolean } | undefined {
@@ -116,7 +116,7 @@ export function findCondition<Name extends keyof Conditions>(
       const condition = conditions[name];
       if (condition === undefined || (name === 'absent' && !canBeAbsent)) return false;
       try {
-        return matchesCondition(condition, { response, json, key: getKey(op) });
+        return matchesRule(condition, { response, json, key: getKey(op) });
       } catch (cause) {
         throw new Error(`the \`${name}\` condition threw an error`, { cause });
       }
@@ -126,9 +126,9 @@ export function findCondition<Name extends keyof Conditions>(
   return undefined;
 }
 
-function applyConditions(exchange: Classification): Outcome | null {
+function applyRules(exchange: Classification): Outcome | null {
   const { op, summarize } = exchange;
-  const matched = findCondition(exchange, conditionNames);
+  const matched = findRule(exchange, ruleNames);
   if (matched === undefined) return null;
   switch (matched.name) {
     case 'dataLoss':
@@ -195,13 +195,13 @@ function classifyMissingKey(exchange: Classification): Outcome {
   const { op, request, client, response, caveat } = exchange;
   const status = JSON.stringify(response.status);
   if (exchange.isKeyLost === true) {
-    return askForCondition(exchange, `${caveat ?? ''}, so this is not a missing key`);
+    return askForRule(exchange, `${caveat ?? ''}, so this is not a missing key`);
   }
   if ((request.conditions.absent ?? client.absent) !== undefined) {
-    return askForCondition(exchange, 'the response does not match the `absent` condition');
+    return askForRule(exchange, 'the response does not match the `absent` condition');
   }
   if (caveat === undefined) return okOutcome(op, null);
-  return askForCondition(
+  return askForRule(
     exchange,
     `${caveat}; check the path, or add \`absent: ${status}\` if this is how the service reports a missing key`,
   );
@@ -210,14 +210,14 @@ function classifyMissingKey(exchange: Classification): Outcome {
 function classifySuccess(exchange: Classification): Outcome {
   const { op, request, client, response, caveat } = exchange;
   if ((request.conditions.ok ?? client.ok) !== undefined) {
-    return askForCondition(
+    return askForRule(
       exchange,
       'the response does not match the `ok` condition; add it to `ok`, `fail` or `absent`',
     );
   }
   const value = readValue(exchange);
   if (caveat !== undefined || isHtml(response.text)) {
-    return askForCondition(
+    return askForRule(
       exchange,
       `${caveat ?? 'the response is an HTML page'}; check the path, or add an \`ok\` condition if this is a success`,
     );
@@ -227,12 +227,9 @@ function classifySuccess(exchange: Classification): Outcome {
     return mayCommit ? reportPossibleCommit(exchange) : createResult(exchange, value);
   }
   const advice = findContradiction(exchange, value);
-  if (advice !== null) return askForCondition(exchange, advice);
+  if (advice !== null) return askForRule(exchange, advice);
   return exchange.isUnacknowledged === true
-    ? askForCondition(
-        exchange,
-        'add an `ok` or `absent` condition that says what this response means',
-      )
+    ? askForRule(exchange, 'add an `ok` or `absent` condition that says what this response means')
     : okOutcome(op, value);
 }
 

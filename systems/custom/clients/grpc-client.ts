@@ -5,7 +5,7 @@ import type { Client } from '../../../core/system/system.ts';
 import { discoverInHeaders } from '../../../core/secrets/discover.ts';
 import { classifyResponse } from './classify.ts';
 import type { ClientOptions } from './client-options.ts';
-import type { ServiceResponse } from './conditions.ts';
+import type { ServiceResponse } from './response-rules.ts';
 import { createOperationDeadline } from '../deadline.ts';
 import { checkCalls } from './grpc-check.ts';
 import {

@@ -3,7 +3,7 @@ import { assertKnown } from '../../../core/options/nearest.ts';
 import { type Libraries, loadLibraries } from './grpc-libraries.ts';
 import type { GrpcOptions } from './grpc.ts';
 import { formatError } from '../outcomes.ts';
-import type { ServiceResponse } from './conditions.ts';
+import type { ServiceResponse } from './response-rules.ts';
 
 /** A generated `@grpc/grpc-js` client, with one function per method. */
 export type Stub = Readonly<Record<string, Method | undefined>> & { close(): void };

@@ -1,5 +1,5 @@
 import { assertKnown } from '../../../core/options/nearest.ts';
-import { type Conditions, conditionNames, validateConditions } from './conditions.ts';
+import { type ResponseRules, ruleNames, validateRules } from './response-rules.ts';
 import { grpcStatusNames } from './grpc-status.ts';
 import { type ParsedRequest, parseOperations, parseRequest } from './http-requests.ts';
 
@@ -7,7 +7,7 @@ import { type ParsedRequest, parseOperations, parseRequest } from './http-reques
 export type GrpcCall = string;
 
 /** A call with conditions that apply to this operation only. */
-export interface GrpcOperation extends Conditions<string> {
+export interface GrpcOperation extends ResponseRules<string> {
   readonly request: GrpcCall;
 }
 
@@ -15,7 +15,7 @@ export interface GrpcOperation extends Conditions<string> {
  * Options of `grpc`. Conditions apply only to a status that the server sent, not to one caused by a
  * lost connection.
  */
-export interface GrpcOptions extends Conditions<string> {
+export interface GrpcOptions extends ResponseRules<string> {
   /** The proto file, relative to the system file. */
   readonly proto: string;
   /** The fully qualified service name, such as `shop.v1.Inventory`. */
@@ -44,9 +44,9 @@ export function grpc(
   calls: Readonly<Record<string, GrpcCall | GrpcOperation>>,
   options: GrpcOptions,
 ): GrpcClient {
-  const known = [...conditionNames, 'notDone', 'proto', 'service', 'metadata'];
+  const known = [...ruleNames, 'notDone', 'proto', 'service', 'metadata'];
   assertKnown(Object.keys(options), known, 'options of grpc');
-  validateConditions(options, validateGrpcStatus);
+  validateRules(options, validateGrpcStatus);
   return { kind: 'grpc', calls: parseOperations(calls, parseCall, validateGrpcStatus), options };
 }
 

@@ -3,12 +3,7 @@ import { isLargeInteger, toRawNumber } from '../../../core/exact-json.ts';
 import type { Json } from '../../../core/json.ts';
 import { assertKnown } from '../../../core/options/nearest.ts';
 import { discoverInHeaders, discoverSecrets } from '../../../core/secrets/discover.ts';
-import {
-  type Conditions,
-  conditionNames,
-  substituteKey,
-  validateConditions,
-} from './conditions.ts';
+import { type ResponseRules, ruleNames, substituteKey, validateRules } from './response-rules.ts';
 import type { HttpHeaders } from './http-headers.ts';
 import { type JsonCodec, createJsonCodec } from './json-codec.ts';
 import type { Node } from '../../../core/cluster/cluster.ts';
@@ -22,14 +17,14 @@ type Method = 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE';
 export type HttpRequest = `${Method} /${string}`;
 
 /** A request with conditions that apply to this operation only. */
-export interface HttpOperation extends Conditions<number> {
+export interface HttpOperation extends ResponseRules<number> {
   readonly request: HttpRequest;
   /** Headers of this operation, in addition to those of the client. Default: none. */
   readonly headers?: HttpHeaders;
 }
 
 /** Options of `http`. Its conditions apply to every operation. */
-export interface HttpOptions extends Conditions<number> {
+export interface HttpOptions extends ResponseRules<number> {
   /**
    * Statuses, besides 4xx, after which the operation never takes effect. `fail` is the general
    * form. Default: none.
@@ -63,8 +58,8 @@ type HttpRequests = Readonly<
 
 /** Defines a client by one request per operation. Throws on an invalid request or condition. */
 export function http(requests: HttpRequests, options: HttpOptions = {}): HttpClient {
-  assertKnown(Object.keys(options), [...conditionNames, 'notDone', 'headers'], 'options of http');
-  validateConditions(options, validateHttpStatus);
+  assertKnown(Object.keys(options), [...ruleNames, 'notDone', 'headers'], 'options of http');
+  validateRules(options, validateHttpStatus);
   const parse = isTextBody(options.headers) ? parseTextRequest : parseRequest;
   const operations: Record<string, Omit<HttpOperation, 'headers'>> = {};
   const operationHeaders: Record<string, HttpHeaders> = {};
@@ -109,7 +104,7 @@ function validateHttpStatus(status: unknown, where: string): void {
 /** Parses the operations of one HTTP or gRPC client. */
 export function parseOperations(
   operations: Readonly<
-    Record<string, string | (Conditions & { readonly request: string }) | undefined>
+    Record<string, string | (ResponseRules & { readonly request: string }) | undefined>
   >,
   parse: (text: string) => ParsedRequest,
   validateStatus: (status: unknown, where: string) => void,
@@ -117,12 +112,10 @@ export function parseOperations(
   const parsed = Object.entries(operations).flatMap(([name, given]) => {
     if (given === undefined) return [];
     const operation = typeof given === 'string' ? { request: given } : given;
-    assertKnown(Object.keys(operation), ['request', ...conditionNames], `fields of ${name}`);
+    assertKnown(Object.keys(operation), ['request', ...ruleNames], `fields of ${name}`);
     const { request, ...conditions } = operation;
     discoverSecrets(request, process.env);
-    validateConditions(conditions, (status, where) =>
-      validateStatus(status, `${where} of ${name}`),
-    );
+    validateRules(conditions, (status, where) => validateStatus(status, `${where} of ${name}`));
     return [[name, { ...parse(request), conditions }] as const];
   });
   // A value that one request writes as a string is read as a string by the others.
@@ -154,7 +147,7 @@ export interface ParsedRequest {
   readonly isPlainBody?: boolean;
   /** Whether the client looks for refusals in the responses to writes. If so, the `false` of a cas need not be a mismatch. */
   readonly mayRefuseWrites?: boolean;
-  readonly conditions: Conditions;
+  readonly conditions: ResponseRules;
   readonly codec: JsonCodec;
 }
 

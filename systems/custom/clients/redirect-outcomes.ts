@@ -3,7 +3,7 @@
  * forwarded the request, and a deposed leader after it has appended it to its log.
  */
 import type { Op, Outcome } from '../../../core/history/event.ts';
-import { type Classification, findCondition } from './classify.ts';
+import { type Classification, findRule } from './classify.ts';
 import { retrievingStatuses } from './http-redirects.ts';
 
 /** What the system file says about the effect of a request that was answered by a redirect. */
@@ -17,7 +17,7 @@ export function classifyRedirect(redirect: Omit<Classification, 'summarize'>): R
   const { op, client, response } = redirect;
   if (op.op === 'read') return 'fail';
   try {
-    const matched = findCondition(redirect, ['indeterminate', 'fail'])?.name;
+    const matched = findRule(redirect, ['indeterminate', 'fail'])?.name;
     return matched ?? (client.notDone?.includes(response.status) === true ? 'fail' : 'undeclared');
   } catch {
     // The redirect becomes the last response, and its classification reports the error.
@@ -37,8 +37,7 @@ export function isFinalResponse(
   if (!retrievingStatuses.includes(Number(response.status))) return false;
   if (op.op !== 'read' && !isSamePath) return true;
   const matches = (status: typeof response.status): boolean =>
-    findCondition({ ...redirect, response: { ...response, status } }, ['ok', 'absent']) !==
-    undefined;
+    findRule({ ...redirect, response: { ...response, status } }, ['ok', 'absent']) !== undefined;
   try {
     return matches(response.status) && !matches(307);
   } catch {

@@ -1,6 +1,6 @@
 /* Declarative clients for services that are not called over HTTP or gRPC. */
 import { assertKnown } from '../../../core/options/nearest.ts';
-import { type Conditions, conditionNames, validateConditions } from './conditions.ts';
+import { type ResponseRules, ruleNames, validateRules } from './response-rules.ts';
 import {
   type ParsedRequest,
   parseAnswer,
@@ -9,12 +9,12 @@ import {
 } from './http-requests.ts';
 
 /** A request with conditions that apply to this operation only. */
-export interface TextOperation extends Conditions<number> {
+export interface TextOperation extends ResponseRules<number> {
   readonly request: string;
 }
 
 /** Options of `tcp`. Its conditions apply to every operation. */
-export interface TcpOptions extends Conditions<number> {
+export interface TcpOptions extends ResponseRules<number> {
   /** The text that ends a request. Default: `'\n'`. */
   readonly terminator?: string;
   /** Set to `true` to end the stream after the request, as `nc -N` does. Default: `false`. */
@@ -45,7 +45,7 @@ export function tcp(requests: TextRequests, options: TcpOptions = {}): TextClien
  * Defines a client of the Redis protocol by one command per operation, such as `SET {key} {value}`.
  * It follows `MOVED` and `TRY` to other nodes. The status of an error reply is 1, and otherwise 0.
  */
-export function resp(requests: TextRequests, options: Conditions<number> = {}): TextClient {
+export function resp(requests: TextRequests, options: ResponseRules<number> = {}): TextClient {
   return defineTextClient('resp', requests, options);
 }
 
@@ -53,7 +53,7 @@ export function resp(requests: TextRequests, options: Conditions<number> = {}): 
  * Defines a client that runs a command line for each operation, such as
  * `./kv-cli --server {host}:{port} set {key} {value}`. The status is its exit code.
  */
-export function shell(requests: TextRequests, options: Conditions<number> = {}): TextClient {
+export function shell(requests: TextRequests, options: ResponseRules<number> = {}): TextClient {
   return defineTextClient('shell', requests, options);
 }
 
@@ -62,9 +62,9 @@ function defineTextClient(
   requests: TextRequests,
   options: TcpOptions,
 ): TextClient {
-  const known = [...conditionNames, ...(protocol === 'tcp' ? ['terminator', 'halfClose'] : [])];
+  const known = [...ruleNames, ...(protocol === 'tcp' ? ['terminator', 'halfClose'] : [])];
   assertKnown(Object.keys(options), known, `options of ${protocol}`);
-  validateConditions(options, validateStatus);
+  validateRules(options, validateStatus);
   const parsed = parseOperations(requests, parseTextRequest, validateStatus);
   return { kind: 'text', protocol, requests: parsed, options };
 }

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { GoroutineConditions } from '../../../core/simulation/conditions.ts';
+import type { GoroutineBehavior as GoroutineConditions } from '../../../core/simulation/environment.ts';
 import type { Rng } from '../../../core/math/rng.ts';
 
 /**

@@ -5,7 +5,11 @@ import { rngOf } from '../../../core/math/rng.ts';
 import type { CallKindCoverage } from '../../../core/simulation/storage-calls.ts';
 import type { SimulatorLimits } from '../../../core/simulation/simulator-limits.ts';
 import type { WorldOptions } from '../../../core/cluster/world.ts';
-import { defaultConditions, defaultElectionMs, describeConditions } from '../conditions.ts';
+import {
+  defaultEnvironment as defaultConditions,
+  defaultElectionMs,
+  describeEnvironment as describeConditions,
+} from '../environment.ts';
 import { createLinks } from '../links.ts';
 import { createNetworkControl } from '../network-control.ts';
 import type { Simulation } from '../virtual-time.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { rngOf } from '../../../core/math/rng.ts';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
-import { defaultConditions } from '../conditions.ts';
+import { defaultEnvironment as defaultConditions } from '../environment.ts';
 import { classifyPath } from './files/data-paths.ts';
 import { showRealFiles } from './files/real-files.ts';
 import { createSimulation } from '../virtual-time.ts';

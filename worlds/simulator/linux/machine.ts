@@ -9,7 +9,7 @@ import type {
   PowerMoment,
   WallClockControl,
 } from '../../../core/cluster/cluster.ts';
-import type { Conditions } from '../../../core/simulation/conditions.ts';
+import type { SimulatedEnvironment as Conditions } from '../../../core/simulation/environment.ts';
 import type {
   Incarnation,
   LogChunk,
@@ -25,7 +25,7 @@ import {
 } from '../../../core/cluster/real-node.ts';
 import type { Rng } from '../../../core/math/rng.ts';
 import type { VirtualNetwork } from '../../../core/simulation/virtual-network.ts';
-import { sampleMs } from '../conditions.ts';
+import { sampleMs } from '../environment.ts';
 import { type LocalClock, createMachineClock } from '../local-clock.ts';
 import type { MachineContext } from './calls/context.ts';
 import type { FileSystem } from './files/file-system.ts';

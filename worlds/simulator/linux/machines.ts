@@ -1,6 +1,6 @@
 import { join, relative } from 'node:path';
 import { crc32 } from 'node:zlib';
-import type { Conditions } from '../../../core/simulation/conditions.ts';
+import type { SimulatedEnvironment as Conditions } from '../../../core/simulation/environment.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { Rng } from '../../../core/math/rng.ts';
 import type { Settings } from '../../../core/options/settings.ts';

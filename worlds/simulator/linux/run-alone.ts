@@ -1,8 +1,8 @@
-import type { Conditions } from '../../../core/simulation/conditions.ts';
+import type { SimulatedEnvironment as Conditions } from '../../../core/simulation/environment.ts';
 import type { NodeExit } from '../../../core/cluster/incarnation.ts';
 import { rngOf } from '../../../core/math/rng.ts';
 import type { Launch } from '../../../core/system/system.ts';
-import { defaultConditions, defaultElectionMs } from '../conditions.ts';
+import { defaultEnvironment as defaultConditions, defaultElectionMs } from '../environment.ts';
 import { createSimulation } from '../virtual-time.ts';
 import { virtualPaths } from './files/initial-files.ts';
 import type { Guest } from './guest.ts';

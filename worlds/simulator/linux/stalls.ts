@@ -1,4 +1,4 @@
-import type { GoroutineConditions } from '../../../core/simulation/conditions.ts';
+import type { GoroutineBehavior as GoroutineConditions } from '../../../core/simulation/environment.ts';
 import type { Rng } from '../../../core/math/rng.ts';
 import type { Simulation } from '../virtual-time.ts';
 

@@ -2,7 +2,7 @@
 import type { DiskTally } from '../../../core/cluster/cluster.ts';
 import type { LogChunk } from '../../../core/cluster/incarnation.ts';
 import type { Rng } from '../../../core/math/rng.ts';
-import type { FileSystemRules } from '../../../core/simulation/conditions.ts';
+import type { FileSystemRules } from '../../../core/simulation/environment.ts';
 import type { RecordEvent } from '../trace.ts';
 import type { Simulation } from '../virtual-time.ts';
 import { flipBit, wipeFiles } from './disk/damage.ts';

@@ -7,7 +7,7 @@ import { rngOf } from '../../../core/math/rng.ts';
 import { groupStacks } from '../../../core/simulation/stacks.ts';
 import { isInstalled } from '../../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
-import { defaultConditions } from '../conditions.ts';
+import { defaultEnvironment as defaultConditions } from '../environment.ts';
 import type { Guest, Program } from '../linux/guest.ts';
 import { runAlone } from '../linux/run-alone.ts';
 import { sequences } from '../linux/testing/call-scripts.ts';

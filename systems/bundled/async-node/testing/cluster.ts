@@ -10,7 +10,7 @@ import { findSystem } from '../../../../api/registry/find-system.ts';
 import type { NodeEnv } from '../../../../bundled/async-node/env.ts';
 import { openRealFiles } from '../../../../bundled/async-node/real/files.ts';
 import type { Cluster } from '../../../../core/cluster/cluster.ts';
-import type { Conditions } from '../../../../core/simulation/conditions.ts';
+import type { SimulatedEnvironment } from '../../../../core/simulation/environment.ts';
 import type { Json } from '../../../../core/json.ts';
 import type { Machine } from '../../../../worlds/simulator/machine.ts';
 import { createSimulatedWorld } from '../../../../worlds/simulator/world.ts';
@@ -35,7 +35,7 @@ interface Bench {
 /** Runs the work on two simulated probe nodes. */
 export async function simulateProbes<Result>(
   work: (bench: Bench) => Promise<Result>,
-  options: { readonly seed?: number; readonly conditions?: Conditions } = {},
+  options: { readonly seed?: number; readonly conditions?: SimulatedEnvironment } = {},
   file = probeFile,
 ): Promise<Result> {
   const system = await findSystem(file);

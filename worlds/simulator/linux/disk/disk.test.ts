@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import type { FileSystemRules } from '../../../../core/simulation/conditions.ts';
+import type { FileSystemRules } from '../../../../core/simulation/environment.ts';
 import { type Rng, rngOf } from '../../../../core/math/rng.ts';
 import { createSuiteDirectory } from '../../../../core/testing/temporary-directory.ts';
 import { pageBytes } from '../abi.ts';

@@ -1,5 +1,5 @@
 import { type DiskFault, healthyDisk } from '../../../../core/cluster/cluster.ts';
-import type { FileSystemRules } from '../../../../core/simulation/conditions.ts';
+import type { FileSystemRules } from '../../../../core/simulation/environment.ts';
 import type { RecordEvent } from '../../trace.ts';
 import type { Simulation } from '../../virtual-time.ts';
 import { fromName } from '../abi.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { rngOf } from '../../../../core/math/rng.ts';
-import { defaultConditions } from '../../conditions.ts';
+import { defaultEnvironment as defaultConditions } from '../../environment.ts';
 import { createLinks } from '../../links.ts';
 import { createSimulation } from '../../virtual-time.ts';
 import { errors } from '../errors.ts';

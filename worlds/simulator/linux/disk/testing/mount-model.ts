@@ -1,4 +1,4 @@
-import type { FileSystemRules } from '../../../../../core/simulation/conditions.ts';
+import type { FileSystemRules } from '../../../../../core/simulation/environment.ts';
 import { createSimulation } from '../../../virtual-time.ts';
 import type { ContentStore } from '../../files/content.ts';
 import { FileSystem } from '../../files/file-system.ts';

@@ -24,7 +24,7 @@ export const completeEnding: Ending = { endedEarly: null, reachedTimeLimit: fals
 /**
  * Stops a campaign early on a time limit, a failure limit or an interrupt, and reports the reason.
  */
-export interface StopCondition extends Disposable {
+export interface CampaignStop extends Disposable {
   readonly signal: AbortSignal;
   consider(line: ResultLine): void;
   why(): Ending;
@@ -34,10 +34,10 @@ export interface StopCondition extends Disposable {
  * Creates the signal that stops a campaign at its time limit, its failure limit or an interrupt. A
  * mistake in the system file stops it too, unless a conclusive run has shown that seeds can avoid it.
  */
-export function createStopCondition(
+export function createCampaignStop(
   { timeMs, failures }: CampaignLimits,
   interrupted: AbortSignal | undefined,
-): StopCondition {
+): CampaignStop {
   const enough = new AbortController();
   const late = new AbortController();
   const cancel = timeMs === null ? undefined : startTimer(timeMs, () => late.abort());

@@ -3,8 +3,8 @@ import type { HistoryEvent } from '../core/history/event.ts';
 import type { InvariantViolation, ReportedViolation } from '../core/protocol/invariant.ts';
 import type { Test, RunListener } from './test.ts';
 
-/** The conditions that can end a run early, and their state. */
-export interface StopConditions {
+/** Watches for the events that end a run early, and remembers which one occurred. */
+export interface EarlyStop {
   /** Aborted when the main phase must end. */
   readonly signal: AbortSignal;
   /** Whether a violation was detected, after which further phases would only cost time. */
@@ -27,13 +27,13 @@ export interface StopConditions {
 }
 
 /**
- * Creates the conditions that end a run early: an interrupt, an invariant violation, the loss of
+ * Creates the signal that ends a run early, at an interrupt, an invariant violation, the loss of
  * the cluster or, with `--fail-fast`, an invalid history.
  */
-export function createStopConditions(
+export function createEarlyStop(
   { plan, workload, clock }: Test,
   { signal }: RunListener,
-): StopConditions {
+): EarlyStop {
   const violationSeen = new AbortController();
   const checkLive = plan.failFast === true ? startLiveCheck(workload.checker(plan)) : undefined;
   const controlLost = new AbortController();

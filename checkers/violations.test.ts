@@ -1,18 +1,18 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { createTally, maxExamples, createVerdict } from './findings.ts';
+import { createTally, maxExamples, createVerdict } from './violations.ts';
 
-const finding = (severity: number, place = 0) => ({
+const violation = (severity: number, place = 0) => ({
   severity,
-  message: `finding ${severity}`,
+  message: `violation ${severity}`,
   evidence: { severity, place },
 });
 
-it('keeps the most severe findings in order, and the earliest of equal ones', () => {
+it('keeps the most severe violations in order, and the earliest of equal ones', () => {
   fc.assert(
     fc.property(fc.array(fc.nat(9), { maxLength: 60 }), (severities) => {
       const tally = createTally();
-      const all = severities.map(finding);
+      const all = severities.map(violation);
       for (const each of all) tally.add(each);
       const expected = all.toSorted((one, other) => other.severity - one.severity);
       expect(tally.details()).toEqual({
@@ -26,10 +26,10 @@ it('keeps the most severe findings in order, and the earliest of equal ones', ()
   );
 });
 
-it('is invalid with a finding, otherwise unknown with an inconclusive reason, otherwise valid', () => {
+it('is invalid with a violation, otherwise unknown with an inconclusive reason, otherwise valid', () => {
   const none = createTally();
   const some = createTally();
-  some.add(finding(1));
+  some.add(violation(1));
   const buildVerdict = (
     kinds: Parameters<typeof createVerdict>[0]['violations'],
     inconclusiveReasons: string[],
@@ -37,7 +37,7 @@ it('is invalid with a finding, otherwise unknown with an inconclusive reason, ot
     createVerdict({ checker: 'x', violations: kinds, inconclusiveReasons, validSummary: 'fine' });
   expect(buildVerdict({ none, some }, ['unsure'])).toMatchObject({
     valid: 'invalid',
-    summary: 'finding 1 (some: 1)',
+    summary: 'violation 1 (some: 1)',
   });
   expect(buildVerdict({ none }, ['unsure'])).toMatchObject({ valid: 'unknown', summary: 'unsure' });
   expect(buildVerdict({ none }, [])).toMatchObject({ valid: 'valid', summary: 'fine' });

@@ -3,7 +3,7 @@ import type { Script } from '../runner/testing/scripted-cluster.ts';
 import { rejected, runScript } from '../runner/testing/scripted-cluster.ts';
 import { createDigest } from './digest.ts';
 import type { ResultLine } from './result-line.ts';
-import { createStopCondition } from './stop-condition.ts';
+import { createCampaignStop } from './campaign-stop.ts';
 
 async function runSeed(respond: Script['respond']): Promise<ResultLine> {
   const run = await runScript({ respond }, { nemesis: 'none', time: '1s' });
@@ -13,7 +13,7 @@ async function runSeed(respond: Script['respond']): Promise<ResultLine> {
 }
 
 function stopsAfter(...lines: readonly ResultLine[]): boolean {
-  using condition = createStopCondition(
+  using condition = createCampaignStop(
     { workers: 1, timeMs: null, failures: null, save: 0 },
     undefined,
   );

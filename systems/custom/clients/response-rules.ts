@@ -1,6 +1,9 @@
 import type { Json, JsonObject } from '../../../core/json.ts';
 import { assertKnown } from '../../../core/options/nearest.ts';
 
+// The package exports `ResponseRule` and `ResponseRules` as `Condition` and `Conditions`, so text
+// that users read calls them conditions. They have nothing to do with the conditions of a verdict.
+
 /** An HTTP status such as `503`, or the name of a gRPC status code such as `'ABORTED'`. */
 type AnyStatus = number | string;
 
@@ -40,45 +43,45 @@ export interface ResponsePattern<Status = AnyStatus> {
 type Predicate<Status> = { test(response: ServiceResponse<Status>): unknown }['test'];
 
 /** A status, a pattern, a predicate, or a list of conditions of which one must match. */
-export type Condition<Status = AnyStatus> =
+export type ResponseRule<Status = AnyStatus> =
   | Status
   | ResponsePattern<Status>
   | Predicate<Status>
-  | readonly Condition<Status>[];
+  | readonly ResponseRule<Status>[];
 
 /**
  * What the responses of a service mean. The conditions of an operation are tested before those of
  * the client, each in this order: `dataLoss`, `indeterminate`, `absent`, `fail`, `ok`.
  */
-export interface Conditions<Status = AnyStatus> {
+export interface ResponseRules<Status = AnyStatus> {
   /**
    * The operation took effect. If this is set, no other response is a success. Default: a success
    * status whose body reports no failure.
    */
-  readonly ok?: Condition<Status>;
+  readonly ok?: ResponseRule<Status>;
   /**
    * The operation did not take effect, and never will. Default: a status that rejects the request,
    * such as most 4xx.
    */
-  readonly fail?: Condition<Status>;
+  readonly fail?: ResponseRule<Status>;
   /**
    * The operation may have taken effect, or may still do so. Default: any response that is neither
    * a definite success nor a definite failure.
    */
-  readonly indeterminate?: Condition<Status>;
+  readonly indeterminate?: ResponseRule<Status>;
   /**
    * The key has no value, or the queue is empty. As a client option, it applies to `read` and
    * `dequeue`. Default: a 404 or `NOT_FOUND` in response to a read.
    */
-  readonly absent?: Condition<Status>;
+  readonly absent?: ResponseRule<Status>;
   /**
    * Stored data is gone for good, which makes the run invalid if a write to the key had been
    * acknowledged. Default: no response.
    */
-  readonly dataLoss?: Condition<Status>;
+  readonly dataLoss?: ResponseRule<Status>;
 }
 
-export const conditionNames = ['dataLoss', 'indeterminate', 'absent', 'fail', 'ok'] as const;
+export const ruleNames = ['dataLoss', 'indeterminate', 'absent', 'fail', 'ok'] as const;
 
 /**
  * Replaces `{key}` in a field name. Some services name a response field after the key: `{"17":
@@ -96,9 +99,9 @@ interface Candidate {
 }
 
 /** Whether a response matches a user's condition. Throws if a predicate does. */
-export function matchesCondition(condition: Condition, candidate: Candidate): boolean {
+export function matchesRule(condition: ResponseRule, candidate: Candidate): boolean {
   const { response, json, key } = candidate;
-  if (isList(condition)) return condition.some((each) => matchesCondition(each, candidate));
+  if (isList(condition)) return condition.some((each) => matchesRule(each, candidate));
   if (typeof condition === 'function') {
     const result = condition(response);
     if (result instanceof Promise) throw new Error('expected a boolean, got a promise');
@@ -132,8 +135,8 @@ function isList(value: unknown): value is readonly unknown[] {
 }
 
 /** Throws on a condition that would match every response or none, since it is a mistake. */
-export function validateConditions(
-  conditions: Conditions,
+export function validateRules(
+  conditions: ResponseRules,
   validateStatus: (status: unknown, where: string) => void,
 ): void {
   const validate = (condition: unknown, where: string): void => {
@@ -154,5 +157,5 @@ export function validateConditions(
     }
     for (const each of [status ?? []].flat()) validateStatus(each, where);
   };
-  for (const name of conditionNames) validate(conditions[name], `\`${name}\``);
+  for (const name of ruleNames) validate(conditions[name], `\`${name}\``);
 }

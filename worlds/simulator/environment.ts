@@ -1,9 +1,9 @@
-import type { Conditions, RangeMs } from '../../core/simulation/conditions.ts';
+import type { SimulatedEnvironment, RangeMs } from '../../core/simulation/environment.ts';
 import { type Rng, rngOf } from '../../core/math/rng.ts';
 import type { Cluster } from '../../core/cluster/cluster.ts';
 
-/** The default conditions: a fast, reliable network and disk. */
-export const defaultConditions: Conditions = {
+/** The default environment: a fast, reliable network and disk. */
+export const defaultEnvironment: SimulatedEnvironment = {
   network: {
     delayMs: [0.2, 1],
     loss: 0,
@@ -21,7 +21,7 @@ export const defaultConditions: Conditions = {
  * and drift. Each kind of fault is disabled in about half of the seeds (swarm testing, Groce et al.
  * 2012), because a fault that is always active can hide the bugs that others expose.
  */
-export function randomConditions(seed: number): Conditions {
+export function randomEnvironment(seed: number): SimulatedEnvironment {
   const rng = rngOf(seed, 'conditions');
   const sometimes = (max: number): number => (rng.float() < 0.5 ? 0 : rng.float() * max);
   return {
@@ -45,7 +45,10 @@ export function randomConditions(seed: number): Conditions {
 export const defaultElectionMs = 1000;
 
 /** Chooses how the goroutines of a Go program are scheduled. Some seeds keep Go's usual order. */
-export function randomGoroutines(seed: number, electionMs: number): Pick<Conditions, 'goroutines'> {
+export function randomGoroutines(
+  seed: number,
+  electionMs: number,
+): Pick<SimulatedEnvironment, 'goroutines'> {
   const rng = rngOf(seed, 'goroutines');
   if (rng.float() < 0.25) return {};
   const stallingLocks = rng.pick([0, 0.1, 0.4]);
@@ -53,7 +56,10 @@ export function randomGoroutines(seed: number, electionMs: number): Pick<Conditi
 }
 
 /** Lets the clients of a program send in bursts, in a third of the seeds. */
-export function randomBursts(seed: number, electionMs: number): Pick<Conditions, 'burstPeriodMs'> {
+export function randomBursts(
+  seed: number,
+  electionMs: number,
+): Pick<SimulatedEnvironment, 'burstPeriodMs'> {
   const rng = rngOf(seed, 'bursts');
   return rng.float() < 1 / 3 ? { burstPeriodMs: electionMs * rng.pick([0.25, 1]) } : {};
 }
@@ -67,11 +73,15 @@ export function sampleMs(rangeMs: RangeMs, rng: Rng): number {
  * Returns the conditions without message loss and reordering, which could stop a majority from
  * making progress.
  */
-export function steadyConditions({ network, disk, clocks }: Conditions): Conditions {
+export function steadyEnvironment({
+  network,
+  disk,
+  clocks,
+}: SimulatedEnvironment): SimulatedEnvironment {
   return { network: { ...network, loss: 0, reordering: 0 }, disk, clocks };
 }
 
 /** Returns the conditions as facts of a run. */
-export function describeConditions(conditions: Conditions): Cluster['facts'] {
+export function describeEnvironment(conditions: SimulatedEnvironment): Cluster['facts'] {
   return { conditions: JSON.parse(JSON.stringify(conditions)) as Cluster['facts'] };
 }

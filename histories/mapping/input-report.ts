@@ -20,7 +20,7 @@ const maxUnrecognized = 20;
 const maxGuessedValues = 12;
 
 /** Collects the problems and guesses of one pass through a file, each once. */
-export class Findings {
+export class InputReport {
   readonly unrecognized = new Map<string, Unrecognized>();
   readonly ambiguities = new Map<string, Ambiguity>();
   /** `ROLE=FIELD`, as `--map` takes it. */

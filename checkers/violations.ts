@@ -10,43 +10,43 @@ import { keyName, formatValue } from './models/value.ts';
 export const maxExamples = 16;
 
 /** One violation that a checker found in a history. */
-export interface Finding {
+export interface HistoryViolation {
   /** Higher is more severe. Each checker chooses its unit. */
   readonly severity: number;
   /** A sentence without a full stop: value, process and times. */
   readonly message: string;
   /**
    * An event of each operation that the sentence names. The last one belongs to the operation that
-   * exposed the violation. Absent if the finding is not about particular operations.
+   * exposed the violation. Absent if the violation is not about particular operations.
    */
   readonly events?: readonly OpEvent[];
   readonly evidence: JsonObject;
 }
 
 /**
- * Counts findings of one kind and keeps the most severe, preferring the earlier of two equal ones.
+ * Counts violations of one kind and keeps the most severe, preferring the earlier of two equal ones.
  */
 export interface Tally {
   count(): number;
-  add(finding: Finding): void;
-  worst(): Finding | undefined;
+  add(violation: HistoryViolation): void;
+  worst(): HistoryViolation | undefined;
   /** `{ count, examples, leftOut }`, the worst examples first. */
   details(): JsonObject;
 }
 
-/** Creates a counter for findings of one kind that keeps the most severe examples. */
+/** Creates a counter for violations of one kind that keeps the most severe examples. */
 export function createTally(): Tally {
   let count = 0;
-  const kept: Finding[] = [];
+  const kept: HistoryViolation[] = [];
   return {
     count: () => count,
-    add(finding) {
+    add(violation) {
       count++;
       const minSeverity =
         kept.length < maxExamples ? -Infinity : (kept.at(-1)?.severity ?? -Infinity);
-      if (finding.severity <= minSeverity) return;
-      const place = kept.findIndex(({ severity }) => severity < finding.severity);
-      kept.splice(place < 0 ? kept.length : place, 0, finding);
+      if (violation.severity <= minSeverity) return;
+      const place = kept.findIndex(({ severity }) => severity < violation.severity);
+      kept.splice(place < 0 ? kept.length : place, 0, violation);
       if (kept.length > maxExamples) kept.pop();
     },
     worst: () => kept[0],
@@ -62,7 +62,7 @@ export function createTally(): Tally {
   };
 }
 
-/** A tally for each kind of finding. */
+/** A tally for each kind of violation. */
 export type Tallies<Kind extends string> = Readonly<Record<Kind, Tally>>;
 
 /** The result keeps the order of the kinds, by which `createVerdict` ranks them. */
@@ -73,7 +73,7 @@ export function createTallies<Kind extends string>(...kinds: readonly Kind[]): T
 /** The inputs of `createVerdict`. */
 export interface VerdictInput {
   readonly checker: string;
-  /** The findings that make the verdict `invalid`, by kind, the most severe kind first. */
+  /** The violations that make the verdict `invalid`, by kind, the most severe kind first. */
   readonly violations: Readonly<Record<string, Tally>>;
   /** Reasons why the verdict is `unknown` if nothing was found. */
   readonly inconclusiveReasons: readonly string[];
@@ -82,7 +82,7 @@ export interface VerdictInput {
   readonly details?: JsonObject;
 }
 
-/** The names under which a summary counts the kinds of findings whose field names are not plain English. */
+/** The names under which a summary counts the kinds of violations whose field names are not plain English. */
 const plainNames: Readonly<Record<string, string>> = {
   outside: 'impossible sum',
   foreign: 'never written',
@@ -104,8 +104,8 @@ function toPlainName(kind: string): string {
   return plainNames[kind] ?? kind.replaceAll(/[A-Z]/gu, (letter) => ` ${letter.toLowerCase()}`);
 }
 
-/** The standard name of a kind of finding, or null if it has none. */
-function nameFinding(checker: string, kind: string): AnomalyName | null {
+/** The standard name of a kind of violation, or null if it has none. */
+function nameAnomaly(checker: string, kind: string): AnomalyName | null {
   switch (kind) {
     case 'lost':
       // An element may be stuck, for example with a consumer that died.
@@ -143,7 +143,7 @@ export function createVerdict(input: VerdictInput): Verdict {
     const counts = violated
       .map(([kind, tally]) => `${toPlainName(kind)}: ${tally.count()}`)
       .join(', ');
-    const anomaly = nameFinding(checker, worstKind);
+    const anomaly = nameAnomaly(checker, worstKind);
     const prefix = anomaly === null ? '' : `${anomaly}: `;
     return {
       checker,
@@ -221,7 +221,7 @@ export function inconclusive(checker: string, reason: string): Verdict {
 }
 
 /** Returns a test of whether a checker found violations of any of these kinds. */
-export function hasFindings(...kinds: readonly string[]): (verdict: Verdict) => boolean {
+export function hasViolations(...kinds: readonly string[]): (verdict: Verdict) => boolean {
   return ({ details = {} }) =>
     kinds.some((kind) => ((details[kind] as { count?: number } | undefined)?.count ?? 0) > 0);
 }

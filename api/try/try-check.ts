@@ -5,7 +5,7 @@ import { abbreviate } from '../../systems/custom/abbreviate.ts';
 import { getLongResponse } from '../../systems/custom/raw-exchange.ts';
 
 /** One check of `dtest try` and its result. */
-export interface Finding {
+export interface TryCheck {
   /** The action, such as `write 1, then read`. */
   readonly did: string;
   /** The workload whose operations it tried on one node, if any. */
@@ -67,7 +67,7 @@ export function toExchanges(node: Node | null, outcome: Outcome): readonly Excha
   return [node === null ? raw : { node: node.id, ...raw }];
 }
 
-const validities: Readonly<Record<Finding['result'], Validity>> = {
+const validities: Readonly<Record<TryCheck['result'], Validity>> = {
   good: 'valid',
   skipped: 'valid',
   unclear: 'unknown',
@@ -75,6 +75,6 @@ const validities: Readonly<Record<Finding['result'], Validity>> = {
 };
 
 /** Maps the result of one check of `dtest try` to valid, invalid or unknown. */
-export function getFindingValidity({ result }: Finding): Validity {
+export function getCheckValidity({ result }: TryCheck): Validity {
   return validities[result];
 }

@@ -12,7 +12,7 @@ import {
 } from './format.ts';
 
 /** What a comparison says about one metric of one candidate, over all cells. */
-export interface Finding {
+export interface Headline {
   readonly outcome: MetricOutcome;
   /** One sentence without a full stop. */
   readonly sentence: string;
@@ -24,7 +24,7 @@ type Compared = Pick<Comparison, 'kind' | 'things' | 'rows' | 'overall' | 'margi
  * States the result over all cells, and then what it does not cover: other primary metrics, and
  * cells that differ in another way. Of those, differences come first.
  */
-export function listFindings(comparison: Compared): Finding[] {
+export function listComparisonHeadlines(comparison: Compared): Headline[] {
   const primary = comparison.rows.filter(({ isPrimary }) => isPrimary);
   const overall = comparison.kind === 'runs' ? [] : (comparison.overall ?? []);
   const isCovered = ({ thing, figure, outcome, verdict }: ComparedMetric): boolean => {
@@ -43,7 +43,7 @@ export function listFindings(comparison: Compared): Finding[] {
 function summarizeOverall(
   rows: readonly ComparedMetric[],
   { things, kind, marginPercent }: Compared,
-): Finding {
+): Headline {
   const { figure = '', cellLabel = '', unit } = rows[0] ?? {};
   const baseline = shorten(things[0]?.label ?? '', 60);
   const scope = `${figure} over ${cellLabel}`;
@@ -69,7 +69,7 @@ function summarizeOverall(
   return { outcome, sentence: `In ${scope}, ${clauses.join('; ')}` };
 }
 
-function summarizeCells(rows: readonly ComparedMetric[], comparison: Compared): Finding {
+function summarizeCells(rows: readonly ComparedMetric[], comparison: Compared): Headline {
   const { thing = '', figure = '' } = rows[0] ?? {};
   const candidate = shorten(thing, 60);
   const baseline = shorten(comparison.things[0]?.label ?? '', 60);
@@ -130,9 +130,9 @@ export function chooseTone({ exitCode, gates, rows, overall = [] }: Comparison):
   return isSettled ? 'valid' : 'unknown';
 }
 
-/** Lists the findings that the comparison's one-sentence summary does not already state. */
-export function listOtherFindings(comparison: Comparison): string[] {
-  return listFindings(comparison)
+/** Lists the headlines that the comparison's one-sentence summary does not already state. */
+export function listOtherHeadlines(comparison: Comparison): string[] {
+  return listComparisonHeadlines(comparison)
     .map(({ sentence }) => sentence)
     .filter((sentence) => sentence !== comparison.reason);
 }

@@ -3,7 +3,7 @@ import { type Markup, markup } from '../markup/markup.ts';
 import { clip, shorten } from '../markup/visible.ts';
 import {
   type Bar,
-  type TimelineItem,
+  type LaneItem,
   barHeight,
   labelSpace,
   layOut,
@@ -11,10 +11,10 @@ import {
 } from './layout.ts';
 
 /**
- * Draws items as an SVG timeline that scrolls sideways, above a box for the details of one of them.
+ * Draws items as an SVG lane chart that scrolls sideways, above a box for the details of one of them.
  * Unless `isTimed`, the times are event indexes.
  */
-export function drawTimeline(items: readonly TimelineItem[], isTimed: boolean): Markup {
+export function drawLaneChart(items: readonly LaneItem[], isTimed: boolean): Markup {
   const { width, height, lanes, bars, ticks } = layOut(items);
   const grid = ticks.map(
     ({ x, timeNs }) =>
@@ -23,7 +23,7 @@ export function drawTimeline(items: readonly TimelineItem[], isTimed: boolean): 
   const borders = lanes.map(
     ({ y }) => markup`<line class="row" x1="0" y1="${y}" x2="${width}" y2="${y}"/>`,
   );
-  // The names have an opaque background, because they stay fixed while the timeline scrolls.
+  // The names have an opaque background, because they stay fixed while the lane chart scrolls.
   const names = lanes.map(
     (lane) =>
       markup`<rect class="ground" x="0" y="${lane.y + 1}" width="${labelSpace - 4}" height="${lane.height - 1}"/>

@@ -5,23 +5,23 @@ export type RangeMs = readonly [low: number, high: number];
  * The behavior of the simulated environment in the absence of faults. Rates are probabilities from
  * 0 to 1. The run's seed determines all values, and its plan records them.
  */
-export interface Conditions {
-  readonly network: NetworkConditions;
-  readonly disk: DiskConditions;
-  readonly clocks: ClockConditions;
+export interface SimulatedEnvironment {
+  readonly network: NetworkBehavior;
+  readonly disk: DiskBehavior;
+  readonly clocks: ClockBehavior;
   /** Present if the goroutines of a Go program run in random order, and yield at locks. */
-  readonly goroutines?: GoroutineConditions;
+  readonly goroutines?: GoroutineBehavior;
   /** Present if the clients of a program send in bursts, at the same mean rate. */
   readonly burstPeriodMs?: number;
 }
 
-export interface GoroutineConditions {
+export interface GoroutineBehavior {
   /** The fraction of the calls of `Lock` in the source before which a goroutine may also stall. */
   readonly stallingLocks: number;
   readonly maxStallMs: number;
 }
 
-export interface NetworkConditions {
+export interface NetworkBehavior {
   /** The one-way delay, sampled for each message. */
   readonly delayMs: RangeMs;
   /** The fraction of messages that are lost. */
@@ -35,14 +35,14 @@ export interface NetworkConditions {
   readonly holds: boolean;
 }
 
-export interface DiskConditions {
+export interface DiskBehavior {
   /** How long a sync takes. */
   readonly syncMs: RangeMs;
   /** The size at which a log segment is closed. Small segments create many files. */
   readonly segmentBytes: number;
 }
 
-export interface ClockConditions {
+export interface ClockBehavior {
   /** The maximum drift of a clock: 0.01 is one percent fast or slow. */
   readonly drift: number;
   /** When the wall clocks start, in ISO 8601. Default: 15 January 2027. */

@@ -1,13 +1,13 @@
-import type { Conditions } from '../../core/simulation/conditions.ts';
+import type { SimulatedEnvironment } from '../../core/simulation/environment.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { sameData } from '../../core/collections/same-data.ts';
 import type { Pass, Search } from './search.ts';
 
 /**
- * Creates the shrink pass that resets the simulated network, disk and clock conditions to their
- * fault-free (`calm`) values. A condition that cannot be reset is halved repeatedly instead.
+ * Creates the shrink pass that resets the settings of the simulated network, disk and clocks to
+ * their fault-free (`calm`) values. A setting that cannot be reset is halved repeatedly instead.
  */
-export function conditionsPass(calm: Conditions): Pass<Plan> {
+export function environmentPass(calm: SimulatedEnvironment): Pass<Plan> {
   return {
     name: 'conditions',
     async run(search) {
@@ -22,7 +22,11 @@ export function conditionsPass(calm: Conditions): Pass<Plan> {
 
 type Place = readonly [part: 'network' | 'disk' | 'clocks', name: string];
 
-async function calmDown(search: Search<Plan>, calm: Conditions, place: Place): Promise<void> {
+async function calmDown(
+  search: Search<Plan>,
+  calm: SimulatedEnvironment,
+  place: Place,
+): Promise<void> {
   const wanted = valueAt(calm, place);
   const now = (): unknown => valueAt(search.best().conditions ?? calm, place);
   if (sameData(now(), wanted) || (await tryWith(search, changed(search, place, wanted)))) return;
@@ -32,16 +36,16 @@ async function calmDown(search: Search<Plan>, calm: Conditions, place: Place): P
   }
 }
 
-async function tryWith(search: Search<Plan>, conditions: Conditions): Promise<boolean> {
+async function tryWith(search: Search<Plan>, conditions: SimulatedEnvironment): Promise<boolean> {
   if (sameData(search.best().conditions, conditions)) return true;
   return search.attempt({ ...search.best(), conditions });
 }
 
-function valueAt(conditions: Conditions, [part, name]: Place): unknown {
+function valueAt(conditions: SimulatedEnvironment, [part, name]: Place): unknown {
   return (conditions[part] as unknown as Readonly<Record<string, unknown>>)[name];
 }
 
-function changed(search: Search<Plan>, [part, name]: Place, value: unknown): Conditions {
-  const conditions = search.best().conditions as Conditions;
+function changed(search: Search<Plan>, [part, name]: Place, value: unknown): SimulatedEnvironment {
+  const conditions = search.best().conditions as SimulatedEnvironment;
   return { ...conditions, [part]: { ...conditions[part], [name]: value } };
 }

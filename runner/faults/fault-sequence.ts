@@ -43,7 +43,7 @@ interface HeldFault {
  * Runs exact faults, one step after another. A slow step makes later ones late, but never changes
  * their order, their overlaps or their targets.
  */
-export class Timeline {
+export class FaultSequence {
   readonly #injector: Injector;
   readonly #options: FaultLoopOptions;
   readonly #placement: Placement;

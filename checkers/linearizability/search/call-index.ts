@@ -7,7 +7,7 @@ import type { OperationClasses } from './operation-classes.ts';
  * The calls and returns of a partition, in columns. Operations are numbered in the order of their calls.
  * A *level* is a return; levels are in the order of time.
  */
-export interface Timeline {
+export interface CallIndex {
   readonly operations: number;
   readonly levels: number;
   /** The number of slots, enough for all operations that are open at once. */
@@ -28,7 +28,7 @@ export interface Timeline {
  * each with its equivalence class and bit position. Intervals are closed: at equal times, calls
  * come before returns, so the operations overlap.
  */
-export function buildTimeline(operations: Operations, classes: OperationClasses): Timeline {
+export function buildCallIndex(operations: Operations, classes: OperationClasses): CallIndex {
   const count = operations.length;
   const byCall = orderOfCalls(operations);
   const classAt = createClassLookup(operations, classes);

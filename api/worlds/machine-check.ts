@@ -1,5 +1,5 @@
 /** One line of `dtest doctor`. `help` explains how to get what is missing. */
-export interface Finding {
+export interface MachineCheck {
   readonly what: string;
   readonly state: 'good' | 'missing' | 'info';
   readonly found: string;
