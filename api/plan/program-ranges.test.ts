@@ -6,7 +6,7 @@ import { listProgramRanges } from './program-ranges.ts';
 /** Returns the mean length of a seed, and the fraction of seeds in which a fault may restart nodes again and again. */
 function summarizeRanges(hasCostlyStarts: boolean) {
   const system = { driver: { reportsLeader: true } } as System;
-  const ranges = listProgramRanges(system, 3, 2000, hasCostlyStarts);
+  const ranges = listProgramRanges(system, { nodes: 3, electionMs: 2000, hasCostlyStarts });
   const restarting = ranges.filter(({ fewFaults, omits }) =>
     fewFaults === undefined
       ? omits?.(ambush, 'power') !== true
