@@ -108,11 +108,11 @@ export type Dimension = 'nodes' | 'geography';
 
 /** Groups cells by all parameters except subject and load, in the benchmark's order. */
 export function groupCells(measured: readonly MeasuredCell[], varied?: Dimension): Group[] {
-  const groups = Map.groupBy(measured, ({ cell }) => describeConditions(cell, varied));
+  const groups = Map.groupBy(measured, ({ cell }) => describeParameters(cell, varied));
   return [...groups].map(([name, cells]) => ({ name, cells }));
 }
 
-function describeConditions(cell: BenchCell, varied?: Dimension): string {
+function describeParameters(cell: BenchCell, varied?: Dimension): string {
   const { world, nodes, load, mix, keys, valueBytes, fault } = cell;
   return [
     formatWorld(world),

@@ -87,7 +87,7 @@ export function classifyResponse(exchange: Classification): Outcome {
  * classifying the response.
  */
 export function needsRule(outcome: Outcome): boolean {
-  return 'needsRule' in outcome;
+  return 'needsCondition' in outcome;
 }
 
 function askForRule(exchange: Classification, advice: string): Outcome {
@@ -96,7 +96,7 @@ function askForRule(exchange: Classification, advice: string): Outcome {
   const isFollower = isNotLeaderText(response.text);
   if (isFollower && lookups.has(op.op)) return reportNotLeader(exchange);
   const outcome = indeterminateOutcome(op, 'unclear', `${summarize()}; ${advice}`);
-  return isFollower ? outcome : Object.assign(outcome, { needsRule: true });
+  return isFollower ? outcome : Object.assign(outcome, { needsCondition: true });
 }
 
 /** An `absent` condition for this response would turn each refusal into a lost write. */
