@@ -1,5 +1,10 @@
-// Composes the ambushes of simulated programs. A variant names the main action, and a seed draws its
-// trigger, its targets, and the faults that come before and after it.
+// Composes the ambushes of simulated programs. A variant names the main action, and a seed draws
+// its trigger, its targets, and the faults that come before and after it.
+// worlds/simulator/linux/ambush/ carries out the resulting moves.
+//
+// The probabilities here are heuristics. They decide only how many seeds it takes to meet a bug,
+// and no verdict depends on them. None is 0 or 1, so that a long campaign reaches every
+// combination. An item that a list has twice is drawn twice as often.
 import {
   type AmbushEvent,
   type AmbushMove,
@@ -45,13 +50,18 @@ export function chooseEventAmbush(variant: Action, rng: Rng, hasPeers: boolean):
   return { kind: 'ambush', variant, targets: [], summary, data };
 }
 
-/** The other power losses meet messages and replies, or follow another fault. */
+/**
+ * The share of power losses that go through the kinds of storage calls. A fault at an ordinary
+ * event nearly always meets an append to the log, and only these reach the steps of a snapshot or a
+ * recovery. The other power losses meet messages and replies, or follow another fault.
+ */
 const shareOfCalls = 0.6;
 
 function drawMoves(shape: Action, rng: Rng, hasPeers: boolean): AmbushMove[] {
   if (shape !== 'kill' && shape !== 'power') return [drawDelay(shape, rng, hasPeers)];
   if (shape === 'kill' || rng.float() >= shareOfCalls) return drawCrashes(shape, rng, hasPeers);
   const hitsAll = hasPeers && rng.float() < 0.2;
+  // A healthy replica would repair what one node loses, unless the other replicas have fallen behind.
   const cutsMinority = hasPeers && !hitsAll && rng.float() < 0.7;
   return [{ shape, event: 'call', isRare: true, hitsAll, cutsMinority }];
 }

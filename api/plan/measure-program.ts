@@ -1,4 +1,9 @@
-// Starts a simulated program once before its runs, to learn what their plans depend on.
+// Starts a simulated program once before its runs, to learn what their plans depend on: the time of
+// an election, the cost of a start, and whether its keys are unused.
+//
+// A seed must give the same run in `dtest run` and in a campaign, and whether or not the result was
+// cached. The measurement therefore has a fixed plan, which depends on neither the seed nor the
+// load.
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Cluster } from '../../core/cluster/cluster.ts';
@@ -34,7 +39,11 @@ import {
 import type { Measurement } from './program-profile.ts';
 import { defaultLoad } from './swarm-ranges.ts';
 
-/** A slower failover is more likely a bug than a design, and would give runs of ten virtual minutes. */
+/**
+ * The upper limit of the time scale. A slower failover is more likely a bug than a design, and
+ * would give runs of many virtual minutes. Faults that are timed for the limit often end before
+ * such a failover, so the user gets a warning.
+ */
 const maxElectionMs = 10_000;
 
 export interface MeasureOptions extends ProgressOptions {

@@ -1,14 +1,33 @@
-// The swarm of a simulated program. dtest cannot change its timeouts, so times and rates are
-// multiples of the time that its elections take.
+// The kinds of seeds in a campaign on a simulated program.
+//
+// A bug often needs a particular pair of faults together with a suitable load, which independent
+// choices rarely give. Each range therefore aims at one family of bugs, and a seed draws one range.
+// A range with more weight finds its bugs in fewer seeds, at the expense of all others. The weights
+// and the lists of values are heuristics, and no verdict depends on them.
+//
+// dtest cannot change a program's timeouts, so times and rates are multiples of the time that its
+// elections take (measure-program.ts). A fault that is much shorter than an election causes no
+// failover, and one that is much longer only adds heartbeats to simulate.
 import { isScripted } from '../../core/faults/ambush.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { System } from '../../core/system/system.ts';
 import { type SwarmRange, anyOf, narrowRange } from './swarm-ranges.ts';
 
+/**
+ * The length of a run, in elections. With a fault every one to three elections, several faults fit
+ * into it.
+ */
 const electionsPerRun = 16;
-/** A program also has timers that do not scale with its elections, and so does TCP. */
+/**
+ * Lower limits for a program with quick elections. It also has timers that do not scale with them,
+ * and so does TCP.
+ */
 const minTimeMs = 8000;
 const minTimeoutMs = 300;
+/**
+ * The limits of a scaled rate, in operations per second. A seed's CPU time grows with its
+ * operations, and too few of them show no anomaly.
+ */
 const rates = { min: 5, max: 200 };
 
 const isElectionAmbush = ({ name }: Nemesis, variant: string): boolean =>
@@ -76,7 +95,8 @@ export function listProgramRanges(
   // Most loads are chosen for other faults, and write too little to reach a snapshot.
   if (nemesis.split(',').some((fault) => fault.trim().split(':')[0] === 'disk'))
     return [disks, failedCalls, failedCalls, failedCalls];
-  // If starts are costly, the first one is spread over a longer run, and most seeds have few others.
+  // If starts cost more CPU time than the rest of a run, a longer run gets more out of the first
+  // start of each node, and the `sparse` seeds need few others.
   const lengthen = (range: SwarmRange): SwarmRange =>
     hasCostlyStarts ? { ...range, timeMs: 2 * timeMs } : range;
   const sparse: SwarmRange = {
@@ -84,33 +104,19 @@ export function listProgramRanges(
     intervalsMs: [4, 8, 12].map(toMs),
     omits: (...fault) => restartsOften(...fault) || mixed.omits?.(...fault) === true,
   };
-  const ranges = hasCostlyStarts
-    ? [
-        sparse,
-        sparse,
-        sparse,
-        sparse,
-        sparse,
-        crashes,
-        disks,
-        lengthen(stalls),
-        lengthen(stalls),
-        calls,
-        failedCalls,
-      ]
-    : [
-        mixed,
-        mixed,
-        crashes,
-        crashes,
-        disks,
-        stalls,
-        stalls,
-        long,
-        calls,
-        failedCalls,
-        failedCalls,
-      ];
+  // The weight of each range for a usual program, and for one whose starts are costly.
+  const ranges = [
+    { range: mixed, usual: 2, ifCostly: 0 },
+    { range: sparse, usual: 0, ifCostly: 5 },
+    { range: crashes, usual: 2, ifCostly: 1 },
+    { range: disks, usual: 1, ifCostly: 1 },
+    { range: lengthen(stalls), usual: 2, ifCostly: 2 },
+    { range: long, usual: 1, ifCostly: 0 },
+    { range: calls, usual: 1, ifCostly: 1 },
+    { range: failedCalls, usual: 2, ifCostly: 1 },
+  ].flatMap(({ range, usual, ifCostly }) =>
+    Array.from({ length: hasCostlyStarts ? ifCostly : usual }, () => range),
+  );
   const holdsElections = nodes > 2 && driver.reportsLeader === true;
   ranges.push(
     ...(nodes > 1 ? listClusterRanges(lengthen(mixed), electionMs, holdsElections) : [disks]),
@@ -147,7 +153,12 @@ function createMixedRange(
   };
 }
 
-/** Faults go through the kinds of storage calls, of which the rare ones need many writes. */
+/**
+ * Lists the ranges whose faults go through the kinds of storage calls. The rare kinds, such as the
+ * sync of a snapshot, occur only after many writes. Some seeds leave long intervals, because a
+ * program that flushes at each start never flushes while it serves if it is restarted every few
+ * seconds.
+ */
 function listStorageRanges(
   long: SwarmRange,
   electionMs: number,

@@ -20,9 +20,16 @@ interface PaceContext {
   readonly conditions: SimulatedEnvironment;
 }
 
-/** A timeout or a fault interval is at least this many times the latency of an operation. */
+/**
+ * A timeout or a fault interval is at least this many times the latency of an operation. Otherwise
+ * some kind of operation might never succeed, and the seed would be UNKNOWN.
+ */
 const minLatencies = { timeout: 3, interval: 2 };
 
+/**
+ * Above this latency, a seed keeps the default timeouts and batch sizes of the nodes. With both
+ * reduced, transactions across shards rarely finish, and such runs are UNKNOWN.
+ */
 const slowLatencyMs = 550;
 
 /**

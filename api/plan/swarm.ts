@@ -59,7 +59,11 @@ interface SwarmOptions {
   readonly focus?: { readonly maySingleNodeRun: boolean } | undefined;
 }
 
-/** The fraction of seeds that use a focused range. */
+/**
+ * The fraction of seeds that use a focused range. Without them, a campaign would hardly ever fill a
+ * queue, and would interrupt a transfer or a membership change only by chance. The other seeds keep
+ * the variety that finds bugs at which no range aims.
+ */
 const focusedFraction = 1 / 3;
 
 /** Values of `clientStallMs`. The highest outlasts the lease of a lock. */
@@ -168,7 +172,10 @@ function chooseReconfiguration(nodes: number, rng: Rng): Settings {
   };
 }
 
-/** The fraction of choices that a seed does not inherit from its parent. */
+/**
+ * The fraction of choices that a seed does not inherit from its parent. At 0 it would repeat all of
+ * its parent's options, and at 1 it would be an independent seed.
+ */
 const mutationRate = 0.2;
 
 /** The seed, this one or an ancestor, that makes the labeled choice. */

@@ -33,6 +33,7 @@ export interface Takeover {
 }
 
 const pollMs = 100;
+/** If no node leads or acknowledges a write in this time, all nodes are candidates. */
 const maxWaitForWritesNs = 5e9;
 
 /**

@@ -26,7 +26,11 @@ export interface FaultPlanOptions {
   readonly rng: Rng;
 }
 
-/** A fault that should overlap the following ones lasts this many times as long. */
+/**
+ * A fault that should overlap the following ones lasts this many times as long. Ordinary faults
+ * mostly end before the next begins, so an operator's transfer would hardly ever meet a node that
+ * is cut off, and an ambush would miss the states that other faults cause.
+ */
 const overlapStretch = 3;
 
 /** Seeds are 32 bits wide. */

@@ -6,7 +6,11 @@ import type { RunContext } from '../run-context.ts';
 import { minUptimeMs } from '../verdict/lifetimes.ts';
 
 const pollIntervalMs = 250;
-/** In a long wait, the limit rises to an eighth of the time so far. */
+/**
+ * The delay between the restarts of a node doubles up to this limit. In a long wait, the limit
+ * rises to an eighth of the time so far, so that a node that always exits is not restarted every
+ * few seconds for ten minutes.
+ */
 const maxBackoffMs = 4000;
 /** After this many restarts, a node whose exit has already decided the verdict is left down. */
 const maxRestartsAfterCrash = 3;

@@ -61,7 +61,15 @@ export function isDue({ atMs }: FaultTrigger, { pace, recorder }: FaultLoopOptio
   return pace.delayNs() === 0 || recorder.nowNs() >= atMs * 1e6 + pace.delayNs();
 }
 
+/**
+ * An impairment of links lasts until this many operations have completed under it. If it meets too
+ * little traffic, as on a busy machine, a broken system passes.
+ */
 const minImpairedOperations = 40;
+/**
+ * A fault lasts at most this many times as long as planned, because a system may serve nothing
+ * under it.
+ */
 const maxStretch = 4;
 
 /**
@@ -89,6 +97,11 @@ export async function waitForTraffic(
   }
 }
 
+/**
+ * The successful operations that must lie between a healing and the kill of a server. A replica
+ * that is still catching up after a pause would escape the outage, and would then hide that another
+ * replica is stuck after it.
+ */
 const minOperationsBeforeOutage = 40;
 
 /**

@@ -11,10 +11,18 @@ export interface UpdateOptions {
   readonly reads: ReadonlySet<string>;
 }
 
+/**
+ * A fault waits this long for an update, and then begins anyway. In the second half, an update that
+ * is past `midway` will also do.
+ */
 const maxWaitNs = 2e9;
 const pollMs = 1;
+/** The usual latency is the lower quartile of this many recent updates. */
 const maxLatencies = 32;
-/** The part of an update's usual latency in which a node has probably read, and not yet written. */
+/**
+ * The part of an update's usual latency in which a node has probably read, and not yet written. An
+ * earlier fault finds no lock held, and a later one finds the write already sent.
+ */
 const midway = { from: 0.35, to: 0.6 };
 
 /**

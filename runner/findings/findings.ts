@@ -62,7 +62,11 @@ function listMismatches({ details, parts = [] }: Verdict): RunFinding[] {
   return [{ ...seen, ...judge(seen) }];
 }
 
-/** Keeps the first of the worst findings of each cause, with their number, and sorts them by status. */
+/**
+ * Keeps one finding for each cause, with the number of all that have this cause, and sorts them by
+ * status. It keeps the first of the worst, so that an excused crash cannot hide a violation with
+ * the same cause.
+ */
 export function mergeFindings(findings: readonly RunFinding[]): RunFinding[] {
   const groups = Map.groupBy(sortByStatus(findings), ({ cause }) => cause);
   return [...groups.values()].map((group) => {

@@ -1,5 +1,10 @@
-// Every excuse of every command is in this file. docs/reference/verdicts.md has the same rules.
-// An excuse needs a recorded cause that came before the observation, and can have led to it.
+// Decides what each observation means. Every excuse of every command is in this file, and
+// docs/reference/verdicts.md has the same rules for users.
+//
+// An excuse needs a recorded cause that came before the observation, and that can have led to it.
+// This guarantees that a later fault never removes a violation: if an assertion fails at 2 s and
+// `corrupt` damages a file at 5 s, the assertion still counts. If the order or the connection is
+// unknown, the result is a doubt, which names the declaration that would decide it.
 
 import type { Judgment } from '../../core/verdict/finding.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
@@ -62,6 +67,15 @@ export function isRoutine(seen: ProcessFailure): boolean {
   return seen.wasStopping === true && seen.manner === 'exit';
 }
 
+/**
+ * Judges a crash or a logged failure. Each earlier fault, and the state of the process itself, may
+ * offer an explanation. One excuse is enough, and otherwise one doubt keeps the failure from being
+ * a violation.
+ *
+ * A defect, such as a null dereference, gets fewer explanations than a deliberate exit. A failed
+ * sync explains why a program gives up, but a defect after it is a bug in the handling of that
+ * error.
+ */
 function judgeProcessFailure(seen: ProcessFailure, circumstances: Circumstances): Judgment {
   const expected = findExpectedExit(seen, circumstances);
   if (expected !== undefined) return excuse(`"${expected}" is declared as an expected exit`);
@@ -153,11 +167,13 @@ export function listNewGaps({
   gaps = [],
   latestNs = Infinity,
 }: Pick<ProcessFailure, 'gaps'> & { readonly latestNs?: number }): string[] {
-  // The times of log lines are rounded to microseconds.
+  // The times of log lines are rounded to microseconds. Without the margin, a gap could seem to
+  // come after the line that it caused.
   const met = gaps.filter(({ isOutlived, atNs }) => !isOutlived && atNs <= latestNs + 2000);
   return [...new Set(met.map(({ what }) => what))].toReversed();
 }
 
+/** Turns a judgment other than an excuse into a doubt if the simulator may be to blame. */
 function allowForGaps(seen: ProcessFailure | Outage, judgment: Judgment): Judgment {
   const gaps = listNewGaps(seen);
   return judgment.status === 'excused' || gaps.length === 0 ? judgment : doubt(blameGaps(gaps));
@@ -175,6 +191,11 @@ function excuseByLostData(
   return wasMemoryLost ? excuse('a node had restarted, and the nodes store no data') : undefined;
 }
 
+/**
+ * Judges two claims to lead one term. Many programs read their role and their term without a common
+ * lock, so a deposed leader may report its old role with the new term. Unless the system declares
+ * terms of elections, the claims are a violation only if such a lag cannot explain them.
+ */
 function judgeTwoLeaders(seen: TwoLeaders, { system }: Circumstances): Judgment {
   const { hasCommitted, areClaimsNew, signOfLag } = seen;
   const declared = system.traits?.leaderReports?.term;
@@ -186,6 +207,10 @@ function judgeTwoLeaders(seen: TwoLeaders, { system }: Circumstances): Judgment 
   );
 }
 
+/**
+ * Judges two hashes at one applied index. A hash may lag behind the index that is reported with it,
+ * but not in an idle cluster.
+ */
 function judgeDivergence(
   { isLasting, signOfLag }: Divergence,
   { system }: Circumstances,
@@ -197,6 +222,11 @@ function judgeDivergence(
   );
 }
 
+/**
+ * Judges an outage after healing. It is a violation only if nothing explains it and it has
+ * outlasted the whole wait in virtual time. On real processes, an overloaded machine looks the same
+ * as a cluster that hangs, so `isLasting` is never set there.
+ */
 function judgeOutage(seen: Outage, circumstances: Circumstances): Judgment {
   if (seen.hasEndedWithUpdates === true)
     return excuse('it caught up once clients wrote again, and some systems replicate only then');

@@ -31,6 +31,11 @@ export interface KeyReadResult {
   readonly unread: readonly Key[];
 }
 
+/**
+ * After its deadline, a stage no longer asks every node for every key. `readback` then ends.
+ * `recovery` goes on with the keys that have no result, until it has made no progress for that
+ * long, because a key that no node returned keeps the run from being valid.
+ */
 const deadlinesMs = { readback: 20_000, recovery: 30_000 };
 /** How long reads are tried after each pause of a long wait. */
 const retryNs = 5e9;

@@ -1,3 +1,10 @@
+// Finds a node that is left behind after the faults, although the rest of the cluster serves.
+//
+// It is not enough that some node serves again, because clients of the other nodes would still have
+// an outage. But many systems serve only on their leader, which may be another node after the
+// faults. A node that refuses requests is therefore accepted if it reports that it follows, or if
+// another node already refused in the healthy cluster. A node that hangs is accepted only if such a
+// node hung too.
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';

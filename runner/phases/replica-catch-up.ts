@@ -6,8 +6,16 @@ import type { Test } from '../test.ts';
 import type { RunContext } from '../run-context.ts';
 import { type PhaseOutcome, finishPhase, unfinished } from './outcomes.ts';
 
+/**
+ * Replicas may take this long without progress. The time begins again whenever the total lag
+ * reaches a new low.
+ */
 const restDeadlineMs = 20_000;
 const pollIntervalMs = 50;
+/**
+ * The background faults end this long after the main phase. If they went on, a correct system whose
+ * links keep losing heartbeats could be blamed for an outage.
+ */
 const calmAfterMs = 5000;
 
 /**

@@ -51,8 +51,16 @@ export interface ResumeResult {
 export const resumeDeadlineMs = 30_000;
 /** After this long, workers move to other nodes if there are not enough for all. */
 const turnMs = 2000;
+/**
+ * A node or a kind of operation must fail for this long before an election is ruled out as the
+ * reason.
+ */
 const persistentAfterNs = 10e9;
-/** If operations still fail after this long, the workload itself may be the cause. */
+/**
+ * If operations still fail after this long, the workload itself may be the cause. Clients that
+ * retry faster than the cluster commits can keep a correct system from ever responding in time
+ * (drain-backlog.ts).
+ */
 const overloadedAfterNs = 6e9;
 
 /**

@@ -1,3 +1,13 @@
+// Checks that every replica catches up after healing, by the applied indexes that the nodes report.
+//
+// Clients cannot see a follower that is stuck for good while the others form a quorum. Each member
+// must therefore reach the index that its leader had at one moment after healing. That target is
+// fixed, because a correct follower may always be a little behind a leader that keeps writing.
+//
+// Some followers learn of a commit only with the next entry, so clients must write again before a
+// lag counts as an outage. But those writes can also repair a follower that would otherwise stay
+// stuck. Before the first of them, a simulated cluster is therefore read without one of its current
+// followers, so that its quorum needs the replica that lags.
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { StatusSample } from '../../../core/faults/nemesis.ts';
 import { findLeader, listLeaders } from '../../observer.ts';
@@ -20,7 +30,11 @@ interface Lag {
 
 const cause = 'a replica did not catch up after all faults were healed';
 const pollIntervalMs = 250;
-/** Some followers learn of a commit only with the next entry, so clients write again this often. */
+/**
+ * Clients write again after this many polls (5 s). Sooner writes would hide a replica that cannot
+ * catch up by itself, and later ones would prolong the runs of systems that replicate only with the
+ * next write.
+ */
 const pollsPerUpdate = 20;
 
 /** Notes how far the leaders are now. Empty if the nodes report no applied indexes. */

@@ -1,14 +1,37 @@
+// Makes a livelock cheap to wait out.
+//
 // A livelock, such as a snapshot that is sent again and again, runs as fast as its messages travel,
-// and a virtual minute of it can take several real ones. Slower links make it cheap to wait out.
+// and a virtual minute of it can take several real ones. Slower links reduce the messages per
+// virtual second, and so the CPU time.
+//
+// The delay must not cause an outage itself. A replica that is catching up looks as busy as one in
+// a livelock, so the nodes first get a budget of work at full speed. The links are also fast again
+// as soon as an operation succeeds, and for one sample after each slow period.
 import type { RunContext } from '../../run-context.ts';
 
+/** The throttle counts the events of the simulator in samples of this length. */
 const sampleMs = 200;
+/**
+ * A sample with at least this rate of events is busy. With a lower limit, the heartbeats of more
+ * programs would count as busy. With a higher one, a slow livelock would run at its full cost.
+ */
 const minEventsPerMs = 0.4;
-/** A shorter burst may be an election, or a round of heartbeats. */
+/**
+ * The links are slowed only after this many busy samples in a row. A shorter burst may be an
+ * election, or a round of heartbeats.
+ */
 const minBusySamples = 3;
-/** Catching up is busy too, but its work is bounded by what the clients did, and runs at full speed. */
+/**
+ * The budget of events at full speed. The work of catching up is bounded by what the clients did,
+ * so the budget grows with their operations. If it is too small, a correct replica catches up over
+ * slow links and may miss the end of the wait. If it is too large, each livelock costs that much
+ * more CPU time.
+ */
 const catchUp = { minEvents: 10_000, eventsPerOperation: 30 };
-/** Like the distance between regions, and too short to cause an election. */
+/**
+ * The delay of each message, as a fraction of the program's election time, up to a limit. It is
+ * like the distance between regions, and too short to cause an election.
+ */
 const delay = { elections: 1 / 40, maxMs: 50 };
 /** After this many slow samples, one at full speed shows whether the livelock is over. */
 const maxSlowSamples = 50;
@@ -69,7 +92,8 @@ export class LivelockThrottle implements Disposable {
       this.#busySamples = 0;
       return;
     }
-    // Heartbeats and other timers are as busy on slow links.
+    // Timers, such as heartbeats, are as busy on slow links as on fast ones. Only work that more than
+    // doubles on fast links was driven by messages, and so was held back.
     if (slow !== undefined && events > 2 * (slow.events / slow.samples))
       this.throttledMs += slow.samples * sampleMs;
     this.#spareEvents -= events;

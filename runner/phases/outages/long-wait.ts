@@ -1,3 +1,13 @@
+// Decides how long a healed cluster may take to recover before its outage counts as lasting.
+//
+// A lasting outage of a simulated program is a violation, so the wait must outlast every back-off
+// of a correct program. That is cheap while the nodes sleep, because virtual time then jumps ahead.
+// Each phase first uses its own deadline, and then calls `extend` between further attempts. All
+// phases share one wait, which counts from the last fault.
+//
+// The wait ends early in two cases, both to save CPU time: the run has a violation already, or the
+// nodes are in a livelock. If dtest has slowed the links meanwhile (livelock-throttle.ts), the last
+// attempt is made on fast ones, so that dtest's own delay is not mistaken for an outage.
 import type { RunFinding } from '../../../core/verdict/finding.ts';
 import { judge } from '../../findings/judge.ts';
 import { isRunViolated } from '../../live-check.ts';
@@ -5,12 +15,29 @@ import { type LongWait, type RunContext, getCircumstances } from '../../run-cont
 import { findLastFault, whileStopped } from './late-faults.ts';
 import { LivelockThrottle, countEvents } from './livelock-throttle.ts';
 
-/** Five times the longest back-off of TCP and of gRPC. */
+/**
+ * Five times the longest back-off of TCP and of gRPC, which is 120 s. With a shorter wait, a
+ * correct program whose reconnects have backed off during a long partition would be called invalid.
+ * A longer one costs CPU time in every run that has a real outage.
+ */
 const defaultVirtualWaitMs = 600_000;
-/** A cluster that is this busy without load is hardly backing off, and is costly to simulate. */
+/**
+ * A cluster that has this many simulator events without load is hardly backing off, and is costly
+ * to simulate. It gets a shorter wait, which still outlasts one back-off of 120 s. With a lower
+ * `minEventsPerMs`, heartbeats alone would shorten the wait. With a higher one, a slow livelock
+ * would be simulated for the whole ten minutes.
+ */
 const livelock = { minWaitMs: 130_000, minEventsPerMs: 1 };
-/** The time on fast links before the last attempt. Slow links can keep a program with short timeouts from recovering. */
+/**
+ * The time on fast links before the last attempt, which allows for a few elections. A program that
+ * gives up a request between its nodes after 12 ms cannot recover while its links are slow, and its
+ * heartbeats can look like a livelock.
+ */
 const fastAttempt = { elections: 3, minMs: 3000 };
+/**
+ * The first pauses between attempts. Later ones are a quarter of the time so far, so that a long
+ * outage costs few attempts.
+ */
 const minPauseMs = 2000;
 const restartDowntimeMs = 200;
 
@@ -95,6 +122,10 @@ export class RecoveryWait implements LongWait, Disposable {
     return Math.min(Math.max(minPauseMs, elapsedMs / 4), this.#totalMs - elapsedMs + 1);
   }
 
+  /**
+   * Slow links lower the rate of events, so a livelock also counts if they have held it back for
+   * half of the wait. A declared `recoveryTimeoutMs` is never shortened.
+   */
   #isLivelock(): boolean {
     const { test, recorder } = this.#context;
     if (test.system.traits?.recoveryTimeoutMs !== undefined) return false;
@@ -105,7 +136,11 @@ export class RecoveryWait implements LongWait, Disposable {
     return this.#hasLivelock;
   }
 
-  /** After a failed write or sync, a careful program stops serving until it is restarted. */
+  /**
+   * Restarts each process in which a fault has made a call fail. After a failed write or sync, a
+   * careful program stops serving until it is restarted, so waiting would only blame it for that
+   * care.
+   */
   async #restartFailedProcesses(): Promise<void> {
     const context = this.#context;
     for (const node of context.cluster.nodes) {
@@ -140,7 +175,11 @@ export class RecoveryWait implements LongWait, Disposable {
   }
 }
 
-/** Nothing else says that a program can start on its old data, and a restart could cause a failure of its own. */
+/**
+ * Whether the run shows that the program is meant to start on its old data: it reports a leader, or
+ * some fault of the run restarts nodes. Otherwise a restart by dtest could cause a failure of its
+ * own.
+ */
 function expectsRestarts({ test: { system, nemeses } }: RunContext): boolean {
   return (
     system.driver.reportsLeader === true ||

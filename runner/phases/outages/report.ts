@@ -1,3 +1,6 @@
+// Turns the first outage of a run into a finding. This file collects the facts: whether the outage
+// lasted for the whole wait, whether threads hang at a lock, and which gaps the nodes have met.
+// `judge` then decides whether that is a violation, a doubt or excused.
 import type { RunFinding } from '../../../core/verdict/finding.ts';
 import { getNodeTraits } from '../../../core/cluster/world-traits.ts';
 import { type JudgedVerdict, reportGap, summarizeFindings } from '../../findings/findings.ts';
@@ -118,7 +121,11 @@ async function isDownAfterCrash(context: RunContext): Promise<boolean> {
   return exits.some((exit) => isViolation(exit) && statuses[exit.node] === null);
 }
 
-/** A lock that is only contended changes hands in this time. */
+/**
+ * The virtual time between two dumps of the stacks. A thread that waits for a lock at the same
+ * place in both is taken to be deadlocked, because a lock that is only contended changes hands in
+ * this time.
+ */
 const dumpIntervalMs = 60_000;
 const maxPlaces = 3;
 

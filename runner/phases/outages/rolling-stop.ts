@@ -1,3 +1,13 @@
+// Stops the nodes of a simulated program in turn, and reads every key from the others.
+//
+// A healed cluster can look correct although one replica has lost data or takes no part in quorums
+// any more, because its peers answer for it. Without one of those peers, a cluster of three depends
+// on that replica, and the reads show the loss or the outage.
+//
+// The check must ask only for what the system claims. It needs a system that keeps its data through
+// a restart (`mustKeepData`). The remaining nodes must serve only if the system has shown or
+// declared that it fails over (`failsOver`). Otherwise a system with a fixed primary would be
+// blamed for the loss of that primary.
 import type { Node } from '../../../core/cluster/cluster.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { rngOf } from '../../../core/math/rng.ts';
@@ -17,14 +27,18 @@ import type { OutageReport } from './report.ts';
 import { sampleStates } from '../../leader-reports/idle-states.ts';
 
 const pollIntervalMs = 200;
+/**
+ * The pause between two stops. Some systems, such as NATS, elect no leader while a follower catches
+ * up, so stops in quick succession would make a correct cluster unavailable.
+ */
 const rejoining = { elections: 2, minMs: 1000 };
-/** The fraction of the runs without a storage fault that stop every node nevertheless. */
+/**
+ * The fraction of the runs without a storage fault that stop every node nevertheless. Each stop
+ * costs a restart and a read of every key, so the other runs stop only the leader.
+ */
 const thoroughFraction = 1 / 4;
 
-/**
- * Stops nodes of a simulated program in turn, and reads every key from the others. A replica
- * that has lost data, or takes no part in quorums any more, is otherwise hidden by its peers.
- */
+/** Runs the check, and reports the first stop after which the cluster did not serve. */
 export async function readWithStoppedNodes(context: RunContext): Promise<OutageReport | undefined> {
   const nodes = await listStoppableNodes(context);
   if (nodes.length === 0) return readAfterFailedCalls(context);
