@@ -159,10 +159,11 @@ describe('the other campaign reports', () => {
   });
 });
 
-it('the brief text has one line for each kind of excuse, and the page has the findings', async () => {
+it('the brief text has a line for each of the most common excuses, and the page has the findings', async () => {
   const excuse = (kind: string, why: string) =>
     ({ ...sampleCampaign.failures[0]!, status: 'excused', kind, count: 2, excuse: why }) as const;
   const otherFindings = [
+    { ...excuse('exit in rename', 'a rename failed'), count: 1 },
     excuse('exit in sync', 'a call failed'),
     excuse('exit in write', 'a call failed'),
     excuse('outage', 'a disk was wiped'),
@@ -171,6 +172,7 @@ it('the brief text has one line for each kind of excuse, and the page has the fi
   expect(text.match(/^excused .*/gmu)).toEqual([
     'excused    4 findings, because a call failed',
     'excused    2 findings, because a disk was wiped',
+    'excused    1 other finding, which the report lists',
   ]);
   expect(text).not.toContain('exit in');
   expect(await renderCampaignPage({ ...quiet, otherFindings })).toContain('exit in write');

@@ -25,6 +25,7 @@ import { formatStorageCalls } from './storage-calls.ts';
 /** The HTML page has more. */
 const maxVerboseExamples = 3;
 const maxBriefPoints = 4;
+const maxBriefExcuses = 2;
 
 /**
  * Formats a campaign summary for the terminal: the verdict first, the report path and command last.
@@ -75,18 +76,22 @@ export function formatCampaign(
   return sections.filter((section) => section !== '').join('\n\n');
 }
 
-/** Excused findings need no action, so each kind of excuse gets one row. The report has the findings. */
+/** Excused findings need no action, so only the most common excuses get a row. The report has the findings. */
 function listExcuses(groups: readonly FindingGroup[]): OverviewRow[] {
-  return [...Map.groupBy(groups, ({ excuse }) => excuse)].map(([excuse, same]) => {
-    const findings = plural(
-      same.reduce((sum, group) => sum + group.count, 0),
-      'finding',
-    );
-    return [
-      'excused',
-      excuse === undefined ? findings : `${findings}, because ${oneLine(excuse, 300)}`,
-    ];
+  const excuses = [...Map.groupBy(groups, ({ excuse }) => excuse)]
+    .map(([excuse, same]) => ({ excuse, total: sumCounts(same) }))
+    .sort((one, other) => other.total - one.total);
+  const rows = excuses.slice(0, maxBriefExcuses).map(({ excuse, total }): OverviewRow => {
+    const because = excuse === undefined ? '' : `, because ${oneLine(excuse, 300)}`;
+    return ['excused', `${plural(total, 'finding')}${because}`];
   });
+  const others = excuses.slice(maxBriefExcuses).reduce((sum, { total }) => sum + total, 0);
+  if (others === 0) return rows;
+  return [...rows, ['excused', `${plural(others, 'other finding')}, which the report lists`]];
+}
+
+function sumCounts(groups: readonly FindingGroup[]): number {
+  return groups.reduce((sum, group) => sum + group.count, 0);
 }
 
 function describeScope(summary: CampaignSummary): string {
