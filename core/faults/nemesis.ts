@@ -210,7 +210,7 @@ export interface FaultRequirements {
 export interface FaultEffects {
   /** What the fault does that systems may assume never happens, as a clause. */
   readonly violatesAssumption?: string;
-  /** A node may exit or panic under this fault without making the run invalid. */
+  /** Excuses a deliberate exit of a target that ran under this fault. A defect is still a violation. */
   readonly mayCrashNodes?: boolean;
   /** The variants that only slow a node down, and to which `mayCrashNodes` does not apply. */
   readonly delayingVariants?: readonly string[];
