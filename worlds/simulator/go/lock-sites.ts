@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { GoroutineBehavior as GoroutineConditions } from '../../../core/simulation/environment.ts';
+import type { GoroutineBehavior } from '../../../core/simulation/environment.ts';
 import type { Rng } from '../../../core/math/rng.ts';
 
 /**
@@ -14,7 +14,7 @@ export type LockSites = (file: string, caller: string, line: number) => number;
  * computation takes no virtual time, and so two requests are rarely in progress together.
  */
 export function chooseLockSites(
-  conditions: GoroutineConditions | undefined,
+  conditions: GoroutineBehavior | undefined,
   goRoot: string,
   rng: Rng,
 ): LockSites {

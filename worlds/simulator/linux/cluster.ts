@@ -5,11 +5,7 @@ import { rngOf } from '../../../core/math/rng.ts';
 import type { CallKindCoverage } from '../../../core/simulation/storage-calls.ts';
 import type { SimulatorLimits } from '../../../core/simulation/simulator-limits.ts';
 import type { WorldOptions } from '../../../core/cluster/world.ts';
-import {
-  defaultEnvironment as defaultConditions,
-  defaultElectionMs,
-  describeEnvironment as describeConditions,
-} from '../environment.ts';
+import { defaultEnvironment, defaultElectionMs, describeEnvironment } from '../environment.ts';
 import { createLinks } from '../links.ts';
 import { createNetworkControl } from '../network-control.ts';
 import type { Simulation } from '../virtual-time.ts';
@@ -29,7 +25,7 @@ export async function startLinuxCluster(
     nodes,
     settings,
     seed = 0,
-    conditions = defaultConditions,
+    conditions = defaultEnvironment,
     electionMs = defaultElectionMs,
     signal,
     onProgress,
@@ -82,7 +78,7 @@ export async function startLinuxCluster(
     },
     endAmbush: () => Promise.resolve(ambushes.end()),
     listAmbushSteps: () => ambushes.steps,
-    facts: { ...describeConditions(conditions), ...guests.facts },
+    facts: { ...describeEnvironment(conditions), ...guests.facts },
     collectFacts: () => ({
       ...guests.collectFacts?.(),
       ...collectDiskFacts(machines, ambushes.calls.kinds.list()),

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { rngOf } from '../../../core/math/rng.ts';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
-import { defaultEnvironment as defaultConditions } from '../environment.ts';
+import { defaultEnvironment } from '../environment.ts';
 import { classifyPath } from './files/data-paths.ts';
 import { showRealFiles } from './files/real-files.ts';
 import { createSimulation } from '../virtual-time.ts';
@@ -49,7 +49,7 @@ function createMachine(install: Guest['install']) {
   const machine = new LinuxMachine({
     id: 'n1',
     time: createSimulation(),
-    conditions: defaultConditions,
+    conditions: defaultEnvironment,
     rng: rngOf(1),
     host: {},
     guest,

@@ -9,7 +9,7 @@ import type {
   PowerMoment,
   WallClockControl,
 } from '../../../core/cluster/cluster.ts';
-import type { SimulatedEnvironment as Conditions } from '../../../core/simulation/environment.ts';
+import type { SimulatedEnvironment } from '../../../core/simulation/environment.ts';
 import type {
   Incarnation,
   LogChunk,
@@ -46,7 +46,7 @@ import type { Debugger, RecordEvent } from '../trace.ts';
 import { copyFiles } from './files/snapshot.ts';
 
 export interface LinuxMachineOptions extends Pick<Node, 'id' | 'addresses'>, StorageSettings {
-  readonly conditions: Conditions;
+  readonly conditions: SimulatedEnvironment;
   readonly host: IpHost;
   readonly guest: Guest;
   readonly installation: Pick<Installation, 'cwd' | 'hosts'>;

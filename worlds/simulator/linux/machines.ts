@@ -1,6 +1,6 @@
 import { join, relative } from 'node:path';
 import { crc32 } from 'node:zlib';
-import type { SimulatedEnvironment as Conditions } from '../../../core/simulation/environment.ts';
+import type { SimulatedEnvironment } from '../../../core/simulation/environment.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import type { Rng } from '../../../core/math/rng.ts';
 import type { Settings } from '../../../core/options/settings.ts';
@@ -28,7 +28,7 @@ export interface MachinesOptions
   readonly nodes: readonly NodeId[];
   readonly launch: Launch;
   readonly settings: Settings;
-  readonly conditions: Conditions;
+  readonly conditions: SimulatedEnvironment;
   readonly rng: Rng;
   readonly guests: Guests;
   readonly electionMs: number;

@@ -1,8 +1,8 @@
-import type { SimulatedEnvironment as Conditions } from '../../../core/simulation/environment.ts';
+import type { SimulatedEnvironment } from '../../../core/simulation/environment.ts';
 import type { NodeExit } from '../../../core/cluster/incarnation.ts';
 import { rngOf } from '../../../core/math/rng.ts';
 import type { Launch } from '../../../core/system/system.ts';
-import { defaultEnvironment as defaultConditions, defaultElectionMs } from '../environment.ts';
+import { defaultEnvironment, defaultElectionMs } from '../environment.ts';
 import { createSimulation } from '../virtual-time.ts';
 import { virtualPaths } from './files/initial-files.ts';
 import type { Guest } from './guest.ts';
@@ -17,7 +17,7 @@ export function runAlone(
   guest: Guest,
   seed: number,
   launch: Partial<Launch> = {},
-  conditions: Conditions = defaultConditions,
+  conditions: SimulatedEnvironment = defaultEnvironment,
 ): NodeExit {
   const time = createSimulation();
   using created = createLinuxMachines({

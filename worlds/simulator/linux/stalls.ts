@@ -1,4 +1,4 @@
-import type { GoroutineBehavior as GoroutineConditions } from '../../../core/simulation/environment.ts';
+import type { GoroutineBehavior } from '../../../core/simulation/environment.ts';
 import type { Rng } from '../../../core/math/rng.ts';
 import type { Simulation } from '../virtual-time.ts';
 
@@ -10,7 +10,7 @@ const restFactor = 3;
 /** Creates a function that draws how long a change of a file takes. Changes stall in the seeds in which locks do. */
 export function createStalls(
   time: Simulation,
-  conditions: GoroutineConditions | undefined,
+  conditions: GoroutineBehavior | undefined,
   rng: Rng,
 ): (kind: string) => number {
   if (conditions === undefined || conditions.stallingLocks === 0) return () => 0;

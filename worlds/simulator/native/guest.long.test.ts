@@ -7,7 +7,7 @@ import { rngOf } from '../../../core/math/rng.ts';
 import { groupStacks } from '../../../core/simulation/stacks.ts';
 import { isInstalled } from '../../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
-import { defaultEnvironment as defaultConditions } from '../environment.ts';
+import { defaultEnvironment } from '../environment.ts';
 import type { Guest, Program } from '../linux/guest.ts';
 import { runAlone } from '../linux/run-alone.ts';
 import { sequences } from '../linux/testing/call-scripts.ts';
@@ -27,7 +27,7 @@ const goroutines = { stallingLocks: 1, maxStallMs: 1 };
 /** Even seeds have a random schedule, with stalls. */
 function simulate(command: readonly string[], seed = 1) {
   const guest = createNativeGuest({ stalls: { ...goroutines, sites: rngOf(seed) } });
-  const conditions = { ...defaultConditions, ...(seed % 2 === 0 && { goroutines }) };
+  const conditions = { ...defaultEnvironment, ...(seed % 2 === 0 && { goroutines }) };
   const { code, log } = runAlone(guest, seed, { cwd, command: () => command }, conditions);
   return { code, log, output: log.replaceAll(/^[\d.]+ \| (?:\[dtest\].*\n)?/gm, '').trimEnd() };
 }

@@ -1,11 +1,11 @@
-import type { GoroutineBehavior as GoroutineConditions } from '../../../core/simulation/environment.ts';
+import type { GoroutineBehavior } from '../../../core/simulation/environment.ts';
 import type { Rng } from '../../../core/math/rng.ts';
 import type { Simulation } from '../virtual-time.ts';
 
 /** Decides about a thread's visit of a lock or a system call, and how many further visits need no decision. */
 export type Stalls = (site: number) => Readonly<Record<'stallNs' | 'visitsToSkip', number>>;
 
-export interface StallOptions extends GoroutineConditions {
+export interface StallOptions extends GoroutineBehavior {
   /** Chooses the sites, alike for all nodes. */
   readonly sites: Rng;
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { rngOf } from '../../../../core/math/rng.ts';
-import { defaultEnvironment as defaultConditions } from '../../environment.ts';
+import { defaultEnvironment } from '../../environment.ts';
 import { createLinks } from '../../links.ts';
 import { createSimulation } from '../../virtual-time.ts';
 import { errors } from '../errors.ts';
@@ -14,7 +14,7 @@ function connect(seed: number) {
   const rng = rngOf(seed);
   const links = createLinks(
     time,
-    { ...defaultConditions.network, loss: 0.3, duplication: 0.3, reordering: 0.3 },
+    { ...defaultEnvironment.network, loss: 0.3, duplication: 0.3, reordering: 0.3 },
     rng,
   );
   const network: IpNetwork = {
