@@ -40,7 +40,13 @@ function defineStore(program: string, behavior: string) {
 
 describe.skipIf(!isLinux() || !isInstalled('go'))('the run of a simulated program', () => {
   it('is not changed by its recording, a comment or a println', async () => {
-    const options = { ...common, nemesis: 'partition,kill,ambush:isolate' };
+    // Messages are lost only if the partition meets connections that are in use.
+    const nemesis = [
+      { at: '300ms', for: '800ms', fault: 'partition:isolate-leader' },
+      { at: '1500ms', for: '1500ms', fault: 'ambush:isolate' },
+      { at: '3200ms', for: '500ms', fault: 'kill:leader' },
+    ];
+    const { nemesisInterval: _, ...options } = { ...common, nemesis };
     const { plan, parts } = await createRunRequest({
       ...options,
       system: { ...raft, cwd: example },
