@@ -47,7 +47,7 @@ export async function readWithStoppedNodes(context: RunContext): Promise<OutageR
 }
 
 /**
- * A node without replicas has nobody to read from while it is stopped. But a process that has survived
+ * While a node without replicas is stopped, no other node can serve its keys. But a process that has survived
  * a failed call may serve from memory what its files lack, which shows only after its restart.
  */
 async function readAfterFailedCalls(context: RunContext): Promise<OutageReport | undefined> {
