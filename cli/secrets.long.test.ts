@@ -8,7 +8,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { describe, expect, it, type TestContext } from 'vitest';
 import { bin } from './testing/installation.ts';
@@ -65,6 +66,19 @@ const brief = '--world local --nemesis none --time 1s --rate 20 --keys 1';
 const system = './orchard.system.ts';
 const run = `run rw -s ${system} ${brief}`;
 
+/**
+ * Any three characters occur by chance in base64 and in the name of a temporary directory. A page's
+ * compressed timeline is unpacked, and its images, hashes and columns of numbers hold no text.
+ */
+function removeRandomText(text: string, cwd: string): string {
+  return text
+    .replaceAll(basename(cwd), '')
+    .replaceAll(/(?:base64,|sha256-|"columns":")[\w+/=]+/g, '')
+    .replaceAll(/(?<="lines":")H4sI[\w+/=]+/g, (packed) =>
+      gunzipSync(Buffer.from(packed, 'base64')).toString(),
+    );
+}
+
 function createProject({ onTestFinished }: TestContext, client: string) {
   const cwd = mkdtempSync(join(tmpdir(), 'dtest-masking-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
@@ -92,8 +106,8 @@ function createProject({ onTestFinished }: TestContext, client: string) {
       outputs.push(result.all);
       return result.all;
     },
-    /** Lists each appearance of a secret, plain or in Basic authentication, in an output or a file. */
-    findLeaks: (): readonly string[] => {
+    /** Fails if a secret appears, plain or in Basic authentication, in an output or a file. */
+    expectNoLeaks: (): void => {
       const files = readdirSync(cwd, { recursive: true, withFileTypes: true })
         .filter(
           (entry) => entry.isFile() && !(entry.name in sources) && !entry.name.endsWith('.png'),
@@ -105,19 +119,17 @@ function createProject({ onTestFinished }: TestContext, client: string) {
         `.{0,60}(?:zq7|${btoa('ann:zq')}|pin"?[=:] ?"?1|token"?[=:] ?"?orchard).{0,20}`,
         'g',
       );
-      return [...outputs.entries(), ...files].flatMap(([where, text]) =>
-        // Images in a report are base64, in which any three characters occur.
-        (text.replaceAll(/base64,[\w+/=]+/g, '').match(leak) ?? []).map(
-          (each) => `${where}: ${each}`,
-        ),
+      const leaks = [...outputs.entries(), ...files].flatMap(([where, text]) =>
+        (removeRandomText(text, cwd).match(leak) ?? []).map((each) => `${where}: ${each}`),
       );
+      expect(leaks, leaks.join('\n')).toEqual([]);
     },
   };
 }
 
 describe.concurrent('no secret is saved or printed', () => {
   it('by an invalid run, its reports and its replay', async (context) => {
-    const { cwd, dtest, read, findLeaks } = createProject(context, httpClient);
+    const { cwd, dtest, read, expectNoLeaks } = createProject(context, httpClient);
     const reports = '--junit junit.xml --markdown comment.md';
     const given = [...settings, '--set', 'password=zq7given'];
     const output = await dtest(1, `${run} --set reads=stale ${reports}`, ...given);
@@ -134,21 +146,21 @@ describe.concurrent('no secret is saved or printed', () => {
     await dtest(1, 'replay', 'download', '--system', system, ...given, '--json');
     await dtest(254, run, '--set', 'code=***');
     await dtest(0, 'list', system, '--json');
-    expect(findLeaks()).toEqual([]);
+    expectNoLeaks();
   });
 
   it('by a shell client, or by a node that fails to start', async (context) => {
-    const { dtest, read, findLeaks } = createProject(context, shellClient);
+    const { dtest, read, expectNoLeaks } = createProject(context, shellClient);
     await dtest(0, run, ...settings);
     expect(read('store/latest/history.jsonl')).toContain("curl -s -u *** -H 'X-Api-Key: ***'");
     const wrong = ['--set', 'code=zq7wrong'];
     expect(await dtest(255, run, ...wrong)).toContain('wrong login');
     expect(await dtest(1, 'try', system, '--world', 'local', ...wrong)).toContain('wrong login');
-    expect(findLeaks()).toEqual([]);
+    expectNoLeaks();
   });
 
   it('by a campaign or a benchmark', async (context) => {
-    const { dtest, findLeaks } = createProject(context, httpClient);
+    const { dtest, expectNoLeaks } = createProject(context, httpClient);
     const campaign = `campaign --systems ${system} --seeds 1..2 --fail-fast --swarm off --nodes 1`;
     const stale = '--set reads=stale --workloads rw --junit junit.xml';
     await dtest(1, `${campaign} ${brief} ${stale}`, ...settings);
@@ -158,6 +170,6 @@ describe.concurrent('no secret is saved or printed', () => {
     );
     const measured = '--world local --nodes 1 --rounds 1 --time 1s --rate 20 --read-ratio 1';
     await dtest(0, `bench ${system}:password=zq7inline ${measured}`, ...settings);
-    expect(findLeaks()).toEqual([]);
+    expectNoLeaks();
   });
 });
