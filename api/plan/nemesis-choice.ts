@@ -65,12 +65,21 @@ export function chooseNemeses(text: string | undefined, scope: NemesisScope): Ne
 /** Parses `--nemesis`, such as `partition,kill:leader`, `kill:web-2,reset:web/db`, `all` or `none`. */
 export function parseNemesis(text: string, scope: NemesisScope): NemesisChoice[] {
   if (text.trim() === 'none') return [];
-  const requested = text.split(',').map((part) => part.trim());
+  const requested = splitFaults(text);
   if (requested.includes('none')) {
     throw new UsageError(`expected --nemesis none or faults, got both in "${text}"`);
   }
   const named = requested.flatMap((part) => (part === 'all' ? listAllFaults(scope) : [part]));
   return mergeChoices(named.map((part) => parseFault(part, scope)));
+}
+
+/** Whether `--nemesis` names this kind of fault itself, and not only through a group such as `all`. */
+export function namesFault(text: string, kind: string): boolean {
+  return splitFaults(text).some((fault) => fault.split(':')[0] === kind);
+}
+
+function splitFaults(text: string): string[] {
+  return text.split(',').map((part) => part.trim());
 }
 
 /**

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { System } from '../../core/system/system.ts';
 import { ambush } from '../../nemesis/ambush.ts';
+import { disk } from '../../nemesis/disk.ts';
 import { listProgramRanges } from './program-ranges.ts';
 
 /** Returns the mean length of a seed, and the fraction of seeds in which a fault may restart nodes again and again. */
@@ -21,4 +22,16 @@ it('gives a program with costly starts longer runs, and fewer seeds with many re
   expect(costly.timeMs).toBeGreaterThan(1.25 * usual.timeMs);
   expect(costly.restarting).toBeLessThan(0.6 * usual.restarting);
   expect(costly.restarting).toBeGreaterThan(0);
+});
+
+it.each([
+  ['disk', true],
+  ['kill, disk:sync-error', true],
+  ['all', false],
+  ['kill:disk-server', false],
+])('if --nemesis is "%s", every seed has a disk error: %s', (nemesis, expected) => {
+  const system = { driver: { reportsLeader: true } } as System;
+  const ranges = listProgramRanges(system, { nodes: 3, electionMs: 500, nemesis });
+  const hasErrors = ranges.every(({ fewFaults }) => fewFaults?.[0]?.(disk, 'sync-error') === true);
+  expect(hasErrors).toBe(expected);
 });

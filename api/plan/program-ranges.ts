@@ -11,6 +11,7 @@
 import { isScripted } from '../../core/faults/ambush.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { System } from '../../core/system/system.ts';
+import { namesFault } from './nemesis-choice.ts';
 import { type SwarmRange, anyOf, narrowRange } from './swarm-ranges.ts';
 
 /**
@@ -93,8 +94,7 @@ export function listProgramRanges(
   };
   const [calls, failedCalls] = listStorageRanges(long, electionMs);
   // Most loads are chosen for other faults, and write too little to reach a snapshot.
-  if (nemesis.split(',').some((fault) => fault.trim().split(':')[0] === 'disk'))
-    return [disks, failedCalls, failedCalls, failedCalls];
+  if (namesFault(nemesis, 'disk')) return [disks, failedCalls, failedCalls, failedCalls];
   // If starts cost more CPU time than the rest of a run, a longer run gets more out of the first
   // start of each node, and the `sparse` seeds need few others.
   const lengthen = (range: SwarmRange): SwarmRange =>
