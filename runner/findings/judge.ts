@@ -55,6 +55,9 @@ export function judge(seen: Observation, circumstances: Circumstances = noCircum
     case 'possible-consequence':
       // dtest restarts a node after a crash, which a real machine might never have needed.
       return seen.latestNs < seen.crashNs ? violation : doubt('the crash may be the reason');
+    case 'failed-start':
+      // One node may hang at a gap, and its peers then fail because they cannot join.
+      return doubt(blameGaps(seen.gaps));
   }
 }
 
@@ -240,6 +243,8 @@ function judgeOutage(seen: Outage, circumstances: Circumstances): Judgment {
     return seen.scope === 'node' ? excuse(reason) : doubt(`${reason}, so this may be intended`);
   if (!seen.isLasting)
     return doubt('if the system needs longer, set `recoveryTimeoutMs` in its file');
+  if (seen.isFailoverUnclear === true)
+    return doubt("if the system fails over, declare `leaderReports: { term: 'election' }`");
   // A timer may have been set while the clock was wrong.
   const jump = faults.find((fault) => fault.assumption !== undefined && isOfClock(fault));
   if (jump === undefined || seen.isDeadlock === true) return violation;

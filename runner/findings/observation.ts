@@ -31,7 +31,9 @@ export type Observation =
   | TwoLeaders
   | Divergence
   | Outage
-  | PossibleConsequence;
+  | PossibleConsequence
+  /** A failure in a cluster that never passed the baseline, and whose nodes had met these gaps. */
+  | { readonly kind: 'failed-start'; readonly gaps: readonly string[] };
 
 /** When something happened, as exactly as dtest knows. The limits are infinite if it knows nothing. */
 export interface Occurrence {
@@ -105,6 +107,8 @@ export interface Outage {
   readonly sinceNs?: number | undefined;
   /** The gaps of the simulator that the latest processes of the nodes have met. */
   readonly gaps?: readonly Gap[];
+  /** Whether dtest had stopped one node, without knowing that the system is meant to serve then. */
+  readonly isFailoverUnclear?: boolean | undefined;
   /** Whether threads wait for a lock that is never released. */
   readonly isDeadlock?: boolean;
   /** A call that a fault had made fail in a process that still runs. */

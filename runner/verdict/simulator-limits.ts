@@ -3,7 +3,6 @@ import { historyOf } from '../../core/history/history.ts';
 import type { CheckContext, Checker } from '../../core/verdict/checker.ts';
 import { type RunFinding, formatFinding } from '../../core/verdict/finding.ts';
 import {
-  blameGaps,
   getSimulatorLimits,
   nameSome,
   refusalSignal,
@@ -92,10 +91,7 @@ function judgeOrder(finding: RunFinding, run: LimitedRun): RunFinding {
   return { ...finding, ...judge({ kind: 'possible-consequence', latestNs, crashNs }) };
 }
 
-/**
- * A cluster that never passed the baseline has outlived none of its gaps. One node may hang at a gap,
- * and its peers then exit because they cannot join, so the gaps of any node put a crash in doubt.
- */
+/** A cluster that never passed the baseline has outlived none of its gaps, on any node. */
 function nameGapsOfStart(finding: RunFinding, { facts, baseline }: Execution): RunFinding {
   const { simulatorGaps = {} } = getSimulatorLimits(facts);
   const gaps = [...new Set(Object.values(simulatorGaps).flat())].toReversed();
@@ -103,7 +99,7 @@ function nameGapsOfStart(finding: RunFinding, { facts, baseline }: Execution): R
     finding.kind === 'incomplete-check' ||
     (finding.kind === 'crash' && finding.status === 'violation');
   return baseline?.valid === 'unknown' && mayBeCaused && gaps.length > 0
-    ? { ...finding, status: 'doubt', remedy: blameGaps(gaps) }
+    ? { ...finding, ...judge({ kind: 'failed-start', gaps }) }
     : finding;
 }
 

@@ -18,7 +18,7 @@ import { mayLoseNodes } from '../readiness.ts';
 import type { ThreadStack } from '../../../core/simulation/stacks.ts';
 
 /** How a healed cluster failed to serve. */
-export interface OutageReport extends Pick<Outage, 'scope' | 'sinceNs'> {
+export interface OutageReport extends Pick<Outage, 'scope' | 'sinceNs' | 'isFailoverUnclear'> {
   readonly summary: string;
   /** Default: that of its scope. */
   readonly cause?: string;
@@ -52,7 +52,7 @@ export async function reportOutage(
 
 async function createFinding(
   context: RunContext,
-  { scope, sinceNs, summary, cause = causes[scope] }: OutageReport,
+  { scope, sinceNs, isFailoverUnclear, summary, cause = causes[scope] }: OutageReport,
   isLasting: boolean,
 ): Promise<RunFinding> {
   const dumps = await dumpStacks(context);
@@ -65,6 +65,7 @@ async function createFinding(
     scope,
     sinceNs,
     isLasting,
+    isFailoverUnclear,
     isDeadlock: deadlock !== undefined,
     gaps: [...latest.values()].flatMap(({ gaps = [] }) => gaps),
   };

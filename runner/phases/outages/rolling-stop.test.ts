@@ -1,21 +1,5 @@
 import { expect, it } from 'vitest';
-import { chooseStops, hasChangedLeaderSince } from './rolling-stop.ts';
-
-it.each([
-  ['n1 n2 n3 n3 n3', false],
-  ['n1 n2 n1 - n1', false],
-  ['n1 n1 n1 n2 n2', true],
-  ['n1 n1 - - n2', true],
-  ['n1 n2 n3 n1 n2', false],
-  ['n1:1 n2:2 n2:2 n2:2 n1:3', true],
-])('the leaders %s show a failover after a fault at the fourth sample: %s', (leaders, expected) => {
-  const samples = leaders.split(' ').map((text, timeNs) => {
-    const [id = '', term = 0] = text.split(':');
-    const status = { id, role: 'leader', term: Number(term) } as const;
-    return { timeNs, statuses: id === '-' ? {} : { [id]: status } };
-  });
-  expect(hasChangedLeaderSince(3, samples)).toBe(expected);
-});
+import { chooseStops } from './rolling-stop.ts';
 
 /** Counts how many of 200 seeds choose each list of nodes. */
 function countStops(leaders: string[], damaged?: string): Record<string, number> {

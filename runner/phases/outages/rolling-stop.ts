@@ -6,22 +6,20 @@
 //
 // The check must ask only for what the system claims. It needs a system that keeps its data through
 // a restart (`mustKeepData`). The remaining nodes must serve only if the system has shown or
-// declared that it fails over (`failsOver`). Otherwise a system with a fixed primary would be
-// blamed for the loss of that primary.
+// declared that it fails over (failover-evidence.ts). Otherwise a system with a fixed primary would
+// be blamed for the loss of that primary.
 import type { Node } from '../../../core/cluster/cluster.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { rngOf } from '../../../core/math/rng.ts';
 import { countMinority, listFailoverRoles } from '../../../core/system/roles.ts';
-import type { StatusSample } from '../../../core/faults/nemesis.ts';
-import { listFaultWindows } from '../../faults/fault-windows.ts';
 import { recoverWithRestarts } from '../../faults/restarts.ts';
-import { findLeader, isSettledByMajority } from '../../observer.ts';
+import { isSettledByMajority } from '../../observer.ts';
 import type { RunContext } from '../../run-context.ts';
-import { isSharded } from '../../shards.ts';
 import { readKeysOnEveryNode } from '../key-reads.ts';
 import { getRecoveryTimeoutMs } from '../../../core/cluster/world-traits.ts';
-import { mayLoseNodes } from '../readiness.ts';
-import { storesData } from '../stored-data.ts';
+import { mustKeepData } from '../stored-data.ts';
+import { readAfterFailedCalls } from './after-failed-calls.ts';
+import { assessFailover } from './failover-evidence.ts';
 import { whileStopped } from './late-faults.ts';
 import type { OutageReport } from './report.ts';
 import { sampleStates } from '../../leader-reports/idle-states.ts';
@@ -44,25 +42,6 @@ export async function readWithStoppedNodes(context: RunContext): Promise<OutageR
   if (nodes.length === 0) return readAfterFailedCalls(context);
   const stopped = chooseStops(nodes, context.observer.leaders(), context.test.plan.seed);
   return readWithoutEach(context, stopped);
-}
-
-/**
- * While a node without replicas is stopped, no other node can serve its keys. But a process that has survived
- * a failed call may serve from memory what its files lack, which shows only after its restart.
- */
-async function readAfterFailedCalls(context: RunContext): Promise<OutageReport | undefined> {
-  const nodes = context.cluster.nodes.filter((node) => node.getStart?.()?.failedCall !== undefined);
-  if (nodes.length === 0 || !(await mustKeepData(context))) return undefined;
-  for (const node of nodes)
-    await whileStopped(context, { node, why: 'after a disk error' }, () => Promise.resolve());
-  const summary = await recoverWithRestarts(context);
-  if (summary !== null) return { scope: 'cluster', summary };
-  const { unread } = await readKeysOnEveryNode(context, { stage: 'recovery', retry: true });
-  if (unread.length === 0) return undefined;
-  return {
-    scope: 'cluster',
-    summary: `after a disk error and a restart, some keys could not be read (keys: ${unread.length})`,
-  };
 }
 
 /**
@@ -115,7 +94,8 @@ async function readWithout(context: RunContext, node: Node): Promise<OutageRepor
   const why = 'to read from the other nodes';
   const outage = await whileStopped(context, { node, why }, async () => {
     if (context.test.system.driver.reportsLeader === true) await waitForLeader(context);
-    const mustServe = failsOver(context);
+    const failover = assessFailover(context);
+    const mustServe = failover !== 'none';
     const options = { stage: 'recovery', retry: mustServe, without: node.id } as const;
     const { unread } = await readKeysOnEveryNode(context, options);
     if (!mustServe || unread.length === 0) return undefined;
@@ -124,6 +104,7 @@ async function readWithout(context: RunContext, node: Node): Promise<OutageRepor
       cause: 'the cluster did not recover from the loss of one node',
       summary: `${seconds} s after ${node.id} alone was stopped, the other nodes had not recovered (keys without a read: ${unread.length})`,
       isWaitOver: context.longWait?.isOver === true,
+      isFailoverUnclear: failover === 'unclear',
     };
   });
   if (outage !== undefined) return { ...outage, scope: 'cluster' };
@@ -138,58 +119,12 @@ async function waitForRejoin({ test: { plan, clock }, observer }: RunContext): P
   await clock.sleep(waitMs);
 }
 
-/** A system with a fixed primary, or a shard without replicas, cannot serve without every node. */
-function failsOver({ test, recorder, observer: { statusSamples } }: RunContext): boolean {
-  const [firstFault] = listFaultWindows(recorder.history());
-  const elects =
-    hasChangedLeaderSince(firstFault?.beginNs ?? Infinity, statusSamples) ||
-    test.system.traits?.leaderReports?.term === 'election';
-  return elects && !statusSamples.some(isSharded);
-}
-
-/**
- * Healthy nodes may take turns at leading, which does not show that they can replace one that has failed.
- * If they did so before the first fault, and without an election, later changes show nothing either.
- */
-export function hasChangedLeaderSince(sinceNs: number, samples: readonly StatusSample[]): boolean {
-  const led = samples.filter((sample) => findLeader(sample) !== undefined);
-  const lastBefore = led.findLastIndex(({ timeNs }) => timeNs < sinceNs);
-  const before = led.slice(0, lastBefore + 1);
-  const takesTurns = countLeaders(before) > 1 && countTerms(before) === 1;
-  return !takesTurns && countLeaders(led.slice(Math.max(0, lastBefore))) > 1;
-}
-
-function countLeaders(samples: readonly StatusSample[]): number {
-  return new Set(samples.map(findLeader)).size;
-}
-
-function countTerms(samples: readonly StatusSample[]): number {
-  return new Set(samples.map((sample) => sample.statuses[findLeader(sample) ?? '']?.term)).size;
-}
-
 async function listStoppableNodes(context: RunContext): Promise<readonly Node[]> {
   if (!(await mustKeepData(context))) return [];
   const ids = listFailoverRoles(context.test.plan).flatMap((role) =>
     countMinority(role) > 0 ? role.nodes : [],
   );
   return context.cluster.nodes.filter(({ id }) => ids.includes(id));
-}
-
-/** A system claims to survive the restart of a node if it saves its data, and elects or was restarted. */
-async function mustKeepData(context: RunContext): Promise<boolean> {
-  const { test, cluster } = context;
-  const { plan, system, workload } = test;
-  const wasRestarted = cluster.nodes.some((node) => node.getStart?.()?.kind === 'restart');
-  const claimsToSurvive =
-    (system.driver.reportsLeader === true || wasRestarted) &&
-    system.traits?.fullRestart !== false &&
-    !mayLoseNodes(context);
-  // With an eventual guarantee, a node may lag after its restart.
-  const isReadFinal =
-    workload.finalReads !== undefined && plan.checkerOptions?.settleMs === undefined;
-  if (!plan.hasOpaqueNodes || plan.faults.length === 0 || !claimsToSurvive || !isReadFinal)
-    return false;
-  return storesData(cluster);
 }
 
 /** Gives up silently, because the reads then show whether the nodes serve. */
