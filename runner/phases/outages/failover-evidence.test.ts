@@ -1,23 +1,21 @@
 import { expect, it } from 'vitest';
 import { assessLeaderChanges } from './failover-evidence.ts';
 
-// Each sample is LEADER[:TERM][/SILENT-NODE], or a dash if no node leads.
+// Each sample is LEADER[:TERM], or a dash if no node leads.
 it.each([
   ['n1 n2 n3 n3 n3', 'none'],
   ['n1 n2 n1 - n1', 'none'],
   ['n1 n1 n1 n2 n2', 'shown'],
   ['n1 n1 - - n2', 'shown'],
   ['n1 n2 n3 n1 n2', 'none'],
-  ['n1 n2 n3 n1/n2 n1', 'none'],
-  ['n1 n2 n2 - n3/n2', 'unclear'],
+  ['n1 n2 n2 - n2', 'none'],
+  ['n1 n2 n2 - n3', 'unclear'],
   ['n1:1 n2:2 n2:2 n2:2 n1:3', 'shown'],
 ])('assesses the leaders %s, with a fault at the fourth sample, as %s', (leaders, expected) => {
   const samples = leaders.split(' ').map((text, timeNs) => {
-    const [leader = '', silent] = text.split('/');
-    const [id = '', term = 0] = leader.split(':');
+    const [id = '', term = 0] = text.split(':');
     const status = { id, role: 'leader', term: Number(term) } as const;
-    const statuses = { [id]: status, ...(silent !== undefined && { [silent]: null }) };
-    return { timeNs, statuses: id === '-' ? {} : statuses };
+    return { timeNs, statuses: id === '-' ? {} : { [id]: status } };
   });
   expect(assessLeaderChanges(3, samples)).toBe(expected);
 });

@@ -1,15 +1,16 @@
 // Decides whether a system is meant to serve without any one of its nodes.
 //
 // A change of the leader after a fault usually shows that. But healthy nodes may also take turns at
-// leading, in front of one node that has all the data. If the leader changed before the first fault
-// and without a new term, dtest cannot tell turns from elections, and later changes prove nothing.
+// leading, in front of one node that has all the data. Repeated changes before the first fault, and
+// without a new term, are taken for such turns, so that later changes prove nothing. A single one
+// may also be an election among nodes that report no terms.
 import type { StatusSample } from '../../../core/faults/nemesis.ts';
 import { listFaultWindows } from '../../faults/fault-windows.ts';
 import { findLeader } from '../../observer.ts';
 import type { RunContext } from '../../run-context.ts';
 import { isSharded } from '../../shards.ts';
+import { countChanges } from '../../verdict/fault-effects.ts';
 
-/** `unclear` if the nodes may take turns, but have also replaced a leader that did not respond. */
 export type FailoverEvidence = 'shown' | 'unclear' | 'none';
 
 /** A system with a fixed primary, or a shard without replicas, cannot serve without every node. */
@@ -29,20 +30,14 @@ export function assessLeaderChanges(
   const lastBefore = led.findLastIndex(({ timeNs }) => timeNs < firstFaultNs);
   const before = led.slice(0, lastBefore + 1);
   const since = led.slice(Math.max(0, lastBefore));
-  if (countLeaders(since) <= 1) return 'none';
-  const mayTakeTurns = countLeaders(before) > 1 && countTerms(before) === 1;
-  if (!mayTakeTurns) return 'shown';
-  return hasReplacedSilentLeader(since) ? 'unclear' : 'none';
+  if (countLeaderChanges(since) === 0) return 'none';
+  const possibleTurns = countTerms(before) === 1 ? countLeaderChanges(before) : 0;
+  if (possibleTurns === 0) return 'shown';
+  return possibleTurns === 1 ? 'unclear' : 'none';
 }
 
-/** Takes samples that each have a leader. */
-function hasReplacedSilentLeader(samples: readonly StatusSample[]): boolean {
-  const leaders = samples.map(findLeader);
-  return samples.some(({ statuses }, index) => statuses[leaders[index - 1] ?? ''] === null);
-}
-
-function countLeaders(samples: readonly StatusSample[]): number {
-  return new Set(samples.map(findLeader)).size;
+function countLeaderChanges(samples: readonly StatusSample[]): number {
+  return countChanges(samples.flatMap((sample) => findLeader(sample) ?? []));
 }
 
 function countTerms(samples: readonly StatusSample[]): number {
