@@ -46,16 +46,21 @@ function expectRepeatable(...command: readonly string[]): string {
   return first.output;
 }
 
-/** Acts on a program after a second, while one thread sleeps with a lock and another waits for it. Returns its log. */
-function interruptWait(act: (program: Program) => void): string {
+/** Acts on a program after a second, and returns its log. */
+function actOnProgram(args: readonly string[], act: (program: Program) => void): string {
   const guest = createNativeGuest();
   const start: Guest['start'] = (options) => {
     const program = guest.start(options);
     options.time.after(1e9, () => act(program));
     return program;
   };
-  const command = (): string[] => ['stdbuf', '-oL', join(cwd, 'unusual'), 'wait'];
+  const command = (): string[] => ['stdbuf', '-oL', join(cwd, 'unusual'), ...args];
   return runAlone({ ...guest, start }, 1, { cwd: import.meta.dirname, command }).log;
+}
+
+/** Acts while one thread sleeps with a lock and another waits for it. */
+function interruptWait(act: (program: Program) => void): string {
+  return actOnProgram(['wait'], act);
 }
 
 describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the native guest', () => {
@@ -132,6 +137,14 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
       }
     },
   );
+
+  it('lets a program store to shared memory without a request for each page', () => {
+    const counts: (number | undefined)[] = [];
+    for (const pages of ['1', '500'])
+      actOnProgram(['share', pages], (program) => void counts.push(program.countRequests?.()));
+    expect(counts[0]).toBeGreaterThan(0);
+    expect(counts).toEqual([counts[0], counts[0]]);
+  });
 
   it('fails io_uring as a kernel without it does, and the program continues', () => {
     expect(simulate(['./unusual', 'ring'])).toMatchObject({

@@ -109,13 +109,13 @@ export class Disk {
   }
 
   holds(inode: Inode): boolean {
-    return (this.classify?.(inode.getPath()) ?? 'data') === 'data';
+    return this.#getKind(inode) === 'data';
   }
 
   /** Whether the changes of a file are unsynced at first. */
   tracks(inode: Inode): boolean {
     if (inode instanceof RegularFile && this.#contents.has(inode)) return true;
-    const kind = this.classify?.(inode.getPath());
+    const kind = this.#getKind(inode);
     return kind !== 'memory' && kind !== 'cache';
   }
 
@@ -287,6 +287,11 @@ export class Disk {
       });
     for (const inode of oldNames.values()) inode.release();
     return losses;
+  }
+
+  #getKind(inode: Inode): PathKind {
+    if (inode instanceof RegularFile && inode.isSharedMemory) return 'memory';
+    return this.classify?.(inode.getPath()) ?? 'data';
   }
 
   #listFiles(scope: Sync['scope']): RegularFile[] {

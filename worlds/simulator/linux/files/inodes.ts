@@ -61,6 +61,8 @@ export class Inode {
 
 export class RegularFile extends Inode {
   readonly content: Content;
+  /** Whether it only provides shared memory, and so is on no disk. */
+  isSharedMemory = false;
   /** Counts its failed syncs, like Linux's `errseq_t`. */
   failedSyncs = 0;
   /** Set while a program can store to mapped pages unseen. It makes the next store fault again. */

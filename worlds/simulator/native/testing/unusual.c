@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/auxv.h>
 #include <sys/inotify.h>
+#include <sys/mman.h>
 #include <sys/msg.h>
 #include <sys/random.h>
 #include <sys/syscall.h>
@@ -75,12 +76,19 @@ static void print_backoff_ms(void) {
                       (times[1].tv_nsec - times[0].tv_nsec) / 1000000);
 }
 
+static void fill_shared_memory(size_t pages) {
+  size_t size = pages * getpagesize();
+  memset(mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0), 1, size);
+  sleep(2);
+}
+
 int main(int, char **words) {
   if (strcmp(words[1], "entropy") == 0) print_entropy();
   if (strcmp(words[1], "race") == 0) race();
   if (strcmp(words[1], "wait") == 0) wait_with_lock();
   if (strcmp(words[1], "spin") == 0) spin_forever();
   if (strcmp(words[1], "backoff") == 0) print_backoff_ms();
+  if (strcmp(words[1], "share") == 0) fill_shared_memory(atoi(words[2]));
   if (strcmp(words[1], "queue") == 0) msgget(IPC_PRIVATE, 0);
   if (strcmp(words[1], "watch") == 0 && inotify_init() < 0) abort();
   if (strcmp(words[1], "ring") == 0 && syscall(SYS_io_uring_setup, 8, NULL) < 0) printf("%m\n");

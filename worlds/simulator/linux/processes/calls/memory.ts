@@ -20,6 +20,7 @@ import { clocks, loadTimeout, readNowNs, toMonotonicNs } from '../time.ts';
 
 function createUnnamedFile({ files }: Process, size: number): RegularFile {
   const file = files.createFile(0o700);
+  file.isSharedMemory = true;
   file.content.resize(size);
   return file;
 }
