@@ -56,6 +56,7 @@ export async function makeReady(
 ): Promise<ReadyCluster | FailedStart> {
   const start = await checkStart(started);
   if ('notReady' in start) return start;
+  started.cluster.markReady?.();
   const clients = await connectClients(started, cleanup);
   return 'notReady' in clients ? { ...start, ...clients } : { ...started, ...clients, start };
 }

@@ -46,6 +46,8 @@ export interface Cluster extends AsyncDisposable {
   readonly openEntry?: () => Promise<Node>;
   /** @internal Returns the facts that are known only at the end of a run. */
   readonly collectFacts?: () => Cluster['facts'];
+  /** @internal Tells a simulated cluster that its start is over, so that faults may follow. */
+  readonly markReady?: () => void;
   /** @internal Lists the files of this machine that its simulated programs have used. */
   readonly listRealFiles?: () => readonly string[];
   /** Describes each time that Kubernetes has restarted a container of a node. */

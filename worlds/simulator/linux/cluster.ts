@@ -85,6 +85,7 @@ export async function startLinuxCluster(
       ...collectGaps(machines),
       checksum: created.getChecksum(),
     }),
+    markReady: () => ambushes.calls.kinds.markReady(),
     listRealFiles: () => created.listRealFiles(),
     calm() {
       network.calm();

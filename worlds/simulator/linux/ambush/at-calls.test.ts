@@ -117,6 +117,17 @@ it('a call of a restart is a kind of its own, and one of the first start is none
   ]);
 });
 
+it('the first start of a node without clients lasts until the cluster is ready', () => {
+  const { ambushes, emit, wait } = setUp(0, 2);
+  const { kinds } = ambushes.calls;
+  const sync = { verb: 'sync of', path: '/data/base', pattern: '/data/base' } as DataCall;
+  emit('start', 1);
+  wait(60_000);
+  expect(kinds.record('n2', sync)).toBeUndefined();
+  kinds.markReady();
+  expect(kinds.record('n2', sync)?.name).toBe('sync of /data/base');
+});
+
 it('the calls of a start get power losses in rounds, but the node is not kept down', () => {
   const { crashes, call, emit, wait, begin } = setUp(0);
   const restart = (): void => {

@@ -26,7 +26,10 @@ export interface CallKindOptions {
   readonly seed: number;
 }
 
-/** A start ends with the first reply to a client, or after this time on a node that has no clients. */
+/**
+ * A start ends with the first reply to a client, or after this time on a node that has no clients. A first
+ * start, which may copy a whole database, lasts at least until the cluster is ready.
+ */
 const maxStartMs = 2000;
 /** A kind is rare if the most common one has occurred this many times as often. */
 const rarity = 20;
@@ -58,6 +61,7 @@ export class CallKinds {
   /** When each rare kind was passed over, since the last fault. */
   readonly #passedMs = { power: new Map<CallKind, number>(), error: new Map<CallKind, number>() };
   readonly #isCalm: boolean;
+  #isClusterReady = false;
   #maxCount = 0;
   #kindsOfStarts = 0;
   #interruptedStarts = 0;
@@ -76,11 +80,15 @@ export class CallKinds {
     this.#started.add(node);
   }
 
+  markReady(): void {
+    this.#isClusterReady = true;
+  }
+
   /** Returns undefined during the first start of a node, which no fault can reach. */
   record(node: NodeId, { verb, pattern, error }: DataCall): CallKind | undefined {
     const start = this.#starts.get(node);
     const isDuringStart = start !== undefined && this.#nowMs() - start.atMs < maxStartMs;
-    if (isDuringStart && start.isFirst) return undefined;
+    if (start?.isFirst === true && (isDuringStart || !this.#isClusterReady)) return undefined;
     const phase = isDuringStart ? ' during a start' : '';
     let name = `${verb} ${pattern}${phase}`;
     if (this.#kinds.size >= maxKinds && !this.#kinds.has(name))
