@@ -11,7 +11,7 @@ import { createNetworkControl } from '../network-control.ts';
 import type { Simulation } from '../virtual-time.ts';
 import type { Guests } from './guest.ts';
 import type { LinuxMachine } from './machine.ts';
-import { createLinuxMachines } from './machines.ts';
+import { type LinuxMachines, createLinuxMachines } from './machines.ts';
 import { Backlog } from './network/backlog.ts';
 import { SimulatedHold } from '../traffic-hold.ts';
 import { EventAmbushes } from './ambush/at-events.ts';
@@ -79,12 +79,7 @@ export async function startLinuxCluster(
     endAmbush: () => Promise.resolve(ambushes.end()),
     listAmbushSteps: () => ambushes.steps,
     facts: { ...describeEnvironment(conditions), ...guests.facts },
-    collectFacts: () => ({
-      ...guests.collectFacts?.(),
-      ...collectDiskFacts(machines, ambushes.calls.kinds.list()),
-      ...collectGaps(machines),
-      checksum: created.getChecksum(),
-    }),
+    collectFacts: () => collectFacts(guests, created, ambushes),
     markReady: () => ambushes.calls.kinds.markReady(),
     listRealFiles: () => created.listRealFiles(),
     calm() {
@@ -96,6 +91,19 @@ export async function startLinuxCluster(
       for (const machine of machines) machine.shutDown();
       return Promise.resolve();
     },
+  };
+}
+
+function collectFacts(
+  guests: Guests,
+  created: LinuxMachines,
+  ambushes: EventAmbushes,
+): Cluster['facts'] {
+  return {
+    ...guests.collectFacts?.(),
+    ...collectDiskFacts(created.machines, ambushes.calls.kinds.list()),
+    ...collectGaps(created.machines),
+    checksum: created.getChecksum(),
   };
 }
 
