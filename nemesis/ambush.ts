@@ -54,6 +54,7 @@ export const ambush: Nemesis = {
     prerequisites: 'for elections, a `leader` report',
     unavailableVariants: { local: onlySimulated, docker: onlySimulated },
     holdsTraffic: true,
+    setsAmbush: true,
   },
   unsupportedReason: (cluster) =>
     isAmbushable(cluster) || cluster.network.hold !== undefined
@@ -61,8 +62,9 @@ export const ambush: Nemesis = {
       : `the ${cluster.world} world cannot hold the traffic of these nodes`,
   preflight: (cluster, ...rest) =>
     isAmbushable(cluster) ? Promise.resolve() : checkScript(cluster, ...rest),
-  choose(variant, { rng, nodes, isReal, canHoldTraffic }) {
-    if (isEventVariant(variant)) return chooseEventAmbush(variant, rng, nodes.length > 1);
+  choose(variant, context) {
+    if (isEventVariant(variant)) return chooseEventAmbush(variant, context);
+    const { rng, nodes, isReal, canHoldTraffic } = context;
     const data = { cutMs: rng.pick([200, 500, 1500]), holds: rng.float() < 0.5 };
     const fault = { kind: 'ambush', variant, targets: [] };
     if (isReal !== true && canHoldTraffic !== true && variant in summaries)

@@ -14,7 +14,7 @@ import {
   eventVariants,
   slowParts,
 } from '../core/faults/ambush.ts';
-import type { Fault } from '../core/faults/nemesis.ts';
+import type { Fault, FaultContext } from '../core/faults/nemesis.ts';
 import type { Rng } from '../core/math/rng.ts';
 
 type Action = AmbushMove['shape'];
@@ -42,12 +42,23 @@ export function isEventVariant(variant: string): variant is Action {
   return eventVariants.some((each) => each === variant);
 }
 
-export function chooseEventAmbush(variant: Action, rng: Rng, hasPeers: boolean): Fault {
-  const moves = drawMoves(variant, rng, hasPeers);
+type Scope = Pick<FaultContext, 'rng' | 'nodes' | 'otherNodes'>;
+
+/** Like any other fault, it keeps to one role, which spares those with `faults: false`. */
+export function chooseEventAmbush(variant: Action, scope: Scope): Fault {
+  const { rng, nodes, otherNodes = [] } = scope;
+  // The only node of a role still exchanges messages with other roles.
+  const moves = drawMoves(variant, rng, nodes.length + otherNodes.length > 1);
   const { event, isRare } = moves.find(({ shape }) => shape === variant) as AmbushMove;
   const summary = moves.map(describeMove).join('; then ');
   const data = { event, isRare, moves: moves.map((move) => ({ ...move })) };
-  return { kind: 'ambush', variant, targets: [], summary, data };
+  const fault = { kind: 'ambush', variant, targets: [], summary, data };
+  if (otherNodes.length === 0) return fault;
+  return {
+    ...fault,
+    summary: `${summary}, only on ${nodes.join(', ')}`,
+    data: { ...data, nodes },
+  };
 }
 
 /**
@@ -116,8 +127,9 @@ function describeMove({ shape, event, isRare, hitsAll, slowPart }: AmbushMove, a
 
 /** A fault without `moves` has only its main action. */
 export function parseEventAmbush(shape: Action, data: Fault['data']): EventAmbush {
-  const { event, isRare, moves = [{ shape, event, isRare }] } = data;
-  if (Array.isArray(moves) && moves.length > 0 && moves.every(isMove)) return { shape, moves };
+  const { event, isRare, nodes, moves = [{ shape, event, isRare }] } = data;
+  if (Array.isArray(moves) && moves.length > 0 && moves.every(isMove))
+    return { shape, moves, ...(Array.isArray(nodes) && { nodes: nodes.map(String) }) };
   throw new Error(
     `expected moves with an event (${ambushEvents.join(', ')}) and an action (${eventVariants.join(', ')}), got ${JSON.stringify(moves)}`,
   );

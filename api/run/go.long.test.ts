@@ -223,6 +223,40 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     });
   });
 
+  it('is spared by ambushes if its role has `faults: false`', async () => {
+    const system = defineSystem({
+      name: 'rpc',
+      cwd: join(cwd, '../rpc'),
+      roles: {
+        // It keeps its counter in memory, so a kill would lose acknowledged increments.
+        store: {
+          go: './server',
+          nodes: 1,
+          clients: false,
+          faults: false,
+          command: (node) => [node.program, node.address],
+        },
+        proxy: {
+          go: './proxy',
+          nodes: 1,
+          command: (node) => [node.program, node.address, node.roles.store!.address],
+        },
+      },
+      client: program(['go', 'run', './client', 'once'], ['read', 'increment']),
+    });
+    const { valid, log, exercised } = await simulateTwice({
+      system,
+      workload: 'counter',
+      nemesis: 'ambush:kill',
+      nemesisInterval: '1s',
+      time: '10s',
+    });
+    expect(log).toContain('[dtest] killed (it ');
+    expect(valid).toBe('valid');
+    expect(exercised?.notTried).toContain('faults on the role store (it has `faults: false`)');
+    expect(exercised?.notTried.join()).not.toContain('the role proxy');
+  });
+
   it('has no verdict if its failure does not repeat', async () => {
     let calls = 0;
     const system = defineStore('panic', { ready: (node) => node.request(`GET /call-${calls++}`) });

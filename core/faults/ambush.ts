@@ -94,6 +94,8 @@ export interface AmbushMove {
 /** Faults of which each arms the trigger of the next. */
 export interface EventAmbush extends Pick<AmbushMove, 'shape'> {
   readonly moves: readonly AmbushMove[];
+  /** The nodes that it may hit, which belong to one role. Default: all. */
+  readonly nodes?: readonly NodeId[];
 }
 
 /** Something that an ambush did, and how long after its start. */

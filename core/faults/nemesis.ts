@@ -186,6 +186,8 @@ export interface FaultRequirements {
   readonly cutsLinks?: boolean;
   /** It calls `network.apply`, which replaces all cuts, so two such faults overlap only with `merge`. */
   readonly setsCuts?: boolean;
+  /** @internal It calls `beginAmbush`, which replaces any other ambush, even one on another role. */
+  readonly setsAmbush?: boolean;
   /** @internal On real nodes, it holds the traffic of those links. */
   readonly holdsTraffic?: boolean;
   /** @internal A custom fault whose hooks dtest runs, and can therefore run in virtual time. */

@@ -1,4 +1,5 @@
 import type { ImpairmentCounts, Link } from '../../core/cluster/cluster.ts';
+import type { AmbushStep } from '../../core/faults/ambush.ts';
 import { type FaultEvent, isFaultEvent } from '../../core/history/event.ts';
 import {
   type FaultPhases,
@@ -52,6 +53,8 @@ export interface FaultWindow {
   readonly reportsEffect: boolean;
   /** How often an ambush in the simulator met the event that it waited for. */
   readonly struck?: number | undefined;
+  /** The nodes on which an ambush acted. It has no `targets`, because it finds them as it runs. */
+  readonly ambushedNodes?: readonly NodeId[] | undefined;
 }
 
 /** The effects of a fault outlast its healing: elections, retransmissions, reconnects. */
@@ -95,12 +98,14 @@ function createWindow({ events, active, heal, end, failed }: FaultPhases): Fault
     hasRunCommands: listActions(events.map(readSeen)).includes('exec'),
     reportsEffect: readSeen(active).effect !== undefined,
     struck: readSeen(end).struck,
+    ambushedNodes: readSeen(end).steps?.flatMap(({ node }) => node ?? []),
   };
 }
 
 type Seen = Pick<FaultWindow, 'hasData' | 'failover' | 'struck'> & {
   readonly tally?: Tally;
   readonly effect?: Json;
+  readonly steps?: readonly AmbushStep[];
   /** The number of bits that the simulator flipped. */
   readonly flipped?: number;
   /** What the hooks of a custom fault did. */

@@ -12,8 +12,17 @@ export interface ChosenFault {
   readonly nemesis: Nemesis;
 }
 
-/** A cluster has one set of cuts, one of impairments and one interceptor, which a fault replaces. */
-const sharedStates = ['setsCuts', 'impairsLinks', 'cutsClients', 'intercepts'] as const;
+/**
+ * A cluster has one set of cuts, one of impairments, one interceptor and one ambush, which a fault
+ * replaces.
+ */
+const sharedStates = [
+  'setsCuts',
+  'impairsLinks',
+  'cutsClients',
+  'intercepts',
+  'setsAmbush',
+] as const;
 
 /** Whether both kinds of fault replace the same state of the cluster. */
 export function shareState(one: Nemesis, other: Nemesis): boolean {

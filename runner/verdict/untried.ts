@@ -52,7 +52,9 @@ function describeMissedRoles({ plan, assessment }: UntriedFacts): string[] {
     plan.fullRestart === true && fault === 'kill' && variant === 'all';
   const hit = assessment.effective
     .filter((window) => !isFinalRestart(window))
-    .flatMap(({ targets, cut = [] }) => (targets.length > 0 ? targets : cut.map(({ to }) => to)));
+    .flatMap(({ targets, cut = [], ambushedNodes = [] }) =>
+      targets.length > 0 ? targets : [...cut.map(({ to }) => to), ...ambushedNodes],
+    );
   return (plan.roles ?? [])
     .filter(({ nodes }) => !nodes.some((node) => hit.includes(node)))
     .map(({ name, hasFaults }) => {

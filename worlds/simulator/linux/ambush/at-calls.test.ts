@@ -43,9 +43,13 @@ function setUp(seed: number, nodes = 1) {
     time.after(1e6 * ms, () => undefined);
     while (time.nowNs() < untilNs) time.step();
   };
-  const begin = (more: Partial<AmbushMove> = {}) =>
+  const begin = (more: Partial<AmbushMove> = {}, only?: string[]) =>
     ambushes.begin(
-      { shape: 'power', moves: [{ shape: 'power', event: 'call', isRare: true, ...more }] },
+      {
+        shape: 'power',
+        moves: [{ shape: 'power', event: 'call', isRare: true, ...more }],
+        ...(only && { nodes: only }),
+      },
       machines,
     );
   emit('start');
@@ -66,6 +70,16 @@ function takeSnapshot({ call, crashes }: Cluster, number: number): void {
 
 const expectedCrashes = (number: number) =>
   snapshotSteps.map((verb) => `after the ${verb} /data/snap-${number}`);
+
+it.each([
+  ['n1', 1],
+  ['n2', 0],
+])('an ambush on %s causes %d power losses at the calls of n1', (node, count) => {
+  const cluster = setUp(0, 2);
+  cluster.begin({}, [node]);
+  takeSnapshot(cluster, 7);
+  expect(cluster.crashes).toHaveLength(count);
+});
 
 it('consecutive seeds cut the power at consecutive steps of a sequence that occurs once', () => {
   const crashes = snapshotSteps.flatMap((_, seed) => {

@@ -42,7 +42,8 @@ export class CallAmbushes {
     this.#machines = machines;
     this.#settledMs = this.#nowMs();
     this.#interruptedStarts = 0;
-    if (this.#damaged !== undefined) this.#cutOffHealthy(this.#damaged);
+    if (this.#damaged !== undefined && this.#mayHit(this.#damaged))
+      this.#cutOffHealthy(this.#damaged);
     else if (move.cutsMinority === true)
       this.#cutOffMinority(this.#sortByActivity(machines).reverse(), 'so that it falls behind');
   }
@@ -59,13 +60,16 @@ export class CallAmbushes {
     if (call.isArmed && this.kinds.isErrorDue(kind, call.isOverdue)) {
       this.kinds.recordHit(kind, 'error');
       this.#damaged = machine;
-      if (this.#move !== undefined && this.#nowMs() >= this.#settledMs)
-        this.#cutOffHealthy(machine);
+      if (this.#mayHit(machine) && this.#nowMs() >= this.#settledMs) this.#cutOffHealthy(machine);
       return true;
     }
-    if (this.#move !== undefined && this.#isPowerLossDue(call, kind))
+    if (this.#mayHit(machine) && this.#isPowerLossDue(call, kind))
       this.#cutPower(machine, call, kind);
     return false;
+  }
+
+  #mayHit(machine: Target): boolean {
+    return this.#move !== undefined && this.#machines.includes(machine);
   }
 
   #isPowerLossDue({ isBeginning }: DataCall, kind: CallKind): boolean {

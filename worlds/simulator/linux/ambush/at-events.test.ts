@@ -8,7 +8,7 @@ import type { NodeEvent } from '../node-event.ts';
 import { SlowParts } from '../slow-parts.ts';
 import { EventAmbushes } from './at-events.ts';
 
-function setUp(moves: AmbushMove[], seed = 1) {
+function setUp(moves: AmbushMove[], seed = 1, nodes?: string[]) {
   const time = createSimulation();
   const rng = rngOf(seed);
   const ambushes = new EventAmbushes({
@@ -27,11 +27,11 @@ function setUp(moves: AmbushMove[], seed = 1) {
     suspend: () => undefined,
     wake: () => undefined,
   }));
-  const emit = (times: number, kind: NodeEvent['kind'], name = '') => {
-    for (let count = 0; count < times; count++) ambushes.observe(machines[0]!, { kind, name });
+  const emit = (times: number, kind: NodeEvent['kind'], name = '', node = 0) => {
+    for (let count = 0; count < times; count++) ambushes.observe(machines[node]!, { kind, name });
   };
   emit(10_000, 'file', 'wrote to log');
-  ambushes.begin({ shape: 'kill', moves }, machines);
+  ambushes.begin({ shape: 'kill', moves, ...(nodes && { nodes }) }, machines);
   return { ambushes, crashes, emit, slowParts: machines[0]!.slowParts };
 }
 
@@ -86,7 +86,8 @@ it.each(eventVariants)(
       const hasPeers = seed % 2 === 0;
       const { moves } = parseEventAmbush(
         variant,
-        chooseEventAmbush(variant, rngOf(seed), hasPeers).data,
+        chooseEventAmbush(variant, { rng: rngOf(seed), nodes: hasPeers ? ['n1', 'n2'] : ['n1'] })
+          .data,
       );
       for (const { shape, event } of moves) {
         expect([variant, 'stall', 'isolate']).toContain(shape);
@@ -95,6 +96,25 @@ it.each(eventVariants)(
     }
   },
 );
+
+it('hits only its own nodes, although another node is busier', () => {
+  const move = { shape: 'kill', event: 'reply', isRare: false, hitsAll: true } as const;
+  const { crashes, emit } = setUp([move], 1, ['n2']);
+  emit(100, 'receive');
+  emit(100, 'reply', 'ok');
+  expect(crashes).toEqual([]);
+  emit(100, 'reply', 'ok', 1);
+  expect(crashes).toEqual(['n2: it replied to a client with ok']);
+});
+
+it('keeps to a role of one node, and waits for its messages to other roles', () => {
+  const ambushes = Array.from({ length: 20 }, (_, seed) => {
+    const scope = { rng: rngOf(seed), nodes: ['n2'], otherNodes: ['n1'] };
+    return parseEventAmbush('pause', chooseEventAmbush('pause', scope).data);
+  });
+  for (const { nodes } of ambushes) expect(nodes).toEqual(['n2']);
+  expect(ambushes.map(({ moves }) => moves[0]!.event)).toContain('send');
+});
 
 it('reads a saved fault that has no moves, and refuses an unknown event', () => {
   const trigger = { event: 'sync', isRare: true };

@@ -29,6 +29,7 @@ export class EventAmbushes {
   readonly #options: AmbushOptions;
   readonly #triggers: EventTriggers;
   readonly #actions: AmbushActions;
+  /** The machines that the latest ambush may hit. */
   #machines: readonly Target[] = [];
   #moves: readonly AmbushMove[] = [];
   #nextMove = 0;
@@ -55,10 +56,10 @@ export class EventAmbushes {
     if (!('moves' in ambush))
       throw new Error(`expected a simulated protocol for ambush:${ambush.shape}, got a program`);
     this.#moves = ambush.moves;
-    this.#machines = machines;
+    this.#machines = machines.filter(({ id }) => ambush.nodes?.includes(id) ?? true);
     this.#beginNs = this.#options.time.nowNs();
     this.steps = [];
-    if (ambush.moves[0]?.event === 'call') this.calls.begin(ambush.moves[0], machines);
+    if (ambush.moves[0]?.event === 'call') this.calls.begin(ambush.moves[0], this.#machines);
   }
 
   /** Heals its faults, and returns their number. */
@@ -79,7 +80,8 @@ export class EventAmbushes {
     this.calls.kinds.observe(machine.id, event);
     const seen = this.#triggers.record(machine.id, event, machine.id === this.#victim);
     const move = this.#moves[this.#nextMove];
-    if (move !== undefined && this.#triggers.fires(move, seen, this.#victim))
+    if (move === undefined || !this.#machines.includes(machine)) return;
+    if (this.#triggers.fires(move, seen, { victim: this.#victim, candidates: this.#machines }))
       this.#makeMove(move, machine, event);
   }
 

@@ -13,6 +13,13 @@ export interface Sighting {
   readonly isRecoveryStep: boolean;
 }
 
+/** The nodes on which a move may fire. */
+export interface TriggerScope {
+  readonly candidates: readonly { readonly id: NodeId }[];
+  /** The node of the previous move. Without one, common events count only on the busiest candidate. */
+  readonly victim: NodeId | undefined;
+}
+
 const kindsByEvent: Readonly<
   Record<Exclude<AmbushEvent, 'start' | 'call'>, readonly NodeEvent['kind'][]>
 > = {
@@ -62,14 +69,14 @@ export class EventTriggers {
     return { node, kind, count, isRecoveryStep: stepsLeft === 0 };
   }
 
-  /** `victim` is the node of the previous move. Without one, common events count only on the busiest node. */
-  fires({ event, isRare }: AmbushMove, seen: Sighting, victim: NodeId | undefined): boolean {
+  fires({ event, isRare }: AmbushMove, seen: Sighting, scope: TriggerScope): boolean {
     if (event === 'start') return seen.isRecoveryStep;
     if (event === 'call' || !kindsByEvent[event].includes(seen.kind)) return false;
     const draw = this.#rng.float() * (event === 'file' && seen.kind !== 'file' ? weightOfNames : 1);
     if (isRare) return draw * seen.count < oddsOfNewEvent;
     if (draw * eventsPerFault >= 1) return false;
-    return victim === undefined ? this.#isBusiest(seen.node) : victim === seen.node;
+    const { victim, candidates } = scope;
+    return victim === undefined ? this.#isBusiest(seen.node, candidates) : victim === seen.node;
   }
 
   countReceived(node: NodeId): number {
@@ -77,8 +84,8 @@ export class EventTriggers {
   }
 
   /** In a system with a leader, that node gets the most messages. */
-  #isBusiest(node: NodeId): boolean {
+  #isBusiest(node: NodeId, candidates: TriggerScope['candidates']): boolean {
     const own = this.countReceived(node);
-    return this.#recentReceivers.every((id) => this.countReceived(id) <= own);
+    return candidates.every(({ id }) => this.countReceived(id) <= own);
   }
 }
