@@ -49,6 +49,35 @@ function defineStore(behavior: string, fields: Partial<SystemDefinition> = {}) {
   });
 }
 
+type CounterOptions = Partial<SystemDefinition> & { proxies?: number; sparesStore?: boolean };
+
+/** Defines proxies and a store. The store keeps its counter in memory, so a kill loses increments. */
+function defineCounter(
+  mode: string,
+  { proxies = 1, sparesStore = false, ...fields }: CounterOptions,
+) {
+  return defineSystem({
+    name: 'rpc',
+    cwd: join(cwd, '../rpc'),
+    roles: {
+      store: {
+        go: './server',
+        nodes: 1,
+        clients: false,
+        faults: !sparesStore,
+        command: (node) => [node.program, node.address],
+      },
+      proxy: {
+        go: './proxy',
+        nodes: proxies,
+        command: (node) => [node.program, node.address, node.roles.store!.address],
+      },
+    },
+    client: program(['go', 'run', './client', mode], ['read', 'increment']),
+    ...fields,
+  });
+}
+
 /** Simulates a plan twice, and expects the same bytes at the same times. */
 async function simulateTwice(options: RunOptions) {
   const { plan, parts } = await createRunRequest({ ...defaults, ...options });
@@ -195,24 +224,8 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
 
   it('can have a program for each role, and a client whose retries are tested too', async () => {
     const define = (mode: string) =>
-      defineSystem({
-        name: 'rpc',
-        cwd: join(cwd, '../rpc'),
-        roles: {
-          store: {
-            go: './server',
-            nodes: 1,
-            clients: false,
-            command: (node) => [node.program, node.address],
-          },
-          proxy: {
-            go: './proxy',
-            nodes: 1,
-            command: (node) => [node.program, node.address, node.roles.store!.address],
-          },
-        },
+      defineCounter(mode, {
         setup: async ([node]) => expect(await node!.request('increment')).toBe(1),
-        client: program(['go', 'run', './client', mode], ['read', 'increment']),
       });
     const options = { workload: 'counter', nemesis: 'reset:frequent', nemesisInterval: '1s' };
     expect(await simulateTwice({ ...options, system: define('once') })).toMatchObject({
@@ -224,32 +237,14 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
   });
 
   it('is spared by ambushes if its role has `faults: false`', async () => {
-    const system = defineSystem({
-      name: 'rpc',
-      cwd: join(cwd, '../rpc'),
-      roles: {
-        // It keeps its counter in memory, so a kill would lose acknowledged increments.
-        store: {
-          go: './server',
-          nodes: 1,
-          clients: false,
-          faults: false,
-          command: (node) => [node.program, node.address],
-        },
-        proxy: {
-          go: './proxy',
-          nodes: 1,
-          command: (node) => [node.program, node.address, node.roles.store!.address],
-        },
-      },
-      client: program(['go', 'run', './client', 'once'], ['read', 'increment']),
-    });
     const { valid, log, exercised } = await simulateTwice({
-      system,
+      system: defineCounter('once', { proxies: 3, sparesStore: true }),
       workload: 'counter',
       nemesis: 'ambush:kill',
-      nemesisInterval: '1s',
-      time: '10s',
+      // Only some ambushes kill several nodes at once, so the run needs many.
+      nemesisInterval: '250ms',
+      time: '30s',
+      rate: 20,
     });
     expect(log).toContain('[dtest] killed (it ');
     expect(valid).toBe('valid');
