@@ -71,6 +71,33 @@ describe('the name of an anomaly', () => {
     expect((await check('register', comesBack)).summary).toContain('k: lost write');
   });
 
+  /** Delays the response to the first step, so that it overlaps this many further steps. */
+  const overlapFirst = (steps: number) => (events: HistoryEvent[]) =>
+    events
+      .toSpliced(1, 1)
+      .toSpliced(1 + 2 * steps, 0, events[1]!)
+      .map((event, index) => ({ ...event, index, timeNs: index }));
+
+  it.each([
+    ['not linearizable', 'it overlaps every update', 2, 'n1 write 2; n1 cas [2,3]; n1 read 3'],
+    ['lost write', 'a later cas builds on another write', 1, 'n1 write 2; n1 cas [2,3]'],
+    ['lost write', 'a cas has replaced its value', 1, 'n1 cas [1,2]; n1 read 2'],
+    ['lost write', 'it was read before another began', 2, 'n1 read 1; n1 write 2; n1 read 2'],
+  ])('is "%s" if a long write has the last value, and %s', async (anomaly, _, steps, rest) => {
+    const script = `n1 write 1; ${rest}; n1 final 1`;
+    const { failures } = await check('cas-register', script, overlapFirst(steps));
+    expect(failures.map((each) => each.anomaly)).toEqual([anomaly]);
+  });
+
+  it.each([
+    ['duplicate', 'n1'],
+    ['not linearizable', 'n2'],
+  ])('is "%s" if n1 returns 2 and then 1, after %s has returned 1', async (anomaly, node) => {
+    const script = `n1 write 2; n1 write 1 info; ${node} read 1; n1 read 2; n1 read 1`;
+    const { failures } = await check('register', script, overlapFirst(2));
+    expect(failures.map((each) => each.anomaly)).toEqual([anomaly]);
+  });
+
   it('is "duplicate" if the value of a write with a late response comes back', async () => {
     const { failures } = await check('register', comesBack, (events) =>
       events.with(1, { ...(events[1] as OpEvent), timedOutNs: 1 }),

@@ -15,7 +15,13 @@ import {
   isFinalRead,
 } from './key-history.ts';
 import { findSeparatingFault } from './partitions.ts';
-import { type Observation, type WriteTrace, findWriters, traceWrite } from './trace-write.ts';
+import {
+  type Observation,
+  type WriteTrace,
+  findWriters,
+  findsSameValue,
+  traceWrite,
+} from './trace-write.ts';
 
 /** The name of a violation, with the operations that justify the name. */
 interface Diagnosis {
@@ -110,8 +116,7 @@ function diagnoseUnwritten({ history, culprit, name, end }: Case, value: Json): 
 
 /**
  * The value of a write that may have been retried came back after it was overwritten. The history
- * cannot tell a retry that was not deduplicated from the loss of the newer write, nor from lag unless one node
- * returned the newer value and then the older.
+ * cannot tell a retry that was not deduplicated from the loss of the newer write.
  */
 function findRepeatedWrite(miss: MissCase): Diagnosis | null {
   const { culprit, previous, observed, name } = miss;
@@ -119,15 +124,36 @@ function findRepeatedWrite(miss: MissCase): Diagnosis | null {
   if (previous === undefined || sign === undefined) return null;
   const seen = observed.flatMap(({ kind, operation }) => (kind === 'present' ? operation : []));
   if (seen.some(({ calledAt }) => calledAt > culprit.returnedAt)) return null;
-  const precedesOnNode = ({ record, returnedAt, isRead }: KeyOperation): boolean =>
-    isRead && record.invoke.node === culprit.record.invoke.node && returnedAt < culprit.calledAt;
-  const mayLag = culprit.isRead && !seen.some(precedesOnNode);
+  const mayLag = mayLagExplainReturn(miss, seen);
+  const claim =
+    mayLag && miss.mayBeOverwritten === true
+      ? 'may have taken effect twice'
+      : 'had already taken effect once';
   return {
     anomaly: mayLag ? 'not linearizable' : 'duplicate',
     title: `${mayLag ? 'stale read, ' : ''}write applied twice or a later one lost`,
-    proof: `the ${sign} ${name(previous)} had already taken effect once`,
+    proof: `the ${sign} ${name(previous)} ${claim}`,
     related: [{ operation: previous, note: 'its value came back after it was overwritten' }],
   };
+}
+
+/**
+ * Whether replication lag can explain that the older value came back after the operations `seen` had
+ * found the newer one. A node that lags still returns values in the order of their writes.
+ */
+function mayLagExplainReturn(
+  { history, culprit, mayBeOverwritten }: MissCase,
+  seen: readonly KeyOperation[],
+): boolean {
+  const isOnSameNode = (one: KeyOperation, other: KeyOperation): boolean =>
+    one.record.invoke.node === other.record.invoke.node;
+  const precedes = (read: KeyOperation, next: KeyOperation): boolean =>
+    read.isRead && isOnSameNode(read, next) && read.returnedAt < next.calledAt;
+  if (culprit.isRead && !seen.some((newer) => precedes(newer, culprit))) return true;
+  if (mayBeOverwritten !== true) return false;
+  // The updates leave the order of the two writes open, so only a node's reads can show it.
+  const olderReads = history.operations.filter((each) => findsSameValue(each, culprit));
+  return !seen.some((newer) => newer.isRead && olderReads.some((older) => precedes(older, newer)));
 }
 
 /** A retry follows a timeout, which is far longer than a usual response. */
@@ -193,7 +219,7 @@ function findSplitBrain(miss: MissCase): Diagnosis | null {
  */
 function findLostWrite(miss: MissCase): Diagnosis | null {
   const { history, write, observed, name, end } = miss;
-  if (!hasSucceeded(write) || mayHaveBeenOverwritten(miss)) return null;
+  if (!hasSucceeded(write) || miss.mayBeOverwritten === true) return null;
   const lastSeenAt = observed
     .filter(({ kind }) => kind === 'present')
     .reduce((last, { operation }) => Math.max(last, operation.returnedAt), write.returnedAt);
@@ -221,13 +247,6 @@ function findLostWrite(miss: MissCase): Diagnosis | null {
       { operation: diverged.operation, note: 'also misses the write' },
     ],
   };
-}
-
-/** If only reads put the write after an overlapping one, they may have been stale, and nothing lost. */
-function mayHaveBeenOverwritten({ write, previous, observed }: MissCase): boolean {
-  if (previous === undefined || previous.returnedAt < write.calledAt) return false;
-  const seen = observed.filter(({ kind, operation }) => kind === 'present' && operation !== write);
-  return write.operation.op !== 'cas' && seen.every(({ operation }) => operation.isRead);
 }
 
 /** The last read of the key, if the last read on each node missed the write or was not served. */

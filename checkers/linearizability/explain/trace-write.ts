@@ -15,6 +15,11 @@ export interface WriteTrace {
   readonly write: KeyOperation;
   /** The write of the older value that the operation found, if there is one. */
   readonly previous?: KeyOperation | undefined;
+  /**
+   * Whether `previous` may have come last after all, if the reads that put it before the write were
+   * stale. The write was then overwritten in the ordinary way.
+   */
+  readonly mayBeOverwritten?: boolean;
   readonly observe: (operation: KeyOperation) => Observation;
 }
 
@@ -69,6 +74,12 @@ function getFoundValue(view: ObjectView | null): Json | undefined {
   return view.kind === 'cas' ? view.from : view.value;
 }
 
+/** Whether two operations found the same value in a register. */
+export function findsSameValue(one: KeyOperation, other: KeyOperation): boolean {
+  const [first, second] = [getFoundValue(one.view), getFoundValue(other.view)];
+  return first !== undefined && second !== undefined && sameValue(first, second);
+}
+
 /** Returns the operations that write or insert this value, whatever their outcome. */
 export function findWriters(operations: readonly KeyOperation[], value: Json): KeyOperation[] {
   return operations.filter(({ view }) => {
@@ -115,9 +126,14 @@ function traceRegisterWrite(
       const value = getWrittenValue(rival.view) ?? null;
       return { rival, values: isUnique(value) ? listDescendants(value) : new Set() };
     });
+  const [previous] = findWriters(operations, older);
+  const isProvenOlder =
+    listDescendants(older).has(valueKey(newer)) ||
+    findFirstSighting(operations, older) < findLastUpdateCall(operations, write, descendants);
   return {
     write,
-    previous: findWriters(operations, older)[0],
+    previous,
+    mayBeOverwritten: previous !== undefined && !isProvenOlder,
     observe(operation) {
       const found = getFoundValue(operation.view);
       if (found === undefined) return inconclusive;
@@ -128,6 +144,32 @@ function traceRegisterWrite(
       return sameValue(found, older) || isOlder(found) ? absent : inconclusive;
     },
   };
+}
+
+/** Finds when a value had certainly been written. Even a stale read cannot return it too early. */
+function findFirstSighting(operations: readonly KeyOperation[], value: Json): number {
+  const shows = ({ view }: KeyOperation): boolean =>
+    [getWrittenValue(view), getFoundValue(view)].some(
+      (each) => each !== undefined && sameValue(each, value),
+    );
+  return operations
+    .filter(shows)
+    .reduce((first, { returnedAt }) => Math.min(first, returnedAt), Infinity);
+}
+
+/**
+ * Finds when the write, or the last cas that built on it, began. No other update fits into a chain of
+ * cas, so an update that had taken effect by then came before the write.
+ */
+function findLastUpdateCall(
+  operations: readonly KeyOperation[],
+  write: KeyOperation,
+  descendants: ReadonlySet<string | number>,
+): number {
+  return operations
+    .filter(hasSucceeded)
+    .filter(({ view }) => view?.kind === 'cas' && descendants.has(valueKey(view.from)))
+    .reduce((last, { calledAt }) => Math.max(last, calledAt), write.calledAt);
 }
 
 function traceAppend(operations: readonly KeyOperation[], { witness }: Miss): WriteTrace | null {
