@@ -78,7 +78,8 @@ function createRerun(search: RunSearch, paths: string[]): Rerun<Run> {
       if (signal?.aborted === true && (isSame || valid !== 'invalid')) return 'inconclusive';
       if (isSame) return { ...run, plan };
       if (valid === 'valid') return 'passed';
-      keepFirst(kind, run.path, `did not fail in the same way: ${reason}`);
+      const expected = original === null ? '' : ` as the saved run (${original.anomaly})`;
+      keepFirst(kind, run.path, `did not fail in the same way${expected}: ${reason}`);
     } catch (error) {
       // An existing cluster may still have a fault, and must get no further ones.
       const isFatal = signal?.aborted !== true && (paths.length === 0 || plan.world === 'there');
