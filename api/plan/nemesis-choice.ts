@@ -198,7 +198,10 @@ function assertFitsRoles({ nemesis, variants, ...aim }: NemesisChoice, scope: Ne
     (variants.length === 0 || !variants.every((variant) => fitsNodes(nemesis, variant, aim, scope)))
   ) {
     const what = [name, ...variants].join(':');
-    throw new UsageError(`the fault "${what}" cannot target ${formatAim(aim, scope)}`);
+    const alternative = aim.role === undefined ? '' : `, or name its role (${aim.role})`;
+    throw new UsageError(
+      `the fault "${what}" cannot target ${formatAim(aim, scope)}, because it chooses its own nodes; leave out the node${alternative}`,
+    );
   }
   for (const variant of variants) {
     if (aim.peerRole !== undefined && betweenRoles?.variants.includes(variant) === false) {

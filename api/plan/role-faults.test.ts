@@ -181,6 +181,7 @@ describe('a fault that names a node', () => {
 
   it.each([
     ['kill:leader:web-2', '"kill:leader" cannot target web-2'],
+    ['kill:leader:n3', 'chooses its own nodes; leave out the node, or name its role (web)'],
     ['kill:web-3', 'a node or a role (db, web), got "web-3"'],
     ['partition:web-1/web', 'two different ones'],
     ['unreachable:n1', 'needs a role that clients talk to, such as unreachable:web'],
