@@ -128,6 +128,8 @@ function describeMove({ shape, event, isRare, hitsAll, slowPart }: AmbushMove, a
 /** A fault without `moves` has only its main action. */
 export function parseEventAmbush(shape: Action, data: Fault['data']): EventAmbush {
   const { event, isRare, nodes, moves = [{ shape, event, isRare }] } = data;
+  if (nodes !== undefined && !Array.isArray(nodes))
+    throw new Error(`expected the nodes of an ambush as a list, got ${JSON.stringify(nodes)}`);
   if (Array.isArray(moves) && moves.length > 0 && moves.every(isMove))
     return { shape, moves, ...(Array.isArray(nodes) && { nodes: nodes.map(String) }) };
   throw new Error(

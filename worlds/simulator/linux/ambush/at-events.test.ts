@@ -116,6 +116,11 @@ it('keeps to a role of one node, and waits for its messages to other roles', () 
   expect(ambushes.map(({ moves }) => moves[0]!.event)).toContain('send');
 });
 
+it('refuses nodes that are not a list, instead of hitting any node', () => {
+  const data = { event: 'sync', isRare: true, nodes: 'n2' };
+  expect(() => parseEventAmbush('power', data)).toThrow('as a list, got "n2"');
+});
+
 it('reads a saved fault that has no moves, and refuses an unknown event', () => {
   const trigger = { event: 'sync', isRare: true };
   expect(parseEventAmbush('power', trigger).moves).toEqual([{ shape: 'power', ...trigger }]);
