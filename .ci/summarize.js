@@ -5,6 +5,7 @@ import { basename, join } from 'node:path';
 import { isExpectedSkip } from './expected-skips.js';
 
 const maxSlowFiles = 20;
+const maxLinesOfFailure = 30;
 const directory = process.argv[2];
 const steps = readdirSync(directory)
   .filter((name) => name.endsWith('.status'))
@@ -20,12 +21,20 @@ print('');
 for (const { name, skipped } of steps) {
   if (skipped > 0) print(`skipped in ${name}: ${skipped}`);
 }
-for (const failure of failures) print(`FAILED: ${failure.split('\n')[0]}`);
+for (const failure of failures) print(`FAILED: ${shortenFailure(failure)}`);
 print(`${steps.reduce((sum, step) => sum + step.passed, 0)} passed, ${failures.length} failed`);
 process.exitCode = failures.length === 0 ? 0 : 1;
 
 function print(line) {
   process.stdout.write(`${line}\n`);
+}
+
+/** Keeps the start of a message, because the end of the log may be all that a CI service shows. */
+function shortenFailure(failure) {
+  const lines = failure.trimEnd().split('\n');
+  const shown = lines.slice(0, maxLinesOfFailure);
+  if (lines.length > shown.length) shown.push(`(${lines.length - shown.length} more lines)`);
+  return shown.join('\n    ');
 }
 
 function readStep(name) {
