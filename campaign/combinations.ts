@@ -119,7 +119,8 @@ async function loadCombination({ workload, words }: Combination, system?: string
 }
 
 function bindPlanner(combination: Combination, parts: Parts): Planner {
-  const { words, parents = [], electionMs, hasUnusedKeys, hasCostlyStarts, date } = combination;
+  const { words, parents = [], date } = combination;
+  const { electionMs, hasUnusedKeys, hasCostlyStarts, hasNoDataFiles } = combination;
   const options = parseArguments(runOptions, words);
   const world = isWorldName(options.world) ? options.world : 'sim';
   const planFor = (seed: number): Plan =>
@@ -130,6 +131,7 @@ function bindPlanner(combination: Combination, parts: Parts): Planner {
       electionMs,
       hasUnusedKeys,
       hasCostlyStarts,
+      hasNoDataFiles,
       ancestors: chooseAncestors(seed, parents),
     });
   planFor(0);
@@ -147,13 +149,14 @@ async function createMeasuredPlanner(
   const draft = bindPlanner(combination, parts).planFor(0);
   const options = { isWideSwarm: swarm === 'wide', needsCode: true, signal, onNote };
   const measurement = await measureProgram(draft, parts, options);
-  const { electionMs, hasUnusedKeys, hasCostlyStarts, code, warning } = measurement;
+  const { electionMs, hasUnusedKeys, hasCostlyStarts, hasNoDataFiles, code, warning } = measurement;
   const date = draft.conditions?.clocks.date;
   const measured = {
     ...combination,
     ...(electionMs !== undefined && { electionMs }),
     ...(hasUnusedKeys && { hasUnusedKeys }),
     ...(hasCostlyStarts === true && { hasCostlyStarts }),
+    ...(hasNoDataFiles && { hasNoDataFiles }),
     ...(date !== undefined && { date }),
   };
   return { ...bindPlanner(measured, parts), code, ...(warning !== undefined && { warning }) };

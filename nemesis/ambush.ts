@@ -91,8 +91,11 @@ export const ambush: Nemesis = {
     if (!isTriggeredByWorld(cluster, fault.variant)) return healScript(fault, cluster);
     const count = await cluster.endAmbush();
     if (!isEventVariant(fault.variant)) return { struck: count };
+    // A single node that is slow in part may show its clients nothing unusual.
+    const heldThreads = cluster.countHeldThreads?.() ?? 0;
     return {
       struck: count,
+      ...(heldThreads > 0 && { tally: { heldThreads } }),
       ...describeSteps(cluster.listAmbushSteps?.() ?? [], 'no such event occurred'),
     };
   },

@@ -20,6 +20,11 @@ const healthyDisk: DiskFault = { slowMs: 0, full: false, failingSyncs: 0 };
 
 /** The rest of the fault must suffice for a common call, and for the program's response to its error. */
 const shareOfWait = 0.6;
+/**
+ * Most kinds of storage calls occur only while a program starts, and each start reaches one of them. Without
+ * repeats, a node that exits stays down until the fault is healed, which its peers must handle too.
+ */
+const repeatCounts = [0, 4, 4, 4];
 
 /**
  * Temporarily makes a disk slow, full, read-only or unable to sync. A node that exits as a result
@@ -51,9 +56,12 @@ export const disk: Nemesis = {
     if (diskFault === undefined) throw new Error(`expected a variant of disk, got ${variant}`);
     const summary = `disk of ${targets.join(', ')}: ${variant}`;
     const { programFaultMs } = context;
-    const wait = programFaultMs !== undefined &&
-      diskFault.slowMs === 0 && { rareCallWaitMs: Math.round(shareOfWait * programFaultMs) };
-    const trouble = { ...diskFault, ...wait };
+    const aim = programFaultMs !== undefined &&
+      diskFault.slowMs === 0 && {
+        rareCallWaitMs: Math.round(shareOfWait * programFaultMs),
+        ...(context.isScheduled !== true && { repeats: context.rng.pick(repeatCounts) }),
+      };
+    const trouble = { ...diskFault, ...aim };
     return { kind: 'disk', variant, targets, summary, data: { trouble } };
   },
   async inject({ targets, data }, cluster) {

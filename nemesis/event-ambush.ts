@@ -9,6 +9,7 @@ import {
   type AmbushEvent,
   type AmbushMove,
   type EventAmbush,
+  type NodeActivity,
   type SlowPart,
   ambushEvents,
   eventVariants,
@@ -42,13 +43,22 @@ export function isEventVariant(variant: string): variant is Action {
   return eventVariants.some((each) => each === variant);
 }
 
-type Scope = Pick<FaultContext, 'rng' | 'nodes' | 'otherNodes'>;
+type Scope = Pick<FaultContext, 'rng' | 'nodes' | 'otherNodes' | 'activity'>;
+
+/** What the draws of one ambush depend on. */
+interface Setting {
+  readonly rng: Rng;
+  readonly hasPeers: boolean;
+  /** Absent if any event and any slow part is taken to be possible. */
+  readonly activity: NodeActivity | undefined;
+}
 
 /** Like any other fault, it keeps to one role, which spares those with `faults: false`. */
 export function chooseEventAmbush(variant: Action, scope: Scope): Fault {
-  const { rng, nodes, otherNodes = [] } = scope;
+  const { rng, nodes, otherNodes = [], activity } = scope;
   // The only node of a role still exchanges messages with other roles.
-  const moves = drawMoves(variant, rng, nodes.length + otherNodes.length > 1);
+  const hasPeers = nodes.length + otherNodes.length > 1;
+  const moves = drawMoves(variant, { rng, hasPeers, activity });
   const { event, isRare } = moves.find(({ shape }) => shape === variant) as AmbushMove;
   const summary = moves.map(describeMove).join('; then ');
   const data = { event, isRare, moves: moves.map((move) => ({ ...move })) };
@@ -68,52 +78,68 @@ export function chooseEventAmbush(variant: Action, scope: Scope): Fault {
  */
 const shareOfCalls = 0.6;
 
-function drawMoves(shape: Action, rng: Rng, hasPeers: boolean): AmbushMove[] {
-  if (shape !== 'kill' && shape !== 'power') return [drawDelay(shape, rng, hasPeers)];
-  if (shape === 'kill' || rng.float() >= shareOfCalls) return drawCrashes(shape, rng, hasPeers);
+function drawMoves(shape: Action, setting: Setting): AmbushMove[] {
+  const { rng, hasPeers } = setting;
+  if (shape !== 'kill' && shape !== 'power') return [drawDelay(shape, setting)];
+  if (shape === 'kill' || !canOccur('call', setting) || rng.float() >= shareOfCalls)
+    return drawCrashes(shape, setting);
   const hitsAll = hasPeers && rng.float() < 0.2;
   // A healthy replica would repair what one node loses, unless the other replicas have fallen behind.
   const cutsMinority = hasPeers && !hitsAll && rng.float() < 0.7;
   return [{ shape, event: 'call', isRare: true, hitsAll, cutsMinority }];
 }
 
-function drawTrigger(rng: Rng, hasPeers: boolean): Pick<AmbushMove, 'event' | 'isRare'> {
+function canOccur(event: AmbushEvent, { activity }: Setting): boolean {
+  return activity?.events.includes(event) ?? true;
+}
+
+/** Leaves out the events that do not occur, such as a reply on a node without clients, unless none is left. */
+function drawEvent(events: readonly AmbushEvent[], setting: Setting): AmbushEvent {
+  const possible = events.filter((event) => canOccur(event, setting));
+  return setting.rng.pick(possible.length > 0 ? possible : events);
+}
+
+/** Leaves out the parts that the nodes lack, such as a lock in a single thread, unless none is left. */
+function drawSlowPart(parts: readonly SlowPart[], { rng, activity }: Setting): SlowPart {
+  const possible = parts.filter((part) => activity?.slowParts.includes(part) ?? true);
+  return rng.pick(possible.length > 0 ? possible : parts);
+}
+
+function drawTrigger(setting: Setting): Pick<AmbushMove, 'event' | 'isRare'> {
   const own: readonly AmbushEvent[] = ['sync', 'file', 'file', 'write', 'reply'];
-  const event = rng.pick<AmbushEvent>(hasPeers ? [...own, 'send', 'receive'] : own);
-  return { event, isRare: rng.float() < 0.6 };
+  const event = drawEvent(setting.hasPeers ? [...own, 'send', 'receive'] : own, setting);
+  return { event, isRare: setting.rng.float() < 0.6 };
 }
 
 /** A slow disk leaves more to lose, a cut causes an election, and a second crash interrupts the recovery. */
-function drawCrashes(shape: Action, rng: Rng, hasPeers: boolean): AmbushMove[] {
-  const crash = { shape, ...drawTrigger(rng, hasPeers), hitsAll: hasPeers && rng.float() < 0.2 };
+function drawCrashes(shape: Action, setting: Setting): AmbushMove[] {
+  const { rng, hasPeers } = setting;
+  const crash = { shape, ...drawTrigger(setting), hitsAll: hasPeers && rng.float() < 0.2 };
   const slowDisk: AmbushMove = {
     shape: 'stall',
-    ...drawTrigger(rng, hasPeers),
-    slowPart: rng.pick<SlowPart>(['sync', 'sync', 'file']),
+    ...drawTrigger(setting),
+    slowPart: drawSlowPart(['sync', 'sync', 'file'], setting),
   };
+  const output = hasPeers ? drawEvent(['send', 'reply'], setting) : 'reply';
   return rng.pick<AmbushMove[]>([
     [crash],
     [crash],
     [crash, { shape, event: 'start', isRare: false }],
-    [
-      slowDisk,
-      { ...crash, event: hasPeers ? rng.pick(['send', 'reply']) : 'reply', isRare: false },
-    ],
-    [drawDelay(hasPeers ? 'isolate' : 'stall', rng, hasPeers), crash],
+    canOccur('call', setting) ? [slowDisk, { ...crash, event: output, isRare: false }] : [crash],
+    [drawDelay(hasPeers ? 'isolate' : 'stall', setting), crash],
   ]);
 }
 
 /** Only one kind of part is slow, because a node in which everything stalls is merely paused. */
-function drawDelay(shape: Action, rng: Rng, hasPeers: boolean): AmbushMove {
+function drawDelay(shape: Action, setting: Setting): AmbushMove {
+  const { rng, hasPeers } = setting;
   // A delay matters most to a leader whose request is in flight.
-  const isUsual = hasPeers && rng.float() < 0.6;
-  const trigger = isUsual
-    ? ({ event: 'send', isRare: false } as const)
-    : drawTrigger(rng, hasPeers);
+  const isUsual = hasPeers && canOccur('send', setting) && rng.float() < 0.6;
+  const trigger = isUsual ? ({ event: 'send', isRare: false } as const) : drawTrigger(setting);
   if (shape === 'pause' || (shape === 'isolate' && rng.float() < 0.3)) return { shape, ...trigger };
   const parts: SlowPart[] = ['lock', 'lock', 'channel', 'channel', 'channel', 'sync'];
   if (shape === 'stall') parts.push('lock', 'file', hasPeers ? 'connection' : 'sync');
-  return { shape, ...trigger, slowPart: rng.pick(parts) };
+  return { shape, ...trigger, slowPart: drawSlowPart(parts, setting) };
 }
 
 function describeMove({ shape, event, isRare, hitsAll, slowPart }: AmbushMove, at: number): string {

@@ -1,5 +1,5 @@
 // Starts a simulated program once before its runs, to learn what their plans depend on: the time of
-// an election, the cost of a start, and whether its keys are unused.
+// an election, the cost of a start, and whether it has data files and unused keys.
 //
 // A seed must give the same run in `dtest run` and in a campaign, and whether or not the result was
 // cached. The measurement therefore has a fixed plan, which depends on neither the seed nor the
@@ -24,6 +24,7 @@ import {
 import { explainInterruption } from '../../runner/phases/readiness.ts';
 import type { FailedStart } from '../../runner/phases/start-check.ts';
 import { startCluster } from '../../runner/phases/start-cluster.ts';
+import { storesData } from '../../runner/phases/stored-data.ts';
 import type { RunListener, Test } from '../../runner/test.ts';
 import { defaultEnvironment } from '../../worlds/simulator/environment.ts';
 import { createSimulatedWorld } from '../../worlds/simulator/world.ts';
@@ -47,7 +48,7 @@ import { defaultLoad } from './swarm-ranges.ts';
 const maxElectionMs = 10_000;
 
 export interface MeasureOptions extends ProgressOptions {
-  /** Whether seeds choose the length of their runs, which depends on the cost of a start. Default: false. */
+  /** Whether seeds choose their lengths and faults, which depend on the cost of a start and on data files. Default: false. */
   readonly isWideSwarm?: boolean;
   /** Whether the caller needs the functions of a Go program. Default: false. */
   readonly needsCode?: boolean;
@@ -80,7 +81,7 @@ export async function measureProgram(
     onNote?.(
       `${system.name} has no \`leader\` in its system file, so faults have default durations`,
     );
-  if (!wanted.elections && !wanted.starts && !(needsCode && isGo)) return {};
+  if (!wanted.elections && !isWideSwarm && !(needsCode && isGo)) return {};
 
   const plan = createMeasuringPlan(draft);
   const recalled = await recallMeasurement(plan);
@@ -89,6 +90,10 @@ export async function measureProgram(
   if (found === undefined) return {};
   if (wanted.starts && found.hasCostlyStarts === true)
     onNote?.(`${system.name} is costly to start, so seeds have fewer restarts and longer runs`);
+  if (isWideSwarm && found.hasNoDataFiles === true)
+    onNote?.(
+      `${system.name} wrote no data files, so seeds have disk faults only if --nemesis names them`,
+    );
   return wanted.elections ? adoptTimeScale(found, system, onNote) : found;
 }
 
@@ -194,6 +199,7 @@ async function experiment(
   if ('notReady' in ready) throw new Error(describeFailedStart(ready, cluster));
   const costlyNode = wanted.starts ? findCostlyStart(cluster.nodes) : undefined;
   const electionMs = wanted.elections ? await measureElections(ready) : undefined;
+  const hasNoDataFiles = !(await storesData(cluster));
   // It comes last, so that the other results are the same without it.
   const hasCostlyStarts = costlyNode !== undefined && (await isRestartCostly(ready, costlyNode));
   if (earlyStop.signal.aborted)
@@ -203,6 +209,7 @@ async function experiment(
   return {
     electionMs,
     ...(hasUnusedKeys && { hasUnusedKeys }),
+    ...(hasNoDataFiles && { hasNoDataFiles }),
     ...(wanted.starts && { hasCostlyStarts }),
     files: cluster.listRealFiles?.() ?? [],
   };

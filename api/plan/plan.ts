@@ -174,6 +174,7 @@ function chooseSwarm(
         electionMs: options.electionMs ?? defaultElectionMs,
         nemesis: options.nemesis,
         hasCostlyStarts: options.hasCostlyStarts,
+        hasNoDataFiles: options.hasNoDataFiles,
       }),
   });
 }

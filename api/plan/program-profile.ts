@@ -8,6 +8,8 @@ export interface ProgramProfile {
   readonly hasUnusedKeys?: true | undefined;
   /** Whether a restart costs far more than what a run does otherwise. Absent if that was not measured. */
   readonly hasCostlyStarts?: boolean | undefined;
+  /** Set if no node had written a data file after the baseline, in which it acknowledged updates. */
+  readonly hasNoDataFiles?: true | undefined;
 }
 
 /** The result of starting a program once. */

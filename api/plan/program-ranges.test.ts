@@ -35,3 +35,14 @@ it.each([
   const hasErrors = ranges.every(({ fewFaults }) => fewFaults?.[0]?.(disk, 'sync-error') === true);
   expect(hasErrors).toBe(expected);
 });
+
+it.each([1, 3])('plans no disk fault for %d nodes without data files', (nodes) => {
+  const system = { driver: { reportsLeader: true } } as System;
+  const countWithDisk = (hasNoDataFiles: boolean): number =>
+    listProgramRanges(system, { nodes, electionMs: 500, hasNoDataFiles }).filter(
+      ({ fewFaults, omits }) =>
+        fewFaults?.some((fits) => fits(disk, 'full')) ?? omits?.(disk, 'full') !== true,
+    ).length;
+  expect(countWithDisk(false)).toBeGreaterThan(0);
+  expect(countWithDisk(true)).toBe(0);
+});

@@ -51,16 +51,19 @@ export interface ProgramRangeOptions {
   readonly nemesis?: string | undefined;
   /** Whether a start of the program costs more than a run, as for a JVM. Default: false. */
   readonly hasCostlyStarts?: boolean | undefined;
+  /** Whether the program makes no storage call at which a fault could be injected. Default: false. */
+  readonly hasNoDataFiles?: boolean | undefined;
 }
 
 /** Lists the kinds of seeds that can affect a system. One that is listed twice is drawn twice as often. */
 export function listProgramRanges(
   { driver, extensions }: System,
-  { nodes, electionMs, nemesis = 'all', hasCostlyStarts = false }: ProgramRangeOptions,
+  options: ProgramRangeOptions,
 ): readonly SwarmRange[] {
+  const { nodes, electionMs, nemesis = 'all', hasCostlyStarts = false, hasNoDataFiles } = options;
   const { toMs } = createScale(electionMs);
   const timeMs = Math.max(minTimeMs, toMs(electionsPerRun));
-  const mixed = createMixedRange(driver, nodes, { electionMs, timeMs });
+  const mixed = createMixedRange(driver, options, timeMs);
   // The second fault causes the elections and the catching up that the first one interrupts.
   const crashes: SwarmRange = {
     ...mixed,
@@ -94,7 +97,11 @@ export function listProgramRanges(
   };
   const [calls, failedCalls] = listStorageRanges(long, electionMs);
   // Most loads are chosen for other faults, and write too little to reach a snapshot.
-  if (namesFault(nemesis, 'disk')) return [disks, failedCalls, failedCalls, failedCalls];
+  if (namesFault(nemesis, 'disk')) {
+    // Each seed then has all of the named faults, whose restarts may keep a program from its snapshots.
+    const unhurried = { ...long, intervalsMs: [3, 5].map(toMs), opsPerKey: [5, 5, 200] };
+    return [disks, failedCalls, unhurried, unhurried];
+  }
   // If starts cost more CPU time than the rest of a run, a longer run gets more out of the first
   // start of each node, and the `sparse` seeds need few others.
   const lengthen = (range: SwarmRange): SwarmRange =>
@@ -123,13 +130,14 @@ export function listProgramRanges(
   );
   const declared = extensions?.nemeses?.map(({ name }) => name) ?? [];
   if (declared.length > 0) ranges.push(...listOperatorRanges(mixed, electionMs, declared, nodes));
-  return ranges;
+  const storageRanges = hasNoDataFiles === true ? [disks, calls, failedCalls] : [];
+  return ranges.filter((range) => !storageRanges.includes(range));
 }
 
 function createMixedRange(
   driver: System['driver'],
-  nodes: number,
-  { electionMs, timeMs }: Readonly<Record<'electionMs' | 'timeMs', number>>,
+  { nodes, electionMs, hasNoDataFiles = false }: ProgramRangeOptions,
+  timeMs: number,
 ): SwarmRange {
   const { toMs, toRate } = createScale(electionMs);
   return {
@@ -142,7 +150,7 @@ function createMixedRange(
     // An ambush on elections runs alone, and would leave the other faults no time. A disk error may need a restart.
     omits: (...fault) =>
       isElectionAmbush(...fault) ||
-      (driver.reportsLeader !== true && anyOf('disk')(...fault)) ||
+      ((driver.reportsLeader !== true || hasNoDataFiles) && anyOf('disk')(...fault)) ||
       (nodes === 1 && needsPeers(...fault)),
     load: (rng) => ({
       concurrency: rng.pick([6, 10, 15]),
@@ -174,15 +182,11 @@ function listStorageRanges(
       rate: Math.ceil((1000 * rng.pick([1000, 2000, 4000])) / (long.timeMs ?? minTimeMs)),
     }),
   };
-  // A disk fault gives only one kind its error, so a run needs many.
+  // A disk fault gives only a few kinds their error, so a run needs many.
   const errors: SwarmRange = {
     ...powerLosses,
     intervalsMs: [0.5, 1, 3].map(toMs),
-    fewFaults: [
-      anyOf('disk:sync-error'),
-      anyOf('disk:sync-error', 'disk:full'),
-      anyOf('ambush:power'),
-    ],
+    fewFaults: [anyOf('disk:sync-error'), anyOf('disk:full'), anyOf('ambush:power')],
   };
   return [powerLosses, errors];
 }

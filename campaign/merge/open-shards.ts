@@ -67,6 +67,7 @@ function assertSameCampaign(parts: readonly CampaignShard[]): void {
           electionMs: _election,
           hasUnusedKeys: _keys,
           hasCostlyStarts: _starts,
+          hasNoDataFiles: _files,
           ...rest
         }) => rest,
       ),

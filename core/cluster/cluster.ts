@@ -182,6 +182,12 @@ export interface DiskFault {
    * before a common call gets it. Default: 0.
    */
   readonly rareCallWaitMs?: number;
+  /**
+   * Present if the fault is one of a series that goes through the kinds of calls of a simulated program. It
+   * is the number of further processes that can get the error, which lets it reach the calls of a recovery.
+   * While any are left, a process is restarted if it exits after its error, or outlives a failed sync.
+   */
+  readonly repeats?: number;
 }
 
 export const healthyDisk: DiskFault = { slowMs: 0, full: false, failingSyncs: 0 };

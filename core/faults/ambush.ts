@@ -106,6 +106,14 @@ export interface AmbushStep {
   readonly action?: AmbushMove['shape'];
 }
 
+/** What some nodes of a simulated program can be ambushed with, as far as the run has shown. */
+export interface NodeActivity {
+  /** The triggers whose events have occurred on one of them. */
+  readonly events: readonly AmbushEvent[];
+  /** The parts that one of them has, or may have because no stall has tried them yet. */
+  readonly slowParts: readonly SlowPart[];
+}
+
 /** A simulated cluster, whose nodes can be stopped between any two steps. */
 export interface Ambushable {
   beginAmbush(ambush: Ambush | EventAmbush): Promise<void>;
@@ -115,6 +123,10 @@ export interface Ambushable {
   endAmbush(): Promise<number>;
   /** Lists what the latest `EventAmbush` did. */
   listAmbushSteps?(): readonly AmbushStep[];
+  /** Counts the threads that the latest `EventAmbush` has held at a slow part. */
+  countHeldThreads?(): number;
+  /** Present if the nodes are programs. */
+  describeActivity?(nodes: readonly NodeId[]): NodeActivity;
 }
 
 /** Whether the cluster supports faults that a node's internal state triggers. */

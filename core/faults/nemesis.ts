@@ -1,3 +1,4 @@
+import type { NodeActivity } from './ambush.ts';
 import type { Clock } from '../time/clock.ts';
 import { type Cluster, type WorldName, holdsTrafficFor } from '../cluster/cluster.ts';
 import type { FaultCluster, FaultNode } from './fault-cluster.ts';
@@ -48,6 +49,10 @@ export interface FaultContext {
   readonly canHoldTraffic?: boolean;
   /** @internal How long the fault is planned to last, if the nodes are simulated programs. */
   readonly programFaultMs?: number | undefined;
+  /** @internal Whether the user's schedule has this very fault. */
+  readonly isScheduled?: boolean | undefined;
+  /** @internal What `nodes` have done so far, if they are simulated programs. */
+  readonly activity?: NodeActivity | undefined;
   readonly rng: Rng;
 }
 

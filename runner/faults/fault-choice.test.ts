@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Cluster } from '../../core/cluster/cluster.ts';
-import type { Nemesis } from '../../core/faults/nemesis.ts';
+import type { Fault, Nemesis } from '../../core/faults/nemesis.ts';
+import { disk } from '../../nemesis/disk.ts';
 import type { Observer } from '../observer.ts';
 import { chooseFault } from './fault-choice.ts';
 
@@ -31,3 +32,39 @@ it.each([
     expect(chooseFault(planned, nemesis, [], context)).toEqual(expected);
   },
 );
+
+it.each<[string[], string[]]>([
+  [['n2'], ['n2']],
+  [[], ['n1', 'n2']],
+])('if the nodes with data files are %j, disk faults hit %j', (withFiles, expected) => {
+  const simulated = {
+    ...cluster,
+    world: 'sim',
+    beginAmbush: () => Promise.resolve(),
+    describeActivity: (nodes: readonly string[]) => ({
+      events: nodes.some((node) => withFiles.includes(node)) ? ['call'] : ['reply'],
+      slowParts: [],
+    }),
+  } as Cluster;
+  const roles = ['n1', 'n2'].map((node) => ({
+    name: `role-of-${node}`,
+    kind: 'server' as const,
+    nodes: [node],
+    nodeNames: [node],
+    dependsOn: [],
+    hasClients: true,
+    hasFaults: true,
+  }));
+  const observer = {
+    statusSamples: [],
+    leaders: () => [],
+    countShards: () => 0,
+    members: () => undefined,
+  } as unknown as Observer;
+  const context = { cluster: simulated, observer, traits: { roles } };
+  const targets = Array.from({ length: 20 }, (_, draw) => {
+    const aim = { ...planned, kind: 'disk', variant: 'full', draw };
+    return (chooseFault(aim, disk, [], context) as Fault).targets;
+  });
+  expect([...new Set(targets.flat())].sort()).toEqual(expected);
+});

@@ -1,4 +1,5 @@
 import { hasPowerControl } from '../../core/cluster/cluster.ts';
+import { isAmbushable } from '../../core/faults/ambush.ts';
 import { type Fault, type Nemesis, targetsLeader } from '../../core/faults/nemesis.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { FaultAim, FaultOrigin } from '../../core/faults/planned-fault.ts';
@@ -80,9 +81,12 @@ function chooseScheduled(
   return active.every((other) => canOverlap({ fault, nemesis }, other)) ? fault : 'must wait';
 }
 
-/** Lets the nemesis draw whatever the aim leaves open. Returns null if it finds no target. */
+/**
+ * Lets the nemesis draw whatever the aim leaves open. Returns null if it finds no target. A fault of
+ * the disk passes over the roles that are known to have no data files, unless it has no other.
+ */
 export function drawFault(
-  aim: FaultAim & { readonly durationMs?: number },
+  aim: FaultAim & Pick<FaultOrigin, 'isScheduled'> & { readonly durationMs?: number },
   nemesis: Nemesis,
   { cluster, observer, traits, preferred, move, hasOpaqueNodes, faulted = new Set() }: DrawContext,
 ): Fault | null {
@@ -103,19 +107,19 @@ export function drawFault(
     canHoldTraffic:
       cluster.network.hold !== undefined && cluster.network.stepAmbushes === undefined,
     programFaultMs: hasOpaqueNodes === true ? aim.durationMs : undefined,
+    isScheduled: aim.isScheduled,
     rng: rngOf(aim.draw, aim.variant),
   };
-  for (const scope of listFaultScopes(aim, nemesis, {
-    nodes,
-    roles: traits?.roles,
-    faulted,
-    observer,
-  })) {
-    const fault = nemesis.choose(aim.variant, {
-      ...context,
+  const scopes = listFaultScopes(aim, nemesis, { nodes, roles: traits?.roles, faulted, observer })
+    .map((scope) => ({ ...scope, nodes: scope.nodes.map(move) }))
+    .map((scope) => ({
       ...scope,
-      nodes: scope.nodes.map(move),
-    });
+      activity: isAmbushable(cluster) ? cluster.describeActivity?.(scope.nodes) : undefined,
+    }));
+  const withFiles = scopes.filter(({ activity }) => activity?.events.includes('call') === true);
+  const needsFiles = nemesis.requires?.changes === 'disk' && withFiles.length > 0;
+  for (const scope of needsFiles ? withFiles : scopes) {
+    const fault = nemesis.choose(aim.variant, { ...context, ...scope });
     // The plan's name identifies the nemesis, even if that is derived from another one.
     if (fault !== null) return fault.kind === aim.kind ? fault : { ...fault, kind: aim.kind };
   }

@@ -137,6 +137,7 @@ export const beyondGate: readonly string[] = [
     'campaign/merge/merge',
     'campaign/queue/queue',
     'campaign/simulator-pool',
+    'campaign/storage-errors',
     'cli/bench/command',
     'cli/bench/configured',
     'cli/campaign/command',

@@ -78,6 +78,9 @@ export async function startLinuxCluster(
     },
     endAmbush: () => Promise.resolve(ambushes.end()),
     listAmbushSteps: () => ambushes.steps,
+    countHeldThreads: () => ambushes.countHeldThreads(),
+    describeActivity: (ids) =>
+      ambushes.describeActivity(machines.filter(({ id }) => ids.includes(id))),
     facts: { ...describeEnvironment(conditions), ...guests.facts },
     collectFacts: () => collectFacts(guests, created, ambushes),
     markReady: () => ambushes.calls.kinds.markReady(),

@@ -71,6 +71,8 @@ export interface CrashOptions {
 const bootMs = [1, 20] as const;
 /** The monotonic clock of a machine whose power is back. */
 const uptimeMs = [5000, 30_000] as const;
+/** A process that outlives a failed sync needs this long to finish its snapshot, and to acknowledge more writes. */
+const afterFailedSyncMs = [100, 800] as const;
 const sigterm = 15;
 
 /** A simulated machine that runs one program. */
@@ -137,6 +139,7 @@ export class LinuxMachine
     if (this.#process !== undefined) return;
     const { time, host, guest, conditions, launcher, prepareStart, onOutput } = this.#options;
     host.hasPower = true;
+    this.#storage.files.disk.repeatFault();
     const rng = this.#options.rng.split(`life ${this.#lives.all.length}`);
     this.note('started', 'start');
     const life = this.#lives.begin();
@@ -161,7 +164,10 @@ export class LinuxMachine
       },
       onGap: (what) => this.#recordGap(life, what),
       onChildCrash: (code, stack) => life.recordChildCrash({ code, stack }),
-      onExit: (code, stack) => this.#recordEnd(`exited with code ${code}`, 'exit', { code, stack }),
+      onExit: (code, stack) => {
+        this.#recordEnd(`exited with code ${code}`, 'exit', { code, stack });
+        if (!life.isStopping) time.soon(() => this.#restartAfterError());
+      },
     });
     this.observe({ kind: 'start', name: '' });
   }
@@ -355,6 +361,27 @@ export class LinuxMachine
     yield* this.#storage.readLogFiles();
   }
 
+  /** Acts as a supervisor while the disk fault has an error left for the recovery. */
+  #restartAfterError(): void {
+    if (this.#storage.files.disk.hasErrorForRestart()) this.boot();
+  }
+
+  /**
+   * Ends a process that outlives a failed sync, and evicts the pages of that sync, as the remount of a real
+   * volume does. If the process has ignored the error, a later snapshot would otherwise hide the loss.
+   */
+  #killAfterFailedSync(start: NodeStart, rng: Rng): void {
+    const { disk } = this.#storage.files;
+    if (!disk.hasErrorForRestart()) return;
+    this.#options.time.after(1e6 * sampleMs(afterFailedSyncMs, rng), () => {
+      if (this.getStart() !== start || !disk.hasErrorForRestart()) return;
+      if (this.#process === undefined || this.#lives.getLatest()?.isStopping === true) return;
+      this.#kill('killed (it has outlived a failed sync)');
+      disk.dropFailedPages();
+      this.boot();
+    });
+  }
+
   #setSuspended(isSuspended: boolean): void {
     this.#process?.setPaused('ambush', isSuspended);
     this.#suspended = isSuspended ? this.#process : undefined;
@@ -411,6 +438,7 @@ export class LinuxMachine
         start.failedCall = description;
         this.hasMetStorageFault = true;
         this.#storage.tally.failedCalls++;
+        if (failedCall.error === 'EIO') this.#killAfterFailedSync(start, rng);
       },
     };
   }

@@ -16,8 +16,12 @@ export interface Slowdown {
 export class SlowParts {
   /** Whether the stalls that the seed adds in the background have ended too. */
   isCalm = false;
+  /** How many threads have been held so far. */
+  heldThreads = 0;
   readonly #time: Simulation;
   readonly #rng: Rng;
+  readonly #reached = new Set<SlowPart>();
+  readonly #tried = new Set<SlowPart>();
   #slowdown: Slowdown | undefined;
   #endNs = 0;
   #threadsLeft = 0;
@@ -29,6 +33,7 @@ export class SlowParts {
 
   begin(slowdown: Slowdown): void {
     this.#slowdown = slowdown;
+    this.#tried.add(slowdown.part);
     this.#endNs = this.#time.nowNs() + 1e6 * slowdown.durationMs;
     this.#threadsLeft = slowdown.maxThreads;
   }
@@ -44,12 +49,20 @@ export class SlowParts {
     return isActive ? this.#slowdown?.part : undefined;
   }
 
+  /** Whether a thread may reach a part. A program reports its locks and channels only while they are slow. */
+  mayReach(part: SlowPart): boolean {
+    const isUnknown = (part === 'lock' || part === 'channel') && !this.#tried.has(part);
+    return isUnknown || this.#reached.has(part);
+  }
+
   /** Returns how long a thread that has reached a part is held. It is usually 0. */
   drawHoldMs(part: SlowPart): number {
+    this.#reached.add(part);
     if (this.#slowdown === undefined || this.current !== part) return 0;
     const { oneIn, maxLagMs } = this.#slowdown;
     if (this.#rng.float() * oneIn >= 1) return 0;
     this.#threadsLeft--;
+    this.heldThreads++;
     return (this.#endNs - this.#time.nowNs()) / 1e6 + this.#rng.float() * maxLagMs;
   }
 }

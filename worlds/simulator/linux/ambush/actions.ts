@@ -15,7 +15,7 @@ export interface AmbushOptions {
 
 export type Target = Pick<
   LinuxMachine,
-  'id' | 'note' | 'record' | 'crash' | 'suspend' | 'wake' | 'slowParts'
+  'id' | 'note' | 'record' | 'crash' | 'suspend' | 'wake' | 'slowParts' | 'getExit'
 >;
 
 /** Durations to choose from, in elections. */
@@ -26,6 +26,7 @@ const lengths = {
   backlog: [0.05, 0.2],
   lag: [0.2, 0.5],
   rest: [0, 0.2, 0.5],
+  afterError: [0.1, 0.2, 0.5, 1.5],
 } as const;
 
 /** Injects the faults of an ambush, and heals each after a time. */
@@ -44,7 +45,7 @@ export class AmbushActions {
     if (shape === 'kill' || shape === 'power') {
       const downMs = this.drawMs('down');
       machine.crash({ why, losesPower: shape === 'power', staysDown: downMs > 0 });
-      this.#after(downMs, () => machine.wake());
+      this.schedule(downMs, () => machine.wake());
       return downMs;
     }
     const heldMs = this.drawMs(shape === 'stall' ? 'stalled' : 'held');
@@ -63,6 +64,11 @@ export class AmbushActions {
     }
     this.#victims.clear();
     this.#options.backlog.flush();
+  }
+
+  /** Acts after a time, unless the ambush ends first. */
+  schedule(delayMs: number, act: () => void): void {
+    this.#cancelTimers.push(this.#options.time.timer(1e6 * delayMs, act));
   }
 
   drawMs(what: keyof typeof lengths): number {
@@ -99,16 +105,12 @@ export class AmbushActions {
     const { backlog, rng } = this.#options;
     const spanMs = this.drawMs('backlog');
     backlog.hold(isHeld);
-    this.#after(heldMs, () => {
+    this.schedule(heldMs, () => {
       machine.wake();
       machine.note('its backlog arrives piece by piece');
       backlog.release(spanMs, rng);
     });
     return heldMs + 2 * spanMs;
-  }
-
-  #after(delayMs: number, act: () => void): void {
-    this.#cancelTimers.push(this.#options.time.timer(1e6 * delayMs, act));
   }
 }
 

@@ -13,7 +13,7 @@ const electionMs = 100;
 const snapshotSteps = ['creation of', 'append to', 'sync of', 'rename to', 'removal of'] as const;
 
 /** Creates a cluster whose nodes have served for a while. The test makes their calls. */
-function setUp(seed: number, nodes = 1) {
+function setUp(seed: number, nodes = 1, isInSeries = false) {
   const time = createSimulation();
   const rng = rngOf(seed);
   const backlog = new Backlog(time);
@@ -27,6 +27,7 @@ function setUp(seed: number, nodes = 1) {
     record: () => undefined,
     suspend: () => undefined,
     wake: () => undefined,
+    getExit: () => undefined,
   }));
   const call = (verb: DataCall['verb'], path: string, error?: 'waiting' | 'overdue'): boolean =>
     ambushes.calls.observe(machines[0]!, {
@@ -35,6 +36,7 @@ function setUp(seed: number, nodes = 1) {
       pattern: toPathPattern(path),
       isArmed: error !== undefined,
       isOverdue: error === 'overdue',
+      isInSeries,
       error: verb === 'sync of' ? 'EIO' : undefined,
     });
   const emit = (kind: 'start' | 'reply' | 'receive', node = 0) =>
@@ -117,6 +119,30 @@ it('once the common sync has had an error, the next one waits for a rare sync un
     { kind: 'sync of /data/snap-*', powerLosses: 0, errors: 1 },
   ]);
   expect(syncLog('overdue')).toContain(true);
+});
+
+it('in a series of faults, the log rests longer after each error, but not after that of a rare sync', () => {
+  const { call, wait } = setUp(0, 1, true);
+  const failsLog = (afterMs: number): boolean => {
+    wait(afterMs);
+    return Array.from({ length: 20 }, () => call('sync of', '/data/log', 'overdue')).includes(true);
+  };
+  const pausesMs = [0, 1, 1, 3, 1, 7].map((elections) => elections * electionMs);
+  expect(pausesMs.map(failsLog)).toEqual([true, false, true, false, true, false]);
+  expect(call('sync of', '/data/snap-1', 'waiting')).toBe(true);
+  expect(failsLog(0)).toBe(true);
+});
+
+it.each([
+  [false, ['some time after the failed sync of /data/snap-1']],
+  [true, []],
+])('after an error, a process that has restarted (%s) loses power: %j', (restarts, expected) => {
+  const { call, crashes, emit, wait, begin } = setUp(0);
+  expect(call('sync of', '/data/snap-1', 'waiting')).toBe(true);
+  begin();
+  if (restarts) emit('start');
+  wait(2 * electionMs);
+  expect(crashes).toEqual(expected);
 });
 
 it('a call of a restart is a kind of its own, and one of the first start is none', () => {

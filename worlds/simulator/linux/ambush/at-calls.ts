@@ -6,6 +6,7 @@
 import type { AmbushMove, AmbushStep } from '../../../../core/faults/ambush.ts';
 import type { NodeId } from '../../../../core/cluster/node-id.ts';
 import type { DataCall } from '../disk/data-files.ts';
+import type { NodeEvent } from '../node-event.ts';
 import type { AmbushActions, AmbushOptions, Target } from './actions.ts';
 import { type CallKind, CallKinds } from './call-kinds.ts';
 
@@ -29,6 +30,8 @@ export class CallAmbushes {
   #cutOff: readonly Target[] = [];
   /** The node of the last error, until healthy nodes have been cut off for it. */
   #damaged: Target | undefined;
+  /** The latest failed call of each machine that has not started again since. */
+  readonly #failedCalls = new Map<Target, DataCall>();
   #settledMs = 0;
   #interruptedStarts = 0;
 
@@ -46,6 +49,7 @@ export class CallAmbushes {
       this.#cutOffHealthy(this.#damaged);
     else if (move.cutsMinority === true)
       this.#cutOffMinority(this.#sortByActivity(machines).reverse(), 'so that it falls behind');
+    for (const [machine, call] of this.#failedCalls) this.#cutPowerAfterError(machine, call);
   }
 
   end(): void {
@@ -53,15 +57,22 @@ export class CallAmbushes {
     this.#cutOff = [];
   }
 
+  observeEvent(machine: Target, event: NodeEvent): void {
+    this.kinds.observe(machine.id, event);
+    if (event.kind === 'start') this.#failedCalls.delete(machine);
+  }
+
   /** Returns whether the call must fail. Errors are part of a disk fault, and need no ambush to be active. */
   observe(machine: Target, call: DataCall): boolean {
     const kind = this.kinds.record(machine.id, call);
     if (kind === undefined) return false;
-    if (call.isArmed && this.kinds.isErrorDue(kind, call.isOverdue)) {
+    if (call.isArmed && this.kinds.isErrorDue(kind, call)) {
       this.kinds.recordHit(kind, 'error');
       machine.record({ kind: 'machine', ambushedCall: kind.name });
       this.#damaged = machine;
       if (this.#mayHit(machine) && this.#nowMs() >= this.#settledMs) this.#cutOffHealthy(machine);
+      this.#failedCalls.set(machine, call);
+      this.#cutPowerAfterError(machine, call);
       return true;
     }
     if (this.#mayHit(machine) && this.#isPowerLossDue(call, kind))
@@ -96,6 +107,21 @@ export class CallAmbushes {
     }
     if (hasSettled && move.hitsAll !== true) this.#cutOffHealthy(source);
     this.#settledMs = this.#nowMs() + downMs + this.#getSettlingMs();
+  }
+
+  /**
+   * A process that outlives an error often refuses all further writes, and then makes no call at which the
+   * power could fail. If it has ignored the error instead, a later snapshot would replace the damaged one.
+   */
+  #cutPowerAfterError(machine: Target, call: DataCall): void {
+    const { actions, onStep } = this.#options;
+    if (!this.#mayHit(machine)) return;
+    actions.schedule(actions.drawMs('afterError'), () => {
+      if (this.#failedCalls.get(machine) !== call || machine.getExit() !== undefined) return;
+      const why = `some time after the failed ${call.verb} ${call.path}`;
+      actions.inject(this.#move as AmbushMove, machine, why);
+      onStep({ step: `${machine.id} lost power`, node: machine.id, action: 'power' });
+    });
   }
 
   #cutOffHealthy(damaged: Target): void {

@@ -27,13 +27,18 @@ function setUp(moves: AmbushMove[], seed = 1, nodes?: string[]) {
     record: () => undefined,
     suspend: () => undefined,
     wake: () => undefined,
+    getExit: () => undefined,
   }));
   const emit = (times: number, kind: NodeEvent['kind'], name = '', node = 0) => {
     for (let count = 0; count < times; count++) ambushes.observe(machines[node]!, { kind, name });
   };
   emit(10_000, 'file', 'wrote to log');
   ambushes.begin({ shape: 'kill', moves, ...(nodes && { nodes }) }, machines);
-  return { ambushes, crashes, emit, slowParts: machines[0]!.slowParts };
+  const wait = (ms: number): void => {
+    time.after(1e6 * ms, () => undefined);
+    time.step();
+  };
+  return { ambushes, crashes, emit, machines, wait, slowParts: machines[0]!.slowParts };
 }
 
 it('prefers rare events, and reaches each step of a rare sequence', () => {
@@ -76,6 +81,7 @@ it('holds threads at one kind of part, until the ambush ends', () => {
   emit(100, 'send');
   expect(drawLongest('lock')).toBe(0);
   expect(drawLongest('channel')).toBeGreaterThan(50);
+  expect(ambushes.countHeldThreads()).toBeGreaterThan(0);
   expect(ambushes.end()).toBe(1);
   expect(drawLongest('channel')).toBe(0);
 });
@@ -97,6 +103,46 @@ it.each(eventVariants)(
     }
   },
 );
+
+it('takes a common event only if the earlier ambushes met none, and this one has waited', () => {
+  const moves = [{ shape: 'kill', event: 'file', isRare: true }] as const;
+  const { ambushes, emit, machines, wait } = setUp([...moves]);
+  const countKills = (waitedMs: number): number => {
+    wait(waitedMs);
+    emit(1, 'file', 'wrote to log');
+    const count = ambushes.end();
+    ambushes.begin({ shape: 'kill', moves }, machines);
+    return count;
+  };
+  expect([200, 50, 200, 200].map(countKills)).toEqual([0, 0, 1, 0]);
+});
+
+it('a stall of a part that the program lacks holds no thread, and is not chosen again', () => {
+  const move = { shape: 'stall', event: 'reply', isRare: false, slowPart: 'lock' } as const;
+  const { ambushes, emit, machines, slowParts } = setUp([move]);
+  const own = machines.slice(0, 1);
+  expect(ambushes.describeActivity(own).slowParts).toEqual(['lock', 'channel']);
+  emit(100, 'reply');
+  slowParts.drawHoldMs('sync');
+  expect([ambushes.end(), ambushes.countHeldThreads()]).toEqual([1, 0]);
+  expect(ambushes.describeActivity(own).slowParts).toEqual(['channel', 'sync']);
+});
+
+it.each(eventVariants)('ambush:%s waits only for events that its role has had', (variant) => {
+  const { ambushes, emit, machines } = setUp([{ shape: 'kill', event: 'sync', isRare: true }]);
+  emit(1, 'reply', 'ok');
+  emit(1, 'receive', '', 1);
+  emit(1, 'send', '', 1);
+  const activity = ambushes.describeActivity(machines.slice(1));
+  for (let seed = 0; seed < 100; seed++) {
+    const scope = { rng: rngOf(seed), nodes: ['n2'], otherNodes: ['n1'], activity };
+    const { moves } = parseEventAmbush(variant, chooseEventAmbush(variant, scope).data);
+    for (const { event, slowPart = 'lock' } of moves) {
+      expect(['send', 'receive', 'start']).toContain(event);
+      expect(['lock', 'channel', 'connection']).toContain(slowPart);
+    }
+  }
+});
 
 it('hits only its own nodes, although another node is busier', () => {
   const move = { shape: 'kill', event: 'reply', isRare: false, hitsAll: true } as const;

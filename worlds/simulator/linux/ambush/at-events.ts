@@ -2,11 +2,14 @@
 // event (triggers.ts), and then injects a fault (actions.ts), which arms the next move. Nothing here
 // needs a `leader` report, or depends on the program's language. A move that waits for a storage
 // call is the only one of its ambush, and at-calls.ts makes it.
-import type {
-  Ambush,
-  AmbushMove,
-  AmbushStep,
-  EventAmbush,
+import {
+  type Ambush,
+  type AmbushMove,
+  type AmbushStep,
+  type EventAmbush,
+  type NodeActivity,
+  type SlowPart,
+  slowParts,
 } from '../../../../core/faults/ambush.ts';
 import type { NodeId } from '../../../../core/cluster/node-id.ts';
 import { type NodeEvent, describeEvent } from '../node-event.ts';
@@ -39,6 +42,10 @@ export class EventAmbushes {
   #healedNs = 0;
   /** When the chain begins again, whether or not all of its moves were triggered. */
   #repeatNs = 0;
+  /** The threads that these machines had held before the latest ambush. */
+  #earlierHeldThreads = 0;
+  /** Whether the ambushes that have ended did nothing that a program can notice. Undefined before the first. */
+  #wereIdle: boolean | undefined;
 
   constructor(options: AmbushOptions) {
     this.#options = options;
@@ -58,6 +65,7 @@ export class EventAmbushes {
     this.#moves = ambush.moves;
     this.#machines = machines.filter(({ id }) => ambush.nodes?.includes(id) ?? true);
     this.#beginNs = this.#options.time.nowNs();
+    this.#earlierHeldThreads = sumHeldThreads(this.#machines);
     this.steps = [];
     if (ambush.moves[0]?.event === 'call') this.calls.begin(ambush.moves[0], this.#machines);
   }
@@ -69,7 +77,24 @@ export class EventAmbushes {
     this.#moves = [];
     this.#healedNs = 0;
     this.#repeatNs = 0;
+    this.#wereIdle = this.#wereIdle !== false && this.#isIdle();
     return this.steps.length;
+  }
+
+  /** Counts the threads that the latest ambush has held. */
+  countHeldThreads(): number {
+    return sumHeldThreads(this.#machines) - this.#earlierHeldThreads;
+  }
+
+  describeActivity(machines: readonly Target[]): NodeActivity {
+    const nodes = machines.map(({ id }) => id);
+    const events = this.#triggers.listOccurred(nodes);
+    if (nodes.some((node) => this.calls.kinds.hasDataFiles(node))) events.push('call');
+    const mayBeSlow = (part: SlowPart): boolean =>
+      part === 'connection'
+        ? events.includes('send') || events.includes('receive')
+        : machines.some((machine) => machine.slowParts.mayReach(part));
+    return { events, slowParts: (Object.keys(slowParts) as SlowPart[]).filter(mayBeSlow) };
   }
 
   observe(machine: Target, event: NodeEvent): void {
@@ -77,12 +102,30 @@ export class EventAmbushes {
       this.#nextMove = 0;
       this.#victim = undefined;
     }
-    this.calls.kinds.observe(machine.id, event);
+    this.calls.observeEvent(machine, event);
     const seen = this.#triggers.record(machine.id, event, machine.id === this.#victim);
     const move = this.#moves[this.#nextMove];
     if (move === undefined || !this.#machines.includes(machine)) return;
-    if (this.#triggers.fires(move, seen, { victim: this.#victim, candidates: this.#machines }))
-      this.#makeMove(move, machine, event);
+    const scope = {
+      victim: this.#victim,
+      candidates: this.#machines,
+      isOverdue: this.#isOverdue(),
+    };
+    if (this.#triggers.fires(move, seen, scope)) this.#makeMove(move, machine, event);
+  }
+
+  /**
+   * A simple program has no rare events, and a light load has few of any kind. If the earlier ambushes
+   * have waited in vain, this one therefore takes any event of its kind after the time of an election.
+   */
+  #isOverdue(): boolean {
+    const { time, electionMs } = this.#options;
+    const waitedMs = (time.nowNs() - this.#beginNs) / 1e6;
+    return this.#wereIdle === true && waitedMs > electionMs && this.#isIdle();
+  }
+
+  #isIdle(): boolean {
+    return this.countHeldThreads() === 0 && this.steps.every(({ action }) => action === 'stall');
   }
 
   #makeMove(move: AmbushMove, source: Target, event: NodeEvent): void {
@@ -104,4 +147,8 @@ export class EventAmbushes {
     const afterMs = Math.round((this.#options.time.nowNs() - this.#beginNs) / 1e6);
     this.steps.push({ afterMs, ...step });
   }
+}
+
+function sumHeldThreads(machines: readonly Target[]): number {
+  return machines.reduce((sum, machine) => sum + machine.slowParts.heldThreads, 0);
 }

@@ -16,7 +16,8 @@ export interface CallKind {
   readonly isDuringStart: boolean;
   readonly hits: Record<CallFault, number>;
   count: number;
-  canFail: boolean;
+  /** How a bad disk can make such a call fail. */
+  error: DataCall['error'];
 }
 
 export interface CallKindOptions {
@@ -58,6 +59,7 @@ export class CallKinds {
   /** The nodes that have yet to reply since their start. */
   readonly #starts = new Map<NodeId, { readonly atMs: number; readonly isFirst: boolean }>();
   readonly #started = new Set<NodeId>();
+  readonly #withDataFiles = new Set<NodeId>();
   /** When each rare kind was passed over, since the last fault. */
   readonly #passedMs = { power: new Map<CallKind, number>(), error: new Map<CallKind, number>() };
   readonly #isCalm: boolean;
@@ -66,6 +68,8 @@ export class CallKinds {
   #kindsOfStarts = 0;
   #interruptedStarts = 0;
   #turn: number;
+  /** Until when no error goes to a common kind that has already had one. */
+  #restEndMs = 0;
 
   constructor(options: CallKindOptions) {
     this.#options = options;
@@ -84,8 +88,14 @@ export class CallKinds {
     this.#isClusterReady = true;
   }
 
+  /** Whether a node has made a storage call, even if only during its first start. */
+  hasDataFiles(node: NodeId): boolean {
+    return this.#withDataFiles.has(node);
+  }
+
   /** Returns undefined during the first start of a node, which no fault can reach. */
   record(node: NodeId, { verb, pattern, error }: DataCall): CallKind | undefined {
+    this.#withDataFiles.add(node);
     const start = this.#starts.get(node);
     const isDuringStart = start !== undefined && this.#nowMs() - start.atMs < maxStartMs;
     if (start?.isFirst === true && (isDuringStart || !this.#isClusterReady)) return undefined;
@@ -98,11 +108,11 @@ export class CallKinds {
       isDuringStart,
       hits: { power: 0, error: 0 },
       count: 0,
-      canFail: false,
+      error,
     };
     this.#kinds.set(name, kind);
     if (isDuringStart && kind.count === 0) this.#kindsOfStarts++;
-    kind.canFail ||= error !== undefined;
+    kind.error ??= error;
     this.#maxCount = Math.max(this.#maxCount, ++kind.count);
     return kind;
   }
@@ -119,33 +129,53 @@ export class CallKinds {
   }
 
   /**
-   * Whether the latest call of a kind gets the error of a disk fault. A fault has one error, and most
-   * programs exit after it, so a kind gets another one only if no untried kind has come in time.
+   * Whether the latest call of a kind gets the error of a disk fault. A process gets one error, and
+   * most programs exit after it, so a common kind gets another one only if no rare kind has come in time.
+   * An error that a program ignores may do no harm, so a rare kind gets more of them, with falling odds.
    */
-  isErrorDue(kind: CallKind, isOverdue: boolean): boolean {
+  isErrorDue(kind: CallKind, { isOverdue, isInSeries }: DataCall): boolean {
     if (this.#isUntried(kind, 'error')) return this.#isNextInTurn(kind, 'error');
-    return (isOverdue || kind.hits.error === 0) && this.#options.rng.float() < oddsOfCall;
+    const { hits, isDuringStart } = kind;
+    const draw = this.#options.rng.float();
+    const isResting = isInSeries === true && this.#nowMs() < this.#restEndMs;
+    if ((isOverdue && !isResting) || hits.error === 0) return draw < oddsOfCall;
+    return !isDuringStart && this.#isRare(kind) && draw * hits.error < oddsOfCall;
   }
 
   recordHit(kind: CallKind, fault: CallFault): void {
     kind.hits[fault]++;
     if (kind.isDuringStart && fault === 'power') this.#interruptedStarts++;
+    if (fault === 'error' && !kind.isDuringStart) this.#planRest(kind);
     this.#passedMs[fault].clear();
     this.#turn++;
   }
 
   list(): CallKindCoverage[] {
-    return [...this.#kinds.values()].map(({ name, hits, canFail }) => ({
+    return [...this.#kinds.values()].map(({ name, hits, error }) => ({
       kind: name,
       powerLosses: hits.power,
-      ...(canFail && { errors: hits.error }),
+      ...(error !== undefined && { errors: hits.error }),
     }));
   }
 
-  #isUntried({ hits, count, isDuringStart, canFail }: CallKind, fault: CallFault): boolean {
+  /**
+   * Each error at the log ends a process, and a program that is restarted every few seconds may never take
+   * a snapshot. The pause after such an error therefore doubles each time. There is none after the
+   * error of a rare kind, because only a restart shows whether the program has ignored that one.
+   */
+  #planRest(kind: CallKind): void {
+    const elections = this.#isRare(kind) ? 0 : 2 ** kind.hits.error;
+    this.#restEndMs = this.#nowMs() + elections * this.#options.electionMs;
+  }
+
+  #isRare({ count, isDuringStart }: CallKind): boolean {
+    return isDuringStart || count * rarity <= this.#maxCount;
+  }
+
+  #isUntried(kind: CallKind, fault: CallFault): boolean {
+    const { hits, isDuringStart } = kind;
     if (isDuringStart && fault === 'power') return hits.power <= this.#countRoundsOfStarts();
-    const isRare = isDuringStart || count * rarity <= this.#maxCount;
-    return isRare && hits[fault] === 0 && (fault === 'power' || canFail);
+    return this.#isRare(kind) && hits[fault] === 0;
   }
 
   /** Every power loss causes a start, and one hit may leave no damage, so a run goes through its calls repeatedly. */
@@ -162,13 +192,14 @@ export class CallKinds {
     const passedMs = this.#passedMs[fault];
     const earlierMs = passedMs.get(kind);
     if (earlierMs !== undefined) return this.#nowMs() - earlierMs > this.#options.electionMs / 2;
-    const isInPhase = ({ isDuringStart }: CallKind): boolean =>
-      isDuringStart === kind.isDuringStart;
+    // A disk fault has one sort of error, and never meets the kinds that fail with the other.
+    const isRival = ({ isDuringStart, error }: CallKind): boolean =>
+      isDuringStart === kind.isDuringStart && (fault === 'power' || error === kind.error);
     const untried = [...this.#kinds.values()].filter(
-      (each) => isInPhase(each) && this.#isUntried(each, fault),
+      (each) => isRival(each) && this.#isUntried(each, fault),
     );
     const toPass = this.#turn % Math.max(minSequenceLength[fault], untried.length);
-    if ([...passedMs.keys()].filter(isInPhase).length >= toPass) return true;
+    if ([...passedMs.keys()].filter(isRival).length >= toPass) return true;
     passedMs.set(kind, this.#nowMs());
     return false;
   }

@@ -1,4 +1,4 @@
-import type { AmbushEvent, AmbushMove } from '../../../../core/faults/ambush.ts';
+import { type AmbushEvent, type AmbushMove, ambushEvents } from '../../../../core/faults/ambush.ts';
 import type { NodeId } from '../../../../core/cluster/node-id.ts';
 import type { Rng } from '../../../../core/math/rng.ts';
 import type { NodeEvent } from '../node-event.ts';
@@ -13,11 +13,13 @@ export interface Sighting {
   readonly isRecoveryStep: boolean;
 }
 
-/** The nodes on which a move may fire. */
+/** Where a move may fire, and how choosy it is. */
 export interface TriggerScope {
   readonly candidates: readonly { readonly id: NodeId }[];
   /** The node of the previous move. Without one, common events count only on the busiest candidate. */
   readonly victim: NodeId | undefined;
+  /** Whether the move can wait no longer, so that any event of its kind triggers it. */
+  readonly isOverdue: boolean;
 }
 
 const kindsByEvent: Readonly<
@@ -45,6 +47,7 @@ const maxRecentReceivers = 24;
 export class EventTriggers {
   readonly #rng: Rng;
   readonly #counts = new Map<NodeEvent['kind'], Map<string, number>>();
+  readonly #nodesByKind = new Map<NodeEvent['kind'], Set<NodeId>>();
   readonly #recentReceivers: NodeId[] = [];
   readonly #recoveryStepsLeft = new Map<NodeId, number>();
 
@@ -56,6 +59,7 @@ export class EventTriggers {
   record(node: NodeId, { kind, name }: NodeEvent, isBacklog: boolean): Sighting {
     if (kind === 'receive' && !isBacklog && this.#recentReceivers.push(node) > maxRecentReceivers)
       this.#recentReceivers.shift();
+    this.#nodesByKind.set(kind, (this.#nodesByKind.get(kind) ?? new Set<NodeId>()).add(node));
     // The names of snapshots and segments differ only in their numbers.
     const key = name.includes('/') ? name.replaceAll(/[\da-f]+/g, '') : name;
     const counts = this.#counts.get(kind) ?? new Map<string, number>();
@@ -72,11 +76,21 @@ export class EventTriggers {
   fires({ event, isRare }: AmbushMove, seen: Sighting, scope: TriggerScope): boolean {
     if (event === 'start') return seen.isRecoveryStep;
     if (event === 'call' || !kindsByEvent[event].includes(seen.kind)) return false;
+    if (scope.isOverdue) return true;
     const draw = this.#rng.float() * (event === 'file' && seen.kind !== 'file' ? weightOfNames : 1);
     if (isRare) return draw * seen.count < oddsOfNewEvent;
     if (draw * eventsPerFault >= 1) return false;
     const { victim, candidates } = scope;
     return victim === undefined ? this.#isBusiest(seen.node, candidates) : victim === seen.node;
+  }
+
+  /** Lists the triggers, other than `call`, for which one of the nodes has had an event. */
+  listOccurred(nodes: readonly NodeId[]): AmbushEvent[] {
+    const hasOccurred = (kind: NodeEvent['kind']): boolean =>
+      nodes.some((node) => this.#nodesByKind.get(kind)?.has(node) === true);
+    return ambushEvents.filter(
+      (event) => event === 'start' || (event !== 'call' && kindsByEvent[event].some(hasOccurred)),
+    );
   }
 
   countReceived(node: NodeId): number {

@@ -61,6 +61,8 @@ export interface StorageCall {
   readonly isArmed: boolean;
   /** Whether that fault has waited for as long as it can, so that any call will do. */
   readonly isOverdue: boolean;
+  /** Whether that fault is one of a series, and may therefore end without having given its error. */
+  readonly isInSeries?: boolean;
   /** A sync takes time, so it is reported twice: with this set, and when it completes. */
   readonly isBeginning?: boolean;
 }
@@ -97,7 +99,10 @@ export class Disk {
   readonly #sentFiles = new Set<RegularFile>();
   readonly #modifications = new WeakMap<Inode, Modification & { readonly atMs: number }>();
   #fault: DiskFault = healthyDisk;
-  #faultSinceMs = 0;
+  /** When the fault's error stops waiting for a rare call. */
+  #overdueMs = 0;
+  /** The fault that awaits the next process, after this one has had its error. */
+  #nextFault: DiskFault | undefined;
   /** The fault under which the disk has run out of space. */
   #filledUnder: DiskFault | undefined;
   #sequence = 0;
@@ -120,7 +125,20 @@ export class Disk {
 
   set fault(fault: DiskFault) {
     this.#fault = fault;
-    this.#faultSinceMs = this.#nowMs();
+    this.#overdueMs = this.#nowMs() + (fault.rareCallWaitMs ?? 0);
+    this.#nextFault = undefined;
+  }
+
+  /** Whether the fault has given its error, and has another one for the next process. */
+  hasErrorForRestart(): boolean {
+    return this.#nextFault !== undefined;
+  }
+
+  /** Called when a process starts. A repeated error is never overdue, or the log would get them all. */
+  repeatFault(): void {
+    if (this.#nextFault === undefined) return;
+    this.fault = this.#nextFault;
+    this.#overdueMs = Infinity;
   }
 
   holds(inode: Inode): boolean {
@@ -136,22 +154,25 @@ export class Disk {
 
   /** Returns whether the call must fail. A failed sync uses up one of the fault's failures. */
   reportCall(call: Omit<StorageCall, 'isArmed' | 'isOverdue'>): boolean {
-    const { full, failingSyncs, rareCallWaitMs = 0 } = this.fault;
+    const { full, failingSyncs, repeats } = this.fault;
     const isArmed =
       call.error === 'EIO'
         ? failingSyncs > 0
         : call.error === 'ENOSPC' && full && this.#filledUnder !== this.fault;
-    const isOverdue = this.#nowMs() - this.#faultSinceMs >= rareCallWaitMs;
-    const fails = this.onCall?.({ ...call, isArmed, isOverdue }) ?? isArmed;
+    const isOverdue = this.#nowMs() >= this.#overdueMs;
+    const isInSeries = repeats !== undefined;
+    const fails = this.onCall?.({ ...call, isArmed, isOverdue, isInSeries }) ?? isArmed;
+    if (fails && isInSeries && repeats > 0)
+      this.#nextFault ??= { ...this.fault, repeats: repeats - 1 };
     if (fails && call.error === 'EIO')
-      this.fault = { ...this.fault, failingSyncs: failingSyncs - 1 };
+      this.#fault = { ...this.fault, failingSyncs: failingSyncs - 1 };
     return fails;
   }
 
   /** Called when the first call has failed for lack of space. */
   fill(staysFull: boolean): void {
     if (staysFull) this.#filledUnder = this.fault;
-    else this.fault = { ...this.fault, full: false };
+    else this.#fault = { ...this.fault, full: false };
   }
 
   isFullFor(file: RegularFile): boolean {
@@ -201,6 +222,11 @@ export class Disk {
     const isWithin = (page: number): boolean =>
       page >= from && Math.min(page + pageBytes, file.content.size) <= to;
     this.#reportLoss(file, this.#contents.get(file)?.evict(isWithin) ?? []);
+  }
+
+  /** Evicts every page that a failed sync has left clean. */
+  dropFailedPages(): void {
+    for (const file of this.#contents.keys()) this.dropCache(file, [0, Infinity]);
   }
 
   /** Only the range is recorded, because a file that the program did not write may hold secrets. */
