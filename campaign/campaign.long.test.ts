@@ -31,6 +31,23 @@ describe('campaign', () => {
     expect(notes).toEqual([expect.stringContaining('2 combinations of 3 seeds')]);
   });
 
+  it('reports the running seed, and a failure before its run is counted or saved', async () => {
+    const reports: string[] = [];
+    await campaign({
+      ...small,
+      systems: 'raft',
+      reads: 'local',
+      seeds: '1',
+      onTasks: (tasks) => reports.push(...tasks.map(({ action, seed }) => `${action} ${seed}`)),
+      onNote: (line) => reports.push(line),
+    });
+    expect(reports.slice(1)).toEqual([
+      'running 1',
+      expect.stringMatching(/^seed 1 of \S+ on raft failed: key \d+/u),
+      'saving 1',
+    ]);
+  });
+
   it('finishes the runs in progress when aborted, and can be resumed', async () => {
     const ending = new AbortController();
     const call = { ...small, nemesis: 'kill', seeds: '1..6' };

@@ -1,26 +1,24 @@
 import type { CampaignSummary } from '../reports/campaign/campaign-summary.ts';
 import { validateOptions, toPropertyName } from '../api/options/accept.ts';
 import type { Given } from '../core/options/option.ts';
-import type { ProgressOptions } from '../api/progress-options.ts';
 import { campaignOptions } from './options.ts';
 import { prepareCampaign } from './request.ts';
-import { type CampaignStep, simulateSeeds } from './simulate-seeds.ts';
+import { type CampaignListener, simulateSeeds } from './simulate-seeds.ts';
 import { writeSummary } from './write-summary.ts';
 
 /** Options of `campaign`: the flags of `dtest campaign` as properties, plus progress callbacks. */
-export interface CampaignOptions
-  extends Given<typeof campaignOptions>, ProgressOptions<CampaignStep> {}
+export interface CampaignOptions extends Given<typeof campaignOptions>, CampaignListener {}
 
 /**
  * Runs many seeds for each combination of system, workload and faults, and groups the failures into
- * bugs. If aborted, it finishes the runs in progress; `resume` continues from there. Rejects on an
- * invalid option or a harness error, but not when runs fail.
+ * bugs. If aborted, it saves its failures and finishes the runs in progress, except simulated ones that
+ * need more than a few seconds; `resume` continues from there. Rejects on an invalid option or a harness error, but not when runs fail.
  */
 export async function campaign(call: CampaignOptions = {}): Promise<CampaignSummary> {
-  const { signal, onProgress, onNote, ...given } = call;
+  const { signal, onProgress, onNote, onTasks, ...given } = call;
   const options = validateOptions(campaignOptions, given);
   const specified = Object.entries(given).filter(([, value]) => value !== undefined);
   const names = new Set(specified.map(([name]) => toPropertyName(name)));
   const request = await prepareCampaign(options, names, { signal, onNote });
-  return writeSummary(await simulateSeeds(request, { signal, onProgress, onNote }));
+  return writeSummary(await simulateSeeds(request, { signal, onProgress, onNote, onTasks }));
 }

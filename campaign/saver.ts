@@ -26,6 +26,8 @@ export interface SaverOptions {
   readonly groups: FailureGroups;
   readonly bugs: BugTally;
   readonly pool: Pick<RunPool, 'save' | 'confirm'>;
+  /** Once it has aborted, no further example of a bug is simulated for being smaller. */
+  readonly interrupted?: AbortSignal | undefined;
 }
 
 /** Saves the first runs of each bug and any milder one, and one run of every other finding. */
@@ -49,7 +51,7 @@ const maxSaved = 200;
 
 /** Starts saving the first failing runs of each kind while a campaign continues. */
 export async function openFailureSaver(options: SaverOptions): Promise<FailureSaver> {
-  const { path, store, each, savesSmallest, planners, groups, bugs, pool } = options;
+  const { path, store, each, savesSmallest, planners, groups, bugs, pool, interrupted } = options;
   const journal = await openJournal<SavedLine>(join(path, savedFile), { append: true });
   const problems: string[] = [];
   const saving = new Set<Promise<void>>();
@@ -57,7 +59,9 @@ export async function openFailureSaver(options: SaverOptions): Promise<FailureSa
   const target = { store, facts: { campaign: path } };
   const canSave = (): boolean => each > 0 && begun.size < maxSaved;
   const save = async (line: ResultLine, plan: Plan, known: KnownRun = {}): Promise<void> => {
-    const saved = known.saved ?? (await pool.save(plan, { ...target, firstRun: known.firstRun }));
+    const { firstRun } = known;
+    const isOptional = line.outcome !== 'invalid' && line.outcome !== 'crashed';
+    const saved = known.saved ?? (await pool.save(plan, { ...target, firstRun, isOptional }));
     problems.push(...listProblems(line, saved));
     if (saved.path === null) return;
     const { combination, seed } = line;
@@ -94,7 +98,7 @@ export async function openFailureSaver(options: SaverOptions): Promise<FailureSa
         ...bugs.listGroups().flatMap(listUnsavedMildest),
       ];
       for (const line of savesSmallest ? new Set(unsaved).difference(begun) : []) {
-        if (line !== smallest?.line && !canSave()) break;
+        if (interrupted?.aborted === true || (line !== smallest?.line && !canSave())) break;
         begun.add(line);
         await save(line, (planners[line.combination] as Planner).planFor(line.seed));
       }

@@ -27,6 +27,9 @@ import { describeSeedCost } from './seed-cost.ts';
 import type { Confirmation } from './thread.ts';
 import { addCodeCoverage } from './code-coverage.ts';
 import { abandonAfterTermination } from '../core/concurrent/termination.ts';
+import { maskSecrets } from '../core/secrets/mask.ts';
+import { oneLine } from '../reports/markup/one-line.ts';
+import { type CampaignTask, watchTasks } from './tasks.ts';
 
 /** The progress of a campaign, reported after each run and while the last failures are saved. */
 export type CampaignStep =
@@ -47,17 +50,25 @@ export type CampaignStep =
     }
   | { readonly phase: 'saving'; readonly pending: number };
 
+export interface CampaignListener extends ProgressOptions<CampaignStep> {
+  /** @internal Called whenever a worker of this machine begins or ends a task. */
+  readonly onTasks?: ((tasks: readonly CampaignTask[]) => void) | undefined;
+}
+
 /** Executes all remaining runs of a campaign, and summarizes all completed ones. */
 export async function simulateSeeds(
   request: CampaignRequest,
-  progress: ProgressOptions<CampaignStep>,
+  progress: CampaignListener,
 ): Promise<CampaignSummary> {
   const { limits, planners, plan, path, store, earlier } = request;
   const before = earlier.tally.done();
   const isSimulated = planners.some((each) => worldTraits[each.planFor(0).world].isDeterministic);
-  await using pool = isSimulated
-    ? createSimulatorPool(limits.workers)
-    : createClusterPool({ atOnce: limits.workers, store, campaign: path });
+  await using pool = watchTasks(
+    isSimulated
+      ? createSimulatorPool(limits.workers, progress.signal)
+      : createClusterPool({ atOnce: limits.workers, store, campaign: path }),
+    (tasks) => progress.onTasks?.(tasks),
+  );
   // Only simulated runs are deterministic.
   if (isSimulated && before < countRuns(request)) await assertReproducible(earlier, planners, pool);
   const startMs = performance.now();
@@ -75,6 +86,7 @@ export async function simulateSeeds(
     groups,
     bugs,
     pool: archive,
+    interrupted: progress.signal,
   });
   const ending = await runRemaining(request, {
     pool: remote ?? pool,
@@ -182,6 +194,9 @@ async function runRemaining(
           onNote?.(describeSeedCost({ ...digest, wallMs }, { runs: total - before, threads }));
         }
         isFirst = false;
+        const line = { combination: job.combination, seed: job.seed, ...digest, wallMs };
+        if (!isOver && !bugs.hasSeenAll(digest))
+          onNote?.(describeFailure(job, line, bugs.hasOnlyKnownBugs(line)));
         return confirmations.add({
           digest,
           repeat: () => saver.confirm(job.plan, digest),
@@ -201,6 +216,15 @@ async function runRemaining(
   });
   isOver = true;
   return tally.done() < total ? campaignStop.why() : completeEnding;
+}
+
+const maxNotedReasonLength = 300;
+
+/** Announces the first run of a bug, before its repetition and its recording, which can take minutes. */
+function describeFailure({ plan }: SimulationJob, line: ResultLine, isKnown: boolean): string {
+  const run = `seed ${plan.seed} of ${plan.workload} on ${plan.system}`;
+  const reason = oneLine(maskSecrets(line.reason ?? ''), maxNotedReasonLength);
+  return `${run} ${isKnown ? 'shows a known bug' : 'failed'}: ${reason}`;
 }
 
 /**

@@ -1,6 +1,7 @@
 import { readFileSync, mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import type { Digest } from './digest.ts';
 import { type SimulationJob, createSimulatorPool } from './simulator-pool.ts';
@@ -66,6 +67,24 @@ describe('the simulator pool', () => {
     await using pool = createSimulatorPool(2);
     await pool.simulateAll(endless(), { signal: controller.signal, onResult });
     expect(seen.sort()).toEqual([1, 2]);
+  });
+
+  it('gives up a long run and an optional save after an interruption, but still saves a failure', async () => {
+    using store = mkdtempDisposableSync(join(tmpdir(), 'dtest-interrupted-'));
+    const interruption = new AbortController();
+    await using pool = createSimulatorPool(1, interruption.signal);
+    const seen: SimulationJob[] = [];
+    const days = { ...smallPlan(1), timeMs: 1e9, ops: 0 };
+    const running = pool.simulateAll([{ plan: days }], { onResult: (job) => seen.push(job) });
+    await setImmediate();
+    interruption.abort();
+    await running;
+    expect(seen).toEqual([]);
+    const target = { store: store.path, facts: {} };
+    const skipped = await pool.save(smallPlan(1), { ...target, isOptional: true });
+    expect(skipped).toMatchObject({ path: null, problems: [] });
+    const saved = await pool.save(smallPlan(1, '--reads', 'local'), target);
+    expect(saved.failure).toBe('linearizable cas-register');
   });
 
   it('rejects with the error that the listener threw', async () => {

@@ -16,6 +16,9 @@ const programDeadlineMs = 600_000;
 /** Saving repeats a run that may have come close to its limit, and also writes its reports. */
 const saveFactor = 3;
 
+/** After an interruption, a short run may still finish. A resumed campaign repeats the others. */
+const interruptionGraceMs = 1500;
+
 /** Heap limit per thread in megabytes. A run needs tens of megabytes. */
 const heapMb = 1024;
 
@@ -56,15 +59,20 @@ export function createUnsaved(problem: string): SaveResult {
   return { path: null, failure: null, problems: [problem] };
 }
 
-/** Creates a pool of worker threads that simulate and check runs. */
-export function createSimulatorPool(workers: number): RunPool {
+/**
+ * Creates a pool of worker threads that simulate and check runs. Soon after `interrupted` has aborted, it
+ * gives up its runs and its optional saves, which then have no result.
+ */
+export function createSimulatorPool(workers: number, interrupted?: AbortSignal): RunPool {
   const threads = Array.from({ length: workers }, () => createThread());
   const idle = channel<Thread>(workers);
   for (const each of threads) void idle.send(each);
   const ask = async (task: Task): Promise<Reply> => {
+    const isOptional =
+      task.kind === 'simulate' || (task.kind === 'save' && task.isOptional === true);
     const own = (await idle.receive()) as Thread;
     try {
-      return await own.ask(task);
+      return await own.ask(task, isOptional ? interrupted : undefined);
     } finally {
       void idle.send(own);
     }
@@ -73,7 +81,8 @@ export function createSimulatorPool(workers: number): RunPool {
     simulateAll: (jobs, { signal, onResult }) =>
       forEachConcurrent(jobs, { workers, signal }, async (job, broken) => {
         const { answer, wallMs } = await ask({ kind: 'simulate', plan: job.plan });
-        if (!broken.aborted) await onResult(job, toDigest(answer), wallMs);
+        if (broken.aborted || answer.kind === 'abandoned') return;
+        await onResult(job, toDigest(answer), wallMs);
       }),
     async confirm(plan, digest, save) {
       const { answer } = await ask({ kind: 'confirm', plan, digest, save });
@@ -82,6 +91,7 @@ export function createSimulatorPool(workers: number): RunPool {
     async save(plan, options) {
       const { answer } = await ask({ kind: 'save', plan, ...options });
       if (answer.kind === 'saved') return answer;
+      if (answer.kind === 'abandoned') return { path: null, failure: null, problems: [] };
       return createUnsaved(`a run could not be saved: ${describeTaskFailure(answer)}`);
     },
     async [Symbol.asyncDispose]() {
@@ -94,6 +104,7 @@ export function createSimulatorPool(workers: number): RunPool {
 type TaskOutcome =
   | TaskResponse
   | { readonly kind: 'died'; readonly error: Error }
+  | { readonly kind: 'abandoned' }
   | { readonly kind: 'overdue'; readonly budgetMs: number };
 
 interface Reply {
@@ -102,7 +113,7 @@ interface Reply {
 }
 
 interface Thread {
-  ask(task: Task): Promise<Reply>;
+  ask(task: Task, interrupted: AbortSignal | undefined): Promise<Reply>;
   end(): Promise<void>;
 }
 
@@ -133,22 +144,33 @@ function createThread(): Thread {
   };
   return {
     end,
-    async ask(task) {
+    async ask(task, interrupted) {
+      if (interrupted?.aborted === true) return { answer: { kind: 'abandoned' }, wallMs: 0 };
       const startMs = performance.now();
       worker ??= new Worker(entryUrl('campaign/thread.ts'), {
         resourceLimits: { maxOldGenerationSizeMb: heapMb },
       });
-      const answer = await runTask(worker, task);
-      if (answer.kind === 'died' || answer.kind === 'overdue') await end();
+      const answer = await runTask(worker, task, interrupted);
+      if (['died', 'overdue', 'abandoned'].includes(answer.kind)) await end();
       return { answer, wallMs: performance.now() - startMs };
     },
   };
 }
 
-function runTask(worker: Worker, task: Task): Promise<TaskOutcome> {
+function runTask(
+  worker: Worker,
+  task: Task,
+  interrupted: AbortSignal | undefined,
+): Promise<TaskOutcome> {
   return new Promise((resolve) => {
+    let graceTimer: NodeJS.Timeout | undefined;
+    const startGrace = (): void => {
+      graceTimer = setTimeout(() => settle({ kind: 'abandoned' }), interruptionGraceMs);
+    };
     const settle = (outcome: TaskOutcome): void => {
       cancelDeadline();
+      clearTimeout(graceTimer);
+      interrupted?.removeEventListener('abort', startGrace);
       worker.off('message', settle).off('error', onError).off('exit', onExit);
       resolve(outcome);
     };
@@ -163,6 +185,7 @@ function runTask(worker: Worker, task: Task): Promise<TaskOutcome> {
     const cancelDeadline = watchTimeBudget(worker, budgetMs, () =>
       settle({ kind: 'overdue', budgetMs }),
     );
+    interrupted?.addEventListener('abort', startGrace);
     worker.on('message', settle).on('error', onError).on('exit', onExit);
     worker.postMessage({ ...task, builds: listBuilds() });
   });

@@ -27,6 +27,8 @@ export interface SaveOptions {
   readonly facts: Readonly<Record<string, Json>>;
   /** Spares the further run that the timeline of a program needs otherwise. */
   readonly firstRun?: FirstRun | undefined;
+  /** Whether the run is no failure, so that an interrupted campaign need not wait for it. Default: false. */
+  readonly isOptional?: boolean;
 }
 
 /** The final digest of a failure that has been repeated. */

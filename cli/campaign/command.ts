@@ -17,7 +17,7 @@ export default class Campaign extends TestCommand {
     'What a seed chooses (see --swarm) replaces the default of a flag. If seeds do not choose the load, the default of --rate is 17.',
     'A bug that `dtest remember` has written to dtest-bugs/ is reported, but does not fail the campaign. Once it is fixed, its plan runs first as a regression test.',
     'Exit codes: 0 no failure or only known bugs, 1 a bug is new, has returned or has become more frequent, 2 unknown (such as after a hang, an unrepeated failure or Ctrl-C), 254 invalid arguments, 255 harness error.',
-    'Ctrl-C stops the campaign after the runs in progress. --resume continues it.',
+    'Ctrl-C stops the campaign once its failures are saved, and gives up simulated runs that need more than a few seconds. --resume continues it.',
   ].join('\n\n');
 
   static override readonly examples = [
@@ -56,7 +56,7 @@ export default class Campaign extends TestCommand {
     const { campaign } = await import('../../campaign/campaign.ts');
     const { createCampaignOutcome } = await import('./output.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
-    const { describeCampaign } = await import('./progress.ts');
+    const { collectChanges, describeCampaign, waitingText } = await import('./progress.ts');
     const { chooseSystem } = await import('./choose-system.ts');
     tuneForSimulation();
     const isQuiet = quiet || this.jsonEnabled();
@@ -66,10 +66,19 @@ export default class Campaign extends TestCommand {
       {
         quiet: isQuiet,
         describe: describeCampaign,
-        waiting: 'waiting for the first result',
-        ending: 'finishing the runs in progress; press Ctrl-C again to stop at once',
+        waiting: waitingText,
+        ending: 'ending early, once any failures are saved; press Ctrl-C again to stop at once',
       },
-      (progress) => campaign({ ...givenOptions(line, campaignOptions), ...chosen, ...progress }),
+      ({ onProgress, ...progress }) => {
+        const update = collectChanges((state) => onProgress?.(state));
+        return campaign({
+          ...givenOptions(line, campaignOptions),
+          ...chosen,
+          ...progress,
+          onProgress: (step) => update({ step }),
+          onTasks: (tasks) => update({ tasks }),
+        });
+      },
     );
     return createCampaignOutcome(summary, { verbose });
   }

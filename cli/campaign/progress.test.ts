@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import type { CampaignTask } from '../../campaign/tasks.ts';
+import { describeCampaign } from './progress.ts';
+
+const run = { workload: 'rw', system: 'shelf' };
+const step = {
+  ...run,
+  phase: 'simulating',
+  seed: 3,
+  done: 3,
+  total: 9,
+  outcomes: { valid: 3, invalid: 0, crashed: 0, unknown: 0 },
+  seedsPerSecond: 0,
+  workers: [],
+} as const;
+
+const createTask = (action: CampaignTask['action'], seed: number) => ({ ...run, action, seed });
+
+it.each([
+  [[], '3/9 runs · all valid · finished seed 3 of rw on shelf'],
+  [
+    [createTask('running', 2), createTask('running', 5)],
+    '3/9 runs · all valid · running seed 2 of rw on shelf, and 1 more',
+  ],
+  [[createTask('repeating', 4)], '3/9 runs · 1 failed once · repeating seed 4 of rw on shelf'],
+])('names the oldest task, and counts a failure that is being repeated (%#)', (tasks, text) => {
+  expect(describeCampaign({ step, tasks }).text).toBe(text);
+});
+
+it('names the first seed before any has finished', () => {
+  const { text } = describeCampaign({ tasks: [createTask('running', 1)] });
+  expect(text).toBe('running seed 1 of rw on shelf');
+});
