@@ -15,7 +15,7 @@ import {
   classifyLogLine,
   classifyReason,
 } from '../runner/verdict/failure-kind.ts';
-import { createUnexplainedBug } from '../runner/verdict/bugs.ts';
+import { createUnexplainedBug, isCheckedInFull } from '../runner/verdict/bugs.ts';
 import { type DigestBug, digestBugs } from './bugs/digest-bugs.ts';
 import { messageOf } from '../core/failure.ts';
 import { NotReady } from '../runner/phases/readiness.ts';
@@ -42,6 +42,8 @@ export interface Digest {
   readonly reason?: string;
   /** The bugs of a failed run, earliest first. Absent in older results, and if the run was aborted. */
   readonly bugs?: readonly DigestBug[];
+  /** Set if a failed run still went through its plan and all of its checks. */
+  readonly isCheckedInFull?: true;
   /** The stack trace of the exception. */
   readonly stack?: string;
   /** Absent if there are none. */
@@ -114,12 +116,13 @@ export function createDigest(ended: CompletedRun, threw: string | null): Digest 
   if (results.valid === 'invalid') {
     const failure = classifyFailure(results.verdict);
     const bugs = digestBugs(ended, (text) => truncateReason(nameNodes(text)));
+    const found = { bugs, ...(isCheckedInFull(results) && { isCheckedInFull: true as const }) };
     if (failure?.checker === exceptionsChecker && threw !== null)
-      return { ...describeCrash(threw), bugs, ...metrics };
+      return { ...describeCrash(threw), ...found, ...metrics };
     const toViolation = countInvocations(history.events(), failure?.atNs ?? Infinity);
     const kind = failure?.signature ?? classifyReason(results.reason);
     const reason = truncateReason(nameNodes(failure?.summary ?? results.reason));
-    return { outcome: 'invalid', kind, reason, bugs, ...metrics, toViolation };
+    return { outcome: 'invalid', kind, reason, ...found, ...metrics, toViolation };
   }
   if (results.valid === 'valid') return { outcome: 'valid', ...metrics };
   const mistake = findMistakeInSystemFile(results);

@@ -151,10 +151,12 @@ function countRememberedBugs(bugs: readonly BugSummary[]): string {
   const tested = bugs.filter(
     ({ status, regression }) => status === 'fixed' && regression && isPassed(regression),
   );
+  const untested = bugs.filter(({ notTested }) => notTested !== undefined);
   return [
     seen.length > 0 && `; also ${plural(seen.length, 'known bug')}`,
     countOf('gone') > 0 && `; ${plural(countOf('gone'), 'known bug')} seemingly gone`,
     tested.length > 0 && `; ${plural(tested.length, 'fixed bug')} did not return`,
+    untested.length > 0 && `; ${plural(untested.length, 'fixed bug')} not tested`,
   ]
     .filter(Boolean)
     .join('');

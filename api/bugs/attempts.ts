@@ -2,7 +2,14 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Plan, Results } from '../../core/run/run.ts';
 import type { Bug } from '../../core/verdict/bug.ts';
-import { isRelated, listBugs, showsBug } from '../../runner/verdict/bugs.ts';
+import {
+  describeHidingBug,
+  findHidingBug,
+  isCheckedInFull,
+  isRelated,
+  listBugs,
+  showsBug,
+} from '../../runner/verdict/bugs.ts';
 import { simulate } from '../plan/simulate.ts';
 import type { Parts } from '../registry/parts.ts';
 import type { BugFile } from './bug-file.ts';
@@ -14,7 +21,10 @@ export interface Target {
   readonly remembered: readonly BugFile[];
 }
 
-/** A run `passed` also if it shows only other bugs that are known. It is `inconclusive` if it exercised too little. */
+/**
+ * A run that shows only other, known bugs has `passed` if it would have shown the target too. It is
+ * `inconclusive` otherwise, and so is a run without a verdict and without a doubt.
+ */
 export type AttemptOutcome = 'recurred' | 'other-bug' | 'doubt' | 'passed' | 'inconclusive';
 
 /** Whether a run shows the target, and not only a vague failure that belongs to another known bug. */
@@ -33,7 +43,17 @@ export function judgeAttempt(results: Results, target: Target): AttemptOutcome {
   if (showsTarget(results, target)) return 'recurred';
   if (listBugs(results).some((bug) => !isKnown(target.remembered, bug))) return 'other-bug';
   if (results.findings?.some(({ status }) => status === 'doubt') === true) return 'doubt';
-  return results.valid === 'unknown' ? 'inconclusive' : 'passed';
+  return explainInconclusive(results, target) === undefined ? 'passed' : 'inconclusive';
+}
+
+/** Says why a run without the target is no evidence against it, or returns undefined if it is. */
+export function explainInconclusive(results: Results, { bug }: Target): string | undefined {
+  if (results.valid === 'unknown') return results.reason;
+  const hiding = findHidingBug(bug, {
+    bugs: listBugs(results),
+    isComplete: isCheckedInFull(results),
+  });
+  return hiding && describeHidingBug(hiding);
 }
 
 /** Simulates a plan without saving it. */

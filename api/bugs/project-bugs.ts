@@ -38,14 +38,21 @@ export function isBugFile(path: string): boolean {
 }
 
 /** Reads the remembered bugs of a scope. Throws `UsageError` if any file of their directory is invalid. */
-export async function readProjectBugs({ system, settings }: BugScope): Promise<readonly BugFile[]> {
+export async function readProjectBugs(scope: BugScope): Promise<readonly BugFile[]> {
+  return (await readSystemBugs(scope.system)).filter((bug) => hasSettingsOf(bug, scope));
+}
+
+export function hasSettingsOf(bug: BugFile, { settings }: BugScope): boolean {
+  return isDeepStrictEqual(bug.settings, { ...settings });
+}
+
+/** Like `readProjectBugs`, but with any settings. */
+export async function readSystemBugs(system: System): Promise<readonly BugFile[]> {
   const directory = getBugDirectory(system);
   const names = existsSync(directory) ? await readdir(directory) : [];
   const paths = names.filter((name) => /^[^.].*\.json$/iu.test(name)).sort();
   const bugs = await Promise.all(paths.map((name) => readBugFile(join(directory, name))));
-  return bugs.filter(
-    (bug) => bug.system === nameSystem(system) && isDeepStrictEqual(bug.settings, { ...settings }),
-  );
+  return bugs.filter((bug) => bug.system === nameSystem(system));
 }
 
 /**

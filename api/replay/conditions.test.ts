@@ -41,11 +41,11 @@ it.each(cases)(
 
 it('a larger budget is advised only if most runs have counted', () => {
   const explain = (inconclusive: number) => {
-    const confirmation = { before, passes: 2, needed: 30, inconclusive };
+    const confirmation = { before, passes: 2, needed: 30, inconclusive, whyInconclusive: 'X' };
     return decide(replayConditions, { ...complete, confirmation }).unmet[0]!.reason;
   };
   expect(explain(1)).toContain('add --budget 36');
-  expect(explain(498)).toContain('498 other runs exercised too little');
+  expect(explain(498)).toContain('498 other runs did not count, most often because X');
   expect(explain(498)).not.toContain('--budget');
 });
 

@@ -11,8 +11,10 @@ export interface FixCheck {
   readonly confirmation: Confirmation;
   /** Set if no run was added, and too few passes are only worth a note. */
   readonly isAdvice?: true;
-  /** The simulated runs that were not saved, because they had no finding. */
+  /** The simulated runs that were not saved, because they had no new finding. */
   readonly unsavedRuns: number;
+  /** How many of those were inconclusive. Default: 0. */
+  readonly unsavedInconclusive?: number;
   /** The seed that had one. Its run is now the last repetition. */
   readonly suspectSeed?: number;
 }
@@ -53,7 +55,8 @@ export async function confirmFix(
   );
   const confirmation = createConfirmation(before, { passes, inconclusive, needed });
   if (!isSimulated) return { confirmation, unsavedRuns: 0 };
-  if (suspect === undefined) return { confirmation, unsavedRuns: runs };
+  const unsavedInconclusive = inconclusive.length;
+  if (suspect === undefined) return { confirmation, unsavedRuns: runs, unsavedInconclusive };
   await repeater.repeat(suspect, repeater.runs.length + runs - 1);
-  return { confirmation, unsavedRuns: runs - 1, suspectSeed: suspect.seed };
+  return { confirmation, unsavedRuns: runs - 1, unsavedInconclusive, suspectSeed: suspect.seed };
 }

@@ -1,10 +1,12 @@
 // Decides how much it shows that a bug did not recur. After almost any change a seed gives another
 // run, so one pass proves nothing. Runs must pass until a bug with the recorded rate would have shown.
+import { isDeepStrictEqual } from 'node:util';
+import { findCommonestReason } from '../../runner/verdict/failure-kind.ts';
 import { count, formatChance, plural } from '../../reports/format.ts';
 import { type Recurrence, computePValue } from '../../runner/verdict/rates.ts';
 import type { Plan, Results } from '../../core/run/run.ts';
 import type { Budget } from '../budget.ts';
-import { type Target, judgeAttempt } from '../bugs/attempts.ts';
+import { type Target, explainInconclusive, judgeAttempt } from '../bugs/attempts.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 
 /** Where the rate of a bug was measured. `run` means that only the saved run is known to have failed. */
@@ -16,8 +18,10 @@ export interface Confirmation {
   readonly before?: Recurrence & { readonly source: RateSource };
   /** The runs with the same plan that did not show it. */
   readonly passes: number;
-  /** The further runs that exercised too little to count. Absent if there were none. */
+  /** The further runs that had no verdict, or in which a known bug may have hidden it. Absent if there were none. */
   readonly inconclusive?: number;
+  /** The most common reason for that. Absent without `inconclusive`. */
+  readonly whyInconclusive?: string;
   /** How many passes a fix needs. Absent without `before`. */
   readonly needed?: number;
   /** The probability that the bug is still there and missed that many runs. Absent without `before`. */
@@ -35,9 +39,10 @@ export interface Search {
 
 export interface SearchResult {
   readonly passes: number;
-  /** The runs of the search, including those that exercised too little and count neither way. */
+  /** The runs of the search, including the inconclusive ones, which count neither way. */
   readonly runs: number;
-  readonly inconclusive: number;
+  /** The reason for each inconclusive run. */
+  readonly inconclusive: readonly string[];
   /** The first plan with a violation or a doubt. */
   readonly suspect?: Plan;
 }
@@ -51,18 +56,19 @@ export async function searchForBug(
 ): Promise<SearchResult> {
   let passes = passesSoFar;
   let runs = 0;
-  let inconclusive = 0;
+  const inconclusive: string[] = [];
   let notedMs = performance.now();
   if (passes < needed)
     onNote?.(`a fix needs ${plural(needed, 'passing run')}; trying further ones`);
   while (passes < needed && !budget.isSpent()) {
     budget.spend();
     const plan = planTurn(runs + 1);
-    const outcome = judgeAttempt(await attempt(plan), target);
+    const results = await attempt(plan);
+    const outcome = judgeAttempt(results, target);
     if (signal?.aborted === true && (outcome === 'passed' || outcome === 'inconclusive')) break;
     runs++;
     if (outcome === 'passed') passes++;
-    else if (outcome === 'inconclusive') inconclusive++;
+    else if (outcome === 'inconclusive') inconclusive.push(describeInconclusive(results, target));
     else return { passes, runs, inconclusive, suspect: plan };
     if (performance.now() - notedMs < progressIntervalMs) continue;
     notedMs = performance.now();
@@ -71,15 +77,30 @@ export async function searchForBug(
   return { passes, runs, inconclusive };
 }
 
+/** A fix can remove the very event that the faults of a plan wait for. */
+function describeInconclusive(results: Results, target: Target): string {
+  const reason = explainInconclusive(results, target) ?? results.reason;
+  const unmet = results.verdict.parts?.find(({ checker }) => checker === 'vacuity')?.details?.unmet;
+  return results.valid === 'unknown' && isDeepStrictEqual(unmet, ['faults-had-effect'])
+    ? 'no fault had an effect; use dtest remember before the fix to find a plan whose faults still act after it'
+    : reason;
+}
+
 export function createConfirmation(
   before: Confirmation['before'],
   {
     passes,
     needed,
-    inconclusive = 0,
-  }: Pick<Confirmation, 'passes' | 'inconclusive'> & { readonly needed: number },
+    inconclusive = [],
+  }: Pick<Search, 'needed'> &
+    Pick<SearchResult, 'passes'> &
+    Partial<Pick<SearchResult, 'inconclusive'>>,
 ): Confirmation {
-  const counts = { passes, ...(inconclusive > 0 && { inconclusive }) };
+  const whyInconclusive = findCommonestReason(inconclusive);
+  const counts = {
+    passes,
+    ...(whyInconclusive !== undefined && { inconclusive: inconclusive.length, whyInconclusive }),
+  };
   if (before === undefined) return counts;
   return { before, ...counts, needed, chance: computePValue(before, passes) };
 }
@@ -88,14 +109,15 @@ export function isConfirmed({ passes, needed = Infinity }: Confirmation): boolea
   return passes >= needed;
 }
 
-/** Returns a budget for this many passes. Some runs exercise too little to count. */
+/** Returns a budget for this many passes. Some runs are inconclusive. */
 export function countBudgetFor(passes: number): number {
   return Math.ceil(passes * 1.2);
 }
 
 /** Says in one sentence what the passes show, and what is missing if they are too few. */
 export function describeConfirmation(confirmation: Confirmation): string {
-  const { before, passes, inconclusive = 0, needed = 0, chance = 1 } = confirmation;
+  const { before, passes, needed = 0, chance = 1 } = confirmation;
+  const { inconclusive = 0, whyInconclusive = 'no reason was recorded' } = confirmation;
   const missed = `the saved failure did not recur in ${plural(passes, 'run')}`;
   if (before === undefined) {
     return `${missed}, but its campaign did not record how rare it is, so this does not show a fix; run that campaign again on the code without the fix`;
@@ -105,7 +127,7 @@ export function describeConfirmation(confirmation: Confirmation): string {
     // A larger budget would only add more runs that do not count.
     const advice =
       inconclusive > Math.max(passes, needed)
-        ? `${plural(inconclusive, 'other run')} exercised too little to count, so use dtest remember before the fix to find a plan whose faults still act after it`
+        ? `${plural(inconclusive, 'other run')} did not count, most often because ${whyInconclusive}`
         : `add --budget ${countBudgetFor(needed)}, or use dtest remember before the fix to find a plan that fails more often`;
     return `${missed}, but that may be chance: ${rate}, so a fix needs ${plural(needed, 'passing run')}; ${advice}`;
   }

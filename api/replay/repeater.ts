@@ -38,6 +38,8 @@ export function createRepeater(
   const common = {
     replayOf: path,
     replayStartedAt: new Date().toISOString(),
+    // The story of a run with several bugs begins with this one.
+    ...(series.followed && { followedBug: { ...series.followed.bug.identity } }),
     ...(notCarriedOver.length > 0 && { notCarriedOver }),
   };
   const runs: RunResult[] = [];

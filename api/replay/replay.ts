@@ -12,7 +12,7 @@ import type { ProgressOptions } from '../progress-options.ts';
 import { withLocalFallback } from '../run/local-fallback.ts';
 import type { WorldChooser } from '../worlds/worlds.ts';
 import { createBudget } from '../budget.ts';
-import { judgeAttempt } from '../bugs/attempts.ts';
+import { explainInconclusive, judgeAttempt } from '../bugs/attempts.ts';
 import { isBugFile } from '../bugs/project-bugs.ts';
 import { planRepetitionOf } from './recorded-rate.ts';
 import { type ReplayedBug, describeBugs, markAsFixed, summarizeBug } from './bug-outcome.ts';
@@ -53,7 +53,9 @@ export interface ReplayResult {
   /** The number of runs, including the simulated ones that only served to confirm a fix and are not in `runs`. */
   readonly times: number;
   readonly failures: number;
-  /** The 95% Wilson confidence interval of the failure rate. */
+  /** How many of `times` had no verdict, or did not count for the confirmation of a fix. Absent if none. */
+  readonly inconclusive?: number;
+  /** The 95% Wilson confidence interval of the failure rate, among the runs that are not `inconclusive`. */
   readonly interval: Interval;
   /** How often the saved failure recurred in `shrink` and in earlier, unchanged replays. Absent if none is known. */
   readonly before?: Recurrence;
@@ -107,7 +109,7 @@ async function replayInWorld(
   notes.push(...(comparison?.notes ?? []).filter((note) => !notes.includes(note)));
   const divergedFrom = followed && comparison?.divergedFrom;
   const isAnotherRun = comparison?.isSame !== true && divergedFrom === undefined;
-  const hasPassed = losses.length === 0 && runs.every((each) => isPass(source, each));
+  const hasPassed = losses.length === 0 && runs.every((each) => isPass(source, each, isAnotherRun));
   const context = { source, replays, repetitions: runs.length, options, progress };
   const check =
     followed && isAnotherRun && hasPassed
@@ -115,7 +117,7 @@ async function replayInWorld(
       : undefined;
   const { valid, unmet } = decide(replayConditions, {
     times: Math.max(options.times, runs.length),
-    repetitions: runs.map((each) => describeRepetition(source, each)),
+    repetitions: runs.map((each) => describeRepetition(source, each, isAnotherRun)),
     losses,
     schedulePath,
     divergedFrom,
@@ -124,10 +126,15 @@ async function replayInWorld(
   const [problem] = unmet;
   const times = runs.length + (check?.unsavedRuns ?? 0);
   const failures = runs.filter((each) => each.valid === 'invalid').length;
+  const inconclusive =
+    runs.filter((each) => each.valid === 'unknown').length + (check?.unsavedInconclusive ?? 0);
   const bugs = followed && describeBugs(followed, runs);
   const proof = valid === 'valid' && check ? describeConfirmation(check.confirmation) : undefined;
+  const hidden = valid === 'unknown' ? explainHiddenBug(source, runs) : undefined;
   const reason =
-    problem && problem.id !== everyRunIsValid.id ? problem.reason : (proof ?? bugs?.reason);
+    problem && problem.id !== everyRunIsValid.id
+      ? problem.reason
+      : (proof ?? bugs?.reason ?? hidden);
   notes.push(...describeSearch(source, valid, check), ...(bugs?.notes ?? []));
   if (valid === 'valid' && check && isConfirmed(check.confirmation))
     notes.push(...(await markAsFixed(source)));
@@ -136,7 +143,8 @@ async function replayInWorld(
     ...(reason !== undefined && { reason }),
     times,
     failures,
-    interval: wilsonInterval(failures, times),
+    ...(inconclusive > 0 && { inconclusive }),
+    interval: wilsonInterval(failures, times - inconclusive),
     ...(replays && { before: replays }),
     ...(followed && { bug: summarizeBug(followed, runs) }),
     ...(check && { confirmation: check.confirmation }),
@@ -167,20 +175,43 @@ async function openSeries(
 
 /**
  * Whether a repetition leaves the verdict to the others. A known bug is not what this replay asks
- * about, and some seeds of a remembered plan exercise too little, as in a campaign.
+ * about. Some seeds of a remembered plan are inconclusive, as in a campaign, and so is a run in which
+ * a known bug may have hidden this one. Neither matters if a search for the bug follows.
  */
-function isPass({ followed }: ReplaySource, run: RunResult): boolean {
+function isPass({ followed, plan }: ReplaySource, run: RunResult, isAnotherRun: boolean): boolean {
   if (followed === undefined) return run.valid === 'valid';
   const outcome = judgeAttempt(run, followed);
-  return outcome === 'passed' || (outcome === 'inconclusive' && followed.file !== undefined);
+  if (outcome !== 'inconclusive') return outcome === 'passed';
+  const isHiddenInSimulator = run.valid === 'invalid' && worldTraits[plan.world].isDeterministic;
+  return isAnotherRun && (followed.file !== undefined || isHiddenInSimulator);
 }
 
-function describeRepetition(source: ReplaySource, run: RunResult): RepetitionFacts {
-  const { reason, interrupted } = run;
-  const isDoubt = source.followed !== undefined && judgeAttempt(run, source.followed) === 'doubt';
-  const own = isDoubt ? 'unknown' : run.valid;
-  const valid = isPass(source, run) ? 'valid' : own;
-  return { valid, reason, interrupted, unsent: countUnsent(source, run) };
+function describeRepetition(
+  source: ReplaySource,
+  run: RunResult,
+  isAnotherRun: boolean,
+): RepetitionFacts {
+  const { followed } = source;
+  const outcome = followed && judgeAttempt(run, followed);
+  const own = outcome === 'doubt' || outcome === 'inconclusive' ? 'unknown' : run.valid;
+  return {
+    valid: isPass(source, run, isAnotherRun) ? 'valid' : own,
+    reason: run.reason,
+    interrupted: run.interrupted,
+    unsent: countUnsent(source, run),
+  };
+}
+
+/** The runs of such a replay are listed as invalid, which would not explain its verdict. */
+function explainHiddenBug(
+  { followed }: ReplaySource,
+  runs: readonly RunResult[],
+): string | undefined {
+  if (followed === undefined) return undefined;
+  const hidden = runs.find(
+    (run) => run.valid === 'invalid' && judgeAttempt(run, followed) === 'inconclusive',
+  );
+  return hidden && `the saved failure did not recur, but ${explainInconclusive(hidden, followed)}`;
 }
 
 function describeSearch(

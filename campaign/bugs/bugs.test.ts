@@ -156,6 +156,16 @@ describe('a fixed bug', () => {
     expect([summary.exitCode, ...listBugs(summary)]).toEqual([1, 'returned stale 1']);
   });
 
+  it('is reported as not tested if no combination has its settings', async () => {
+    remember(stale, { status: 'fixed', settings: { preVote: 'off' } });
+    const summary = await summarize([passed]);
+    expect(summary).toMatchObject({ valid: 'valid', bugs: [{ settings: { preVote: 'off' } }] });
+    expect(summary.reason).toContain('1 fixed bug not tested');
+    expect(summary.bugs?.[0]?.notTested).toContain('other settings');
+    expect(read('junit.xml')).toMatch(/<skipped[^>]*fixed: not tested/u);
+    expect(read(summary.path, 'summary.md')).toContain('other settings');
+  });
+
   it('leaves a campaign unknown until its regression test has run', async () => {
     remember(stale, { status: 'fixed' });
     const summary = await summarize([passed]);

@@ -25,6 +25,8 @@ export interface RegressionTest {
 export interface RegressionLine {
   readonly key: string;
   readonly passes: number;
+  /** If too few runs have passed, the most common reason why the others did not count. */
+  readonly whyInconclusive?: string | undefined;
   /** The run that ended the test early, with a bug or without a verdict. */
   readonly suspect?: {
     readonly line: ResultLine;

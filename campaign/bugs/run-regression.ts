@@ -6,6 +6,8 @@ import { assertValuesTrusted, queueOrigin } from '../../api/saved-data/trust.ts'
 import { UsageError } from '../../core/failure.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import type { Plan } from '../../core/run/run.ts';
+import { describeHidingBug, findHidingBug } from '../../runner/verdict/bugs.ts';
+import { findCommonestReason } from '../../runner/verdict/failure-kind.ts';
 import { type Digest, listDigestBugs } from '../digest.ts';
 import type { RunPool } from '../simulator-pool.ts';
 import type { Confirmation } from '../thread.ts';
@@ -22,7 +24,7 @@ export interface RegressionContext {
   readonly onPass: (passes: number) => void;
 }
 
-/** Some runs exercise too little to count. If nearly all do, the plan no longer suits the system. */
+/** Some runs are inconclusive. If nearly all do, the plan no longer suits the system. */
 const maxRunsPerPass = 10;
 
 /** Runs the plan of a fixed bug. Resolves with undefined if the signal ended the test first. */
@@ -36,6 +38,7 @@ export async function runRegressionTest(
   const base = rngOf(context.firstSeed, 'regression').int(0, 2 ** 31);
   let passes = 0;
   let started = 0;
+  const inconclusive: string[] = [];
   let suspect: Promise<RegressionLine['suspect']> | undefined;
   const hasWork = (): boolean =>
     suspect === undefined &&
@@ -51,16 +54,21 @@ export async function runRegressionTest(
     await pool.simulateAll(listJobs(needed - passes), {
       signal,
       onResult({ plan }, digest) {
+        const whyInconclusive = explainInconclusive(digest, test);
         if (isSuspect(digest, test))
           suspect ??= keepSuspect(test, { plan, digest, searchedRuns: passes }, context);
-        else if (digest.outcome !== 'unknown') context.onPass(++passes);
+        else if (whyInconclusive === undefined) context.onPass(++passes);
+        else inconclusive.push(whyInconclusive);
         return suspect;
       },
     });
   }
   const found = await suspect;
   if (found !== undefined) return { key, passes, suspect: found };
-  return passes < needed && signal.aborted ? undefined : { key, passes };
+  if (passes >= needed) return { key, passes };
+  return signal.aborted
+    ? undefined
+    : { key, passes, whyInconclusive: findCommonestReason(inconclusive) };
 }
 
 async function createPlanner(
@@ -92,6 +100,14 @@ function isSuspect(digest: Digest, { scope }: RegressionTest): boolean {
     listDigestBugs(digest).some((bug) => !isKnown(scope.remembered, bug)) ||
     digest.otherFindings?.some(({ status }) => status === 'doubt') === true
   );
+}
+
+/** Says why a run is no evidence that the bug is still fixed, or returns undefined if it is. */
+function explainInconclusive(digest: Digest, { file }: RegressionTest): string | undefined {
+  if (digest.outcome === 'unknown') return digest.reason ?? 'a run had no verdict';
+  const isComplete = digest.isCheckedInFull === true;
+  const hiding = findHidingBug(file, { bugs: listDigestBugs(digest), isComplete });
+  return hiding && describeHidingBug(hiding);
 }
 
 /** A pool of clusters keeps a run only if it is asked to before `onResult` returns. */

@@ -49,8 +49,11 @@ export function summarizeBugs(
       .filter((file) => !groups.some((group) => group.scope === scope && group.bug === file))
       .map((file) => summarizeBug(scope, file, undefined, input)),
   );
+  const elsewhere = bugs.scopes.flatMap(({ system, fixedElsewhere }) =>
+    fixedElsewhere.map((file) => summarizeUntestedBug(file, system.name)),
+  );
   const rank = ({ status }: BugSummary): number => bugStatuses.indexOf(status);
-  return [...seen, ...unseen].sort((one, other) => rank(one) - rank(other));
+  return [...seen, ...unseen, ...elsewhere].sort((one, other) => rank(one) - rank(other));
 }
 
 /** Returns how often each combination of a scope showed a bug. Every run counts, also an inconclusive one. */
@@ -78,8 +81,10 @@ function summarizeBug(
   const rates = listRates(scope, group, input.tally);
   const frequency = file && compareRates(file, rates);
   const regression = summarizeRegression(formatScopedIdentity(scope, bug), input);
+  const status = findStatus(file, group !== undefined, frequency);
+  const isUntested = status === 'fixed' && regression === undefined;
   return {
-    status: findStatus(file, group !== undefined, frequency),
+    status,
     title: file?.title ?? group?.saved[0]?.[0].bug.title ?? bug.title,
     identity: bug.identity,
     system: scope.system.name,
@@ -89,7 +94,15 @@ function summarizeBug(
     ...(file && { file: file.path, note: file.note }),
     ...(frequency && { frequency }),
     ...(regression && { regression }),
+    ...(isUntested && { notTested: 'its plan belongs to another world or shard' }),
   };
+}
+
+function summarizeUntestedBug(file: BugFile, system: string): BugSummary {
+  const { title, identity, settings, path, note } = file;
+  const notTested = 'its plan has other settings than any combination of this campaign';
+  const unseen = { count: 0, of: 0, notTested };
+  return { status: 'fixed', title, identity, system, settings, file: path, note, ...unseen };
 }
 
 function findStatus(
@@ -135,11 +148,13 @@ function summarizeRegression(
 }
 
 function describeProblem(
-  { suspect, passes }: RegressionLine,
+  { suspect, passes, whyInconclusive }: RegressionLine,
   { needed }: RegressionTest,
 ): string | undefined {
-  if (suspect === undefined)
-    return passes < needed ? 'most runs of its plan were inconclusive' : undefined;
+  if (suspect === undefined) {
+    const why = whyInconclusive === undefined ? '' : `, most often because ${whyInconclusive}`;
+    return passes < needed ? `most runs of its plan were inconclusive${why}` : undefined;
+  }
   const { line, command, path } = suspect;
   const doubt = line.otherFindings?.find(({ status }) => status === 'doubt');
   if (listDigestBugs(line).length > 0 && doubt === undefined) return undefined;

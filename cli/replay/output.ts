@@ -2,6 +2,7 @@ import type { ReplayResult } from '../../api/replay/replay.ts';
 import type { RunResult } from '../../api/run/run-result.ts';
 import { showsBug } from '../../runner/verdict/bugs.ts';
 import { wilsonInterval } from '../../runner/verdict/confidence.ts';
+import { plural } from '../../reports/format.ts';
 import { buildCases } from '../../reports/junit.ts';
 import { formatClassName, junitDocument } from '../../reports/junit-document.ts';
 import { markdownText } from '../../reports/markdown.ts';
@@ -57,6 +58,7 @@ export function createReplayOutcome(
       schema: 1,
       times,
       failures,
+      ...(replayed.inconclusive !== undefined && { inconclusive: replayed.inconclusive }),
       interval,
       ...(before && { before }),
       ...(bug && { bug }),
@@ -99,16 +101,20 @@ function listRuns(runs: ReplayResult['runs']): string[] {
   ];
 }
 
-function formatRate({ runs, times, bug, before, confirmation, ...all }: ReplayResult): string {
+type Counts = Pick<ReplayResult, 'times' | 'failures' | 'inconclusive' | 'before'> & {
+  readonly bug?: { readonly failures: number };
+};
+
+/** Formats how often the failure recurred. An inconclusive run could not have shown it, and is no part of the rate. */
+export function formatRate({ bug, before, inconclusive = 0, ...all }: Counts): string {
   const failures = bug?.failures ?? all.failures;
-  // The simulated runs of a confirmation count in `times`, but are not among the saved runs.
-  const unsaved = times > runs.length ? (confirmation?.inconclusive ?? 0) : 0;
-  const unknown = unsaved + runs.filter(({ valid }) => valid === 'unknown').length;
+  const times = all.times - inconclusive;
+  if (times === 0) return `${plural(inconclusive, 'run')} had no verdict`;
   const rest = [
     ...(all.failures > failures
       ? [`; ${all.failures - failures} failed only with other bugs`]
       : []),
-    ...(unknown > 0 ? [`; ${unknown} had no verdict`] : []),
+    ...(inconclusive > 0 ? [`; ${inconclusive} more had no verdict`] : []),
   ].join('');
   if (before !== undefined) {
     return `failed ${before.failures} of ${before.times} times before, and ${failures} of ${times} now${rest}`;

@@ -35,6 +35,8 @@ export interface BugSummary extends Bug {
   readonly frequency?: Readonly<Record<'before' | 'now', Counts>>;
   /** Present for a fixed bug whose plan this campaign must try. */
   readonly regression?: RegressionSummary;
+  /** Present for any other fixed bug: why this campaign did not run its plan. */
+  readonly notTested?: string;
 }
 
 interface Counts {

@@ -30,7 +30,8 @@ export function labelBug(bug: BugSummary, all: readonly BugSummary[]): string {
 }
 
 /** Says how many runs showed a bug: `7 of 100 runs`. */
-export function describeCount({ count: runs, of, example }: BugSummary): string {
+export function describeCount({ count: runs, of, example, notTested }: BugSummary): string {
+  if (of === 0 && notTested !== undefined) return 'not tested';
   if (runs === 0 && example !== undefined) return 'in a regression test';
   return `${count(runs)} of ${plural(of, 'run')}`;
 }
@@ -71,10 +72,10 @@ function warnOfHiding({ status, count: runs, of }: BugSummary): string | undefin
   return 'it fails most runs, and may hide other bugs in them; fix it soon, or add a combination without its faults';
 }
 
-function describeRegression({ status, regression }: BugSummary): string | undefined {
+function describeRegression(bug: BugSummary): string | undefined {
+  const { status, regression, notTested = 'its plan belongs to another world or shard' } = bug;
   if (status !== 'fixed') return undefined;
-  if (regression === undefined)
-    return 'its plan belongs to another world or shard, and did not run';
+  if (regression === undefined) return `not tested, because ${notTested}`;
   const { passes, needed, chance, problem } = regression;
   if (isPassed(regression)) {
     return `its plan passed ${plural(passes, 'run')}, which miss its return with a probability ${formatChance(chance)}`;
@@ -86,7 +87,7 @@ function describeRegression({ status, regression }: BugSummary): string | undefi
 export function listBugCommands(bug: BugSummary): (readonly [label: string, command: string])[] {
   const { example, file, status } = bug;
   if (example === undefined) {
-    const isOpen = file !== undefined && status !== 'fixed';
+    const isOpen = file !== undefined && (status !== 'fixed' || bug.notTested !== undefined);
     return isOpen ? [['confirm', `dtest replay ${shellQuote(file)}`]] : [];
   }
   const reproduce = ['reproduce', example.command] as const;

@@ -88,8 +88,11 @@ function listLastInputs({ evidence, recording }: Links): Candidate[] {
   });
 }
 
-/** The violation that precedes the one that the verdict quotes. */
-export function listEarlierEvidence({ evidence }: Links): Candidate[] {
+/** The violation with which the story begins, unless it is the one that the verdict quotes. */
+export function listEarlierEvidence({ evidence, skipsEarliest }: Links): Candidate[] {
+  const subject = skipsEarliest
+    ? 'the replayed bug shows'
+    : 'the first thing that is known to be wrong';
   return evidence.flatMap(
     ({ isQuoted, finding, summary, listedAs = summary, atNs, nodes }): Candidate | [] => {
       if (isQuoted) return [];
@@ -98,7 +101,7 @@ export function listEarlierEvidence({ evidence }: Links): Candidate[] {
         timeNs: atNs,
         nodes,
         label: 'first evidence',
-        text: `the first thing that is known to be wrong: ${listedAs}`,
+        text: `${subject}: ${listedAs}`,
         ...(finding?.log && {
           log: finding.log.slice(0, maxLogLines).map(dropColors),
         }),

@@ -60,8 +60,9 @@ export function listNotes(scene: Scene, links: Links, steps: readonly ExplainedS
 }
 
 /** If the only violation has no link, other notes say so. */
-function describeCauses({ evidence }: Links): string[] {
-  const subjects = evidence.length === 1 ? ['The'] : ['The first', "The headline's"];
+function describeCauses({ evidence, skipsEarliest }: Links): string[] {
+  const first = skipsEarliest ? 'The replayed' : 'The first';
+  const subjects = evidence.length === 1 ? ['The'] : [first, "The headline's"];
   return evidence.flatMap(({ link }, at) => {
     if (!isLinked(link) && evidence.length === 1) return [];
     return `${subjects[at]} violation occurred ${describeLink(link)}.`;

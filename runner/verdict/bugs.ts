@@ -46,6 +46,35 @@ export function showsBug(results: Judged, bug: Bug): boolean {
   return !isComparable && hasFailure(results, bug.identity.failure);
 }
 
+/**
+ * Whether a failed run has all the evidence that a valid one needs, apart from its violations. A run that a
+ * violation has ended early, or in which the cluster did not recover, has skipped faults, reads or checks.
+ */
+export function isCheckedInFull({ verdict: { parts = [] }, findings = [] }: Judged): boolean {
+  return (
+    parts.some(({ checker }) => checker === 'vacuity') &&
+    parts.every(({ valid }) => valid !== 'unknown') &&
+    findings.every(({ kind, status }) => kind !== 'outage' || status === 'excused')
+  );
+}
+
+/**
+ * Returns the other bug of a failed run that may have kept a bug from showing, or undefined if the run
+ * would have shown it. A check stops at its first violations, so a bug hides those with its own signature.
+ */
+export function findHidingBug(
+  bug: Bug,
+  { bugs, isComplete }: { readonly bugs: readonly Bug[]; readonly isComplete: boolean },
+): Bug | undefined {
+  const rival = bugs.find(({ identity }) => identity.failure === bug.identity.failure);
+  return rival ?? (isComplete ? undefined : bugs[0]);
+}
+
+/** Says why a run with only a known bug does not count for another one, as a clause. */
+export function describeHidingBug({ title }: Bug): string {
+  return `a known bug may have hidden it (${title}); fix that one first`;
+}
+
 /** Whether two failures may be the same bug, whichever of them says more. */
 export function isRelated(one: Bug, other: Bug): boolean {
   return includesBug(one, other) || includesBug(other, one);

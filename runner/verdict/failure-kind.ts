@@ -188,3 +188,9 @@ function maskValues(text: string): string {
     .replaceAll(/\s+/gu, ' ');
   return plain.length > maxLength ? `${plain.slice(0, maxLength)}…` : plain;
 }
+
+/** Returns the first of the reasons that are alike most often, or undefined if there is none. */
+export function findCommonestReason(reasons: readonly string[]): string | undefined {
+  const groups = [...Map.groupBy(reasons, (reason) => classifyReason(reason)).values()];
+  return groups.sort((one, other) => other.length - one.length)[0]?.[0];
+}

@@ -129,6 +129,7 @@ export const beyondGate: readonly string[] = [
     'bundled/server/fuzz',
     'bundled/server/host',
     'bundled/server/restart',
+    'campaign/bugs/hidden-bugs',
     'campaign/campaign',
     'campaign/cluster-pool',
     'campaign/exploration',

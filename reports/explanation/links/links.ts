@@ -7,7 +7,9 @@
 // answered. A link is a reason to look, and not a proof; `dtest shrink` tests which faults are needed.
 import { getFaultAction } from '../../../core/faults/fault-action.ts';
 import type { FaultSpan } from '../../../core/faults/fault-spans.ts';
+import { type BugIdentity, identifyCause, includesBug } from '../../../core/verdict/bug.ts';
 import { describeLink, isLinked, listLinkedFaults } from '../../../core/verdict/cause.ts';
+import { isObject } from '../../../core/json.ts';
 import type { Scene } from '../scene.ts';
 import { linkFaults } from './fault-links.ts';
 import {
@@ -25,6 +27,8 @@ import { type LinkedViolation, listLinkedViolations } from './violations.ts';
 export interface Links {
   /** The violation with which the story begins. */
   readonly first: LinkedViolation;
+  /** Whether that is not the earliest violation, but a later one whose bug a replay has followed. */
+  readonly skipsEarliest: boolean;
   /** The violations that get steps: the first, and the one that the verdict quotes. */
   readonly evidence: readonly LinkedViolation[];
   /** One violation for each further cause. */
@@ -39,7 +43,9 @@ export interface Links {
 
 export function findLinks(scene: Scene): Links {
   const recording = new Recording(scene);
-  const violations = listDistinct(listLinkedViolations(scene, recording));
+  const all = listLinkedViolations(scene, recording);
+  const followed = findFollowed(all, scene);
+  const violations = listDistinct(followed ? [...new Set([followed, ...all])] : all);
   const evidence = violations.filter(({ isQuoted }, at) => at === 0 || isQuoted);
   const incidents = linkIncidents(evidence, recording);
   const linked = new Set(
@@ -67,6 +73,7 @@ export function findLinks(scene: Scene): Links {
   );
   return {
     first: violations[0] as LinkedViolation,
+    skipsEarliest: followed !== undefined && followed !== all[0],
     evidence,
     others: violations.filter((each) => !evidence.includes(each)),
     recording,
@@ -74,6 +81,17 @@ export function findLinks(scene: Scene): Links {
     faults,
     unlinked: begun.filter((span) => !faults.includes(span) && !described.has(span)),
   };
+}
+
+/** Returns the earliest violation of the bug that a replay has followed, if the run is one and shows it. */
+function findFollowed(
+  all: readonly LinkedViolation[],
+  { facts, results }: Scene,
+): LinkedViolation | undefined {
+  if (!isObject(facts?.followedBug)) return undefined;
+  const followed = { identity: facts.followedBug as unknown as BugIdentity };
+  const cause = results.causes?.find((each) => includesBug(followed, identifyCause(each)));
+  return all.find(({ summary }) => summary === cause?.violation.summary);
 }
 
 /** Keeps one of the violations that a story would tell alike: the quoted one, the first of all, or the worst. */
