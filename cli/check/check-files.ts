@@ -5,6 +5,7 @@ import {
   checkBriefly,
 } from '../../api/check/check.ts';
 import { type DrawnCheck, checkAndDraw } from '../../api/check/check-and-draw.ts';
+import type { CheckedFile } from '../../api/check/check-source.ts';
 import type { CheckStep } from '../../histories/check/check-request.ts';
 import type { checkOptions } from '../../api/check/options.ts';
 import { UsageError } from '../../core/failure.ts';
@@ -37,6 +38,13 @@ export interface CheckFlags extends Given<typeof checkOptions> {
   readonly quiet: boolean;
   /** Whether results are printed as JSON, which disables progress output. */
   readonly json: boolean;
+}
+
+/** The `--json` output (docs/schema/check.json). */
+export interface CheckJson extends Pick<CheckResult, 'valid'> {
+  readonly schema: 1;
+  readonly files: readonly CheckedFile[];
+  readonly unreadable: readonly UnreadableFile[];
 }
 
 /** Checks history files, and returns the outcome of `dtest check`. */
@@ -111,7 +119,7 @@ function createOutcome(
       const total = paths.length > 1 ? [[formatTotals(outcomes), ...advice].join('\n')] : [];
       return [...results, ...total].join(flags.quiet ? '\n' : '\n\n');
     },
-    json: { schema: 1, valid, files: checkedFiles, unreadable },
+    json: { schema: 1, valid, files: checkedFiles, unreadable } satisfies CheckJson,
     renderJunit: (outcome) => checkJunit(report, outcome),
     renderMarkdown: (outcome) => checkMarkdown(report, outcome),
     listNotices: () => checkNotices(checkedFiles, unreadable),

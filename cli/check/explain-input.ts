@@ -8,6 +8,13 @@ import { exitCodeOf, exitCodes } from '../../core/verdict/exit-codes.ts';
 import { interruptible } from '../shared/interrupt.ts';
 import type { CommandOutcome } from '../shared/outcome.ts';
 
+/** The `--json` output (docs/schema/check-input.json). */
+export interface ExplainInputJson {
+  readonly schema: 1;
+  readonly files: readonly ExplainedInput[];
+  readonly stopped: readonly { readonly file: string; readonly reason: string }[];
+}
+
 /**
  * Runs `dtest check --explain-input`, which reports how each history file is interpreted. The exit
  * code is 0 only if every file was understood.
@@ -22,7 +29,7 @@ export async function explainInputs(
   await using subprocess = createCheckProcess();
   const session = { settings, subprocess, signal };
   const files: ExplainedInput[] = [];
-  const stopped: { readonly file: string; readonly reason: string }[] = [];
+  const stopped: ExplainInputJson['stopped'][number][] = [];
   for (const file of paths) {
     // A small file is explained without a turn of the event loop, which delivers signals.
     await setImmediate();
@@ -39,7 +46,7 @@ export async function explainInputs(
       ...files.map(formatExplanation),
       ...stopped.map(({ file, reason }) => `${file}: ${reason}`),
     ].join('\n\n'),
-    json: { schema: 1, files, stopped },
+    json: { schema: 1, files, stopped } satisfies ExplainInputJson,
     exitCode: isReadable
       ? exitCodeOf(isUnderstood ? 'valid' : 'unknown', true)
       : exitCodes.badInput,

@@ -1,7 +1,14 @@
-import type { Run } from '../../core/run/run.ts';
+import type { Plan, Results, Run } from '../../core/run/run.ts';
+import type { Explanation } from '../../reports/explanation/explanation.ts';
 
-/** Builds the `--json` output of a run (docs/schema/run.json). */
-export function runJson(run: Run): object {
+/** The `--json` output of a run (docs/schema/run.json). */
+export interface RunJson extends Omit<Run, 'plan' | 'history' | 'results'>, Results {
+  readonly schema: 1;
+  readonly plan: Omit<Plan, 'operations'>;
+  readonly explanation?: Explanation | undefined;
+}
+
+export function runJson(run: Run & Pick<RunJson, 'explanation'>): RunJson {
   const { name, path, startedAt, command, facts, results } = run;
   // Planned operations are saved in a separate file.
   const { operations: _, ...plan } = run.plan;

@@ -66,7 +66,7 @@ export interface ComparedMetric {
   readonly isPrimary: boolean;
   /** Present if the load generator or the delay mechanism limited a round of either side. */
   readonly isGeneratorLimited?: true;
-  /** Present if the delay mechanism did. */
+  /** Present if the delay mechanism limited a round of either side. */
   readonly isDelayLimited?: true;
 }
 

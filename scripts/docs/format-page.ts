@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { type FormatConfig, format } from 'oxfmt';
 
-/** Formats a generated Markdown page as `npm run format` would. */
-export async function formatPage(markdown: string): Promise<string> {
+/** Formats a generated file as `npm run format` would. Its name gives the language. */
+export async function formatPage(text: string, name = 'page.md'): Promise<string> {
   const config = await readFile(new URL('../../.oxfmtrc.json', import.meta.url), 'utf8');
-  const { code, errors } = await format('page.md', markdown, JSON.parse(config) as FormatConfig);
-  if (errors[0] !== undefined) throw new Error(`expected valid Markdown: ${errors[0].message}`);
+  const { code, errors } = await format(name, text, JSON.parse(config) as FormatConfig);
+  if (errors[0] !== undefined) throw new Error(`expected a valid ${name}: ${errors[0].message}`);
   return code;
 }

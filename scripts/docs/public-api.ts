@@ -24,6 +24,12 @@ export interface ApiItem {
   readonly fields: readonly Field[];
 }
 
+interface CompiledModule {
+  readonly checker: ts.TypeChecker;
+  readonly source: ts.SourceFile;
+  readonly module: ts.Symbol;
+}
+
 /** In index.ts, the exports after this comment are undocumented aliases. */
 const aliasesComment = '// The former names of renamed exports.';
 
@@ -32,9 +38,9 @@ const typeFormat: ts.TypeFormatFlags =
   ts.TypeFormatFlags.UseAliasDefinedOutsideCurrentScope |
   ts.TypeFormatFlags.UseSingleQuotesForStringLiteralType;
 
-/** Returns the documented exports of `index.ts` in `root`, in the order of that file. */
-export function readPublicApi(root: string): ApiItem[] {
-  const entry = join(root, 'index.ts');
+/** Compiles a module of the project in `root`, and everything that it imports. */
+export function compileModule(root: string, path: string): CompiledModule {
+  const entry = join(root, path);
   const { config } = ts.readConfigFile(join(root, 'tsconfig.json'), (path) =>
     ts.sys.readFile(path),
   ) as { config: { compilerOptions: unknown } };
@@ -43,10 +49,17 @@ export function readPublicApi(root: string): ApiItem[] {
   const checker = program.getTypeChecker();
   const source = program.getSourceFile(entry);
   const module = source && checker.getSymbolAtLocation(source);
-  const aliasesStart = source?.text.indexOf(aliasesComment) ?? -1;
-  if (module === undefined || aliasesStart < 0) {
-    throw new Error(`expected ${entry} to be a module with the comment "${aliasesComment}"`);
-  }
+  if (source === undefined || module === undefined)
+    throw new Error(`expected ${entry} to be a module`);
+  return { checker, source, module };
+}
+
+/** Returns the documented exports of `index.ts` in `root`, in the order of that file. */
+export function readPublicApi(root: string): ApiItem[] {
+  const { checker, source, module } = compileModule(root, 'index.ts');
+  const aliasesStart = source.text.indexOf(aliasesComment);
+  if (aliasesStart < 0)
+    throw new Error(`expected index.ts to have the comment "${aliasesComment}"`);
   const exported = checker
     .getExportsOfModule(module)
     .filter((symbol) => findDeclaration(symbol).getStart() < aliasesStart)

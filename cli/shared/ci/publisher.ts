@@ -5,6 +5,7 @@ import {
   type Outcome,
   exitCodeAfterFailedWrite,
   exitCodes,
+  type Status,
   getStatus,
 } from '../../../core/verdict/exit-codes.ts';
 import { formatHeadline } from '../../../reports/headline.ts';
@@ -22,6 +23,13 @@ import {
   validateOutputPaths,
   writeFiles,
 } from './output-files.ts';
+
+/** What every test command adds to its `--json` output (docs/schema/outcome.json). */
+export interface OutcomeJson {
+  readonly exitCode: Outcome['exitCode'];
+  readonly outcome: { readonly status: Status; readonly reason: string };
+  readonly ignoredSystem?: IgnoredSystem;
+}
 
 /** A command line, and where it prints. */
 export interface Invocation {
@@ -164,7 +172,8 @@ export class Publisher {
     if (isJson) {
       const ignored = this.#ignored && { ignoredSystem: this.#ignored };
       const status = getStatus(outcome);
-      printJson({ ...tested.json, ...ignored, exitCode, outcome: { status, reason } });
+      const added: OutcomeJson = { ...ignored, exitCode, outcome: { status, reason } };
+      printJson({ ...tested.json, ...added });
       return;
     }
     const isShown =
