@@ -37,13 +37,13 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))(
         failFast: true,
       });
       expect(valid).toBe('invalid');
-      expect(reason).toContain('a failed sync of /data/snapshot.new');
+      expect(reason).toContain('lost write');
     });
 
     it('passes if it is careful, with errors at most kinds of its calls', async () => {
       const { outcomes, storageCalls = [] } = await campaign({
         ...common,
-        nemesis: 'disk:sync-error,disk:full',
+        nemesis: 'disk:sync-error,disk:full,kill:one',
         seeds: '1..3',
       });
       expect(outcomes.valid).toBe(3);
