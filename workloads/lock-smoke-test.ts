@@ -19,6 +19,13 @@ interface LockTestOptions extends SectionOptions {
   readonly hasRival: boolean;
 }
 
+const grantedTwice: SmokeProblem = {
+  what: 'the lock was granted twice: a second client acquired it within the lease of the first',
+  advice:
+    'If the requests name an owner, write {client} in its place, because a service may grant a lock to its owner again. If the second response is a refusal, declare it with `fail`. Otherwise the service has a bug, which a run will report',
+  mayBeViolation: true,
+};
+
 /** Creates a smoke test in which one client passes through a critical section, and another is refused. */
 export function createLockTest(
   sections: SectionOptions,
@@ -57,6 +64,7 @@ async function enterSection(
   const acquire = createOp('acquire', { leaseMs });
   const granted = await session.send(acquire);
   if (granted.phase !== 'ok') return 'acquire';
+  const untilNs = (session.events.at(-2) as OpEvent).timeNs + leaseMs * 1e6;
   let token = toToken(granted.value, options);
   if (
     isFenced &&
@@ -77,10 +85,10 @@ async function enterSection(
           'Return `false` if the lock is held, or declare that response as a failure with `fail`',
       };
     }
-    // If the lock was really granted twice, the client is right and the run will report the violation.
+    const isWithinLease = (session.events.at(-1) as OpEvent).timeNs < untilNs;
     await session.sendAsRival(createOp('release', toToken(rival.value, options)));
     await session.send(createOp('release', token));
-    return null;
+    return isWithinLease ? grantedTwice : null;
   }
   if (isFenced && (await session.send(createOp('guarded-write', { token }))).phase !== 'ok') {
     return 'guarded-write';

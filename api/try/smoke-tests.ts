@@ -5,8 +5,9 @@ import type { Workload, WorkloadOptions } from '../../core/workload/workload.ts'
 import {
   type OpenSession,
   openSmokeSession,
-  runSmokeTest,
+  selectDistinctExchanges,
 } from '../../runner/phases/smoke-test.ts';
+import type { Exchange as SentExchange } from '../../runner/phases/baseline-probes.ts';
 import { getSmokeTest } from '../../workloads/smoke-tests.ts';
 import { listSupportedWorkloads } from '../registry/parts.ts';
 import { adaptToWorkload } from '../registry/workload-support.ts';
@@ -15,6 +16,8 @@ import { defaultRunOptions } from '../plan/options.ts';
 import type { Exchange, TryCheck } from './try-check.ts';
 import { type Trial, defaultSettleMs, highKeys } from './trial.ts';
 
+/** Responses that contain random IDs are all distinct. */
+const maxExchanges = 8;
 const load = { keys: 1, opsPerKey: Infinity, readRatio: 0.5, concurrency: 1 };
 
 /**
@@ -92,7 +95,7 @@ export function openSession(trial: Trial, workload: Workload): OpenSession {
   return openSmokeSession({ system, cluster, clock, settings, timeoutMs, signal, firstKey });
 }
 
-export function toCheckExchanges(exchanges: OpenSession['exchanges']): readonly Exchange[] {
+export function toCheckExchanges(exchanges: readonly SentExchange[]): readonly Exchange[] {
   return exchanges.flatMap(({ node, outcome: { raw } }) =>
     raw === undefined ? [] : { node, ...raw },
   );
@@ -107,21 +110,22 @@ function planOptions(trial: Trial, workload: Workload): WorkloadOptions {
 async function tryWorkload(trial: Trial, workload: Workload): Promise<TryCheck> {
   const test = getSmokeTest(workload, planOptions(trial, workload));
   await using session = openSession(trial, workload);
-  const problem = await runSmokeTest(test, session);
+  const problem = await test.run(session);
   const common = {
     workload: workload.name,
     did: `${workload.name}: ${test.did}`,
-    expected: 'the results of a single copy',
+    expected: 'the results that one correct server would give',
   };
   if (problem === null) return { ...common, came: 'as expected', result: 'good' };
-  const last = problem.exchanges.at(-1)?.outcome;
+  const last = session.exchanges.at(-1)?.outcome;
   // A client of functions records no exchange, so its error is the only evidence.
   const error = last?.raw === undefined && last?.phase !== 'ok' ? last?.error : undefined;
   return {
     ...common,
     came: error === undefined ? problem.what : `${problem.what}: ${error}`,
     result: 'wrong',
+    ...(problem.mayBeViolation === true && { concernsService: true }),
     next: problem.advice,
-    exchanges: toCheckExchanges(problem.exchanges),
+    exchanges: toCheckExchanges(selectDistinctExchanges(session.exchanges).slice(-maxExchanges)),
   };
 }

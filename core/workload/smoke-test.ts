@@ -44,6 +44,8 @@ export type Visibility = 'visible' | 'missing' | 'refused' | 'inconclusive';
 export interface SmokeProblem {
   readonly what: string;
   readonly advice: string;
+  /** @internal Set if the client may be right and the system wrong, so that a run should follow. */
+  readonly mayBeViolation?: boolean;
 }
 
 /** A client of a cluster without faults. Its keys are unused. */

@@ -19,11 +19,16 @@ export interface NodeClient extends SmokeClient {
   readonly node: NodeId;
 }
 
+interface SmokeExchange extends Exchange {
+  /** Whether the second client of the node sent it. */
+  readonly isRival: boolean;
+}
+
 /** The clients of a smoke test. If the signal aborts, repetitions end early. */
 export interface OpenSession extends SmokeSession, AsyncDisposable {
   /** One for each node that serves clients. */
   readonly clients: readonly NodeClient[];
-  readonly exchanges: readonly Exchange[];
+  readonly exchanges: readonly SmokeExchange[];
   /** Like `repeat`, but with a delay after every attempt. */
   poll(attempt: () => Promise<boolean>, deadlineMs: number): Promise<boolean>;
   /** Closes the connections. The next operation opens a new one. */
@@ -32,12 +37,40 @@ export interface OpenSession extends SmokeSession, AsyncDisposable {
 
 /** Above the processes of any run, whose history these events may join. */
 const firstProcess = 1_000_000;
-const maxExchanges = 3;
+/** A verdict is one line, which quotes no more than this. */
+const maxExchangesInVerdict = 3;
 
-/** Resolves with the problem that a smoke test finds, and the last exchanges. */
+/**
+ * Resolves with the problem of the client that a smoke test finds. What may be a violation is left
+ * to the run, whose checker judges it.
+ */
 export async function runSmokeTest(test: SmokeTest, session: OpenSession): Promise<Problem | null> {
   const found = await test.run(session);
-  return found && { ...found, exchanges: session.exchanges.slice(-maxExchanges) };
+  if (found === null || found.mayBeViolation === true) return null;
+  return {
+    ...found,
+    exchanges: selectDistinctExchanges(session.exchanges).slice(-maxExchangesInVerdict),
+  };
+}
+
+/**
+ * Selects the last exchange with each kind of response, in their order. The last few alone may all
+ * be refusals of followers, and hide the leader's response.
+ */
+export function selectDistinctExchanges(exchanges: readonly SmokeExchange[]): readonly Exchange[] {
+  const kinds = new Map<string, Exchange>();
+  for (const exchange of exchanges) {
+    const kind = describeKind(exchange);
+    kinds.delete(kind);
+    kinds.set(kind, exchange);
+  }
+  return [...kinds.values()];
+}
+
+/** Timestamps, terms and addresses would make every response distinct, so only a leading status counts as a number. */
+function describeKind({ op, outcome, isRival }: SmokeExchange): string {
+  const text = outcome.raw?.response ?? (outcome.phase === 'ok' ? '' : outcome.error);
+  return JSON.stringify([op.op, isRival, outcome.phase, text.replaceAll(/(?<!^\d*)\d+/g, '')]);
 }
 
 export function openSmokeSession(options: SmokeOptions): OpenSession {
@@ -47,7 +80,7 @@ export function openSmokeSession(options: SmokeOptions): OpenSession {
   const workers = createWorkers({ ...workerOptions, concurrency: 2 * nodes });
   const recorder = createRecorder(noSink, clock);
   const events: OpEvent[] = [];
-  const exchanges: Exchange[] = [];
+  const exchanges: SmokeExchange[] = [];
   // Each error retires a worker's process.
   const processes = Array.from({ length: 2 * nodes }, (_, worker) => firstProcess + worker);
   let errors = 0;
@@ -68,7 +101,7 @@ export function openSmokeSession(options: SmokeOptions): OpenSession {
     const outcome = await workers.send(worker, sent);
     const completion = recorder.completion(call, outcome);
     events.push(invocation, completion);
-    exchanges.push({ node, op: sent, outcome });
+    exchanges.push({ node, op: sent, outcome, isRival: worker >= nodes });
     if (isError(completion)) processes[worker] = process + 2 * nodes;
     return outcome;
   };

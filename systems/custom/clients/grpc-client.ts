@@ -20,13 +20,8 @@ import {
 } from './grpc-service.ts';
 import { grpcStatusNames, interpretGrpcStatus } from './grpc-status.ts';
 import type { GrpcClient } from './grpc.ts';
-import {
-  type ParsedRequest,
-  createUniqueNumber,
-  parseRequest,
-  renderRequest,
-  substituteUnique,
-} from './http-requests.ts';
+import { type ParsedRequest, parseRequest, renderRequest } from './http-requests.ts';
+import { substituteInHeaders, withGeneratedValues } from './generated-values.ts';
 import { indeterminateOutcome, failOutcome, formatError } from '../outcomes.ts';
 import { type Query, type QueryOptions, splitCall } from './query.ts';
 import type { Peer } from '../peer.ts';
@@ -83,16 +78,15 @@ function connect(client: LoadedClient, options: ClientOptions): Client {
     channel?.close();
     channel = null;
   };
-  return {
-    async invoke(op) {
+  return withGeneratedValues(options.transport, {
+    async invoke(op, generated) {
       const { name, variables } = toClientCall(op);
       const call = calls[name];
       if (call === undefined) return failOutcome('refused', `the client has no call for ${name}`);
       using deadline = createOperationDeadline(options, { op, hasSession: true });
       const { signal } = deadline;
       const method = call.path.slice(1);
-      const unique = createUniqueNumber(options.transport);
-      const { body = '{}' } = renderRequest(call, { ...variables, unique });
+      const { body = '{}' } = renderRequest(call, { ...variables, ...generated });
       const request = `${method} ${body}`;
       if (channel?.isUsable() !== true) {
         close();
@@ -103,7 +97,11 @@ function connect(client: LoadedClient, options: ClientOptions): Client {
       }
       const message = encodeRequest(service, call, body);
       const result = await channel.call(
-        { method, message, metadata: substituteUnique(client.options.metadata ?? {}, unique) },
+        {
+          method,
+          message,
+          metadata: substituteInHeaders(client.options.metadata ?? {}, generated),
+        },
         signal,
       );
       const reply = 'answer' in result ? decodeAnswer(result.answer) : result;
@@ -123,7 +121,7 @@ function connect(client: LoadedClient, options: ClientOptions): Client {
       close();
       return Promise.resolve();
     },
-  };
+  });
 }
 
 async function query(

@@ -11,13 +11,13 @@ import { grpcStatusNames, interpretGrpcStatus } from './grpc-status.ts';
 import { type Exchange, createAgent } from './http-exchange.ts';
 import { resolveHeaders } from './http-headers.ts';
 import { type FollowedExchange, followRedirects } from './http-redirects.ts';
+import { type HttpClient, type ParsedRequest, renderRequest } from './http-requests.ts';
 import {
-  type HttpClient,
-  type ParsedRequest,
+  type GeneratedValues,
   createUniqueNumber,
-  renderRequest,
-  substituteUnique,
-} from './http-requests.ts';
+  substituteInHeaders,
+  withGeneratedValues,
+} from './generated-values.ts';
 import { indeterminateOutcome, failOutcome, formatError } from '../outcomes.ts';
 import { attachExchange, excerpt } from '../raw-exchange.ts';
 import { classifyRedirect, doubtFailure, isFinalResponse } from './redirect-outcomes.ts';
@@ -32,8 +32,8 @@ import type { HttpResponse } from './http-reply.ts';
 export function createHttpClient(client: HttpClient, options: ClientOptions): Client {
   const { node, transport = {} } = options;
   const agent = createAgent(transport, 1);
-  return {
-    async invoke(op) {
+  return withGeneratedValues(transport, {
+    async invoke(op, generated) {
       const { name, variables } = toClientCall(op);
       const request = client.requests[name];
       if (request === undefined) {
@@ -41,14 +41,13 @@ export function createHttpClient(client: HttpClient, options: ClientOptions): Cl
       }
       using deadline = createOperationDeadline(options, { op, hasSession: false });
       const { method } = request;
-      const unique = createUniqueNumber(transport);
-      const { path, body } = renderRequest(request, { ...variables, unique });
+      const { path, body } = renderRequest(request, { ...variables, ...generated });
       let headers: Exchange['headers'];
       try {
         const outgoing = { method, url: `${node.url}${path}`, body, args: variables };
         const common = resolveHeaders(client.options.headers, outgoing);
         const own = resolveHeaders(client.operationHeaders[name], outgoing);
-        headers = substituteUnique({ ...common, ...own }, unique);
+        headers = substituteInHeaders({ ...common, ...own }, generated);
       } catch (error) {
         const why = `not sent, because \`headers\` failed: ${formatError(error)}`;
         return failOutcome('refused', excerpt(why));
@@ -81,7 +80,10 @@ export function createHttpClient(client: HttpClient, options: ClientOptions): Cl
       };
       const completed = { ...followed, ...sent };
       let outcome = mayBeTruncated(completed)
-        ? await classifyIfComplete(completed, createUniqueNumber(transport))
+        ? await classifyIfComplete(completed, {
+            ...generated,
+            unique: createUniqueNumber(transport),
+          })
         : classifyReply(completed);
       if (undeclaredStatus !== undefined)
         outcome = doubtFailure(op, outcome, `${undeclaredStatus}`);
@@ -91,7 +93,7 @@ export function createHttpClient(client: HttpClient, options: ClientOptions): Cl
       agent.destroy();
       return Promise.resolve();
     },
-  };
+  });
 }
 
 interface SentRequest {
@@ -129,8 +131,11 @@ const lengthAdvice =
  * A server that dies closes its connections as if it had finished. If it still responds afterwards,
  * it closed this one deliberately. A mere connection would prove nothing, since a proxy accepts it.
  */
-async function classifyIfComplete(completed: CompletedRequest, unique: number): Promise<Outcome> {
-  const reply = await completed.sendAnother(createPing(completed, unique));
+async function classifyIfComplete(
+  completed: CompletedRequest,
+  generated: GeneratedValues,
+): Promise<Outcome> {
+  const reply = await completed.sendAnother(createPing(completed, generated));
   if (reply.kind === 'answer' && ![502, 504].includes(reply.status)) {
     return Object.assign(classifyReply(completed), { advice: lengthAdvice });
   }
@@ -142,13 +147,13 @@ async function classifyIfComplete(completed: CompletedRequest, unique: number): 
 /** Prefers the client's read, because a minimal server may not survive an unexpected request. */
 function createPing(
   { op, client: { requests }, redirects }: CompletedRequest,
-  unique: number,
+  generated: GeneratedValues,
 ): Pick<Exchange, 'method' | 'path' | 'body'> {
   const { read } = requests;
   const isOutside = redirects.length > 0 && redirects.at(-1)?.node === undefined;
   // RFC 9110, 9.3.7.
   if (read === undefined || isOutside) return { method: 'OPTIONS', path: '*', body: undefined };
-  const templateValues = { ...toClientCall(op).variables, unique };
+  const templateValues = { ...toClientCall(op).variables, ...generated };
   return { method: read.method, ...renderRequest(read, templateValues) };
 }
 

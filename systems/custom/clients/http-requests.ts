@@ -1,4 +1,3 @@
-import { randomInt } from 'node:crypto';
 import { isLargeInteger, toRawNumber } from '../../../core/exact-json.ts';
 import type { Json } from '../../../core/json.ts';
 import { assertKnown } from '../../../core/options/nearest.ts';
@@ -6,7 +5,6 @@ import { discoverInHeaders, discoverSecrets } from '../../../core/secrets/discov
 import { type ResponseRules, ruleNames, substituteKey, validateRules } from './response-rules.ts';
 import type { HttpHeaders } from './http-headers.ts';
 import { type JsonCodec, createJsonCodec } from './json-codec.ts';
-import type { Node } from '../../../core/cluster/cluster.ts';
 
 type Method = 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE';
 
@@ -167,6 +165,7 @@ export const placeholderNames: ReadonlySet<string> = new Set([
   'to',
   'token',
   'leaseMs',
+  'client',
   'unique',
   'numericKey',
 ]);
@@ -192,7 +191,8 @@ export function parseRequest(text: string): ParsedRequest {
 export function validatePlaceholders(text: string, others: readonly string[] = []): void {
   for (const [each, word = ''] of text.matchAll(placeholder)) {
     if (placeholderNames.has(word) || others.includes(word)) continue;
-    throw new Error(`expected {key}, {value}, {from} or {to} in "${text}", got ${each}`);
+    const known = [...placeholderNames, ...others].map((name) => `{${name}}`).join(', ');
+    throw new Error(`expected a placeholder in "${text}" to be one of ${known}, got ${each}`);
   }
 }
 
@@ -205,14 +205,6 @@ export function parseAnswer(
   if (source !== undefined) return { ...common, answers: [], pattern: new RegExp(source, 'm') };
   const locations = answer.split(',').map((each) => each.trim());
   return { ...common, answers: locations.filter((each) => each !== '').map(parseLocation) };
-}
-
-/** Starts anywhere, since a service may remember the numbers of earlier runs. Stays below 2^31. */
-let lastUniqueNumber = randomInt(1e9);
-
-/** Returns the next value of `{unique}`. */
-export function createUniqueNumber(via: Pick<Node, 'virtualNetwork'> | undefined): number {
-  return via?.virtualNetwork?.createUniqueNumber() ?? ++lastUniqueNumber;
 }
 
 function parseLocation(text: string): ValueLocation {
@@ -292,17 +284,4 @@ function valueAt(whole: Json | undefined, path: readonly string[]): Json | undef
   for (const name of path)
     value = (value as Readonly<Record<string, unknown>> | null | undefined)?.[name];
   return value as Json | undefined;
-}
-
-/** Replaces `{unique}` in the values of headers or metadata. */
-export function substituteUnique(
-  headers: Readonly<Record<string, string>>,
-  unique: number,
-): Readonly<Record<string, string>> {
-  return Object.fromEntries(
-    Object.entries(headers).map(([name, value]) => [
-      name,
-      value.replaceAll('{unique}', `${unique}`),
-    ]),
-  );
 }

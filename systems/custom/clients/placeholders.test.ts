@@ -25,6 +25,7 @@ const cases: Readonly<Record<string, readonly [Op, sent: RegExp]>> = {
   numericKey: [write, /^41$/],
   value: [write, /^52$/],
   unique: [write, /^\d+$/],
+  client: [write, /^\d+$/],
   from: [cas, /^63$/],
   to: [cas, /^74$/],
   token: [{ op: 'release', key: 41, value: 85 }, /^85$/],
@@ -103,4 +104,43 @@ it.each(Object.entries(clients))('every placeholder reaches the service in %s', 
     expect(first?.[1], name).toMatch(expected);
     expect(first?.[1] === second?.[1], name).toBe(name !== 'unique');
   }
+});
+
+it('a client has its own ID, which changes only if it asks for a lock that it may still own', async () => {
+  const owners: string[] = [];
+  let status = 200;
+  const options = await serve(
+    createHttpServer((request, response) => {
+      owners.push(String(request.headers['x-owner']));
+      response.writeHead(status, { 'content-length': 1 }).end('7');
+    }),
+  );
+  const requests = http(
+    { acquire: 'POST /acquire/{key}', release: 'POST /release/{key}' },
+    { headers: { 'x-owner': 'c{client}' } },
+  );
+  await using one = createHttpClient(requests, options);
+  await using other = createHttpClient(requests, options);
+  const acquire: Op = { op: 'acquire', key: 1, value: { leaseMs: 50 } };
+  const release: Op = { op: 'release', key: 1, value: 7 };
+  const steps = [
+    [one, acquire, 200],
+    [other, acquire, 409],
+    [other, acquire, 409],
+    [one, release, 200],
+    [one, acquire, 200],
+    [one, release, 400],
+    [one, acquire, 409],
+  ] as const;
+  for (const [client, op, response] of steps) {
+    status = response;
+    await client.invoke(op);
+  }
+  expect(owners.map((owner) => [...new Set(owners)].indexOf(owner))).toEqual([0, 1, 1, 0, 0, 0, 2]);
+});
+
+it('the error for an unknown placeholder lists all that the kind of client has', () => {
+  const all = Object.keys(cases).map((name) => `{${name}}`);
+  for (const name of all) expect(() => http({ acquire: 'POST /{owner}' })).toThrow(name);
+  for (const name of [...all, '{host}']) expect(() => tcp({ acquire: '{owner}' })).toThrow(name);
 });

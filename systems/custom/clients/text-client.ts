@@ -9,7 +9,8 @@ import type { ClientOptions } from './client-options.ts';
 import { parseCommand } from '../commands.ts';
 import { createOperationDeadline } from '../deadline.ts';
 import { isAcknowledgment, isMissingKeyText, isNotLeaderText } from './failure-signals.ts';
-import { type ParsedRequest, createUniqueNumber, renderRequest } from './http-requests.ts';
+import { type ParsedRequest, renderRequest } from './http-requests.ts';
+import { withGeneratedValues } from './generated-values.ts';
 import { failOutcome, hasResult, indeterminateOutcome, isConditional } from '../outcomes.ts';
 import type { Peer } from '../peer.ts';
 import { attachExchange, excerpt } from '../raw-exchange.ts';
@@ -44,8 +45,8 @@ export function createTextClient(
   const hasSession = client.protocol === 'resp';
   const greeting: Greeting = {};
   const connections = createRespConnections(options.transport);
-  return {
-    async invoke(op) {
+  return withGeneratedValues(options.transport, {
+    async invoke(op, generated) {
       const { name, variables } = toClientCall(op);
       const request = client.requests[name];
       if (request === undefined) {
@@ -53,12 +54,7 @@ export function createTextClient(
       }
       using deadline = createOperationDeadline(options, { op, hasSession });
       const { signal } = deadline;
-      const values = {
-        ...variables,
-        host: node.host,
-        port: node.port,
-        unique: createUniqueNumber(options.transport),
-      };
+      const values = { ...variables, ...generated, host: node.host, port: node.port };
       const unsafe = client.protocol === 'shell' ? findUnsafeValue(request, values) : undefined;
       if (unsafe !== undefined) {
         return failOutcome('refused', `expected a number or a word for the shell, got ${unsafe}`);
@@ -80,7 +76,7 @@ export function createTextClient(
       connections.close();
       return Promise.resolve();
     },
-  };
+  });
 }
 
 /** Creates the function with which hooks send a line, a Redis command or a command line. */
