@@ -14,7 +14,8 @@ afterEach(() => void vi.unstubAllEnvs());
 it.each<[string, Partial<SystemDefinition>]>([
   ['its client consists of functions', { client: { read: () => null } }],
   ['its client is a subprocess', { client: shell({ read: 'kv get {key}' }) }],
-  ['its `setup` runs commands', { setup: ['kv init'] }],
+  ['its `setup` runs "kv init"', { setup: ['curl localhost:7001/begin', 'kv init'] }],
+  ['its `commands` need a shell', { commands: ['{program} > log'], nodePorts: [7001] }],
   ['TLS', { tls: true }],
 ])('a Go system is not simulated because of this: %s', (reason, fields) => {
   expect(whyNotSimulated(defineSystem({ ...kv, ...fields }))).toMatch(

@@ -92,6 +92,30 @@ async function simulateTwice(options: RunOptions) {
 }
 
 describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () => {
+  it.each<[string, SystemDefinition['setup'] & {}]>([
+    ['commands', ['sleep 2', 'curl -sS --fail-with-body -X PUT localhost:8080/cluster=7']],
+    [
+      'a function that sleeps',
+      async ([first], { sleep }) => {
+        await sleep(2000);
+        await first?.request('PUT /cluster=7');
+      },
+    ],
+  ])('starts from `commands`, and is prepared by %s in `setup`', async (_, setup) => {
+    const system = defineSystem({
+      name: 'store',
+      go: '.',
+      cwd,
+      commands: ['MODE="a b" {program} none'],
+      nodePorts: [8080],
+      setup,
+      ready: async (node) => (await node.request('GET /cluster')) === 7,
+      client: http({ read: 'GET /{key}', write: 'PUT /{key}={value}' }),
+    });
+    const { valid, reason } = await simulateTwice({ system, time: '1s' });
+    expect(valid, reason).toBe('valid');
+  });
+
   it.each<[string, Partial<SystemDefinition>]>([
     ['http', {}],
     ['lines', { client: tcp({ read: '{key}', write: '{key}={value}' }), ready: 'probe=1 -> /OK/' }],

@@ -1,6 +1,7 @@
 /* `commands`: the command line of each node, run as the user would type it. */
 import type { SystemDefinition } from './definition.ts';
 import type { StartingNode } from './peer.ts';
+import { splitPlainCommand } from './plain-command.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 
 type Definition = SystemDefinition<unknown>;
@@ -31,9 +32,33 @@ export function applyCommands(definition: Definition): Definition {
   if (commands === undefined) return definition;
   return {
     ...definition,
-    command({ index, dataDir }) {
-      const line = (commands[index] ?? '').replaceAll('{dataDir}', () => shellQuote(dataDir));
-      return ['bash', '-c', `${prelude}${line}`];
-    },
+    command: (node) => ['bash', '-c', `${prelude}${renderLine(commands[node.index] ?? '', node)}`],
   };
+}
+
+type LineValues = Pick<StartingNode, 'dataDir' | 'program'>;
+
+function renderLine(line: string, { dataDir, program }: LineValues): string {
+  const withData = line.replaceAll('{dataDir}', () => shellQuote(dataDir));
+  return program === '' ? withData : withData.replaceAll('{program}', () => shellQuote(program));
+}
+
+/** A command that starts the program of `go` without a shell. */
+export interface DirectCommand {
+  readonly words: readonly string[];
+  readonly environment: Readonly<Record<string, string>>;
+}
+
+/** Returns null unless a line of `commands` consists of variables, `{program}` and its arguments. */
+export function toDirectCommand(
+  line: string,
+  values: LineValues = { dataDir: '/data', program: '/program' },
+): DirectCommand | null {
+  const words = splitPlainCommand(renderLine(line, values)) ?? [];
+  const start = words.findIndex((word) => !/^\w+=/.test(word));
+  if (words[start] !== values.program) return null;
+  const variables = words
+    .slice(0, start)
+    .map((word) => word.split(/=(.*)/s, 2) as [string, string]);
+  return { words: words.slice(start), environment: Object.fromEntries(variables) };
 }

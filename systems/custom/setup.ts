@@ -12,7 +12,8 @@ import type { SetupTarget } from './peer.ts';
 import { probeNode } from './reachable.ts';
 import { excerpt } from './raw-exchange.ts';
 import { runShellCommand } from './shell-command.ts';
-import { systemClock } from './system-clock.ts';
+import { trackRequest } from './simulated/hooks.ts';
+import { runSimulatedCommand } from './simulated/setup-commands.ts';
 
 const deadlineMs = 180_000;
 const pollIntervalMs = 100;
@@ -50,7 +51,7 @@ export async function runSetup(
   context: SetupContext,
 ): Promise<void> {
   if (setup === undefined) return;
-  const { clock, directory, signal: interruption, onProgress, pollStartHook } = context;
+  const { clock, signal: interruption, onProgress, pollStartHook } = context;
   using deadline = createDeadline(clock, startTimeoutMs);
   const signal = AbortSignal.any([deadline.signal, ...(interruption ? [interruption] : [])]);
   using _polling = poll(clock, () => nodes.forEach(pollStartHook));
@@ -72,7 +73,9 @@ export async function runSetup(
     await waitBrieflyUntilReady(nodes, signal, context);
     onProgress?.('running `setup`');
     if (typeof setup === 'function') await callUntilSuccess(setup, nodes, signal, context);
-    else for (const line of setup) await runUntilSuccess(line, directory, signal);
+    else
+      for (const line of setup)
+        await runUntilSuccess(line, nodes[0]?.virtualNetwork, signal, context);
   } catch (error) {
     if (error instanceof ExitedAtStart) throw error;
     throw new Error(`expected the setup of ${name} to succeed, but: ${formatError(error)}`, {
@@ -117,10 +120,14 @@ async function callUntilSuccess(
 ): Promise<void> {
   const endMs = clock.nowNs() / 1e6 + retryDeadlineMs;
   const targets = nodes.map((node) => createTarget(node, signal));
+  const sleep = async (delayMs: number): Promise<void> => {
+    await trackRequest(clock.sleep(delayMs, signal));
+    signal.throwIfAborted();
+  };
   let first: string | undefined;
   for (let attempts = 1; ; attempts++) {
     try {
-      await runHook('setup', nodes[0], signal, () => setup(targets, { settings }));
+      await runHook('setup', nodes[0], signal, () => setup(targets, { settings, sleep }));
       return;
     } catch (error) {
       const last = formatError(error);
@@ -143,17 +150,20 @@ async function callUntilSuccess(
 /** A node that listens may not lead yet, and `curl` exits with 0 after a refusal. */
 async function runUntilSuccess(
   line: string,
-  directory: string,
+  network: Node['virtualNetwork'],
   signal: AbortSignal,
+  { clock, directory }: SetupContext,
 ): Promise<void> {
-  using deadline = createDeadline(systemClock, commandDeadlineMs);
+  using deadline = createDeadline(clock, commandDeadlineMs);
   const either = AbortSignal.any([signal, deadline.signal]);
   let problem = `did not exit within ${commandDeadlineMs / 1000} s`;
   while (!either.aborted) {
-    const { code, stdout, stderr } = await runShellCommand(line, directory, either);
+    const { code, stdout, stderr } = await (network === undefined
+      ? runShellCommand(line, directory, either)
+      : runSimulatedCommand(line, network, either));
     if (code === 0 && !isNotLeaderText(stdout + stderr)) return;
     if (code !== null) problem = `exited with code ${code}, and printed: ${stdout}${stderr}`;
-    await systemClock.sleep(retryIntervalMs);
+    await clock.sleep(retryIntervalMs);
   }
   throw new Error(excerpt(`"${line}" ${problem}`, 600));
 }

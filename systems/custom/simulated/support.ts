@@ -1,5 +1,7 @@
 import { findGoCommand } from '../clients/program.ts';
 import type { SystemDefinition } from '../definition.ts';
+import { toDirectCommand } from '../node-commands.ts';
+import { parseSetupStep } from './setup-commands.ts';
 
 /** Why a system cannot be simulated, as a clause; null if it can. */
 export function whyNotSimulated(definition: SystemDefinition<unknown>): string | null {
@@ -38,10 +40,11 @@ function findObstacle({
   }
   if (tls !== undefined)
     return "the TLS handshake of dtest's clients does not repeat from a seed; remove `tls`";
-  if (Array.isArray(setup))
-    return 'its `setup` runs commands, which need real sockets; make it a function that calls node.request(…)';
-  if (commands !== undefined && go !== undefined)
-    return 'its `commands` need a shell; replace them with `command`';
+  const step = typeof setup === 'object' && setup.find((line) => parseSetupStep(line) === null);
+  if (typeof step === 'string')
+    return `its \`setup\` runs "${step}", but the simulator supports only sleep and simple requests with curl there; make it a function that calls node.request(…)`;
+  if (go !== undefined && commands?.some((line) => toDirectCommand(line) === null) === true)
+    return 'its `commands` need a shell, which a program in `go` does not get; begin each with {program} or with variables, and use no other shell syntax';
   const [role] = Object.entries(roles).find(([, each]) => each.database !== undefined) ?? [];
   return role === undefined
     ? null
