@@ -163,6 +163,7 @@ export const beyondGate: readonly string[] = [
     'cli/shrink/shrink',
     'cli/tutorial',
     'examples/extensions/ledger',
+    'examples/jobs/jobs',
     'nemesis/real-faults',
     'reports/benchmark/bench.browser',
     'reports/benchmark/bench',

@@ -41,7 +41,7 @@ describe('a request template', () => {
   it.each([
     ['FETCH /kv', 'expected a request such as "GET /kv/{key} -> value", got "FETCH /kv"'],
     ['GET kv', 'expected a request such as'],
-    ['GET /kv/{name}', 'expected {key}, {value}, {from} or {to} in "GET /kv/{name}", got {name}'],
+    ['GET /kv/{name}', '{unique}, {numericKey}, got {name}'],
   ])('is rejected as %s', (text, words) => {
     expect(() => http({ read: text as HttpRequest })).toThrow(words);
   });
