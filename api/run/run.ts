@@ -92,6 +92,8 @@ export async function createRunRequest(
   onNote?.(
     `dtest run ${plan.workload} · ${plan.system}${planted} · ${formatWorld(plan.world)} (${why}) · ${plural(plan.nodes, 'node')} · seed ${plan.seed}`,
   );
+  if (workload === undefined && plan.systemFile !== undefined)
+    onNote?.(`workload ${plan.workload}: ${parts.workload.summary}`);
   if (plan.roles !== undefined) onNote?.(`roles: ${formatRoles(plan.roles)}`);
   return { plan, parts, world, store: options.store, keep: options.keep };
 }

@@ -23,7 +23,11 @@ import { parseSetting, resolveSettings } from '../plan/settings.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { withLocalFallback } from '../run/local-fallback.ts';
 import { removeLeftovers } from '../worlds/clean-worlds.ts';
-import { assertValidSettings, assertWorldSupported } from '../worlds/compatibility.ts';
+import {
+  assertValidSettings,
+  assertWorldSupported,
+  whyWorldUnsupported,
+} from '../worlds/compatibility.ts';
 import { type WorldChooser, guessWorld } from '../worlds/worlds.ts';
 import { loadChanged, proposeEdits } from './edits.ts';
 import { type TryCheck, getCheckValidity } from './try-check.ts';
@@ -61,6 +65,8 @@ export interface TryResult {
   readonly workloads: readonly string[];
   /** The scenarios that its file exports for `dtest explore`. Absent if there are none. */
   readonly scenarios?: readonly string[];
+  /** What keeps the simulator from running the system. Absent if nothing does. */
+  readonly notSimulated?: string;
   /** The parts of the system's Compose files that are not applied. Absent if there are none. */
   readonly warnings?: readonly string[];
   /** What each node printed. Of a long log, the first and last errors and the end. */
@@ -87,7 +93,9 @@ async function tryInWorld(call: TryOptions, chooseWorld: WorldChooser): Promise<
   const nodes = options.nodes ?? getDefaultNodes(system);
   const { warnings = [], traits: { roles } = {} } = system;
   const scenarios = await listScenarios(system);
+  const notSimulated = whyWorldUnsupported(system, 'sim');
   const common = {
+    ...(notSimulated === null ? {} : { notSimulated }),
     ...(scenarios.length === 0 ? {} : { scenarios }),
     ...(warnings.length === 0 ? {} : { warnings }),
     system: system.name,

@@ -93,9 +93,21 @@ export default class Init extends BaseCommand {
     using terminal = isInteractive ? openTerminal() : undefined;
     const input = { start, setup, curl, manifest, nodes, template, hasEngine, ask: terminal?.ask };
     const done = await init({ directory: process.cwd(), force, ...input });
-    this.say(formatInitResult(done));
-    return done;
+    const result = { ...done, ...(await findSimulationObstacle(done.system)) };
+    this.say(formatInitResult(result));
+    return result;
   }
+}
+
+async function findSimulationObstacle(file: string): Promise<{ readonly notSimulated?: string }> {
+  const { findSystem } = await import('../../api/registry/find-system.ts');
+  const { whyWorldUnsupported } = await import('../../api/worlds/compatibility.ts');
+  const reason = await findSystem(`./${file}`).then(
+    (system) => whyWorldUnsupported(system, 'sim'),
+    // A file with open items need not load yet. `dtest try` reports the error in full.
+    () => 'it does not load yet; dtest try says why',
+  );
+  return reason === null ? {} : { notSimulated: reason };
 }
 
 async function hasEngine(): Promise<boolean> {

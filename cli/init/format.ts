@@ -14,9 +14,9 @@ export function formatInitResult({
   open,
   notes,
   world,
-}: InitResult): string {
+  notSimulated,
+}: InitResult & { readonly notSimulated?: string }): string {
   const named = isConfigured ? '' : ` ./${system}`;
-  const option = isConfigured ? '' : ` --system ./${system}`;
   const where = world === undefined ? '' : ` --world ${world} --context NAME`;
   const program = getProgramName();
   return [
@@ -25,8 +25,11 @@ export function formatInitResult({
     ...guessed.map((each) => `  guessed  ${each}`),
     ...open.map((each) => `  open     ${each}`),
     ...notes.map((each) => `  note     ${each}`),
+    ...(notSimulated === undefined
+      ? []
+      : [`  note     the simulator cannot run this file: ${notSimulated}`]),
     '',
     `next  ${program} try${named}${where}   smoke-test the system definition`,
-    `then  ${program} run${option}${where}   test it with fault injection`,
+    `then  ${program} run${named}${where}   test it with fault injection`,
   ].join('\n');
 }

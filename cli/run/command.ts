@@ -2,10 +2,12 @@ import { Args } from '@oclif/core';
 import type { Publisher } from '../shared/ci/publisher.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
 import { TestCommand } from '../shared/test-command.ts';
-import { isSpecified } from '../shared/given-options.ts';
+import { formatArguments } from '../../api/options/arguments.ts';
+import { tryOptions } from '../../api/try/options.ts';
+import { givenOptions, isSpecified } from '../shared/given-options.ts';
 import type { CommonFlags } from '../shared/help.ts';
 import { runFlags } from './flags.ts';
-import { findIgnoredSystem } from '../shared/system-file.ts';
+import { assertOneSystem, findIgnoredSystem } from '../shared/system-file.ts';
 import type { ReportFiles } from '../shared/ci/output-files.ts';
 
 export default class Run extends TestCommand {
@@ -19,7 +21,7 @@ export default class Run extends TestCommand {
 
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %> register',
-    '<%= config.bin %> <%= command.id %> queue --system ./dtest.system.ts',
+    '<%= config.bin %> <%= command.id %> queue ./dtest.system.ts',
     '<%= config.bin %> <%= command.id %> register --system paxos --nemesis none --time 10s',
     '<%= config.bin %> <%= command.id %> register --nemesis partition:isolate-leader,kill:leader,pause --time 60s',
     '<%= config.bin %> <%= command.id %> register --nemesis power,disk,clock --nemesis-intensity high',
@@ -34,6 +36,9 @@ export default class Run extends TestCommand {
     workload: Args.string({
       description:
         'Workload to run; see `dtest list workloads`. Default: register, or the first workload that the system supports.',
+    }),
+    system: Args.string({
+      description: 'System file, in place of --system. It needs no workload before it.',
     }),
   };
 
@@ -50,7 +55,6 @@ export default class Run extends TestCommand {
     nemesis: 'Faults to inject; see `dtest list faults`.',
     seed: 'Random seed for operations and faults.',
     'fail-fast': 'Stop at the first violation.',
-    keep: 'Leave the cluster running after the run.',
     junit: 'Write a JUnit XML report for CI.',
     verbose: 'Print the details too.',
     json: 'Print the result as JSON.',
@@ -68,22 +72,27 @@ export default class Run extends TestCommand {
 
   protected async test(publisher: Publisher): Promise<TestOutcome> {
     const { withConfigFile } = await import('../shared/config-file.ts');
-    const line = await withConfigFile(
-      (configured) => this.parse(Run, [...configured, ...this.argv]),
-      {
-        allowed: Object.keys(runFlags),
-        // Faults from the configuration apply only if the command line names none.
-        takes: (name, _value, typed) =>
-          !(/^nemesis(?!-intensity)/.test(name) && isSpecified(typed, 'nemesis-file')) &&
-          !(name === 'nemesis-file' && isSpecified(typed, 'nemesis')),
-      },
-    );
-    const { args, flags, blame } = line;
+    const { isPath } = await import('../../api/registry/find-system.ts');
+    const typed = await this.parse(Run);
+    const isFileFirst = isPath(typed.args.workload ?? '');
+    const workload = isFileFirst ? typed.args.system : typed.args.workload;
+    const file = isFileFirst ? typed.args.workload : typed.args.system;
+    assertOneSystem(file, typed, 'system');
+    const given = file === undefined ? this.argv : [`--system=${file}`, ...this.argv];
+    const line = await withConfigFile((configured) => this.parse(Run, [...configured, ...given]), {
+      allowed: Object.keys(runFlags),
+      // Faults from the configuration apply only if the command line names none.
+      takes: (name, _value, typed) =>
+        !(/^nemesis(?!-intensity)/.test(name) && isSpecified(typed, 'nemesis-file')) &&
+        !(name === 'nemesis-file' && isSpecified(typed, 'nemesis')),
+    });
+    const { flags, blame } = line;
     const { verify, junit, markdown, quiet, verbose, json: _, ...options } = flags;
     await publisher.reserveFiles({ junit, markdown });
     const { runAndAnnounce } = await import('../../api/run/run.ts');
     const { assertVerifiable, verifyRun } = await import('../../api/run/verify.ts');
     const { createRunOutcome } = await import('./output.ts');
+    const { listNextStep } = await import('./next-step.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
     const { describeRun } = await import('../shared/progress-line.ts');
     if (verify) assertVerifiable(String(options.world));
@@ -94,12 +103,16 @@ export default class Run extends TestCommand {
     const { run, problems, interrupted } = await withProgress(
       { quiet: isQuiet, describe: describeRun },
       (progress) =>
-        runAndAnnounce({ ...options, workload: args.workload, ...progress }, (saved) => {
+        runAndAnnounce({ ...options, workload, ...progress }, (saved) => {
           // The check of determinism can still fail.
           if (!verify) publisher.announce(createRunOutcome(saved, { verbose, notes: [] }));
         }).catch(blame),
     );
     const verified = verify && !interrupted ? [await verifyRun(run)] : [];
-    return createRunOutcome(run, { verbose, notes: [...verified, ...problems] });
+    const { nodes, set } = givenOptions(line, tryOptions);
+    const common = formatArguments(tryOptions, { nodes, set });
+    const test = { system: String(options.system), workload, flags: common };
+    const next = interrupted ? [] : await listNextStep(run, test);
+    return createRunOutcome(run, { verbose, notes: [...verified, ...problems, ...next] });
   }
 }

@@ -1,11 +1,27 @@
 import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
+import { UsageError } from '../../core/failure.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
+import { type ParsedLine, isSpecified } from './given-options.ts';
 
-const paths = ['ts', 'mts', 'js', 'mjs'].map((extension) => `./dtest.system.${extension}`);
+/** The names that `dtest init` may give a system file. */
+export const systemFileNames: readonly string[] = [
+  ...['ts', 'mts', 'js', 'mjs'].map((extension) => `dtest.system.${extension}`),
+  '.dtest.system.mjs',
+];
 
 /** Finds the system file of the current directory, by the name that `dtest init` gives it. */
 export function findSystemFile(): string | undefined {
-  return paths.find((path) => existsSync(path));
+  return systemFileNames.map((name) => `./${name}`).find((path) => existsSync(path));
+}
+
+/** Throws if a command line names a system both as an argument and with a flag. */
+export function assertOneSystem(
+  argument: string | undefined,
+  line: ParsedLine,
+  flag: string,
+): void {
+  if (argument === undefined || !isSpecified(line, flag)) return;
+  throw new UsageError(`expected the system as an argument or in --${flag}, got both; remove one`);
 }
 
 /** A system of the user's that a command did not test. */

@@ -1,4 +1,4 @@
-import { Args } from '@oclif/core';
+import { Args, Flags } from '@oclif/core';
 import { formatArguments } from '../../api/options/arguments.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import { tryOptions } from '../../api/try/options.ts';
@@ -8,7 +8,7 @@ import { getProgramName } from '../shared/program-name.ts';
 import { flagsFor, quietFlag } from '../shared/flags.ts';
 import { givenOptions } from '../shared/given-options.ts';
 import { runFlags } from '../run/flags.ts';
-import { findSystemFile } from '../shared/system-file.ts';
+import { assertOneSystem, findSystemFile } from '../shared/system-file.ts';
 import type { CommonFlags } from '../shared/help.ts';
 
 export default class Try extends BaseCommand {
@@ -35,7 +35,16 @@ export default class Try extends BaseCommand {
     }),
   };
 
-  static override readonly flags = { ...flagsFor(tryOptions), quiet: quietFlag };
+  static override readonly flags = {
+    system: Flags.string({
+      char: 's',
+      helpGroup: 'System',
+      helpValue: 'FILE',
+      description: 'The same as the argument.',
+    }),
+    ...flagsFor(tryOptions),
+    quiet: quietFlag,
+  };
 
   static readonly commonFlags: CommonFlags = {
     world: 'docker, local, sim, kubernetes or existing.',
@@ -52,14 +61,15 @@ export default class Try extends BaseCommand {
       allowed: Object.keys(runFlags),
       takes: (name, value) => {
         if (name === 'system') configured = String(value);
-        return name in Try.flags;
+        return name !== 'system' && name in Try.flags;
       },
     });
     const { trySystem } = await import('../../api/try/try-system.ts');
     const { UsageError } = await import('../../core/failure.ts');
     const { formatTryResult } = await import('./format.ts');
     const { withProgress } = await import('../shared/with-progress.ts');
-    const system = line.args.system ?? configured ?? findSystemFile();
+    assertOneSystem(line.args.system, line, 'system');
+    const system = line.args.system ?? line.flags.system ?? configured ?? findSystemFile();
     if (system === undefined) {
       throw new UsageError(
         'expected a file that defines a system, got none; dtest init writes one',

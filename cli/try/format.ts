@@ -25,6 +25,9 @@ export function formatTryResult(
     ...(tried.worldFallback === undefined
       ? []
       : ['', `warning: ${oneLine(tried.worldFallback, 800)}`]),
+    ...(tried.notSimulated === undefined
+      ? []
+      : ['', `note: the simulator cannot run this system: ${oneLine(tried.notSimulated, 800)}`]),
     '',
     formatNextStep(tried, given, program, givenToExplore),
   ].join('\n');

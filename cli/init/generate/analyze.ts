@@ -111,10 +111,28 @@ export async function analyzeProject(project: Project, input: UserInput): Promis
     const shown = calls === undefined ? [...found, ...guessed] : found;
     calls = (await askForCalls(ask, shown, (lines) => parseCalls(lines, answerLocation))) ?? calls;
   }
+  const section = calls === undefined || prefersGrpc(context, calls) ? undefined : calls.section;
+  const called = { ports: calls?.ports ?? [], section };
   const launch =
-    'setup' in start ? await generateStart(context, start, calls) : reportUnusedSetup(start, input);
-  const client = calls?.section ?? generateOtherClient(context, launch.directory ?? '.', described);
+    'setup' in start
+      ? await generateStart(context, start, called)
+      : reportUnusedSetup(start, input);
+  const client = section ?? generateOtherClient(context, launch.directory ?? '.', described);
   return { launch, client: removeChange(client, launch.directory), notes: context.notes };
+}
+
+/**
+ * Whether to call the gRPC methods of a service instead of the client program of its examples,
+ * which is slow and cannot be simulated. If so, a note gives the alternative.
+ */
+function prefersGrpc({ project, notes }: Context, { section }: ExampleClient): boolean {
+  const { clientCommands } = section;
+  if (clientCommands === undefined) return false;
+  if ((inferGrpcCalls(parseServices(project.protos))?.calls.length ?? 0) === 0) return false;
+  notes.push(
+    `\`client\` calls gRPC itself, because the simulator cannot run the client program of the examples; if that program uses another protocol, import \`shell\` and write ${clientCommands}`,
+  );
+  return true;
 }
 
 /** Only start commands have the fixed addresses that the commands of `--setup` name. */
@@ -215,9 +233,11 @@ function findJoins({ commands }: Context, group: StartGroup): readonly ShellComm
 async function generateStart(
   { project, input, examples }: Context,
   steps: StartSteps,
-  calls: ExampleClient | undefined,
+  {
+    ports: called,
+    section,
+  }: { readonly ports: readonly number[]; readonly section: ClientSection | undefined },
 ): Promise<Launch> {
-  const called = calls?.ports ?? [];
   const given = listGivenCommands(input.setup ?? [], '--setup');
   const setup = [...steps.setup, ...given];
   const requests = setup.flatMap((command) => parseCurl(command) ?? []);
@@ -247,7 +267,7 @@ async function generateStart(
   if (isOneProgram && (prefersTemplate || !(general.isLocalCluster || isLauncher) || !isComplete)) {
     const isSetupLost = setup.length > 0 && !general.joinsByRequest;
     const items = [
-      ...(calls?.section.hasFixedAddresses === true ? ['the commands of `client`'] : []),
+      ...(section?.hasFixedAddresses === true ? ['the commands of `client`'] : []),
       ...(isSetupLost ? ['the commands that join the nodes, which are left out of `setup`,'] : []),
     ].map(
       (each) =>

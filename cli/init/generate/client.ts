@@ -11,6 +11,8 @@ export interface ClientSection extends Section {
   readonly preamble: string;
   /** Set if each operation starts a process. */
   readonly startsProcesses?: boolean;
+  /** The client as one line of code, if it runs a program other than curl. */
+  readonly clientCommands?: string;
   /** Set if it does not connect to the node that dtest gives it. */
   readonly hasFixedAddresses?: boolean;
 }

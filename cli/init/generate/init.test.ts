@@ -256,6 +256,42 @@ it('writes files that a CommonJS package can load', async () => {
   expect(modern.written).toEqual(['dtest.system.ts', 'dtest.config.ts']);
 });
 
+it.each([
+  ['{ "compilerOptions": {\n  // "allowJs": true\n} }', ['dtest.system.mjs', 'dtest.config.mjs']],
+  ['{ "compilerOptions": { "allowJs": true } }', ['.dtest.system.mjs', 'dtest.config.json']],
+])('writes no file that tsc would compile under %j', async (tsconfig, names) => {
+  const { written, directory, load } = await initProject({ 'tsconfig.json': tsconfig });
+  expect(written).toEqual(names);
+  expect((await load()).driver.operations).toEqual(['read', 'write']);
+  expect((await init({ directory, force: true })).written).toEqual(names);
+});
+
+it.each([
+  ['go run ./cmd/kv', './cmd/kv'],
+  ['go run main.go', 'main.go'],
+  ['PEERS=:7001,:7002 go run cmd/main.go cmd/store.go', './cmd'],
+  ['go run -race .', undefined],
+])('lets dtest build the package of `%s`, so that the simulator can run it', async (run, path) => {
+  const start = [`${run} --port 7001`, `${run} --port 7002 --join :7001`];
+  for (const template of [true, false]) {
+    const { load, notes } = await initProject({}, { start, template });
+    const { launch, constraints } = await load();
+    expect([launch.go?.path, constraints?.checkWorld?.('sim')]).toEqual([path, null]);
+    expect(notes.join().includes('run the compiler')).toBe(path === undefined);
+  }
+});
+
+it('calls gRPC instead of the client program of the examples, and gives that as an alternative', async () => {
+  const proto = `service Cells { rpc Get(Key) returns (Cell); rpc Put(Cell) returns (Key); }
+    message Key { string key = 1; } message Cell { string key = 1; string value = 2; }`;
+  const curl = ['./cells -s localhost:7001 put a 5', './cells -s localhost:7001 get a'];
+  const { text, notes } = await initProject({ 'cells.proto': proto }, { curl });
+  expect(text).toContain('client: grpc(');
+  expect(notes.join()).toContain("shell({ read: './cells -s {host}:{port} get {key}', write: ");
+  const internal = proto.replace('Get', 'Vote').replace('Put', 'Replicate');
+  expect((await initProject({ 'raft.proto': internal }, { curl })).text).toContain('shell({');
+});
+
 it('overwrites nothing without --force', async () => {
   const { directory, system } = await initProject({ 'dtest.config.ts': 'export default {};' });
   expect(readFileSync(join(directory, 'dtest.config.ts'), 'utf8')).toBe('export default {};');

@@ -5,6 +5,7 @@ import { UsageError } from '../../../core/failure.ts';
 import { type Project, readProject } from '../sources/project.ts';
 import { type UserInput, analyzeProject } from './analyze.ts';
 import type { ClientSection } from './client.ts';
+import { type FileNames, chooseFileNames } from './file-names.ts';
 import { type Line, type Section, indent, quote } from './code.ts';
 
 export interface InitOptions extends UserInput {
@@ -38,11 +39,8 @@ const whitespace = /\s+/g;
 /** Analyzes the service in a directory and generates its system file and `dtest.config.ts`. */
 export async function init({ directory, force, ...input }: InitOptions): Promise<InitResult> {
   const project = readProject(directory);
-  // A package without `"type": "module"` would load a .ts file as CommonJS.
-  const { manifest } = project;
-  const extension = manifest !== undefined && manifest.type !== 'module' ? 'mts' : 'ts';
-  const system = `dtest.system.${extension}`;
-  const config = `dtest.config.${extension}`;
+  const names = chooseFileNames(project);
+  const { system, config } = names;
   if (!force && existsSync(join(directory, system))) {
     throw new UsageError(
       `expected no ${system}, found one; test it with dtest try, or overwrite it with --force`,
@@ -52,9 +50,9 @@ export async function init({ directory, force, ...input }: InitOptions): Promise
   await writeFile(join(directory, system), generateSystemFile(project, launch, client));
   const existing = ['ts', 'mts', 'js', 'mjs', 'cjs', 'json']
     .map((each) => join(directory, `dtest.config.${each}`))
-    .find((path) => existsSync(path) && !(force && isGeneratedConfig(path, config)));
+    .find((path) => existsSync(path) && !(force && isGeneratedConfig(path, names)));
   if (existing === undefined)
-    await writeFile(join(directory, config), generateConfigFile(system, client));
+    await writeFile(join(directory, config), generateConfigFile(names, client));
   return {
     written: existing === undefined ? [system, config] : [system],
     system,
@@ -62,7 +60,7 @@ export async function init({ directory, force, ...input }: InitOptions): Promise
     found: [...launch.found, ...client.found],
     guessed: [...launch.guessed, ...client.guessed],
     open: [...launch.open, ...client.open],
-    notes,
+    notes: [...notes, ...(launch.notes ?? [])],
     ...(launch.world === undefined ? {} : { world: launch.world }),
   };
 }
@@ -87,24 +85,28 @@ function formatLine({ code, origin }: Line): string {
 }
 
 /** Whether an earlier `dtest init` wrote this file, and it has not been edited. */
-function isGeneratedConfig(path: string, config: string): boolean {
-  const system = config.replace('config', 'system');
+function isGeneratedConfig(path: string, names: FileNames): boolean {
   const texts = [true, false].map((startsProcesses) =>
-    generateConfigFile(system, { startsProcesses }),
+    generateConfigFile(names, { startsProcesses }),
   );
-  return basename(path) === config && texts.includes(readFileSync(path, 'utf8'));
+  return basename(path) === names.config && texts.includes(readFileSync(path, 'utf8'));
 }
 
 function generateConfigFile(
-  system: string,
+  { system, config }: FileNames,
   { startsProcesses }: Pick<ClientSection, 'startsProcesses'>,
 ): string {
   // A client that starts a process for each operation is slow, and competes with the nodes for the CPU.
-  const load = startsProcesses === true ? ", concurrency: 5, timeout: '10s'" : '';
+  const load = startsProcesses === true ? { concurrency: 5, timeout: '10s' } : {};
+  const values = { system: `./${system}`, ...load };
+  if (config.endsWith('.json')) return `${JSON.stringify(values, null, 2)}\n`;
+  const fields = Object.entries(values).map(
+    ([name, value]) => `${name}: ${typeof value === 'string' ? quote(value) : value}`,
+  );
   return [
     `import { defineConfig } from 'dtest';`,
     '',
-    `export default defineConfig({ system: './${system}'${load} });`,
+    `export default defineConfig({ ${fields.join(', ')} });`,
     '',
   ].join('\n');
 }

@@ -34,7 +34,7 @@ export function generateJoin(examples: readonly HttpExample[], layout: Layout): 
   return {
     lines: [
       {
-        code: 'setup: async ([first, ...others]) => {',
+        code: 'setup: async ([first, ...others], { sleep }) => {',
         origin: `Guessed from ${from}: the others join the first node.`,
       },
       { code: '  for (const peer of others) {' },
@@ -47,7 +47,7 @@ export function generateJoin(examples: readonly HttpExample[], layout: Layout): 
         code: "      const reply = await first.request(join).catch(() => 'no leader');",
       },
       { code: '      if (!/not (?:the )?leader|no leader/i.test(JSON.stringify(reply))) break;' },
-      { code: '      await new Promise((resolve) => setTimeout(resolve, 200));' },
+      { code: '      await sleep(200);' },
       { code: '    }' },
       { code: '  }' },
       { code: '},' },

@@ -84,11 +84,11 @@ describe('dtest init generalizes start commands', () => {
     [
       'two ports, and a first node that the others join',
       [
-        'go run . -id=0 -raft=:9000 -http=:8000 -bootstrap',
-        'go run . -id=1 -raft=:9001 -http=:8001 -join=:8000',
-        'go run . -id=2 -raft=:9002 -http=:8002 -join=:8000',
+        'kv -id=0 -raft=:9000 -http=:8000 -bootstrap',
+        'kv -id=1 -raft=:9001 -http=:8001 -join=:8000',
+        'kv -id=2 -raft=:9002 -http=:8002 -join=:8000',
       ],
-      'sh -c sleep 4; exec "$@" - go run . -id=1 -raft=h2:22 -http=h2:21 -join=h1:11',
+      'sh -c sleep 4; exec "$@" - kv -id=1 -raft=h2:22 -http=h2:21 -join=h1:11',
     ],
     [
       'a first node with default ports',
@@ -184,10 +184,8 @@ describe('dtest init generalizes start commands', () => {
     ],
     [
       'a port that only the list states',
-      [0, 1, 2].map(
-        (n) => `go run . --node ${n} --http :800${n} --cluster "0,:9000;1,:9001;2,:9002"`,
-      ),
-      'go run . --node 1 --http h2:21 --cluster 0,h1:12;1,h2:22;2,h3:32',
+      [0, 1, 2].map((n) => `kv --node ${n} --http :800${n} --cluster "0,:9000;1,:9001;2,:9002"`),
+      'kv --node 1 --http h2:21 --cluster 0,h1:12;1,h2:22;2,h3:32',
     ],
   ])('%s', async (_, lines, second) => {
     const result = await initProject({ 'README.md': fence(...lines), ...programs });

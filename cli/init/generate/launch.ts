@@ -16,6 +16,7 @@ import {
   generateFile,
 } from './files.ts';
 import { type GeneralValue, formatArguments, generalize, joinList, listIds } from './generalize.ts';
+import { describeCompiler, findGoRun, formatGoField } from './go-run.ts';
 import { generateJoin } from './join.ts';
 import { type Column, type Layout, findLayout, listColumns, listEndpoints } from './layout.ts';
 
@@ -37,6 +38,8 @@ export interface Launch extends Section {
   readonly directory?: string;
   /** The world that runs must name, because `auto` never selects it. */
   readonly world?: 'kubernetes';
+  /** What the user should know about these fields. */
+  readonly notes?: readonly string[];
 }
 
 /** The fields that start any node, and what they show about the commands. */
@@ -54,7 +57,7 @@ interface GeneralSetting extends GeneralValue {
   readonly column: Column;
 }
 
-const nodeFields = ['id', 'index', 'host', 'port', 'ports', 'dataDir', 'peers', 'nodes'];
+const nodeFields = ['program', 'id', 'index', 'host', 'port', 'ports', 'dataDir', 'peers', 'nodes'];
 
 /** The start commands of a cluster and their configuration file, generalized to any node. */
 interface GeneralCommands {
@@ -76,7 +79,7 @@ const templateExpression = /\$\{[^}]*\}/g;
 /** `'--port'` */
 const stringLiteral = /'(?:\\.|[^'\\])*'/g;
 /** The name with which an expression starts, after a space, a bracket or a spread: `...peers` */
-const expressionStart = /(?<=[ ({[]|\.{3})\w+/g;
+const expressionStart = /(?<=^|[ ({[]|\.{3})\w+/g;
 /** `EXPOSE 8080` */
 const exposeInstruction = /^EXPOSE\s+(\d+)/im;
 /** `server.py` */
@@ -113,7 +116,7 @@ export function generateLaunch(sources: LaunchSources): GeneralLaunch {
   const guesses = settings.filter(({ isGuess }) => isGuess === true);
   return {
     lines: [
-      ...formatCommand(program, options, from, settings.some(joinsFirstNode) ? [joinDelay] : []),
+      ...formatStart(program, options, from, settings.some(joinsFirstNode)),
       ...(directory === '.'
         ? []
         : [{ code: `cwd: ${quote(directory)},`, origin: `From the \`cd\` before ${from}.` }]),
@@ -150,6 +153,7 @@ export function generateLaunch(sources: LaunchSources): GeneralLaunch {
       ),
       ...size.open,
     ],
+    notes: findGoRun(program) === undefined ? describeCompiler(program) : [],
     hasPeers: size.hasPeers,
     directory,
     layout,
@@ -247,6 +251,12 @@ const joinDelay: Line = {
   origin: 'Guessed: the first node must lead before the others join it.',
 };
 
+/** The interval is long enough for the first node to elect itself. */
+export const joinInterval: Line = {
+  code: 'startIntervalMs: 3000,',
+  origin: 'Guessed: the first node must be up before the others join it.',
+};
+
 function joinsFirstNode({ column, meaning, condition }: GeneralSetting): boolean {
   return meaning === 'the first node' && condition !== undefined && isJoinName(column.name);
 }
@@ -290,6 +300,28 @@ function formatVariable(setting: GeneralSetting): string {
   const { column, condition } = setting;
   const value = formatValue(joinList(setting));
   return `${column.name}: ${condition === undefined ? value : `${condition} ? ${value} : undefined`},`;
+}
+
+/** Formats `command`, and `go` if it replaces `go run`. */
+function formatStart(
+  program: readonly string[],
+  options: readonly Line[],
+  from: string,
+  joinsOnce: boolean,
+): readonly Line[] {
+  const goRun = findGoRun(program);
+  if (goRun === undefined)
+    return formatCommand(program, options, from, joinsOnce ? [joinDelay] : []);
+  const words = ['program', ...program.slice(goRun.words.length).map(quote)];
+  const lines = [{ code: `${words.join(', ')},`, origin: `From ${from}.` }, ...options];
+  return [
+    formatGoField(goRun, from),
+    { code: `command: ${formatParameters(lines)} => [` },
+    ...indent(lines),
+    { code: '],' },
+    // The simulator has no shell for a Go program, in which it could wait.
+    ...(joinsOnce ? [joinInterval] : []),
+  ];
 }
 
 function formatCommand(

@@ -4,6 +4,7 @@ import { basename, extname, relative, resolve } from 'node:path';
 import { getHomeDirectory } from '../../../core/host/platform.ts';
 import { escapeRegExp } from '../../../core/secrets/mask.ts';
 import { shellQuote } from '../../../core/host/shell-quote.ts';
+import { toDirectCommand } from '../../../systems/custom/node-commands.ts';
 import { makeCurlStrict } from '../sources/curl.ts';
 import { findDirectory } from '../sources/directory.ts';
 import { type StartSteps, isGiven } from '../sources/given-commands.ts';
@@ -12,7 +13,8 @@ import { removePrompt } from '../sources/shell.ts';
 import type { StartGroup } from '../sources/start-commands.ts';
 import { type Line, indent, quote } from './code.ts';
 import { isDataPath } from './generalize.ts';
-import { type Launch, checkProgram, formatLocations } from './launch.ts';
+import { type GoRun, describeCompiler, findGoRun, formatGoField } from './go-run.ts';
+import { type Launch, checkProgram, formatLocations, joinInterval } from './launch.ts';
 import type { NodePorts } from './node-ports.ts';
 
 export interface LiteralSources extends StartSteps {
@@ -21,9 +23,6 @@ export interface LiteralSources extends StartSteps {
   /** The ports to which the examples connect. */
   readonly called: readonly number[];
 }
-
-/** Long enough for the first node to elect itself. */
-const joinIntervalMs = 3000;
 
 /** A script may leave the nodes in the background, but they end with the command that started them. */
 const keepRunning = ' && tail -f /dev/null';
@@ -56,29 +55,30 @@ export function generateLiteralLaunch(sources: LiteralSources): Launch {
   const from = formatLocations(group);
   const ports = nodePorts.ports.join(', ');
   const isScript = group.length === 1 && scriptCommand.test(group[0]?.source ?? '');
-  const commands = group.map((command) => ({
-    code: `${quote(formatCommand(command, group, directory) + (isScript ? keepRunning : ''))},`,
+  const lines = group.map(
+    (command) => formatCommand(command, group, directory) + (isScript ? keepRunning : ''),
+  );
+  const built = replaceGoRun(group, lines);
+  const commands = group.map((command, at) => ({
+    code: `${quote((built?.lines ?? lines)[at] ?? '')},`,
     origin: `From ${command.from}.`,
   }));
   const steps = setup.map(({ text, from: where }) => ({
     code: `${quote(makeCurlStrict(removePrompt(text)))},`,
     origin: `From ${where}.`,
   }));
-  const interval = {
-    code: `startIntervalMs: ${joinIntervalMs},`,
-    origin: 'Guessed: the first node must be up before the others join it.',
-  };
   const missing = group.flatMap((command) =>
     checkProgram(command.program, resolve(directory, findDirectory(directory, command))),
   );
   return {
     lines: [
+      ...(built === undefined ? [] : [formatGoField(built.goRun, from)]),
       ...formatList('commands', commands),
       {
         code: `nodePorts: [${ports}],`,
         origin: `${nodePorts.isStated ? 'From' : 'Guessed from'} ${from}: the client port of each node.`,
       },
-      ...(joinsFirstNode(group) || new Set(group.map(nameProgram)).size > 1 ? [interval] : []),
+      ...(joinsFirstNode(group) || new Set(group.map(nameProgram)).size > 1 ? [joinInterval] : []),
       ...formatRoles(sources),
       ...formatList('setup', steps),
     ],
@@ -93,8 +93,24 @@ export function generateLiteralLaunch(sources: LiteralSources): Launch {
           `the nodes serve clients on the ports ${ports}; if they do not, dtest try proposes \`nodePorts\``,
         ],
     open: [...new Set(missing), ...(group.length === 1 ? [loneCommand] : [])],
+    notes: built === undefined ? describeCompiler(group[0]?.program ?? []) : [],
     hasPeers: true,
   };
+}
+
+/** Puts `{program}` in place of `go run`, if all nodes run one package and need no shell. */
+function replaceGoRun(
+  group: StartGroup,
+  lines: readonly string[],
+): { readonly goRun: GoRun; readonly lines: readonly string[] } | undefined {
+  const goRun = findGoRun(group[0]?.program ?? []);
+  if (goRun === undefined) return undefined;
+  const replaced = lines.map((line) =>
+    `${line} `.replace(`${goRun.words.join(' ')} `, '{program} ').trimEnd(),
+  );
+  return replaced.every((line) => toDirectCommand(line) !== null)
+    ? { goRun, lines: replaced }
+    : undefined;
 }
 
 function formatList(field: string, lines: readonly Line[]): readonly Line[] {

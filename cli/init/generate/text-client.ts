@@ -92,6 +92,14 @@ export function generateTextClient({ write, read, templates }: TextPair): Client
     ],
     open: [],
     ...(protocol === 'shell' ? { startsProcesses: true, hasFixedAddresses: choosesNodes } : {}),
+    ...(protocol === 'shell' && !/\bcurl /.test(write.request)
+      ? {
+          clientCommands: `shell({ ${lines
+            .map(({ code }) => code)
+            .join(' ')
+            .slice(0, -1)} })`,
+        }
+      : {}),
   };
 }
 
