@@ -135,11 +135,11 @@ function countOtherFindings(groups: readonly FindingGroup[], moreDoubts: number)
   const countOf = (wanted: FindingGroup['status']): number =>
     groups.filter(({ status }) => status === wanted).length;
   const counts = [
-    [countOf('doubt') + moreDoubts, 'doubt'],
-    [countOf('excused'), 'excused finding'],
+    [countOf('doubt') + moreDoubts, 'may be a bug'],
+    [countOf('excused'), 'does not count as a bug'],
   ] as const;
-  const parts = counts.flatMap(([kinds, name]) =>
-    kinds === 0 ? [] : `${plural(kinds, 'kind')} of ${name}`,
+  const parts = counts.flatMap(([kinds, meaning]) =>
+    kinds === 0 ? [] : `${plural(kinds, 'kind')} of problem that ${meaning}`,
   );
   return parts.length === 0 ? '' : `; also ${parts.join(', ')}`;
 }

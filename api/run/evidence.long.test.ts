@@ -174,7 +174,7 @@ describe.concurrent('a fault counts only on its own evidence', () => {
   it('a partition that blocked only a restarted node has none', async ({ expect }) => {
     const { valid, reason } = await runService('joins-once', scenario);
     expect(valid).toBe('unknown');
-    expect(reason).toContain('none of 1 faults of kind "partition" had any effect');
+    expect(reason).toContain('the fault "partition" was injected once, but never had any effect');
   });
 
   it('a partition that blocked connections opened for single writes has', async ({ expect }) => {

@@ -195,7 +195,9 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
       store,
       workers: 1,
     });
-    expect(summary.reason).toMatch(/^no failure .*; also \d kinds? of excused finding$/);
+    expect(summary.reason).toMatch(
+      /^no failure .*; also \d kinds? of problem that does not count as a bug$/,
+    );
     const saved = summary.otherFindings![0]!.examples.find(({ path }) => path !== null)!;
     expect(saved.reason).toMatch(/excused because .* failed with EIO in this process/);
     expect(renderCampaignJunit(summary)).toContain('excused because');

@@ -96,7 +96,7 @@ export function describeRun(progress: Progress): ProgressLine {
   return { text: describe(progress), stage: `${phase}${phase === 'starting' ? message : ''}` };
 }
 
-/** `running 12/30 s · 1,240 ops/s · 9,812 ok 310 mismatch 3 fail 1 info · leader n2 · n3 cut off` */
+/** `running 12/30 s · 1,240 ops/s · 9,812 ok 310 mismatch 3 fail 1 indeterminate · leader n2 · n3 cut off` */
 function describe(progress: Progress): string {
   const { phase, elapsedMs, totalMs, opsPerSecond, faults, leader } = progress;
   const { ok, fail, info, mismatch } = progress;
@@ -111,7 +111,9 @@ function describe(progress: Progress): string {
   if (ok + fail + info > 0) {
     if (phase === 'running') parts.push(`${count(Math.round(opsPerSecond))} ops/s`);
     const mismatches = mismatch > 0 ? ` ${count(mismatch)} mismatch` : '';
-    parts.push(`${count(ok)} ok${mismatches} ${count(fail - mismatch)} fail ${count(info)} info`);
+    parts.push(
+      `${count(ok)} ok${mismatches} ${count(fail - mismatch)} fail ${count(info)} indeterminate`,
+    );
   }
   if (progress.leaders !== undefined) parts.push(`leaders ${progress.leaders.join(', ')}`);
   else if (leader !== undefined) parts.push(`leader ${leader}`);

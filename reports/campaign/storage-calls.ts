@@ -18,8 +18,8 @@ function describeShare(system: string, kinds: readonly CallKindSummary[]): strin
   const hit = kinds.length - kinds.filter(lacksPowerLoss).length;
   const fallible = kinds.filter(({ errors }) => errors !== undefined);
   const failed = fallible.length - fallible.filter(lacksError).length;
-  const errors = `, and an error at ${count(failed)} of the ${count(fallible.length)} that can fail`;
-  return `${system} had a power loss at ${count(hit)} of ${plural(kinds.length, 'kind')} of calls${fallible.length > 0 ? errors : ''}`;
+  const errors = `, and injected an error into ${count(failed)} of the ${count(fallible.length)} that can fail`;
+  return `${system} makes ${plural(kinds.length, 'kind')} of file system calls; dtest cut the power during ${count(hit)} of them${fallible.length > 0 ? errors : ''}`;
 }
 
 /** Says for each simulated program how many kinds of its storage calls a fault has met. */

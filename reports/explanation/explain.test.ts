@@ -77,7 +77,7 @@ describe('an explanation on real processes', () => {
     const text = explainLoss([...restart.slice(0, 2), ...faults.flat(), ...restart.slice(-2)]);
     expect(text).toContain('kill fault: kill of n2');
     expect(text).not.toContain('pause of n1');
-    expect(text).toContain('do not link 14 other faults');
+    expect(text).toContain('leave out 14 other faults');
   });
 
   it('says what an ambush did before the violation', () => {
@@ -118,7 +118,7 @@ describe('an explanation on real processes', () => {
     ];
     const facts = { originAt: '2030-01-01T12:00:00.000Z' };
     const text = explainLoss(restart, { logs: [{ node: 'n1', lines }], facts });
-    expect(text).toMatch(/3\.2000 s n1 logs from here on.*discarded a torn record/u);
+    expect(text).toMatch(/3\.2000 s an excerpt from the log of n1.*discarded a torn record/u);
     expect(text).not.toMatch(/loaded|shutting/u);
   });
 

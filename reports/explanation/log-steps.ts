@@ -152,7 +152,7 @@ export function listLogSteps(whole: Scene, { evidence, recording }: Links): Cand
         timeNs: timeNs ?? Infinity,
         nodes: [node],
         label: 'log lines',
-        text: `${node} logs ${timeNs === null ? 'at some time of the run' : 'from here on'}, among other lines:`,
+        text: `an excerpt from the log of ${node}${timeNs === null ? ', whose lines have no time' : ''}:`,
         log: ordered.map(({ text }) => shorten(text, 240)),
         weight: (scene.nodes.has(node) ? weights.suspect - 5 : weights.context) + 8 * rate(best),
       },

@@ -55,6 +55,7 @@ export function listNotes(scene: Scene, links: Links, steps: readonly ExplainedS
       .slice(0, 3)
       .map((each) => `Incomplete: ${shorten(each, 300)}.`),
     ...links.others.slice(0, maxOtherViolations).map(describeOtherViolation),
+    ...explainNumbers(scene, steps),
     ...(settings.length === 0 ? [] : [`Settings: ${settings.join(', ')}.`]),
   ];
 }
@@ -110,6 +111,22 @@ function describeFaultFreedom(scene: Scene): string[] {
   return wasCalm ? [`No fault had been active since ${formatSeconds(calmNs)}.`] : [];
 }
 
+/** Explains the times and process numbers that would look like mistakes. */
+function explainNumbers({ plan, members }: Scene, steps: readonly ExplainedStep[]): string[] {
+  if (plan === undefined) return [];
+  const hasEarlyStep = steps.some(({ timeNs }) => timeNs < 0);
+  const { concurrency = Infinity } = plan;
+  const hasHighProcess = members.some(({ record }) => record.invoke.process >= concurrency);
+  return [
+    ...(hasEarlyStep ? ['A negative time is before the workload began.'] : []),
+    ...(hasHighProcess
+      ? [
+          `Each of the ${plural(concurrency, 'client')} gets a new process number after an indeterminate operation.`,
+        ]
+      : []),
+  ];
+}
+
 /** Counts the faults without a link, and lists the linked ones for which the steps had no room. */
 function describeOtherFaults(
   { isTimed }: Scene,
@@ -130,8 +147,8 @@ function describeOtherFaults(
     .map(({ text, timeNs }) => `${text} at ${formatSeconds(timeNs)}`);
   const counted =
     faults.length + incidents.length === 0
-      ? `The records link no fault to the violation, although ${plural(unlinked.length, 'fault')} came before it.`
-      : `The records do not link ${plural(unlinked.length, 'other fault')} to the violation.`;
+      ? `${plural(unlinked.length, 'fault')} came before the violation, but dtest found no evidence that a fault caused it.`
+      : `The steps leave out ${plural(unlinked.length, 'other fault')}, for which dtest found no connection to the violation.`;
   return [
     ...(hidden.length === 0 ? [] : [`Further linked faults: ${hidden.join('; ')}.`]),
     ...(unlinked.length === 0 ? [] : [counted]),

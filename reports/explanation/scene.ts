@@ -19,7 +19,7 @@ export interface Records {
     Partial<Pick<Results, 'reason' | 'stats' | 'findings' | 'causes'>>;
   readonly plan?:
     | (Pick<Plan, 'timeoutMs' | 'conditions' | 'roles' | 'faults' | 'hasOpaqueNodes'> &
-        Partial<Pick<Plan, 'nodes'>>)
+        Partial<Pick<Plan, 'nodes' | 'concurrency'>>)
     | undefined;
   /** `originAt` is the wall-clock time at which the run's clock read 0. */
   readonly facts?: Readonly<Record<string, Json>>;

@@ -128,7 +128,7 @@ describe('a run is unknown', () => {
 
   it('only because of the kinds of faults that were scheduled and had no effect', async () => {
     const results = await evaluateKill(operation('read', 'ok', 1));
-    expect(results.reason).toBe('none of 1 faults of kind "kill" had any effect');
+    expect(results.reason).toBe('the fault "kill" was injected once, but never had any effect');
   });
 });
 

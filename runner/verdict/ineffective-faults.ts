@@ -72,7 +72,8 @@ function isMissingFromSchedule({ faults }: Plan, effect: FaultEffect): boolean {
 function explainNoEffect(plan: Plan, effect: FaultEffect): string {
   const { fault, injected, whyNoEffect } = effect;
   const why = whyNoEffect === undefined ? '' : `: ${whyNoEffect}`;
-  if (injected > 0) return `none of ${injected} faults of kind "${fault}" had any effect${why}`;
+  if (injected > 0)
+    return `the fault "${fault}" was injected ${injected === 1 ? 'once' : `${injected} times`}, but never had any effect${why}`;
   if (plan.operations !== undefined && !wasScheduled(plan, effect)) {
     return `the replayed run never injected the fault "${fault}"; supply it with --nemesis-file`;
   }

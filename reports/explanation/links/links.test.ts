@@ -99,7 +99,7 @@ describe('the story of a lost value', () => {
     );
     expect(listCauses(run)).toEqual([expect.stringMatching(/^2 n1 lost power; this destroyed/)]);
     expect(explain(run)!.notes).toContain(
-      'The records do not link 1 other fault to the violation.',
+      'The steps leave out 1 other fault, for which dtest found no connection to the violation.',
     );
     expect(listCaveats(run).join()).not.toContain('POSIX');
   });
@@ -153,7 +153,7 @@ describe('the story of a lost value', () => {
     ]);
     expect(listCauses(run)).toEqual([]);
     expect(explain(run)!.notes.join()).toContain(
-      'link no fault to the violation, although 2 faults',
+      '2 faults came before the violation, but dtest found no evidence',
     );
   });
 

@@ -12,7 +12,7 @@ n1 exited with code 1
                 | bad record
 
 The violation occurred after a power loss left zeros in place of unsynced bytes of /data/log.
-The records do not link 2 other faults to the violation.
+The steps leave out 2 other faults, for which dtest found no connection to the violation.
 
 cause  a node crashed: bad record, after a power loss left zeros in place of unsynced bytes of /data/log
 debug  n1@0.999s

@@ -10,6 +10,6 @@ not linearizable: key 7: stale read on n2: read → 54 began at 2.0000 s, but wr
 The violation occurred at a node that was cut off (partition fault).
 Evidence: read → 55 on n2 saw that write at 4.0040 s.
 The system knows key 7 as 4007.
-The records do not link 1 other fault to the violation.
+The steps leave out 1 other fault, for which dtest found no connection to the violation.
 
 cause  stale read, at a node that was cut off (partition fault)

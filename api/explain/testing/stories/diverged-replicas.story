@@ -4,6 +4,6 @@ n1 and n2 have different states at index 9
    2. 4.0000 s  n1 reports: hash b
 ✗  3. 4.0000 s  n2 reports: hash c
 
-The records do not link 1 other fault to the violation.
+The steps leave out 1 other fault, for which dtest found no connection to the violation.
 
 cause  replicas diverged, with no recorded link to a fault

@@ -16,7 +16,7 @@ not linearizable: key 7: stale read or lost write on n1: read → null began at 
 
 The violation occurred after a power loss dropped unsynced bytes of /data/log.
 The value 55 was written to /data/log on n1.
-The records do not link 1 other fault to the violation.
+The steps leave out 1 other fault, for which dtest found no connection to the violation.
 
 cause  stale read or lost write, after a power loss dropped unsynced bytes of /data/log
 debug  n1@1s

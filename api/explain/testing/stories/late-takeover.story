@@ -4,6 +4,6 @@ not linearizable: key 7: stale read or lost write on n2: read → null began at 
    2. 3.0000 s  pause fault: n1 paused; healed at 4.000 s
 ✗  3. 5.0000 s  process 1: read → null on n2, ok after 4 ms; cannot be linearized
 
-The records do not link 1 other fault to the violation.
+The steps leave out 1 other fault, for which dtest found no connection to the violation.
 
 cause  stale read or lost write, with no recorded link to a fault

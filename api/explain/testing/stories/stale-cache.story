@@ -8,7 +8,7 @@ not linearizable: key 7: stale read on n1: read → 54 began at 1.1000 s, but wr
 
 Evidence: read → 55 on n1 saw that write at 1.2040 s.
 The value 55 was written to /data/log on n1.
-The records link no fault to the violation, although 2 faults came before it.
+2 faults came before the violation, but dtest found no evidence that a fault caused it.
 No fault had been active since 0.600 s.
 
 cause  stale read, with no recorded link to a fault

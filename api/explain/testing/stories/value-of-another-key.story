@@ -10,7 +10,7 @@ not linearizable: key 7: n1 returned a value that was never written: read → 10
 ✗  3. 1.0010 s  process 1: read → 10 on n1, ok after 4 ms; cannot be linearized
                 > read 7
                 < 200 10
-   4.           n1 logs at some time of the run, among other lines:
+   4.           an excerpt from the log of n1, whose lines have no time:
                 | WARN reused a connection
 
 At 1.000 s, write 56 got the response "200 55", whereas 11 others got one like "200 ok".
