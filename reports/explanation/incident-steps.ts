@@ -89,7 +89,7 @@ function isUnlinkedDamage(
 function describeUnlinkedDamage(damage: readonly DamageEvent[]): string {
   const paths = [...new Set(damage.map((each) => each.damage.path))];
   const more = paths.length > maxDetails ? ` and ${paths.length - maxDetails} more` : '';
-  return `the records do not link the lost value to the files that this damaged (${paths.slice(0, maxDetails).join(', ')}${more})`;
+  return `dtest found no connection between the lost value and the files that this damaged (${paths.slice(0, maxDetails).join(', ')}${more})`;
 }
 
 function describeLostWrites({ damage }: IncidentLink, { evidence, recording }: Links): string[] {

@@ -5,6 +5,7 @@ import type { Workload } from '../../core/workload/workload.ts';
 import { createCustomWorkload } from '../../workloads/custom-workload.ts';
 import { createExplicitPlan } from '../schedule/explicit-plan.ts';
 import { type Script, rejected, runScript } from '../testing/scripted-cluster.ts';
+import { selectDistinctExchanges } from './smoke-test.ts';
 
 const brief = { nemesis: 'none', time: '3s', opsPerKey: 10 };
 const ok = (value: Json): Outcome => ({ phase: 'ok', value });
@@ -215,4 +216,21 @@ describe('a custom workload', () => {
     const script: Script = { respond: (_, { op }) => (op === 'read' ? ok([]) : rejected) };
     await expectUnknown(script, custom, /no append succeeded.*not the primary/);
   });
+});
+
+it("the leader's response is selected among many refusals that differ only in numbers", () => {
+  const exchanges = ['400 term 7', '200 empty', '400 term 8', '503 term 8', '400 term 19'].map(
+    (response, at) => ({
+      node: `n${at + 1}` as const,
+      op: { op: 'dequeue', key: 0, value: null },
+      outcome: {
+        phase: 'info',
+        reason: 'unclear',
+        error: '',
+        raw: { request: '', response },
+      } as const,
+      isRival: false,
+    }),
+  );
+  expect(selectDistinctExchanges(exchanges).map(({ node }) => node)).toEqual(['n2', 'n4', 'n5']);
 });

@@ -7,7 +7,8 @@ not linearizable: key 7: stale read or lost write on n1: read → null began at 
                 at 1.002 s; the write of 55 was still in progress
    4. 1.5000 s  n1 lost power (right after it replied to a client with under 128 bytes); restarted
                 at 1.500 s; it is the node's first restart since 55 was last seen
-                - the records do not link the lost value to the files that this damaged (/data/pid)
+                - dtest found no connection between the lost value and the files that this damaged
+                  (/data/pid)
 ✗  5. 3.0000 s  process 1: read → null on n1 (restarted at 1.500 s), ok after 4 ms;
                 cannot be linearized
 
