@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -17,6 +17,7 @@ import {
   program,
   run,
   tcp,
+  trySystem,
 } from '../../index.ts';
 import { simulate } from '../plan/simulate.ts';
 import { createRunRequest } from './run.ts';
@@ -115,6 +116,31 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     const { valid, reason } = await simulateTwice({ system, time: '1s' });
     expect(valid, reason).toBe('valid');
   });
+
+  it.each([
+    ['GET /{key} -> value', /read/],
+    ['GET /other-{key}', /no node returned the value/],
+  ])(
+    'try reports the wrong request %s, for which it loads a changed file',
+    async (read, problem) => {
+      const system = join(store, `${read.length}.system.ts`);
+      writeFileSync(
+        system,
+        `import { defineSystem, http } from 'dtest';
+export default defineSystem({
+  name: 'store', go: '.', cwd: ${JSON.stringify(cwd)},
+  commands: ['{program} none'],
+  nodePorts: [8080],
+  client: http({
+    read: '${read}',
+    write: 'PUT /{key}={value}',
+  }),
+});`,
+      );
+      const { findings } = await trySystem({ system, world: 'sim' });
+      expect(findings.find(({ result }) => result === 'wrong')?.came).toMatch(problem);
+    },
+  );
 
   it.each<[string, Partial<SystemDefinition>]>([
     ['http', {}],

@@ -277,6 +277,7 @@ function createTrial(request: ClusterTrial, cluster: Cluster): Trial {
     readsAbsentKeys: true,
     async amend(change) {
       const changes = [...request.changes, change];
+      using _timer = keepTimeRunning(world);
       const changed = await loadChanged(system, changes);
       if (changed === null) return null;
       changed.driver.adoptCluster?.(cluster.nodes, system.driver.listKnownNodes?.() ?? []);
@@ -307,6 +308,14 @@ function describeGuarantees(
 function createKeySource({ keyPrefix }: Cluster, firstKey: number): Trial['freshKey'] {
   let next = firstKey;
   return () => (keyPrefix === undefined ? next++ : `${keyPrefix}${next++}`);
+}
+
+/** A simulation without a pending event ends, which it must not while dtest waits for a real file. */
+function keepTimeRunning({ time }: World): Disposable {
+  let cancel: (() => void) | undefined;
+  const tick = (): void => void (cancel = time?.clock.after(0.01, tick));
+  tick();
+  return { [Symbol.dispose]: () => cancel?.() };
 }
 
 function clockOf({ time }: World): Trial['clock'] {

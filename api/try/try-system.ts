@@ -162,7 +162,8 @@ async function tryInWorld(call: TryOptions, chooseWorld: WorldChooser): Promise<
 async function tryAlternatives(request: ClusterTrial): Promise<TriedCluster> {
   const tried = await tryCluster(request);
   const { startProblem } = tried;
-  if (startProblem === undefined) return tried;
+  // A simulation has only one cluster.
+  if (startProblem === undefined || request.world.time !== undefined) return tried;
   const { finding } = startProblem;
   for (const change of startProblem.alternatives) {
     const system = await loadChanged(request.system, [change]);

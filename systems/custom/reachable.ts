@@ -11,7 +11,11 @@ export async function probeNode(
   signal: AbortSignal,
 ): Promise<string | null> {
   if (node.isListening === undefined) return probeConnection(address, signal);
-  return (await node.isListening()) ? null : 'no process of the node listens on that port';
+  if (await node.isListening()) return null;
+  // The log of a node that has crashed may still say that it listens, as may that of a node with a second port.
+  return (await node.isRunning())
+    ? `${node.id} runs, but has not opened port ${address.port}`
+    : `the process of ${node.id} has exited`;
 }
 
 /**
