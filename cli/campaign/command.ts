@@ -1,3 +1,4 @@
+import { Args } from '@oclif/core';
 import { tuneForSimulation } from '../../api/v8-flags.ts';
 import { campaignOptions } from '../../campaign/options.ts';
 import type { Publisher } from '../shared/ci/publisher.ts';
@@ -22,11 +23,16 @@ export default class Campaign extends TestCommand {
 
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %>',
+    '<%= config.bin %> <%= command.id %> ./dtest.system.ts --time-limit 10m',
     '<%= config.bin %> <%= command.id %> --systems raft,paxos --seeds 1..10000 --workers 2',
     "<%= config.bin %> <%= command.id %> --nemesis 'partition,kill;power,flaky;all' --nodes 3,5 --time-limit 10m",
     '<%= config.bin %> <%= command.id %> --reads index,local --seeds 1..50   # local reads fail: exit code 1',
     '<%= config.bin %> <%= command.id %> --resume latest',
   ];
+
+  static override readonly args = {
+    system: Args.string({ description: 'System file, in place of --systems.' }),
+  };
 
   static override readonly flags = {
     ...flagsFor(campaignOptions),
@@ -60,7 +66,7 @@ export default class Campaign extends TestCommand {
     const { chooseSystem } = await import('./choose-system.ts');
     tuneForSimulation();
     const isQuiet = quiet || this.jsonEnabled();
-    const { ignored, ...chosen } = await chooseSystem(line);
+    const { ignored, ...chosen } = await chooseSystem(line, line.args.system);
     publisher.warnOfIgnoredSystem(ignored, isQuiet);
     const summary = await withProgress(
       {

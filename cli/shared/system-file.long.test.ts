@@ -34,11 +34,21 @@ it('a campaign tests the configured system, unless its flags choose another', as
   write('dtest.config.json', '{ "system": "paxos" }');
   expect(await expectSystem('', 'paxos')).not.toHaveProperty('ignoredSystem');
   await expectSystem(' --systems chain', 'chain');
+  await expectSystem(' chain', 'chain');
   expect(await expectSystem(' --reads index', 'raft')).toHaveProperty(
     'ignoredSystem.path',
     'paxos',
   );
 });
+
+it.each(['run', 'run rw', 'try', 'campaign'])(
+  '%s takes a system file in either of two ways',
+  async (command) => {
+    for (const form of ['./missing.ts', '--system ./missing.ts'])
+      expect((await other.dtest(`${command} ${form}`)).stderr).toContain('no file at ./missing.ts');
+    expect((await other.dtest(`${command} ./a.ts --system ./b.ts`)).stderr).toContain('got both');
+  },
+);
 
 it('a system file is recognized by its content, whatever its name', async () => {
   other.write('server.mjs', 'export default 1;');
