@@ -46,6 +46,7 @@ export const inGate: readonly string[] = [
     'api/run/go',
     'api/run/life-cycle',
     'api/run/native',
+    'api/run/recovery',
     'api/run/timeline',
     'cli/lost-evidence',
     'cli/released',

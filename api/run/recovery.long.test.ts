@@ -1,0 +1,90 @@
+// The verdicts on a simulated program that serves badly for a known time. findings.long.test.ts has
+// those that need replicas.
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { isInstalled } from '../../core/testing/programs.ts';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
+import { type RunOptions, type SystemDefinition, defineSystem, tcp } from '../../index.ts';
+import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
+import { simulate } from '../plan/simulate.ts';
+import { createRunRequest } from './run.ts';
+
+const store = createSuiteDirectory();
+const executable = join(store, 'recovering-store');
+
+interface Case {
+  readonly symptom: string;
+  readonly seconds: number;
+  /** The number of writes after which the symptom begins. Default: it begins with each restart. */
+  readonly trigger?: number;
+  readonly fields?: Pick<SystemDefinition, 'recoveryTimeoutMs' | 'needsOperator'>;
+  readonly options?: RunOptions;
+}
+
+function createOptions({ symptom, seconds, trigger = 0, fields, options }: Case): RunOptions {
+  const system = defineSystem({
+    name: 'recovering',
+    nodes: 1,
+    cwd: store,
+    command: ({ host, port, dataDir }) =>
+      [executable, host, port, dataDir, symptom, seconds, trigger].map(String),
+    client: tcp({ read: 'GET {key}', write: 'PUT {key} {value}' }),
+    ...fields,
+  });
+  const nemesis = [{ fault: 'kill', nodes: ['n1'], at: '2500ms', for: '400ms' }];
+  const load = { workload: 'rw', time: '3s', rate: 40, concurrency: 3, opsPerKey: 10 };
+  return { ...load, system, store, nemesis, seed: 1, world: 'sim', ...options };
+}
+
+async function simulateCase(given: Case) {
+  const { plan, parts } = await createRunRequest(createOptions(given));
+  const logs: string[] = [];
+  const onLog = (_: string, log: string) => Promise.resolve(void logs.push(log));
+  const { results, execution } = await simulate(plan, { parts, listener: { onLog } });
+  return { ...results, execution, log: logs.join('') };
+}
+
+const forever = 1e6;
+
+describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a program', () => {
+  beforeAll(async () => {
+    const source = join(import.meta.dirname, 'testing', 'recovering-store.c');
+    await execa('cc', ['-O0', '-Wall', '-Werror', source, '-o', executable]);
+  });
+
+  it.each<[string, number, number | undefined, string, RegExp]>([
+    ['starts-slowly', 20, undefined, 'valid', /linearizable/],
+    ['starts-slowly', 200, undefined, 'valid', /linearizable/],
+    ['starts-slowly', 200, 60, 'invalid', /^\d+ s after all faults were healed, the nodes still/],
+    ['starts-slowly', forever, undefined, 'invalid', /^60\d s after all faults were healed/],
+    ['refuses-writes', 20, undefined, 'valid', /linearizable/],
+    ['refuses-writes', 200, undefined, 'valid', /linearizable/],
+    ['refuses-writes', 200, 60, 'invalid', /^no write succeeded within .*no slot/],
+    ['refuses-writes', forever, undefined, 'invalid', /^no write succeeded within 60\d s/],
+    ['hangs', 20, undefined, 'valid', /linearizable/],
+    ['hangs', forever, undefined, 'invalid', /^no (read|write) succeeded within 60\d s/],
+    ['hides-a-key', 20, undefined, 'valid', /linearizable/],
+    ['hides-a-key', 200, undefined, 'valid', /linearizable/],
+    ['hides-a-key', 200, 60, 'invalid', /^no node answered reads of key 0/],
+    ['hides-a-key', forever, undefined, 'invalid', /^no node answered reads of key 0/],
+    ['exits', 20, undefined, 'invalid', /lease of the last process/],
+    ['exits', forever, undefined, 'invalid', /lease of the last process/],
+  ])(
+    'that %s for %i s after a restart, with a limit of %s s, is %s',
+    async (symptom, seconds, limit, valid, reason) => {
+      const fields = limit === undefined ? {} : { recoveryTimeoutMs: 1000 * limit };
+      const run = await simulateCase({ symptom, seconds, fields });
+      expect([run.valid, run.reason]).toEqual([valid, expect.stringMatching(reason)]);
+    },
+  );
+
+  it.each(['starts-slowly', 'refuses-writes'])(
+    'that %s forever is unknown if it needs an operator',
+    async (symptom) => {
+      const fields = { needsOperator: true, recoveryTimeoutMs: 40_000 };
+      const run = await simulateCase({ symptom, seconds: forever, fields });
+      expect([run.valid, run.reason]).toEqual(['unknown', expect.stringMatching(/needsOperator/)]);
+    },
+  );
+});

@@ -1,0 +1,111 @@
+// A correct store of integers on one node, which serves badly for a while.
+// Usage: recovering-store HOST PORT DIRECTORY SYMPTOM SECONDS TRIGGER
+//
+// The symptom lasts SECONDS. If TRIGGER is 0, it begins with each restart. Otherwise it begins once,
+// after that many writes.
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { MAX_CLIENTS = 256, MAX_RECORDS = 1 << 16 };
+
+static struct record {
+  long key, value;
+} records[MAX_RECORDS];
+static int count, old_count, journal, trigger;
+static const char *symptom;
+static long duration_ms, until_ms;
+
+static long read_clock_ms(void) {
+  struct timespec now;
+  clock_gettime(CLOCK_REALTIME, &now);
+  return now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+static int shows(const char *name) {
+  return strcmp(symptom, name) == 0 && read_clock_ms() < until_ms;
+}
+
+static void put(int client, struct record record) {
+  if (shows("refuses-writes")) {
+    fprintf(stderr, "the ring of slots is exhausted at key %ld\n", record.key);
+    dprintf(client, "ERR no slot\n");
+    return;
+  }
+  if (count == MAX_RECORDS || write(journal, &record, sizeof record) < 0 || fsync(journal) < 0)
+    exit(1);
+  records[count++] = record;
+  if (count == trigger) until_ms = read_clock_ms() + duration_ms;
+  dprintf(client, "OK\n");
+}
+
+static void get(int client, long key) {
+  int at = count - 1;
+  while (at >= 0 && records[at].key != key) at--;
+  if (at < 0) dprintf(client, "null\n");
+  else if (at < old_count && key == 0 && shows("hides-a-key")) dprintf(client, "ERR loading\n");
+  else dprintf(client, "%ld\n", records[at].value);
+}
+
+static void serve(int client, const char *line) {
+  struct record record;
+  if (shows("hangs")) return;
+  fprintf(stderr, "request of %zu bytes\n", strlen(line));
+  if (sscanf(line, "PUT %ld %ld", &record.key, &record.value) == 2) put(client, record);
+  else if (sscanf(line, "GET %ld", &record.key) == 1) get(client, record.key);
+  else dprintf(client, "null\n");
+}
+
+/// The time of the symptom counts from the last write, so that failed starts do not prolong it.
+static void exit_while_locked(void) {
+  struct stat status;
+  if (fstat(journal, &status) < 0 || read_clock_ms() > status.st_mtime * 1000 + duration_ms) return;
+  fputs("the lease of the last process has not expired\n", stderr);
+  exit(1);
+}
+
+static void recover(void) {
+  journal = open("journal", O_RDWR | O_CREAT | O_APPEND, 0600);
+  while (read(journal, &records[count], sizeof *records) == sizeof *records) count++;
+  old_count = count;
+  if (count == 0 || trigger > 0) return;
+  until_ms = read_clock_ms() + duration_ms;
+  if (shows("starts-slowly")) sleep(duration_ms / 1000);
+  if (shows("exits")) exit_while_locked();
+}
+
+int main(int argc, char **argv) {
+  if (argc != 7 || chdir(argv[3]) < 0) return 2;
+  symptom = argv[4];
+  duration_ms = atol(argv[5]) * 1000;
+  trigger = atoi(argv[6]);
+  recover();
+
+  struct sockaddr_in address = {AF_INET, htons(atoi(argv[2])), {inet_addr(argv[1])}};
+  struct pollfd sockets[MAX_CLIENTS] = {{socket(AF_INET, SOCK_STREAM, 0), POLLIN}};
+  int on = 1, open_count = 1;
+  setsockopt(sockets[0].fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  if (bind(sockets[0].fd, (void *)&address, sizeof address) < 0 || listen(sockets[0].fd, 64) < 0)
+    return 2;
+  for (;;) {
+    poll(sockets, open_count, -1);
+    for (int at = open_count - 1; at > 0; at--) {
+      char line[128] = "";
+      if (sockets[at].revents == 0) continue;
+      if (read(sockets[at].fd, line, sizeof line - 1) > 0) {
+        serve(sockets[at].fd, line);
+        continue;
+      }
+      close(sockets[at].fd);
+      sockets[at] = sockets[--open_count];
+    }
+    if (sockets[0].revents != 0 && open_count < MAX_CLIENTS)
+      sockets[open_count++] = (struct pollfd){accept(sockets[0].fd, NULL, NULL), POLLIN};
+  }
+}
