@@ -22,6 +22,9 @@ export interface WorldTraits {
   readonly recoveryTimeoutMs: number;
 }
 
+/** How long each step of the recovery check waits for a healed cluster, unless it needs a restart's time. */
+export const recoveryStepMs = 30_000;
+
 const processTraits: WorldTraits = {
   hasVirtualTime: false,
   isDeterministic: false,
@@ -29,7 +32,7 @@ const processTraits: WorldTraits = {
   startsNodes: true,
   canProbeLinks: true,
   faultIntervalMs: 5000,
-  recoveryTimeoutMs: 30_000,
+  recoveryTimeoutMs: recoveryStepMs,
 };
 
 export const worldTraits: Readonly<Record<WorldName, WorldTraits>> = {

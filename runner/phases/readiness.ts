@@ -16,6 +16,7 @@ import {
 } from '../standbys.ts';
 import { isSharded } from '../shards.ts';
 import type { Test, RunListener } from '../test.ts';
+import { waitForStep } from './wait.ts';
 
 const defaultStartTimeoutMs = 60_000;
 const pollIntervalMs = 50;
@@ -130,7 +131,7 @@ export function mayLoseNodes(context: Pick<RunContext, 'test' | 'recorder' | 'st
 }
 
 /** How long the nodes are polled after each pause of a long wait. */
-const retryNs = 1e9;
+const retryMs = 1000;
 
 /** What a wait for recovery learns from the code that restarts nodes meanwhile. */
 interface Supervision {
@@ -149,32 +150,30 @@ export async function waitForRecovery(
   context: Pick<RunContext, 'test' | 'cluster' | 'recorder' | 'observer' | 'start' | 'longWait'>,
   supervision?: Supervision,
 ): Promise<string | null> {
-  const { test, cluster, recorder, observer, longWait } = context;
-  const { clock } = test;
+  const { test, cluster, recorder, observer } = context;
+  const { traits } = test.system;
   const startNs = recorder.nowNs();
-  let deadlineNs = startNs + getRecoveryTimeoutMs(test.plan.world, test.system.traits) * 1e6;
   const isBack = mayLoseNodes(context) ? isSettledByMajority : isSettled;
-  for (;;) {
-    const statusSample = await sampleWithoutStandbys({
-      cluster,
-      observer,
-      traits: test.system.traits,
-    });
-    const isLate = recorder.nowNs() > deadlineNs;
-    if (isBack(statusSample) && (isLate || supervision?.isStable() !== false)) return null;
-    if (supervision?.signal.aborted === true) return String(supervision.signal.reason);
-    if (isLate && (await longWait?.extend()) === true) deadlineNs = recorder.nowNs() + retryNs;
-    else if (isLate) {
-      const seconds = Math.round((deadlineNs - startNs) / 1e9);
-      const hasLeader = test.system.traits?.hasNoLeader !== true;
-      const missing =
-        hasLeader && observer.statusSamples.some(reportsRoles)
-          ? 'did not follow one leader'
-          : 'were not all ready';
-      return `${seconds} s after all faults were healed, the nodes still ${missing} (${formatSample(statusSample, hasLeader)})`;
-    }
-    await clock.sleep(pollIntervalMs);
-  }
+  const last = await waitForStep(context, {
+    async findMissing({ deadline }) {
+      const sample = await sampleWithoutStandbys({ cluster, observer, traits });
+      const isStable = deadline.hasPassed() || supervision?.isStable() !== false;
+      return isBack(sample) && isStable ? null : sample;
+    },
+    pause: pollIntervalMs,
+    timeoutMs: getRecoveryTimeoutMs(test.plan.world, traits),
+    retryMs,
+    signal: supervision?.signal,
+  });
+  if (last === null) return null;
+  if (supervision?.signal.aborted === true) return String(supervision.signal.reason);
+  const seconds = Math.round((last.timeNs - startNs) / 1e9);
+  const hasLeader = traits?.hasNoLeader !== true;
+  const missing =
+    hasLeader && observer.statusSamples.some(reportsRoles)
+      ? 'did not follow one leader'
+      : 'were not all ready';
+  return `${seconds} s after all faults were healed, the nodes still ${missing} (${formatSample(last, hasLeader)})`;
 }
 
 function listUnavailableNodes({ statuses }: StatusSample): readonly NodeId[] {

@@ -1,0 +1,80 @@
+// The one loop that waits for a healed cluster.
+//
+// A step of the recovery check only looks, and says what is still missing: a leader, a successful
+// write, an entry on a replica. This file decides when to look again and when to give up.
+import { recoveryStepMs } from '../../core/cluster/world-traits.ts';
+import type { Clock } from '../../core/time/clock.ts';
+import type { RunContext } from '../run-context.ts';
+
+/** The time that one step has left. */
+export class Deadline {
+  /** On the world's clock. */
+  endNs: number;
+  readonly #clock: Clock;
+  readonly #timeoutMs: number;
+
+  constructor(clock: Clock, timeoutMs: number) {
+    this.#clock = clock;
+    this.#timeoutMs = timeoutMs;
+    this.endNs = clock.nowNs() + timeoutMs * 1e6;
+  }
+
+  get leftNs(): number {
+    return this.endNs - this.#clock.nowNs();
+  }
+
+  hasPassed(): boolean {
+    return this.leftNs <= 0;
+  }
+
+  /** Starts the time anew, as when the cluster has made progress. */
+  renew(timeoutMs = this.#timeoutMs): void {
+    this.endNs = this.#clock.nowNs() + timeoutMs * 1e6;
+  }
+
+  /** Adds time for which the cluster is not to blame. */
+  postpone(durationNs: number): void {
+    this.endNs += durationNs;
+  }
+}
+
+export interface Attempt {
+  /** 1 for the first attempt. */
+  readonly count: number;
+  readonly deadline: Deadline;
+}
+
+/** Something that a healed cluster must achieve. */
+export interface Step<Missing> {
+  /** Looks once. Resolves with what is still missing, or with null if the step is over. */
+  readonly findMissing: (attempt: Attempt) => Promise<Missing | null>;
+  /** What happens between two attempts: a sleep of so many milliseconds, or this work. Default: nothing. */
+  readonly pause?: number | ((attempt: Attempt) => Promise<unknown>);
+  /** Default: `recoveryStepMs`. */
+  readonly timeoutMs?: number;
+  /**
+   * If set, the step goes on after its deadline for as long as the run's long wait lasts, and gets
+   * this much time after each of its pauses.
+   */
+  readonly retryMs?: number | undefined;
+  /** Ends the wait after the current attempt. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Repeats a step until nothing is missing. Resolves with null, or with what was missing at the end. */
+export async function waitForStep<Missing>(
+  { test: { clock }, longWait }: Pick<RunContext, 'test' | 'longWait'>,
+  { findMissing, pause, timeoutMs = recoveryStepMs, retryMs, signal }: Step<Missing>,
+): Promise<Missing | null> {
+  const deadline = new Deadline(clock, timeoutMs);
+  for (let count = 1; ; count++) {
+    const missing = await findMissing({ count, deadline });
+    if (missing === null || signal?.aborted === true) return missing;
+    if (deadline.hasPassed()) {
+      if (retryMs === undefined || (await longWait?.extend()) !== true) return missing;
+      deadline.renew(retryMs);
+    }
+    if (typeof pause === 'number') await clock.sleep(pause);
+    else await pause?.({ count, deadline });
+  }
+}
