@@ -15,6 +15,7 @@ import { mayLoseNodes } from './readiness.ts';
 import { observeStandbyRoles } from '../standbys.ts';
 import { type FailingNode, NodeService } from './node-service.ts';
 import { getNodeTraits } from '../../core/cluster/world-traits.ts';
+import { type Attempt, waitForStep } from './wait.ts';
 
 export interface ResumeOptions {
   readonly stage: ResumeStage;
@@ -48,7 +49,6 @@ export interface ResumeResult {
   readonly isWaitOver: boolean;
 }
 
-export const resumeDeadlineMs = 30_000;
 /** After this long, workers move to other nodes if there are not enough for all. */
 const turnMs = 2000;
 /**
@@ -83,7 +83,7 @@ export async function resumeWorkload(
     service.add(event);
   }
   const startNs = recorder.nowNs();
-  let endNs = startNs + resumeDeadlineMs * 1e6;
+  let endNs = startNs;
   // A replay sends all of its operations, since a later one may reproduce the failure.
   const isReplay = test.plan.operations !== undefined;
   // A generator need not use every node, so one turn must do for those that it does not ask.
@@ -94,14 +94,9 @@ export async function resumeWorkload(
     !isReplay && tally.isComplete() && areNodesBack() && recorder.nowNs() >= startNs + minMs * 1e6;
 
   let overloadedTurns = 0;
-  while (!isDone() && !earlyStop.signal.aborted) {
-    if (recorder.nowNs() >= endNs) {
-      if ((await context.longWait?.extend()) !== true) break;
-      // One turn for each group of nodes, and one to replace the connections that have died meanwhile.
-      const turns = 1 + Math.ceil(workers.nodes.length / test.plan.concurrency);
-      endNs = recorder.nowNs() + turns * turnMs * 1e6;
-    }
+  const runTurn = async ({ deadline }: Attempt): Promise<'pending' | null> => {
     const turnStartNs = recorder.nowNs();
+    endNs = turnStartNs + deadline.leftNs;
     const source = driver.resume(name, Math.min(endNs, turnStartNs + turnMs * 1e6));
     let hasSent = false as boolean;
     const update = (event: HistoryEvent): void => {
@@ -117,18 +112,25 @@ export async function resumeWorkload(
       isActive(worker) ? source.take(worker) : Promise.resolve(null);
     await workers.work({ take, update }, recorder, name);
     isFirstTurn = false;
-    if (isReplay || isDone()) break;
+    if (isReplay || isDone()) return null;
     // A custom generator may have ended, or have left the phase that had some kind of operation.
     const isFailing =
       tally.result(workers.nodes).failing.length > 0 || (hasSent && !areNodesBack());
-    if (test.workload.hasCustomGenerator === true && !isFailing) break;
+    if (test.workload.hasCustomGenerator === true && !isFailing) return null;
     await workers.extendTimeout();
     await workers.rotate();
     // A source ends early if its next operation falls due after the turn.
     await test.clock.sleep(Math.max(0, turnMs - (recorder.nowNs() - turnStartNs) / 1e6));
-    if (tally.isComplete() || recorder.nowNs() - startNs < overloadedAfterNs) continue;
-    endNs += await drainBacklog(context);
-    overloadedTurns++;
+    if (!tally.isComplete() && recorder.nowNs() - startNs >= overloadedAfterNs) {
+      deadline.postpone(await drainBacklog(context));
+      overloadedTurns++;
+    }
+    return isDone() ? null : 'pending';
+  };
+  if (!isDone() && !earlyStop.signal.aborted) {
+    // One turn for each group of nodes, and one to replace the connections that have died meanwhile.
+    const retryMs = (1 + Math.ceil(workers.nodes.length / test.plan.concurrency)) * turnMs;
+    await waitForStep(context, { findMissing: runTurn, retryMs, signal: earlyStop.signal });
   }
   await workers.awaitLateResponses(earlyStop.signal);
   const failingNodes = service.listFailing();
