@@ -8,6 +8,8 @@ import type { Recorder } from '../recorder.ts';
 import type { RunContext } from '../run-context.ts';
 import { isSharded } from '../shards.ts';
 import type { WorkSource } from '../clients/workers.ts';
+import { recoveryStepMs } from '../../core/cluster/world-traits.ts';
+import { type Attempt, Deadline, waitForStep } from './wait.ts';
 
 export interface KeyReadOptions {
   /** `readback` is best effort and stops at its deadline. `recovery` continues for keys that have no result. */
@@ -36,9 +38,9 @@ export interface KeyReadResult {
  * `recovery` goes on with the keys that have no result, until it has made no progress for that
  * long, because a key that no node returned keeps the run from being valid.
  */
-const deadlinesMs = { readback: 20_000, recovery: 30_000 };
+const deadlinesMs = { readback: 20_000, recovery: recoveryStepMs };
 /** How long reads are tried after each pause of a long wait. */
-const retryNs = 5e9;
+const retryMs = 5000;
 /** A node that has served reads gets this many rounds for keys that another node has returned. */
 const roundsPerNode = 3;
 /** In larger clusters, further nodes are asked only for keys that have no result. */
@@ -58,34 +60,32 @@ export async function readKeysOnEveryNode(
   const { test, recorder, workers, listener, earlyStop } = context;
   const { clock, plan, workload } = test;
   const reading = new Reading(context, workload.finalReads?.(plan, recorder.history()) ?? []);
-  const deadlineNs = deadlinesMs[options.stage] * 1e6;
-  const endNs = clock.nowNs() + deadlineNs;
-  const isLate = (): boolean => clock.nowNs() > endNs;
-  // Reads of keys without a result continue for as long as they make progress.
-  const isOver = (): boolean =>
-    earlyStop.violated() ||
-    (options.stage === 'readback' ? isLate() : clock.nowNs() > reading.progressNs + deadlineNs);
-  const turns = Math.ceil(workers.nodes.length / plan.concurrency);
-
+  const timeoutMs = deadlinesMs[options.stage];
+  const isReadback = options.stage === 'readback';
+  const forEveryNode = new Deadline(clock, timeoutMs);
   const running = workers.nodes.filter((node) => node !== options.without);
   let thorough = new Set(running.slice(0, Math.max(maxNodes, plan.concurrency)));
-  for (let round = 1; ; round++) {
-    const wantsAllKeys = (node: NodeId): boolean => thorough.has(node) && !isLate();
-    const { progressNs } = reading;
-    for (let turn = 0; turn < turns; turn++) {
+  let hadDeadlinePassed = false;
+
+  const readRound = async ({ count: round, deadline }: Attempt): Promise<'pending' | null> => {
+    // Reads of keys without a result continue for as long as they make progress.
+    const onProgress = (): void => (isReadback ? undefined : deadline.renew());
+    const wantsAllKeys = (node: NodeId): boolean => thorough.has(node) && !forEveryNode.hasPassed();
+    const isOver = (): boolean => earlyStop.violated() || deadline.hasPassed();
+    const answeredBefore = reading.countAnswered();
+    for (let turn = 0; turn < Math.ceil(workers.nodes.length / plan.concurrency); turn++) {
       if (turn > 0) await workers.rotate();
-      const source = reading.createSource(wantsAllKeys, isOver);
+      const source = reading.createSource({ wantsAllKeys, isOver, onProgress });
       await workers.work(source, options.into ?? recorder, options.stage);
       // A node that hangs must not use up the time in which the others could be asked again.
-      if (options.retry && (round === 1 || reading.progressNs > progressNs))
-        reading.progressNs = clock.nowNs();
+      if (options.retry && (round === 1 || reading.countAnswered() > answeredBefore)) onProgress();
     }
     const lagging = [...thorough].filter(
       (node) => reading.hasPending(node) && !reading.isRedundant(node),
     );
-    if (lagging.length === 0 && reading.unread().length === 0) break;
+    if (lagging.length === 0 && reading.unread().length === 0) return null;
     // While no node responds, the cluster may be electing a leader, and no round counts.
-    if (reading.hasResult()) {
+    if (reading.countAnswered() > 0) {
       const servers =
         round < roundsPerNode && options.without === undefined
           ? findReadServers(recorder.history(), reading)
@@ -94,25 +94,37 @@ export async function readKeysOnEveryNode(
     }
     // Unread keys make a simulated run invalid, so Ctrl-C must not cut the attempts short there.
     const isInterrupted = test.world.time === undefined && listener.signal?.aborted === true;
-    const isDone = (thorough.size === 0 || isLate()) && reading.unread().length === 0;
-    if (isDone || !options.retry || isInterrupted) break;
-    if (isOver()) {
-      const isWorthWaiting = options.stage === 'recovery' && reading.unread().length > 0;
-      if (!isWorthWaiting || (await context.longWait?.extend()) !== true) break;
-      reading.progressNs = clock.nowNs() + retryNs - deadlineNs;
-      reading.mayBeOverloaded = true;
-    }
-    if (reading.unread().length > 0) reading.progressNs += await drainBacklog(context);
+    const isDone =
+      (thorough.size === 0 || forEveryNode.hasPassed()) && reading.unread().length === 0;
+    hadDeadlinePassed = deadline.hasPassed();
+    return isDone || !options.retry || isInterrupted || earlyStop.violated() ? null : 'pending';
+  };
+  const pause = async ({ count: round, deadline }: Attempt): Promise<void> => {
+    reading.mayBeOverloaded ||= hadDeadlinePassed;
+    const drainedNs = reading.unread().length > 0 ? await drainBacklog(context) : 0;
+    if (!isReadback) deadline.postpone(drainedNs);
     await clock.sleep(Math.min(1000, 250 * round));
     await workers.extendTimeout();
-  }
+  };
+  await waitForStep(context, {
+    findMissing: readRound,
+    pause,
+    timeoutMs,
+    retryMs: isReadback ? undefined : retryMs,
+  });
   return reading.result();
+}
+
+/** What a round of reads asks its caller. */
+interface RoundControl {
+  readonly wantsAllKeys: (node: NodeId) => boolean;
+  readonly isOver: () => boolean;
+  /** Called when a key gets its first result. */
+  readonly onProgress: () => void;
 }
 
 /** The state of one pass over all keys. */
 class Reading {
-  /** The time of the last progress, from which the deadline for unread keys counts. */
-  progressNs: number;
   /** Limits each node to one read at a time. Under overload, a correct system may time out on every read. */
   mayBeOverloaded = false;
   readonly reads: readonly KeyRead[];
@@ -127,11 +139,10 @@ class Reading {
   constructor(context: RunContext, reads: readonly KeyRead[]) {
     this.#context = context;
     this.reads = reads;
-    this.progressNs = context.test.clock.nowNs();
   }
 
   /** Creates a source that tries each pending read once on the workers' current nodes. */
-  createSource(wantsAllKeys: (node: NodeId) => boolean, isOver: () => boolean): WorkSource {
+  createSource({ wantsAllKeys, isOver, onProgress }: RoundControl): WorkSource {
     const { workers, test } = this.#context;
     const { concurrency } = test.plan;
     const inFlight = new Map<number, KeyRead>();
@@ -174,7 +185,7 @@ class Reading {
         const isDefinite = isOk || event.reason === 'mismatch' || event.reason === 'data-loss';
         if (isDefinite && !this.#answered.has(read)) {
           this.#answered.add(read);
-          this.progressNs = test.clock.nowNs();
+          onProgress();
         }
       },
     };
@@ -188,8 +199,8 @@ class Reading {
     return test.plan.hasOpaqueNodes === true && isOneGroup && this.#redirects.onlyRedirects(node);
   }
 
-  hasResult(): boolean {
-    return this.#answered.size > 0;
+  countAnswered(): number {
+    return this.#answered.size;
   }
 
   hasPending(node: NodeId): boolean {
