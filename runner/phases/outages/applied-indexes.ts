@@ -17,6 +17,7 @@ import { getRecoveryTimeoutMs } from '../../../core/cluster/world-traits.ts';
 import { mayLoseNodes } from '../readiness.ts';
 import type { RunFinding } from '../../../core/verdict/finding.ts';
 import { judge } from '../../findings/judge.ts';
+import { waitForStep } from '../wait.ts';
 import type { OutageReport } from './report.ts';
 import { readWithoutOneOf } from './rolling-stop.ts';
 
@@ -56,41 +57,45 @@ export async function waitForAppliedTargets(
   targets: AppliedTargets,
   sendUpdates: () => Promise<unknown>,
 ): Promise<OutageReport | undefined> {
-  const { test, recorder, observer, earlyStop, longWait } = context;
+  const { test, observer, earlyStop, longWait } = context;
   if (targets.size === 0) return undefined;
-  const deadlineNs =
-    recorder.nowNs() + getRecoveryTimeoutMs(test.plan.world, test.system.traits) * 1e6;
-  const mayStayDown = mayLoseNodes(context);
   let idleLag: string | undefined;
-  for (let polls = 1; ; polls++) {
-    const sample = await observer.look();
-    const behind = listLagging(sample, targets);
-    if (behind.length === 0) {
-      // A real replica may only have been slow.
-      if (idleLag !== undefined && test.plan.hasOpaqueNodes)
-        longWait?.findings.push(reportIdleLag(context, idleLag));
-      return undefined;
-    }
-    const lag = behind.map(({ description }) => description).join('; ');
-    if (polls === pollsPerUpdate && test.plan.operations === undefined) {
-      idleLag = lag;
-      const outage = await readWithoutOneOf(context, listCurrentFollowers(sample, behind));
-      if (outage !== undefined)
-        return {
-          ...outage,
-          cause,
-          summary: `replicas had not caught up (${lag}), and ${outage.summary}`,
-        };
-    }
-    const isLate = recorder.nowNs() > deadlineNs;
-    if (earlyStop.signal.aborted || (isLate && (mayStayDown || !(await longWait?.extend())))) {
-      const seconds = Math.round((longWait?.elapsedMs ?? 0) / 1000);
-      const summary = `${seconds} s after all faults were healed, replicas had not caught up (${lag})`;
-      return { scope: 'node', cause, summary };
-    }
-    if (isLate || polls % pollsPerUpdate === 0) await sendUpdates();
-    await test.clock.sleep(pollIntervalMs);
+  let withoutFollower: OutageReport | undefined;
+  let isLate = false;
+  const lag = await waitForStep(context, {
+    async findMissing({ count, deadline }) {
+      const sample = await observer.look();
+      const behind = listLagging(sample, targets);
+      if (behind.length === 0) return null;
+      const found = behind.map(({ description }) => description).join('; ');
+      if (count === pollsPerUpdate && test.plan.operations === undefined) {
+        idleLag = found;
+        withoutFollower = await readWithoutOneOf(context, listCurrentFollowers(sample, behind));
+      }
+      isLate = deadline.hasPassed();
+      return withoutFollower === undefined ? found : null;
+    },
+    async pause({ count }) {
+      if (isLate || count % pollsPerUpdate === 0) await sendUpdates();
+      await test.clock.sleep(pollIntervalMs);
+    },
+    timeoutMs: getRecoveryTimeoutMs(test.plan.world, test.system.traits),
+    retryMs: mayLoseNodes(context) ? undefined : 0,
+    signal: earlyStop.signal,
+  });
+  if (withoutFollower !== undefined) {
+    const summary = `replicas had not caught up (${idleLag}), and ${withoutFollower.summary}`;
+    return { ...withoutFollower, cause, summary };
   }
+  if (lag !== null) {
+    const seconds = Math.round((longWait?.elapsedMs ?? 0) / 1000);
+    const summary = `${seconds} s after all faults were healed, replicas had not caught up (${lag})`;
+    return { scope: 'node', cause, summary };
+  }
+  // A real replica may only have been slow.
+  if (idleLag !== undefined && test.plan.hasOpaqueNodes)
+    longWait?.findings.push(reportIdleLag(context, idleLag));
+  return undefined;
 }
 
 function reportIdleLag(context: RunContext, lag: string): RunFinding {
