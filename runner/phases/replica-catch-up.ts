@@ -5,6 +5,7 @@ import { mayLoseNodes } from './readiness.ts';
 import type { Test } from '../test.ts';
 import type { RunContext } from '../run-context.ts';
 import { type PhaseOutcome, finishPhase, unfinished } from './outcomes.ts';
+import { waitForStep } from './wait.ts';
 
 /**
  * Replicas may take this long without progress. The time begins again whenever the total lag
@@ -34,22 +35,27 @@ export async function waitForReplicas(context: RunContext): Promise<PhaseOutcome
   const { test, cluster, observer, earlyStop } = context;
   if (earlyStop.violated()) return unfinished;
   if (!hasQuiescence(cluster) || test.plan.hasOpaqueNodes) return finishPhase(null);
-  const { clock } = test;
   // A node with a damaged disk may never catch up.
   const needsAll = !mayLoseNodes(context);
-  for (let [minLag, deadlineNs] = [Infinity, clock.nowNs() + restDeadlineMs * 1e6]; ;) {
-    const statusSample = await observer.look();
-    const behind = listLaggingMembers(statusSample);
-    if (behind.length === 0 || !needsAll) break;
-    // With one entry per message, a long log takes a long time.
-    const lag = measureLag(statusSample);
-    if (lag < minLag) [minLag, deadlineNs] = [lag, clock.nowNs() + restDeadlineMs * 1e6];
-    if (clock.nowNs() > deadlineNs) {
-      return finishPhase(
-        `${restDeadlineMs / 1000} s after the last operation replicas had not caught up: ${behind.join('; ')}`,
-      );
-    }
-    await clock.sleep(pollIntervalMs);
+  let minLag = Infinity;
+  const behind = await waitForStep(context, {
+    async findMissing({ deadline }) {
+      const statusSample = await observer.look();
+      const lagging = listLaggingMembers(statusSample);
+      if (lagging.length === 0 || !needsAll) return null;
+      // With one entry per message, a long log takes a long time.
+      const lag = measureLag(statusSample);
+      if (lag < minLag) deadline.renew();
+      minLag = Math.min(minLag, lag);
+      return lagging;
+    },
+    pause: pollIntervalMs,
+    timeoutMs: restDeadlineMs,
+  });
+  if (behind !== null) {
+    return finishPhase(
+      `${restDeadlineMs / 1000} s after the last operation replicas had not caught up: ${behind.join('; ')}`,
+    );
   }
   cluster.atRest();
   return finishPhase(null);
