@@ -18,6 +18,7 @@ import type { RunContext } from '../../run-context.ts';
 import { readKeysOnEveryNode } from '../key-reads.ts';
 import { getRecoveryTimeoutMs } from '../../../core/cluster/world-traits.ts';
 import { mustKeepData } from '../stored-data.ts';
+import { waitForStep } from '../wait.ts';
 import { readAfterFailedCalls } from './after-failed-calls.ts';
 import { assessFailover } from './failover-evidence.ts';
 import { whileStopped } from './late-faults.ts';
@@ -128,9 +129,11 @@ async function listStoppableNodes(context: RunContext): Promise<readonly Node[]>
 }
 
 /** Gives up silently, because the reads then show whether the nodes serve. */
-async function waitForLeader({ test, recorder, observer }: RunContext): Promise<void> {
-  const deadlineNs =
-    recorder.nowNs() + getRecoveryTimeoutMs(test.plan.world, test.system.traits) * 1e6;
-  while (!isSettledByMajority(await observer.look()) && recorder.nowNs() < deadlineNs)
-    await test.clock.sleep(pollIntervalMs);
+async function waitForLeader(context: RunContext): Promise<void> {
+  const { test, observer } = context;
+  await waitForStep(context, {
+    findMissing: async () => (isSettledByMajority(await observer.look()) ? null : 'a leader'),
+    pause: pollIntervalMs,
+    timeoutMs: getRecoveryTimeoutMs(test.plan.world, test.system.traits),
+  });
 }
