@@ -9,6 +9,7 @@ import { type Recorder, createRecorder, noSink } from '../recorder.ts';
 import { type RunContext, createPhaseSource, getGenerators } from '../run-context.ts';
 import { drainBacklog } from './drain-backlog.ts';
 import { type KeyReadResult, readKeysOnEveryNode } from './key-reads.ts';
+import { waitForStep } from './wait.ts';
 
 /** How the wait for an eventual guarantee ended. */
 export interface Settling {
@@ -225,8 +226,6 @@ async function assess(
   return mayHoldLater && results.size > 0 ? null : 'abandoned';
 }
 
-const finalOperationsDeadlineMs = 30_000;
-
 /**
  * Runs the workload's final generator, if it has one. With `retry` it starts over for as long as no
  * operation succeeds: the leader may have stepped down before the first request arrived.
@@ -237,19 +236,20 @@ async function runFinalOperations(context: RunContext, retry: boolean): Promise<
   const before = { ...recorder.counts };
   const hasOnlyFailed = ({ ok, fail, info }: Recorder['counts']): boolean =>
     ok === before.ok && fail + info > before.fail + before.info;
-  let endNs = clock.nowNs() + finalOperationsDeadlineMs * 1e6;
-  for (;;) {
-    const generator = getGenerators(context).finalGenerator?.(plan, recorder.history());
-    if (generator === undefined) return;
-    const source = createPhaseSource(context, 'final', generator);
-    const cancel = clock.after((endNs - clock.nowNs()) / 1e6, () => source.stop());
-    await exhaustSource(source, context).finally(cancel);
-    if (!retry || !hasOnlyFailed(recorder.counts) || earlyStop.violated()) return;
-    await workers.extendTimeout();
-    await workers.rotate();
-    endNs += await drainBacklog(context);
-    if (clock.nowNs() >= endNs) return;
-  }
+  await waitForStep(context, {
+    async findMissing({ deadline }) {
+      const generator = getGenerators(context).finalGenerator?.(plan, recorder.history());
+      if (generator === undefined) return null;
+      const source = createPhaseSource(context, 'final', generator);
+      const cancel = clock.after(deadline.leftNs / 1e6, () => source.stop());
+      await exhaustSource(source, context).finally(cancel);
+      if (!retry || !hasOnlyFailed(recorder.counts) || earlyStop.violated()) return null;
+      await workers.extendTimeout();
+      await workers.rotate();
+      deadline.postpone(await drainBacklog(context));
+      return 'a success';
+    },
+  });
 }
 
 /**
