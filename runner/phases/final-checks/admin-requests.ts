@@ -4,7 +4,7 @@ import type { AdministrationResult } from '../../../core/system/system.ts';
 import { findLeader } from '../../observer.ts';
 import { type CheckContext, pollIntervalMs, pollStatuses } from './check-context.ts';
 import { minTimeoutMs, minTimeoutRatio, probeTimeoutMs } from './probes.ts';
-import { deadlineMs } from './serving.ts';
+import { recoveryStepMs } from '../../../core/cluster/world-traits.ts';
 
 /** As long as the membership fault has to heal: a new member may have a long log to copy. */
 const changeDeadlineMs = 60_000;
@@ -89,7 +89,7 @@ export async function waitForEffect(
   context: CheckContext,
   describe: (sample: StatusSample) => string | null,
 ): Promise<string | null> {
-  const wrong = describe(await pollStatuses(context, (sample) => describe(sample) === null));
+  const wrong = await pollStatuses(context, describe);
   if (wrong === null || context.earlyStop.signal.aborted) return null;
-  return `${wrong} ${deadlineMs / 1000} s after the acknowledgement`;
+  return `${wrong} ${recoveryStepMs / 1000} s after the acknowledgement`;
 }

@@ -4,7 +4,7 @@ import type { Rng } from '../../../core/math/rng.ts';
 import { findMembers } from '../../observer.ts';
 import type { RunContext } from '../../run-context.ts';
 import type { Prober } from './probes.ts';
-import { deadlineMs } from './serving.ts';
+import { waitForStep } from '../wait.ts';
 
 /** The context of a check that changes the healed cluster. */
 export interface CheckContext extends RunContext {
@@ -34,15 +34,14 @@ export function chooseProbedNodes(nodes: readonly Node[], rng: Rng): readonly No
   return nodes.length <= maxProbedNodes ? nodes : rng.shuffle(nodes).slice(0, maxProbedNodes);
 }
 
-/** Polls the nodes until the condition holds or the deadline passes. Resolves with the last sample. */
-export async function pollStatuses(
-  { test: { clock }, observer, earlyStop }: Pick<RunContext, 'test' | 'observer' | 'earlyStop'>,
-  isDone: (sample: StatusSample) => boolean,
-): Promise<StatusSample> {
-  const endNs = clock.nowNs() + deadlineMs * 1e6;
-  for (;;) {
-    const sample = await observer.look();
-    if (isDone(sample) || earlyStop.signal.aborted || clock.nowNs() >= endNs) return sample;
-    await clock.sleep(pollIntervalMs);
-  }
+/** Polls the nodes until `describe` finds nothing missing. Resolves with null, or with its last description. */
+export function pollStatuses(
+  context: Pick<RunContext, 'test' | 'observer' | 'earlyStop'>,
+  describe: (sample: StatusSample) => string | null,
+): Promise<string | null> {
+  return waitForStep(context, {
+    findMissing: async () => describe(await context.observer.look()),
+    pause: pollIntervalMs,
+    signal: context.earlyStop.signal,
+  });
 }

@@ -1,6 +1,5 @@
 import type { Link, Node } from '../../../core/cluster/cluster.ts';
 import type { StatusSample } from '../../../core/faults/nemesis.ts';
-import { listLeaders } from '../../observer.ts';
 import { type CheckContext, chooseProbedNodes, pollStatuses } from './check-context.ts';
 import { findServiceFailure } from './serving.ts';
 
@@ -24,7 +23,8 @@ export async function findFailoverFailure(
   if (members.length < 3 || kinds.length === 0) return null;
 
   // A system need not tolerate a fault while it is still repairing the previous one.
-  const leaders = listLeaders(await pollStatuses(context, isRedundant));
+  await pollStatuses(context, (sample) => (isRedundant(sample) ? null : 'redundancy'));
+  const leaders = context.observer.leaders();
   const leading = members.filter(({ id }) => leaders.includes(id));
   const target = rng.pick(leading.length > 0 && rng.float() < 0.5 ? leading : members);
   const others = members.filter((node) => node !== target);
