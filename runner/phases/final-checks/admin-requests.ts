@@ -2,6 +2,7 @@ import type { StatusSample } from '../../../core/faults/nemesis.ts';
 import type { Administration } from '../../../core/protocol/protocol.ts';
 import type { AdministrationResult } from '../../../core/system/system.ts';
 import { findLeader } from '../../observer.ts';
+import { waitForStep } from '../wait.ts';
 import { type CheckContext, pollIntervalMs, pollStatuses } from './check-context.ts';
 import { minTimeoutMs, minTimeoutRatio, probeTimeoutMs } from './probes.ts';
 import { recoveryStepMs } from '../../../core/cluster/world-traits.ts';
@@ -22,23 +23,22 @@ export async function requestUntilDone(
   context: CheckContext,
   request: Administration,
 ): Promise<Completion> {
-  const { clock } = context.test;
-  const endNs = clock.nowNs() + changeDeadlineMs * 1e6;
   let lostResponse: string | null = null;
-  for (;;) {
-    const sending = sendToLeader(context, request);
-    const wasIdle = await wasMostlyIdle(context, sending);
-    const { kind, response } = await sending;
-    if (kind === 'done' || context.earlyStop.signal.aborted) {
-      return { failure: null, lostResponse };
-    }
-    if (kind === 'unknown' && wasIdle) lostResponse = response;
-    if (clock.nowNs() >= endNs) {
-      const failure = `no node acknowledged it within ${changeDeadlineMs / 1000} s (last error of ${response})`;
-      return { failure, lostResponse };
-    }
-    await clock.sleep(pollIntervalMs);
-  }
+  const lastError = await waitForStep(context, {
+    async findMissing() {
+      const sending = sendToLeader(context, request);
+      const wasIdle = await wasMostlyIdle(context, sending);
+      const { kind, response } = await sending;
+      if (kind === 'done' || context.earlyStop.signal.aborted) return null;
+      if (kind === 'unknown' && wasIdle) lostResponse = response;
+      return response;
+    },
+    pause: pollIntervalMs,
+    timeoutMs: changeDeadlineMs,
+  });
+  if (lastError === null) return { failure: null, lostResponse };
+  const failure = `no node acknowledged it within ${changeDeadlineMs / 1000} s (last error of ${lastError})`;
+  return { failure, lostResponse };
 }
 
 /** Sends one request to the leader, or to any member if there is none. */
