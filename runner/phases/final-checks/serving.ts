@@ -1,5 +1,7 @@
 import type { Node } from '../../../core/cluster/cluster.ts';
+import { recoveryStepMs } from '../../../core/cluster/world-traits.ts';
 import type { RunContext } from '../../run-context.ts';
+import { waitForStep } from '../wait.ts';
 import type { ProbeKind, ProbeResult, Prober } from './probes.ts';
 
 /** What some nodes must do within the deadline. */
@@ -10,7 +12,6 @@ export interface Service {
   readonly isOneEnough?: boolean;
 }
 
-export const deadlineMs = 30_000;
 const retryDelayMs = 100;
 
 /**
@@ -29,36 +30,39 @@ export async function findServiceFailure(
 }
 
 async function probeUntilServed(
-  { test: { clock, plan }, earlyStop }: Pick<RunContext, 'test' | 'earlyStop'>,
+  { test, earlyStop }: Pick<RunContext, 'test' | 'earlyStop'>,
   prober: Prober,
   { nodes, kind, isOneEnough = false }: Service & { readonly kind: ProbeKind },
 ): Promise<string | null> {
-  const mayReject = kind === 'unsupported' || plan.settings.forward === 'off';
-  const endNs = clock.nowNs() + deadlineMs * 1e6;
+  const mayReject = kind === 'unsupported' || test.plan.settings.forward === 'off';
   const responded = new Set<Node>();
   let isServed = kind === 'unsupported';
   const isOver = (node: Node): boolean =>
     earlyStop.signal.aborted || (isServed && (isOneEnough || responded.has(node)));
-  const probe = async (node: Node): Promise<ProbeResult> => {
-    for (;;) {
-      const result = await prober.send(node, kind);
-      const { status } = result;
-      isServed ||= status === 'served';
-      if (status === 'served' || (status === 'rejected' && mayReject)) responded.add(node);
-      if (isOver(node) || clock.nowNs() >= endNs) return result;
-      await clock.sleep(retryDelayMs);
-      if (isOver(node)) return result;
-    }
-  };
-  const results = await Promise.all(nodes.map(async (node) => ({ node, ...(await probe(node)) })));
+  const probe = (node: Node): Promise<(ProbeResult & { readonly node: Node }) | null> =>
+    waitForStep(
+      { test },
+      {
+        async findMissing({ count }) {
+          if (count > 1 && isOver(node)) return null;
+          const result = await prober.send(node, kind);
+          const { status } = result;
+          isServed ||= status === 'served';
+          if (status === 'served' || (status === 'rejected' && mayReject)) responded.add(node);
+          return isOver(node) ? null : { ...result, node };
+        },
+        pause: retryDelayMs,
+      },
+    );
+  const results = await Promise.all(nodes.map(probe));
 
-  const failed = results.filter(({ node }) => !isOver(node));
+  const failed = results.filter((result) => result !== null).filter(({ node }) => !isOver(node));
   const first = failed.find(({ node }) => !responded.has(node)) ?? failed[0];
   if (first === undefined || failed.some(({ elapsedMs }) => prober.mayBeSlow(elapsedMs))) {
     return null;
   }
   const { node, error } = first;
-  const within = `within ${deadlineMs / 1000} s`;
+  const within = `within ${recoveryStepMs / 1000} s`;
   if (kind === 'unsupported') {
     return `${node.id} did not reject an unsupported operation ${within} (last error: ${error})`;
   }
