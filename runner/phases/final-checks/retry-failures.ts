@@ -2,9 +2,10 @@ import { type Op, isFaultEvent } from '../../../core/history/event.ts';
 import type { History } from '../../../core/history/history.ts';
 import { isError } from '../../../core/history/reason.ts';
 import type { Verdict } from '../../../core/verdict/verdict.ts';
+import { recoveryStepMs } from '../../../core/cluster/world-traits.ts';
 import type { RunContext } from '../../run-context.ts';
+import { waitForStep } from '../wait.ts';
 
-const deadlineMs = 30_000;
 const retryDelayMs = 20;
 /** The operations with the longest series of errors are the ones that may be stuck. */
 const maxRetriedOperations = 8;
@@ -25,20 +26,25 @@ export async function retryFailedOperations(context: RunContext): Promise<Verdic
   // The worker that succeeded last goes first, since its node may be the only one that serves.
   let worker = 0;
   for (const op of failed) {
-    const endNs = clock.nowNs() + deadlineMs * 1e6;
     const untried = new Set(workers.nodes);
-    for (let attempts = 1; !earlyStop.signal.aborted; attempts++) {
-      const node = workers.nodeOf(worker);
-      const outcome = await workers.send(worker, op);
-      if (outcome.phase === 'ok' || outcome.reason === 'mismatch') break;
-      untried.delete(node);
-      if (untried.size === 0 && clock.nowNs() >= endNs) {
-        return describeFailure(op, attempts, `${node}: ${outcome.error}`);
-      }
-      worker = (worker + 1) % plan.concurrency;
-      if (worker === 0) await workers.rotate();
-      await clock.sleep(retryDelayMs);
-    }
+    const failure = await waitForStep(context, {
+      async findMissing({ count, deadline }) {
+        if (earlyStop.signal.aborted) return null;
+        const node = workers.nodeOf(worker);
+        const outcome = await workers.send(worker, op);
+        if (outcome.phase === 'ok' || outcome.reason === 'mismatch') return null;
+        untried.delete(node);
+        // Every node gets an attempt, however long the others have taken.
+        if (untried.size > 0 && deadline.hasPassed()) deadline.renew(retryDelayMs);
+        return describeFailure(op, count, `${node}: ${outcome.error}`);
+      },
+      async pause() {
+        worker = (worker + 1) % plan.concurrency;
+        if (worker === 0) await workers.rotate();
+        await clock.sleep(retryDelayMs);
+      },
+    });
+    if (failure !== null) return failure;
   }
   return null;
 }
@@ -75,7 +81,7 @@ function describeFailure({ op, key }: Op, attempts: number, lastError: string): 
   return {
     checker: 'recovery',
     valid: 'invalid',
-    summary: `no ${what} succeeded within ${deadlineMs / 1000} s on the healed and idle cluster (${attempts} attempts; the last on ${lastError})`,
+    summary: `no ${what} succeeded within ${recoveryStepMs / 1000} s on the healed and idle cluster (${attempts} attempts; the last on ${lastError})`,
     details: { failing: [{ op, ...(key === undefined ? {} : { key }), attempts, lastError }] },
   };
 }
