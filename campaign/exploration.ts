@@ -1,6 +1,6 @@
 import { plural } from '../reports/format.ts';
 import { UsageError } from '../core/failure.ts';
-import { getNodeTraits } from '../core/cluster/world-traits.ts';
+import { getNodeKind } from '../core/cluster/world-traits.ts';
 import type { ProgressOptions } from '../api/progress-options.ts';
 import { type SeedCoverage, selectParents } from './breeding.ts';
 import { parseCombinationFlags } from './campaign-plan.ts';
@@ -39,7 +39,7 @@ export async function exploreSeeds(
 function canBreed(planner: Planner): boolean {
   const { simulation: { coveragePoints = [] } = {} } = planner.parts.system;
   const hasSwarm = parseCombinationFlags(planner.combination).get('swarm') !== 'off';
-  return getNodeTraits(planner.planFor(0)).hasVisibleState && hasSwarm && coveragePoints.length > 0;
+  return getNodeKind(planner.planFor(0)) === 'protocol' && hasSwarm && coveragePoints.length > 0;
 }
 
 async function exploreCombination(

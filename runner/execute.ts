@@ -15,6 +15,7 @@ import { type Clients, connectClients } from './phases/connect-clients.ts';
 import { type Recording, finishRecording, startRecording } from './phases/recording.ts';
 import { recoverFromFaults } from './phases/after-faults.ts';
 import { Termination, abandonAfterTermination } from '../core/concurrent/termination.ts';
+import { getNodeKind } from '../core/cluster/world-traits.ts';
 
 export interface ExecutionListener extends RunListener {
   /** Called with what was recorded before the cluster stops, also if the harness has failed. */
@@ -74,7 +75,7 @@ async function runPhases(
   const run = startRecording(ready, sink, cleanup);
   const { test, listener } = run;
   // A simulated second can take many real ones, and the seed repeats the run anyway.
-  const graceMs = test.world.time === undefined ? terminationGraceMs : 0;
+  const graceMs = getNodeKind(test.plan) === 'real' ? terminationGraceMs : 0;
   try {
     const finished = await abandonAfterTermination(
       listener.signal,

@@ -28,6 +28,7 @@ import type { Aftermath } from './phases/after-faults.ts';
 import type { Measurements, Recording } from './phases/recording.ts';
 import { checkLeaderReports } from './leader-reports/check.ts';
 import type { JudgedVerdict } from './findings/findings.ts';
+import { getNodeKind } from '../core/cluster/world-traits.ts';
 
 /** Everything that a test recorded, before it is checked. */
 export interface Execution extends Measurements {
@@ -138,7 +139,7 @@ export function collectFailedStart(
 ): Execution {
   const empty = createEmptyExecution(cluster, earlyStop, notReady);
   // The run's clock has never started, so the times of the crashes count back from now.
-  const origin = test.plan.hasOpaqueNodes && { originNs: test.clock.nowNs() };
+  const origin = getNodeKind(test.plan) === 'program' && { originNs: test.clock.nowNs() };
   const logs = logEnds.length > 0 && { logs: { gaps: [], warnings: logEnds } };
   return {
     ...empty,

@@ -4,7 +4,7 @@ import { getRoleInfo } from '../../core/protocol/protocol.ts';
 import type { Run } from '../../core/run/run.ts';
 import { defaultOf } from '../../core/options/settings.ts';
 import type { System } from '../../core/system/system.ts';
-import { getNodeTraits } from '../../core/cluster/world-traits.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import { nemeses } from '../../nemesis/index.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import type { Explanation } from '../../reports/explanation/explanation.ts';
@@ -36,17 +36,16 @@ export async function explainRun(
   const { plan, path } = run;
   const scene = createScene(run);
   if (scene === null) return null;
-  const { hasVisibleState } = getNodeTraits(plan);
+  const isProtocol = getNodeKind(plan) === 'protocol';
   // A user's system file is code, which is not loaded only to list its settings.
-  const mayLoad = canSimulate && (hasVisibleState || plan.systemFile === undefined);
+  const mayLoad = canSimulate && (isProtocol || plan.systemFile === undefined);
   const parts = mayLoad ? await loadParts(plan).catch(() => null) : null;
   const records = {
     ...run,
     nemeses: new Map(Object.entries(parts === null ? nemeses : getNemeses(parts.system))),
     settings: parts === null ? [] : listChangedSettings(run, parts.system),
   };
-  if (!hasVisibleState)
-    return explain({ ...records, logs: [...readNodeLogs(join(path, historyFile))] });
+  if (!isProtocol) return explain({ ...records, logs: [...readNodeLogs(join(path, historyFile))] });
   if (parts === null) return explain(records);
   const trace = await traceSimulation(run, parts, scene);
   const { invariants = [], behaviorInvariants = [] } = parts.system.simulation ?? {};

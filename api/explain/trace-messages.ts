@@ -2,7 +2,7 @@ import type { History } from '../../core/history/history.ts';
 import type { Run } from '../../core/run/run.ts';
 import { sameData } from '../../core/collections/same-data.ts';
 import { nodeIds } from '../../core/cluster/node-id.ts';
-import { getNodeTraits } from '../../core/cluster/world-traits.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import type { MessageRecord } from '../../reports/messages/message-record.ts';
 import { createMessageCollector } from '../../reports/messages/collect.ts';
 import { findEvidenceRegions } from '../../reports/operations/evidence-regions.ts';
@@ -27,7 +27,7 @@ export interface ProtocolRecording {
  */
 export async function recordProtocol(run: Run): Promise<ProtocolRecording | null> {
   const { plan, results } = run;
-  if (!getNodeTraits(plan).hasVisibleState || results.valid !== 'invalid') return null;
+  if (getNodeKind(plan) !== 'protocol' || results.valid !== 'invalid') return null;
   const regions = findEvidenceRegions(run).slice(0, maxWindows);
   const collector = createMessageCollector(regions, nodeIds(plan.nodes));
   const recorder = new TimelineRecorder(findFocus(run), collector);

@@ -20,7 +20,7 @@ import { type FaultOptions, chooseFaults } from './choose-faults.ts';
 import { parseDuration } from '../durations.ts';
 import { toClientName } from '../../systems/custom/clients/client-call.ts';
 import { UsageError, blameInput } from '../../core/failure.ts';
-import { getNodeTraits, worldTraits } from '../../core/cluster/world-traits.ts';
+import { worldTraits, hasLogs, getNodeKind } from '../../core/cluster/world-traits.ts';
 import { assertLoadBalancerSupported } from '../../worlds/load-balancer/compatibility.ts';
 import { hasSameDialect, listMissingOperations } from '../registry/workload-support.ts';
 import { type Parts, listSupportedWorkloads } from '../registry/parts.ts';
@@ -151,7 +151,7 @@ function chooseSwarm(
   const { swarm = 'off', ancestors = [], seed } = options;
   if (swarm === 'off') return null;
   const planned = planNodes(system, world);
-  const { hasVisibleState } = getNodeTraits(planned);
+  const hasVisibleState = getNodeKind(planned) === 'protocol';
   const defaultNodes = Math.min(getDefaultNodes(system), hasVisibleState ? Infinity : 5);
   const hints = hasVisibleState ? system.simulation?.campaign : undefined;
   const isWide = swarm === 'wide';
@@ -347,7 +347,7 @@ function planLogViolations(
   world: WorldName,
   sources: readonly string[] = [],
 ): Pick<Plan, 'logViolations'> {
-  if (sources.length > 0 && !getNodeTraits(planNodes(system, world)).hasLogs) {
+  if (sources.length > 0 && !hasLogs(planNodes(system, world))) {
     throw new UsageError(
       `expected --log-violation only for real or simulated programs that dtest starts, got the system "${system.name}" in --world ${formatWorld(world)}; leave it out`,
     );

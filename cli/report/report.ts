@@ -8,7 +8,7 @@ import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { resultsFile, writeJson } from '../../results/run-directory.ts';
 import { rejectHistoryFileOptions } from '../../api/check/settings.ts';
 import { UsageError } from '../../core/failure.ts';
-import { getNodeTraits } from '../../core/cluster/world-traits.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import { isHistoryFile } from '../../api/run/history-file.ts';
 import { reportBench } from './bench-report.ts';
 import { type HistoryReportRequest, reportHistory } from './history-report.ts';
@@ -78,7 +78,7 @@ async function reportRun(
   const problems = await renderReports(run, saved.directory);
   const lacksTrace =
     !canSimulate &&
-    getNodeTraits(run.plan).hasVisibleState &&
+    getNodeKind(run.plan) === 'protocol' &&
     results.valid === 'invalid' &&
     !('messages' in run);
   const notes = lacksTrace ? [`the simulation was not repeated: ${refusal}`] : [];

@@ -58,18 +58,23 @@ export function getRecoveryTimeoutMs(
   return Math.max(worldTraits[world].recoveryTimeoutMs, startTimeoutMs);
 }
 
-/** What dtest can see of a run's nodes, which depends on both the world and the system. */
-export interface NodeTraits {
-  /** Whether dtest calls the nodes' code, and so sees their states, messages and exceptions. */
-  readonly hasVisibleState: boolean;
-  /** Whether the nodes are programs whose output dtest collects and searches. */
-  readonly hasLogs: boolean;
+/**
+ * The kinds of nodes, which depend on both the world and the system.
+ *
+ * - `real`: processes, containers or pods, in real time.
+ * - `program`: processes in the simulator. dtest sees their exits and logs, as on real nodes.
+ * - `protocol`: step functions in the simulator. dtest sees their states, messages and exceptions.
+ */
+export type NodeKind = 'real' | 'program' | 'protocol';
+
+export function getNodeKind(plan: Pick<Plan, 'world' | 'hasOpaqueNodes'>): NodeKind {
+  if (plan.hasOpaqueNodes === true) return 'program';
+  return worldTraits[plan.world].hasRealProcesses ? 'real' : 'protocol';
 }
 
-export function getNodeTraits(plan: Pick<Plan, 'world' | 'hasOpaqueNodes'>): NodeTraits {
-  const { hasRealProcesses, startsNodes } = worldTraits[plan.world];
-  const hasVisibleState = !hasRealProcesses && plan.hasOpaqueNodes !== true;
-  return { hasVisibleState, hasLogs: startsNodes && !hasVisibleState };
+/** Whether the nodes are programs whose output dtest collects and searches. */
+export function hasLogs(plan: Pick<Plan, 'world' | 'hasOpaqueNodes'>): boolean {
+  return worldTraits[plan.world].startsNodes && getNodeKind(plan) !== 'protocol';
 }
 
 /**

@@ -10,6 +10,7 @@ import type { Test } from '../test.ts';
 import { sendInBursts } from './bursts.ts';
 import type { ClientGate } from './client-gate.ts';
 import { ServingWorkers } from './serving-workers.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 
 export type ResumeStage = NonNullable<PlannedOperation['stage']>;
 
@@ -46,7 +47,7 @@ export function createWorkloadDriver(
   let resumedUntilNs: number | undefined;
   let resumptions = 0;
   const endNs = (): number => resumedUntilNs ?? findMainEndNs(test, faults);
-  const isRealTime = test.world.time === undefined;
+  const isRealTime = getNodeKind(test.plan) === 'real';
   const listed = listPlanned(plan);
   const replayed = listed && isRealTime ? keepInStep(listed, faults.lagNs) : listed;
   const clientOperations = test.system.driver.operations;
@@ -55,8 +56,8 @@ export function createWorkloadDriver(
   const operations =
     replayed ?? paceMainPhase(plan, gate ? reportAim(generate(), gate) : generate());
   // For a simulated protocol, the order of the draws is part of what a seed reproduces.
-  const isProgram = isRealTime || plan.hasOpaqueNodes === true;
-  const isPaced = plan.rate > 0 && plan.operations === undefined && isProgram;
+  const isPaced =
+    plan.rate > 0 && plan.operations === undefined && getNodeKind(plan) !== 'protocol';
   const createSource = isPaced ? createPacedSource : createOpSource;
   const main = createPhaseSource(context, 'main', timeLimit(endNs, operations), {
     maxOps: plan.ops,
@@ -90,14 +91,14 @@ function createServingSource(options: OpSourceOptions): OpSource {
  * continues until that fault is over, within a limit.
  */
 export function findMainEndNs(
-  { plan, world, nemeses }: Pick<Test, 'plan' | 'world' | 'nemeses'>,
+  { plan, nemeses }: Pick<Test, 'plan' | 'nemeses'>,
   faults: FaultProgress,
 ): number {
   const timeNs = plan.timeMs * 1e6;
   // A replay ends with its last operation, for which a slower system needs longer.
   if (plan.operations !== undefined && plan.ops > 0) return 2 * timeNs + maxPostponementNs;
   const endNs = timeNs + Math.min(faults.postponedNs(), Math.max(timeNs, maxPostponementNs));
-  if (world.time !== undefined || !faults.isKindPending()) return endNs;
+  if (getNodeKind(plan) !== 'real' || !faults.isKindPending()) return endNs;
   // Ambushes get only the grace period, because each of them would wait in vain for a slow failover.
   const serial = plan.faults.filter(
     ({ isSerial, kind, until }) =>

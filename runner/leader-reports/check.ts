@@ -1,7 +1,7 @@
 import { hasDataDirectory } from '../../core/cluster/real-node.ts';
 import type { RunFinding } from '../../core/verdict/finding.ts';
 import { findRespondingNode, operationsOf } from '../../core/history/history.ts';
-import { getNodeTraits } from '../../core/cluster/world-traits.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import { isUpdate, listReads } from '../clients/operation-kinds.ts';
 import {
   type JudgedVerdict,
@@ -24,7 +24,7 @@ const checker = 'leader-reports';
 export function createReportLog({ plan, system: { driver, traits } }: Test): ReportLog | undefined {
   const { reportsLeader = false } = driver;
   // The invariants of a bundled system see every step.
-  if (!reportsLeader && getNodeTraits(plan).hasVisibleState) return undefined;
+  if (!reportsLeader && getNodeKind(plan) === 'protocol') return undefined;
   return (traits?.hasUniqueTerms ?? reportsLeader)
     ? new ReportLog(traits?.leaderReports)
     : undefined;

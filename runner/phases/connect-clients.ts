@@ -7,6 +7,7 @@ import type { ClusterContext, RunContext } from '../run-context.ts';
 import type { FailedStart } from './start-check.ts';
 import { findUnusedKeys } from '../clients/unused-keys.ts';
 import { createWorkers } from '../clients/workers.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 
 /** Clients that are ready to send the workload. */
 export interface Clients extends Pick<RunContext, 'workers' | 'readsAbsentKeys'> {
@@ -55,7 +56,7 @@ export async function connectClients(
   });
   cleanup.use(workers);
   // In real time, some clients take seconds to start, which must not count as the system's latency.
-  if (test.world.time === undefined) await workers.connect();
+  if (getNodeKind(test.plan) === 'real') await workers.connect();
   // Must finish before the workload, or a crash in its first operations would count as part of startup.
   const startupLogs = await readLogs(cluster.nodes, test);
   return { workers, firstKey, readsAbsentKeys, balancer, startupLogs };

@@ -8,7 +8,7 @@ import type { Recorder } from '../recorder.ts';
 import type { RunContext } from '../run-context.ts';
 import { isSharded } from '../shards.ts';
 import type { WorkSource } from '../clients/workers.ts';
-import { recoveryStepMs } from '../../core/cluster/world-traits.ts';
+import { recoveryStepMs, getNodeKind } from '../../core/cluster/world-traits.ts';
 import { type Attempt, Deadline, waitForStep } from './wait.ts';
 
 export interface KeyReadOptions {
@@ -93,7 +93,7 @@ export async function readKeysOnEveryNode(
       thorough = new Set(lagging.filter((node) => servers.includes(node)));
     }
     // Unread keys make a simulated run invalid, so Ctrl-C must not cut the attempts short there.
-    const isInterrupted = test.world.time === undefined && listener.signal?.aborted === true;
+    const isInterrupted = getNodeKind(test.plan) === 'real' && listener.signal?.aborted === true;
     const isDone =
       (thorough.size === 0 || forEveryNode.hasPassed()) && reading.unread().length === 0;
     hadDeadlinePassed = deadline.hasPassed();
@@ -196,7 +196,9 @@ class Reading {
     const { test, observer } = this.#context;
     // The newest keys may all be in one shard.
     const isOneGroup = !observer.statusSamples.slice(-1).some(isSharded);
-    return test.plan.hasOpaqueNodes === true && isOneGroup && this.#redirects.onlyRedirects(node);
+    return (
+      getNodeKind(test.plan) === 'program' && isOneGroup && this.#redirects.onlyRedirects(node)
+    );
   }
 
   countAnswered(): number {

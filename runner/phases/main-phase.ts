@@ -15,7 +15,7 @@ import { watchForViolation } from '../live-check.ts';
 import { listExitedByDesign } from '../monitor.ts';
 import type { RunContext } from '../run-context.ts';
 import { stabilizeNetwork } from './replica-catch-up.ts';
-import { getRecoveryTimeoutMs } from '../../core/cluster/world-traits.ts';
+import { getRecoveryTimeoutMs, getNodeKind } from '../../core/cluster/world-traits.ts';
 import { createRunControl } from './run-control.ts';
 
 export interface MainPhase {
@@ -86,7 +86,7 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
     if (
       plan.failFast === true &&
       test.workload.finalGenerator === undefined &&
-      test.world.time === undefined
+      getNodeKind(test.plan) === 'real'
     ) {
       earlyStop.onViolation();
       return;
@@ -140,9 +140,9 @@ function createTrackers({
   start,
   recorder: { nowNs },
 }: RunContext): { readonly pace: Pace; readonly updates: UpdatesInFlight } | undefined {
-  const { plan, clock, world, workload } = test;
+  const { plan, clock, workload } = test;
   const isExplicit = (plan.nemesisFile ?? plan.nemesisSchedule ?? plan.operations) !== undefined;
-  if (isExplicit || world.time !== undefined || plan.faults.length === 0) return undefined;
+  if (isExplicit || getNodeKind(plan) !== 'real' || plan.faults.length === 0) return undefined;
   const reads = listReads(workload.reads);
   return {
     pace: new Pace({

@@ -15,6 +15,7 @@ import type { EventSink } from '../test.ts';
 import type { Clients } from './connect-clients.ts';
 import type { StartedCluster } from './start-cluster.ts';
 import type { Aftermath } from './after-faults.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 
 /** A run whose operations, node statuses, processes and links are being recorded. */
 export interface Recording extends RunContext, Clients {
@@ -65,7 +66,7 @@ export function startRecording(
   });
   cleanup.use(observer);
   const logSampler =
-    test.world.time === undefined ? new LogSampler(cluster.nodes, test) : undefined;
+    getNodeKind(test.plan) === 'real' ? new LogSampler(cluster.nodes, test) : undefined;
   const watched = { test, cluster, recorder, start, logSampler };
   const monitor = monitorCluster(watched, ready.startupLogs, ready.logs);
   cleanup.use(monitor);

@@ -1,5 +1,5 @@
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { getNodeTraits } from '../../core/cluster/world-traits.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import { judge } from '../findings/judge.ts';
 import { type RunContext, getCircumstances } from '../run-context.ts';
 import type { KeyReadResult } from './key-reads.ts';
@@ -57,7 +57,7 @@ export function createRecoveryVerdict(context: RunContext, results: CheckResults
   }
   const summary = `no ${worst.op} succeeded within ${seconds} s after ${after} (${worst.attempts} attempts; the last on ${worst.lastError})`;
   // `reportOutage` has the outage of a program judged.
-  const isLasting = worst.isPersistent && getNodeTraits(plan).hasVisibleState;
+  const isLasting = worst.isPersistent && getNodeKind(plan) === 'protocol';
   const { status } = judge(
     { kind: 'outage', scope: 'cluster', isLasting },
     getCircumstances(context),

@@ -19,7 +19,7 @@ import {
 import type { RunContext } from '../run-context.ts';
 import type { WorkloadDriver } from '../clients/workload-driver.ts';
 import { sampleStates } from '../leader-reports/idle-states.ts';
-import { getNodeTraits } from '../../core/cluster/world-traits.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import { createRecoveryVerdict, describeOutage } from './recovery-verdict.ts';
 import { readAppliedTargets, waitForAppliedTargets } from './outages/applied-indexes.ts';
 import { findLastFault } from './outages/late-faults.ts';
@@ -72,7 +72,7 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
   const catchUp = await prepareCatchUp(context, driver);
   let lag: OutageReport | undefined;
   // Further updates can end the lag of a replica that would stay behind without them.
-  if (isReady() && test.plan.hasOpaqueNodes && test.plan.operations === undefined)
+  if (isReady() && getNodeKind(test.plan) === 'program' && test.plan.operations === undefined)
     lag = await catchUp();
   if (isReady() && !earlyStop.signal.aborted && (await shouldRestart(context))) {
     early = await settleBeforeRestart(context);
@@ -119,7 +119,7 @@ async function prepareCatchUp(
 ): Promise<() => Promise<OutageReport | undefined>> {
   const { test, recorder } = context;
   // `waitForReplicas` compares the states of a simulated protocol.
-  if (getNodeTraits(test.plan).hasVisibleState) return () => Promise.resolve(undefined);
+  if (getNodeKind(test.plan) === 'protocol') return () => Promise.resolve(undefined);
   const targets = await readAppliedTargets(context);
   return () =>
     waitForAppliedTargets(context, targets, async () => {

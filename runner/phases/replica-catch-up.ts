@@ -6,6 +6,7 @@ import type { Test } from '../test.ts';
 import type { RunContext } from '../run-context.ts';
 import { type PhaseOutcome, finishPhase, unfinished } from './outcomes.ts';
 import { waitForStep } from './wait.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 
 /**
  * Replicas may take this long without progress. The time begins again whenever the total lag
@@ -34,7 +35,7 @@ export function stabilizeNetwork({ clock }: Test, cluster: Cluster): void {
 export async function waitForReplicas(context: RunContext): Promise<PhaseOutcome> {
   const { test, cluster, observer, earlyStop } = context;
   if (earlyStop.violated()) return unfinished;
-  if (!hasQuiescence(cluster) || test.plan.hasOpaqueNodes) return finishPhase(null);
+  if (!hasQuiescence(cluster) || getNodeKind(test.plan) !== 'protocol') return finishPhase(null);
   // A node with a damaged disk may never catch up.
   const needsAll = !mayLoseNodes(context);
   let minLag = Infinity;

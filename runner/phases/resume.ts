@@ -14,7 +14,7 @@ import type { ResumeStage, WorkloadDriver } from '../clients/workload-driver.ts'
 import { mayLoseNodes } from './readiness.ts';
 import { observeStandbyRoles } from '../standbys.ts';
 import { type FailingNode, NodeService } from './node-service.ts';
-import { getNodeTraits } from '../../core/cluster/world-traits.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import { type Attempt, waitForStep } from './wait.ts';
 
 export interface ResumeOptions {
@@ -147,7 +147,7 @@ export async function resumeWorkload(
 /** A simulated protocol has final checks instead. */
 function listNodesThatMustServe(context: RunContext): readonly NodeId[] {
   const { test, cluster, observer, workers } = context;
-  if (getNodeTraits(test.plan).hasVisibleState || mayLoseNodes(context)) return [];
+  if (getNodeKind(test.plan) === 'protocol' || mayLoseNodes(context)) return [];
   const roles = observeStandbyRoles({ cluster, observer, traits: test.system.traits });
   return workers.nodes.filter((node) => !roles.some(({ nodes }) => nodes.includes(node)));
 }

@@ -1,7 +1,7 @@
 import type { Cluster } from '../../core/cluster/cluster.ts';
 import type { OpEvent } from '../../core/history/event.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { worldTraits } from '../../core/cluster/world-traits.ts';
+import { worldTraits, getNodeKind } from '../../core/cluster/world-traits.ts';
 import { findExitAtStart } from '../../core/cluster/incarnation.ts';
 import { getSimulatorLimits } from '../../core/simulation/simulator-limits.ts';
 import { UnsupportedUse } from '../../core/simulation/unsupported-use.ts';
@@ -50,7 +50,7 @@ export async function checkStart(context: ClusterContext): Promise<Start | Faile
   const { notReady, baseline, baselineEvents = [], presumesStandbys = false } = await checking;
   if (notReady !== null) {
     const crashes = await findExits(test, cluster.nodes);
-    const needsLogs = plan.hasOpaqueNodes === true && crashes.length === 0;
+    const needsLogs = getNodeKind(plan) === 'program' && crashes.length === 0;
     const logEnds = needsLogs ? await quoteLogEnds(cluster.nodes) : [];
     return { notReady, baseline, crashes, logEnds };
   }
@@ -78,7 +78,7 @@ interface Readiness {
 async function checkReadiness(context: ClusterContext): Promise<Readiness> {
   const { test, cluster, listener, earlyStop, meter } = context;
   const { plan, system } = test;
-  const timers = test.world.time === undefined ? test.clock : listener.realTimers;
+  const timers = getNodeKind(test.plan) === 'real' ? test.clock : listener.realTimers;
   using monitor = monitorStart(cluster.nodes, timers ?? test.clock, timers && listener.onNote);
   let presumesStandbys = false;
   const startListener = {
@@ -111,7 +111,7 @@ async function checkReadiness(context: ClusterContext): Promise<Readiness> {
     if (error instanceof NotReady && system.traits?.needsBaseline === true) {
       return { notReady: error.message, baseline: createNotReadyVerdict(error.message, test) };
     }
-    if (plan.hasOpaqueNodes === true && !hasExited && error instanceof Error)
+    if (getNodeKind(plan) === 'program' && !hasExited && error instanceof Error)
       error.message = [error.message, ...(await quoteLogEnds(cluster.nodes))].join('\n');
     throw error;
   }

@@ -2,6 +2,7 @@ import type { Cluster } from '../../core/cluster/cluster.ts';
 import { hasDataDirectory } from '../../core/cluster/real-node.ts';
 import type { RunContext } from '../run-context.ts';
 import { mayLoseNodes } from './readiness.ts';
+import { getNodeKind } from '../../core/cluster/world-traits.ts';
 
 /** Whether any node has written to its data directory. */
 export async function storesData(cluster: Cluster): Promise<boolean> {
@@ -23,7 +24,12 @@ export async function mustKeepData(context: RunContext): Promise<boolean> {
   // With an eventual guarantee, a node may lag after its restart.
   const isReadFinal =
     workload.finalReads !== undefined && plan.checkerOptions?.settleMs === undefined;
-  if (!plan.hasOpaqueNodes || plan.faults.length === 0 || !claimsToSurvive || !isReadFinal)
+  if (
+    getNodeKind(plan) !== 'program' ||
+    plan.faults.length === 0 ||
+    !claimsToSurvive ||
+    !isReadFinal
+  )
     return false;
   return storesData(cluster);
 }

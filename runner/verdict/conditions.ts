@@ -8,7 +8,7 @@ import {
 import { labelInvariant } from '../../core/protocol/display-labels.ts';
 import type { Plan, Results } from '../../core/run/run.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { getNodeTraits, requiresProgress } from '../../core/cluster/world-traits.ts';
+import { getNodeKind, requiresProgress } from '../../core/cluster/world-traits.ts';
 import type { FaultKinds } from '../../core/faults/fault-evidence.ts';
 import { detectBlindReads } from './blind-reads.ts';
 import { findMostCommonError } from './most-common-error.ts';
@@ -101,7 +101,7 @@ export const runConditions: readonly RunCondition[] = [
   allowChance(defineCheck('history-is-correct', checkHistory), hasTooFewResults),
   // No client of a simulated protocol reports a loss.
   defineCheck('no-data-was-lost', ({ plan, execution, reads }) =>
-    getNodeTraits(plan).hasVisibleState ? null : checkDataLoss(execution.history, reads),
+    getNodeKind(plan) === 'protocol' ? null : checkDataLoss(execution.history, reads),
   ),
   defineCheck('one-leader-remained', ({ execution }) => execution.splitBrain ?? null),
   defineCheck('no-protocol-threw', ({ plan, circumstances, execution }) =>
@@ -149,7 +149,7 @@ export const runConditions: readonly RunCondition[] = [
 
 /** An exception in a user's code is the likely cause of any anomaly, so it is reported first. */
 function countsExceptionsAsCrashes(plan: Plan): boolean {
-  return getNodeTraits(plan).hasVisibleState && plan.systemFile !== undefined;
+  return getNodeKind(plan) === 'protocol' && plan.systemFile !== undefined;
 }
 
 interface RunDecision {

@@ -8,7 +8,7 @@ import { decideRun } from './conditions.ts';
 import type { Execution } from '../execution.ts';
 import { type ExercisedOptions, summarizeExercised } from './exercised.ts';
 import { exitCodeOf } from '../../core/verdict/exit-codes.ts';
-import { getNodeTraits, worldTraits } from '../../core/cluster/world-traits.ts';
+import { getNodeKind, worldTraits } from '../../core/cluster/world-traits.ts';
 import { computePeriods } from './periods.ts';
 import { computeRunStats } from './stats.ts';
 import { checkThreshold, parseThreshold } from './thresholds.ts';
@@ -70,7 +70,7 @@ export async function evaluateRun(
   const circumstances = { plan, system, nemeses, windows: listFaultWindows(history) };
   // If the nodes' state is visible, invariants replace the search of their logs.
   const { verdicts: logVerdicts, warnings: logWarnings } = await analyzeLogs(
-    getNodeTraits(plan).hasVisibleState ? [] : [...logs],
+    getNodeKind(plan) === 'protocol' ? [] : [...logs],
     { ...execution, ...circumstances, outages: execution.outage?.findings },
   );
 

@@ -13,7 +13,7 @@ import type { StatusSample } from '../../../core/faults/nemesis.ts';
 import { findLeader, listLeaders } from '../../observer.ts';
 import { type RunContext, getCircumstances } from '../../run-context.ts';
 import { splitByShard } from '../../shards.ts';
-import { getRecoveryTimeoutMs } from '../../../core/cluster/world-traits.ts';
+import { getRecoveryTimeoutMs, getNodeKind } from '../../../core/cluster/world-traits.ts';
 import { mayLoseNodes } from '../readiness.ts';
 import type { RunFinding } from '../../../core/verdict/finding.ts';
 import { judge } from '../../findings/judge.ts';
@@ -93,7 +93,7 @@ export async function waitForAppliedTargets(
     return { scope: 'node', cause, summary };
   }
   // A real replica may only have been slow.
-  if (idleLag !== undefined && test.plan.hasOpaqueNodes)
+  if (idleLag !== undefined && getNodeKind(test.plan) === 'program')
     longWait?.findings.push(reportIdleLag(context, idleLag));
   return undefined;
 }

@@ -14,6 +14,7 @@ import { isRunViolated } from '../../live-check.ts';
 import { type LongWait, type RunContext, getCircumstances } from '../../run-context.ts';
 import { findLastFault, whileStopped } from './late-faults.ts';
 import { LivelockThrottle, countEvents } from './livelock-throttle.ts';
+import { getNodeKind } from '../../../core/cluster/world-traits.ts';
 
 /**
  * Five times the longest back-off of TCP and of gRPC, which is 120 s. With a shorter wait, a
@@ -62,7 +63,8 @@ export class RecoveryWait implements LongWait, Disposable {
     this.#startEvents = countEvents(context);
     this.#throttle = new LivelockThrottle(context);
     this.#totalMs =
-      system.traits?.recoveryTimeoutMs ?? (plan.hasOpaqueNodes ? defaultVirtualWaitMs : 0);
+      system.traits?.recoveryTimeoutMs ??
+      (getNodeKind(plan) === 'program' ? defaultVirtualWaitMs : 0);
   }
 
   get elapsedMs(): number {
@@ -83,7 +85,8 @@ export class RecoveryWait implements LongWait, Disposable {
     this.#throttle.isSuspended = false;
     if (this.#totalMs === 0 || signal.aborted) return false;
     // The wait could only add an outage to the violation, at the price of most of the run's CPU time.
-    if (test.plan.hasOpaqueNodes && !this.isOver) this.wasCutShort ||= await this.#isViolated();
+    if (getNodeKind(test.plan) === 'program' && !this.isOver)
+      this.wasCutShort ||= await this.#isViolated();
     if (this.wasCutShort) return false;
     await this.#restartFailedProcesses();
     const isOver = this.isOver;

@@ -2,7 +2,7 @@
 // lasted for the whole wait, whether threads hang at a lock, and which gaps the nodes have met.
 // `judge` then decides whether that is a violation, a doubt or excused.
 import type { RunFinding } from '../../../core/verdict/finding.ts';
-import { getNodeTraits } from '../../../core/cluster/world-traits.ts';
+import { getNodeKind } from '../../../core/cluster/world-traits.ts';
 import { type JudgedVerdict, reportGap, summarizeFindings } from '../../findings/findings.ts';
 import { judge } from '../../findings/judge.ts';
 import type { Outage } from '../../findings/observation.ts';
@@ -37,14 +37,15 @@ export async function reportOutage(
   found: OutageReport | undefined,
 ): Promise<JudgedVerdict | null> {
   const { test, longWait, earlyStop } = context;
-  if (getNodeTraits(test.plan).hasVisibleState) return null;
+  if (getNodeKind(test.plan) === 'protocol') return null;
   const findings = [...(longWait?.findings ?? [])];
   const outage = found ?? (await findMissingNodes(context));
   if (outage !== undefined && longWait?.wasCutShort === true) {
     findings.push(reportGap(`${outage.summary}; after a violation, dtest did not wait longer`));
   } else if (outage !== undefined && !(await isDownAfterCrash(context))) {
     const { isWaitOver = longWait?.isOver === true } = outage;
-    const isLasting = isWaitOver && test.plan.hasOpaqueNodes === true && !earlyStop.signal.aborted;
+    const isLasting =
+      isWaitOver && getNodeKind(test.plan) === 'program' && !earlyStop.signal.aborted;
     findings.push(await createFinding(context, outage, isLasting));
   }
   return summarizeFindings('liveness', findings);
