@@ -1,5 +1,5 @@
 import { getSimulatorLimits } from '../core/simulation/simulator-limits.ts';
-import { waitForReplicas } from './phases/replica-catch-up.ts';
+import { compareStates } from './phases/catch-up.ts';
 import { type FailedStart, type Start, checkStart } from './phases/start-check.ts';
 import type { EventSink, RunListener, Test } from './test.ts';
 import {
@@ -102,7 +102,7 @@ const terminationGraceMs = 2500;
 async function runRecordedPhases(run: Recording): Promise<Execution> {
   const main = await runMainPhase(run);
   const aftermath = await recoverFromFaults(run, main);
-  const catchUp = await waitForReplicas(run);
+  const catchUp = await compareStates(run);
   const measurements = await finishRecording(run, aftermath);
   const finalChecks = await runFinalChecks(run, { ...aftermath.phases, catchUp });
 

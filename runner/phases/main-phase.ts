@@ -14,9 +14,9 @@ import { UpdatesInFlight } from '../faults/updates-in-flight.ts';
 import { watchForViolation } from '../live-check.ts';
 import { listExitedByDesign } from '../monitor.ts';
 import type { RunContext } from '../run-context.ts';
-import { stabilizeNetwork } from './replica-catch-up.ts';
 import { getRecoveryTimeoutMs, getNodeKind } from '../../core/cluster/world-traits.ts';
 import { createRunControl } from './run-control.ts';
+import { hasQuiescence } from '../../core/cluster/cluster.ts';
 
 export interface MainPhase {
   /** When the main phase ended, in nanoseconds of the run's clock. */
@@ -101,7 +101,7 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   const heal = async (): Promise<string | null> => {
     stop();
     earlyStop.signal.removeEventListener('abort', stop);
-    stabilizeNetwork(test, cluster);
+    stabilizeNetwork(context);
     meter.enter('healing', { recorder, observer, faults });
     // Faults cannot be healed in a cluster that is out of control.
     await Promise.allSettled([injecting]);
@@ -118,6 +118,20 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   const stall = trackers?.pace.stall;
   const holds = [...(run?.clients.holds ?? []), ...pauses].sort((a, b) => a.fromMs - b.fromMs);
   return { mainEndNs, unissued, holds, unhealed, stall, driver, isDecided };
+}
+
+/**
+ * The background faults end this long after the main phase. If they went on, a correct system whose
+ * links keep losing heartbeats could be blamed for an outage.
+ */
+const calmAfterMs = 5000;
+
+/**
+ * Stops the seed's background loss, reordering and stalls early in the recovery period. A protocol
+ * guarantees progress only once messages arrive in time (Dwork, Lynch and Stockmeyer 1988).
+ */
+function stabilizeNetwork({ test: { clock }, cluster }: RunContext): void {
+  if (hasQuiescence(cluster)) clock.after(calmAfterMs, () => cluster.calm());
 }
 
 /** Reports each operation to the trackers, which use it to time faults. */

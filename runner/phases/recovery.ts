@@ -21,7 +21,7 @@ import type { WorkloadDriver } from '../clients/workload-driver.ts';
 import { sampleStates } from '../leader-reports/idle-states.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import { createRecoveryVerdict, describeOutage } from './recovery-verdict.ts';
-import { readAppliedTargets, waitForAppliedTargets } from './outages/applied-indexes.ts';
+import { readAppliedTargets, waitForAppliedTargets } from './catch-up.ts';
 import { findLastFault } from './outages/late-faults.ts';
 import type { OutageReport } from './outages/report.ts';
 import { storesData } from './stored-data.ts';
