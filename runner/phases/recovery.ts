@@ -19,9 +19,9 @@ import {
 import type { RunContext } from '../run-context.ts';
 import type { WorkloadDriver } from '../clients/workload-driver.ts';
 import { sampleStates } from '../leader-reports/idle-states.ts';
-import { getNodeKind } from '../../core/cluster/world-traits.ts';
+import { getNodeKind, type NodeKind } from '../../core/cluster/world-traits.ts';
 import { createRecoveryVerdict, describeOutage } from './recovery-verdict.ts';
-import { readAppliedTargets, waitForAppliedTargets } from './catch-up.ts';
+import { readAppliedTargets, waitForAppliedTargets, type AppliedTargets } from './catch-up.ts';
 import { findLastFault } from './outages/late-faults.ts';
 import type { OutageReport } from './outages/report.ts';
 import { storesData } from './stored-data.ts';
@@ -49,83 +49,125 @@ const recentNs = 5e9;
 const restartLoadMs = 1000;
 const restartDowntimeMs = 200;
 
+/** What the steps of the check share. */
+interface RecoveryCheck extends MainPhaseEnd {
+  readonly context: RunContext;
+  readonly targets: AppliedTargets;
+}
+
+/** What the steps have found so far. */
+interface RecoveryState {
+  /** Why the nodes are not ready, or null if they are. */
+  readonly notRecovered: string | null;
+  /** The result of the wait for convergence before the restart of all nodes. */
+  readonly beforeRestart?: FinalState | null;
+  readonly restarted?: boolean;
+  readonly resumed?: ResumeResult | undefined;
+  readonly lag?: OutageReport | undefined;
+}
+
+type RecoveryStep = (check: RecoveryCheck, state: RecoveryState) => Promise<Partial<RecoveryState>>;
+
+/**
+ * Lists the steps before the final reads. Their order decides which bugs are found: a restart cures
+ * a stuck process, and further updates can end the lag of a replica, so whatever they would hide is
+ * checked first. The replicas of a protocol catch up later, for the comparison of their states.
+ */
+function listSteps(kind: NodeKind, restartsAll: boolean): readonly RecoveryStep[] {
+  const service = [resumeOperations, restartStuckReplicas];
+  switch (kind) {
+    case 'real': {
+      const restart = restartsAll ? [settle, catchUpWhileIdle, restartAllNodes] : [];
+      return [...restart, ...service, catchUpAfterUpdates];
+    }
+    case 'program': {
+      const restart = restartsAll ? [settle, restartAllNodes] : [];
+      return [catchUpWhileIdle, ...restart, ...service, catchUpAfterUpdates];
+    }
+    case 'protocol':
+      return [...(restartsAll ? [settle, restartAllNodes] : []), ...service];
+  }
+}
+
 /**
  * Checks a healed cluster: restarts all nodes if the plan says so, continues the workload until
  * every kind of operation has succeeded again, and reads every key on every node.
  */
 export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Promise<Recovery> {
-  const { test, recorder, meter, observer, earlyStop } = context;
-  const { driver, mainEndNs } = main;
-  let { notRecovered } = main;
-  let resumed: ResumeResult | undefined;
-  let restart: Restart | undefined;
-  let early: FinalState | null = null;
-  const isReady = (): boolean => notRecovered === null && !earlyStop.violated();
-  const listPhases = (finished: Partial<Recovery['phases']>): Recovery['phases'] => ({
-    // After a violation, the run does not wait for the nodes to become ready.
-    healing: isReady() || notRecovered !== null ? finishPhase(notRecovered) : unfinished,
-    resume: unfinished,
-    finalReads: unfinished,
-    ...finished,
-  });
-  meter.enter('final', { recorder, observer });
-  const catchUp = await prepareCatchUp(context, driver);
-  let lag: OutageReport | undefined;
-  // Further updates can end the lag of a replica that would stay behind without them.
-  if (isReady() && getNodeKind(test.plan) === 'program' && test.plan.operations === undefined)
-    lag = await catchUp();
-  if (isReady() && !earlyStop.signal.aborted && (await shouldRestart(context))) {
-    early = await settleBeforeRestart(context);
-    if (early !== null && isStuck(early.settling?.outcome)) {
-      const finalReads = finishPhase(describeUnread(early.reads));
-      return { phases: listPhases({ finalReads }), settling: early.settling };
-    }
-    // The restart would repair a replica that is stuck. A replay cannot send further updates.
-    if (test.plan.operations === undefined) lag ??= await catchUp();
-    restart = await restartAllNodes(context, driver);
-    notRecovered = restart.notRecovered;
-    if (!restart.isDone) resumed = restart.load;
+  const { test, meter, earlyStop } = context;
+  const kind = getNodeKind(test.plan);
+  meter.enter('final', context);
+  const targets = kind === 'protocol' ? new Map() : await readAppliedTargets(context);
+  const restartsAll = !earlyStop.signal.aborted && (await shouldRestart(context));
+  let state: RecoveryState = { notRecovered: main.notRecovered };
+  for (const step of listSteps(kind, restartsAll)) {
+    if (state.notRecovered !== null || earlyStop.violated()) break;
+    state = { ...state, ...(await step({ ...main, context, targets }, state)) };
+    const { beforeRestart } = state;
+    if (beforeRestart != null && isStuck(beforeRestart.settling?.outcome))
+      return summarize(context, state, beforeRestart);
   }
-  // After an interrupt this sends nothing, but the end of the main phase may be evidence enough.
-  if (isReady() && resumed === undefined) {
-    const sinceNs = Math.max(findLastFault(context).timeNs, mainEndNs - recentNs);
-    resumed = await resumeWorkload(context, driver, { stage: 'resume', sinceNs });
-  }
-  if (earlyStop.violated()) return { phases: listPhases({}) };
-  if (isReady() && resumed !== undefined && resumed.failing.length > 0)
-    await restartReplicas(context);
-  if (isReady() && resumed?.isComplete === true) lag ??= await catchUp();
+  if (earlyStop.violated()) return summarize(context, state);
+  const { reads, settling: last } = await readFinalState(context, state.notRecovered === null);
+  const settling = chooseSettling(state.beforeRestart?.settling, last);
+  return summarize(context, state, { reads, ...(settling && { settling }) });
+}
 
-  const retry = notRecovered === null;
-  const { reads, settling: last } = await readFinalState(context, retry);
-  const settling = chooseSettling(early?.settling, last);
-  if (!isReady() || resumed === undefined) return { phases: listPhases({}), settling };
+/** A phase that the check has not reached remains unfinished, so the run cannot be valid. */
+function summarize(context: RunContext, state: RecoveryState, final?: FinalState): Recovery {
+  const { test, earlyStop } = context;
+  const { notRecovered, resumed, restarted = false, lag } = state;
+  // After a violation, the run does not wait for the nodes to become ready.
+  const healing =
+    notRecovered === null && earlyStop.violated() ? unfinished : finishPhase(notRecovered);
+  const phases = { healing, resume: unfinished, finalReads: unfinished };
+  if (final === undefined) return { phases };
+  const { reads, settling } = final;
+  if (healing.status !== 'passed') return { phases, settling };
   const finalReads = finishPhase(describeUnread(reads));
-  const restarted = restart?.isDone === true;
-  const isComplete = resumed.isComplete && (restarted || test.plan.fullRestart !== true);
-  if (earlyStop.signal.aborted && !isComplete) {
-    return { phases: listPhases({ finalReads }), settling };
-  }
+  const isComplete = resumed?.isComplete === true && (restarted || test.plan.fullRestart !== true);
+  if (resumed === undefined || (earlyStop.signal.aborted && !isComplete))
+    return { phases: { ...phases, finalReads }, settling };
   const recovery = createRecoveryVerdict(context, { resumed, reads, restarted, settling });
   const resume = finishPhase(recovery.valid === 'valid' ? null : recovery.summary);
   const notServing = describeOutage(recovery, resumed) ?? lag;
-  return { phases: listPhases({ resume, finalReads }), recovery, settling, notServing };
+  return { phases: { healing, resume, finalReads }, recovery, settling, notServing };
 }
 
-/** Returns a function that waits until every replica has applied what its leader has applied by now. */
-async function prepareCatchUp(
-  context: RunContext,
-  driver: WorkloadDriver,
-): Promise<() => Promise<OutageReport | undefined>> {
+async function settle({ context }: RecoveryCheck): Promise<Partial<RecoveryState>> {
+  return { beforeRestart: await settleBeforeRestart(context) };
+}
+
+/** After an interrupt this sends nothing, but the end of the main phase may be evidence enough. */
+async function resumeOperations(
+  { context, driver, mainEndNs }: RecoveryCheck,
+  { resumed }: RecoveryState,
+): Promise<Partial<RecoveryState>> {
+  // The load before the restart has already failed.
+  if (resumed !== undefined) return {};
+  const sinceNs = Math.max(findLastFault(context).timeNs, mainEndNs - recentNs);
+  return { resumed: await resumeWorkload(context, driver, { stage: 'resume', sinceNs }) };
+}
+
+/** A replay cannot send the updates that some replicas need, so it checks only after its own. */
+async function catchUpWhileIdle(check: RecoveryCheck): Promise<Partial<RecoveryState>> {
+  return check.context.test.plan.operations === undefined ? { lag: await catchUp(check) } : {};
+}
+
+async function catchUpAfterUpdates(
+  check: RecoveryCheck,
+  { resumed, lag }: RecoveryState,
+): Promise<Partial<RecoveryState>> {
+  return resumed?.isComplete === true && lag === undefined ? { lag: await catchUp(check) } : {};
+}
+
+/** Waits until every replica has applied what its leader had applied when the check began. */
+function catchUp({ context, driver, targets }: RecoveryCheck): Promise<OutageReport | undefined> {
   const { test, recorder } = context;
-  // `waitForReplicas` compares the states of a simulated protocol.
-  if (getNodeKind(test.plan) === 'protocol') return () => Promise.resolve(undefined);
-  const targets = await readAppliedTargets(context);
-  return () =>
-    waitForAppliedTargets(context, targets, async () => {
-      if (test.plan.operations !== undefined) return;
-      await resumeWorkload(context, driver, { stage: 'resume', sinceNs: recorder.nowNs() });
-    });
+  return waitForAppliedTargets(context, targets, async () => {
+    if (test.plan.operations !== undefined) return;
+    await resumeWorkload(context, driver, { stage: 'resume', sinceNs: recorder.nowNs() });
+  });
 }
 
 /**
@@ -152,19 +194,15 @@ export async function shouldRestart({
   return test.plan.fullRestart === true && (await storesData(cluster));
 }
 
-interface Restart {
-  /** False if the workload did not succeed beforehand. A restart would have hidden that failure. */
-  readonly isDone: boolean;
-  readonly load: ResumeResult;
-  readonly notRecovered: string | null;
-}
-
 /**
  * Kills all nodes under load, when acknowledged writes are most likely to be unsaved, and starts
  * them again. Keys are read before the restart, which could repair diverged replicas, and after it
  * before any write, which could trigger a lazy recovery.
  */
-async function restartAllNodes(context: RunContext, driver: WorkloadDriver): Promise<Restart> {
+async function restartAllNodes({
+  context,
+  driver,
+}: RecoveryCheck): Promise<Partial<RecoveryState>> {
   const { test, recorder, meter, earlyStop } = context;
   const { plan } = test;
   meter.say('restarting all nodes');
@@ -187,32 +225,36 @@ async function restartAllNodes(context: RunContext, driver: WorkloadDriver): Pro
   }
   const isFailing =
     (plan.operations === undefined && load.failing.length > 0) || load.failingNodes.length > 0;
-  if (killing === undefined && (isFailing || earlyStop.signal.aborted)) {
-    return { isDone: false, load, notRecovered: null };
-  }
+  // A restart would hide that the workload does not succeed.
+  if (killing === undefined && (isFailing || earlyStop.signal.aborted)) return { resumed: load };
   const notRecovered = (await startKilling()) ?? (await recoverWithRestarts(context));
   if (notRecovered !== null) {
     const advice = 'if it is not designed for that, set `fullRestart: false` in its definition';
     const why = `the cluster did not recover from a restart of all nodes (${advice}): ${notRecovered}`;
-    return { isDone: true, load, notRecovered: why };
+    return { restarted: true, notRecovered: why };
   }
   await readKeysOnEveryNode(context, { stage: 'readback', retry: true });
-  return { isDone: true, load, notRecovered };
+  return { restarted: true };
 }
 
 /**
  * Restarts the replicas of a system that no longer serves clients. They hold no state, and the final
  * reads can then check what they did to it before they got stuck. The run cannot become valid.
  */
-async function restartReplicas(context: RunContext): Promise<void> {
+async function restartStuckReplicas(
+  { context }: RecoveryCheck,
+  { resumed }: RecoveryState,
+): Promise<Partial<RecoveryState>> {
   const { test, meter, earlyStop } = context;
+  if (resumed === undefined || resumed.failing.length === 0) return {};
   const nodes = listFaultableRoles(test.plan).flatMap((role) =>
     role.kind === 'replicas' ? role.nodes : [],
   );
-  if (nodes.length === 0 || test.plan.fullRestart !== true || earlyStop.signal.aborted) return;
+  if (nodes.length === 0 || test.plan.fullRestart !== true || earlyStop.signal.aborted) return {};
   meter.say('restarting the replicas, which no longer serve clients');
   await createRestart(context, { nodes }).run();
   await recoverWithRestarts(context);
+  return {};
 }
 
 /** Creates a loop that kills all nodes, or the given ones, and starts them again. */
