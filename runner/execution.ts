@@ -27,8 +27,8 @@ import {
 import type { Aftermath } from './phases/after-faults.ts';
 import type { Measurements, Recording } from './phases/recording.ts';
 import { checkLeaderReports } from './leader-reports/check.ts';
-import type { JudgedVerdict } from './findings/findings.ts';
 import { getNodeKind } from '../core/cluster/world-traits.ts';
+import type { ObservedOutage } from './findings/observation.ts';
 
 /** Everything that a test recorded, before it is checked. */
 export interface Execution extends Measurements {
@@ -53,8 +53,8 @@ export interface Execution extends Measurements {
   readonly settling?: Settling | undefined;
   /** Present if several nodes kept leading after all faults were healed. */
   readonly splitBrain?: Verdict | undefined;
-  /** Present if the healed cluster, or a part of it, did not serve or catch up. */
-  readonly outage?: JudgedVerdict | null | undefined;
+  /** How the healed cluster, or a part of it, did not serve or catch up. */
+  readonly outages?: readonly ObservedOutage[] | undefined;
   /** The assumptions of the system that the faults violated. */
   readonly outside: readonly string[];
   /** The roles that were declared or presumed to consist of a primary and standbys. */
@@ -114,7 +114,7 @@ export function collectExecution(
     recovery: finalChecks.stuck ?? aftermath.recovery,
     settling: aftermath.settling,
     splitBrain: aftermath.splitBrain,
-    outage: aftermath.outage,
+    outages: aftermath.outages,
     kubeletRestarts: cluster.listKubeletRestarts?.().length,
     outside: listViolatedAssumptions(test),
     standbyRoles: observeStandbyRoles({ cluster, observer, traits: test.system.traits }),

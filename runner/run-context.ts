@@ -12,8 +12,7 @@ import type { Workers } from './clients/workers.ts';
 import { onSingleObject } from '../workloads/single-object.ts';
 import { listFaultWindows } from './faults/fault-windows.ts';
 import type { LogSampler } from './logs/sampler.ts';
-import type { Circumstances } from './findings/observation.ts';
-import type { RunFinding } from '../core/verdict/finding.ts';
+import type { Circumstances, ObservedOutage } from './findings/observation.ts';
 
 /** What exists once the nodes have been started. */
 export interface ClusterContext {
@@ -58,7 +57,7 @@ export interface LongWait {
   /** Whether dtest gave up early, because the run was invalid already. */
   readonly wasCutShort: boolean;
   /** The outages that have ended only with dtest's help: a restart, or further updates. */
-  readonly findings: RunFinding[];
+  readonly outages: ObservedOutage[];
   /**
    * Called by a phase whose own deadline has passed. Pauses for a growing time, and resolves with
    * whether the phase should try once more.

@@ -7,6 +7,7 @@ import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import type { Gap } from '../verdict/lifetimes.ts';
+import type { FindingDescription } from '../../core/verdict/finding.ts';
 
 /** Where the user declares what is expected of the system. */
 export interface Declarations {
@@ -117,8 +118,15 @@ export interface Outage {
   readonly failedCall?: string | undefined;
   /** Whether that process was left running, so that it is unknown what a restart would do. */
   readonly wasNotRestarted?: boolean;
+  /** Whether dtest gave up waiting, because the run was invalid already. */
+  readonly wasCutShort?: boolean;
   /** Whether it was the lag of an idle replica, which further updates have ended. */
   readonly hasEndedWithUpdates?: boolean;
+}
+
+/** An outage that has yet to be judged, with what its finding will say. */
+export interface ObservedOutage extends Omit<FindingDescription, 'kind'> {
+  readonly seen: Outage;
 }
 
 /** A violation in a run in which a node crashed, possibly because of a gap in the simulator. */

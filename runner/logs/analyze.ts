@@ -14,7 +14,7 @@ import { maskSecrets } from '../../core/secrets/mask.ts';
 import { findExpectedExit } from '../findings/expected-exits.ts';
 import { type JudgedVerdict, reportGap, summarizeFindings } from '../findings/findings.ts';
 import { judge } from '../findings/judge.ts';
-import type { Circumstances, Declarations } from '../findings/observation.ts';
+import type { Circumstances, Declarations, ObservedOutage } from '../findings/observation.ts';
 import { type JudgedCrash, isViolation } from '../verdict/crashes.ts';
 import { classifyLogLine } from '../verdict/failure-kind.ts';
 import { parseAssertion } from './assertions.ts';
@@ -38,8 +38,8 @@ export interface LogCheckerOptions extends Circumstances, LogRecords {
   /** Absent if dtest did not watch the nodes' processes. */
   readonly crashes?: readonly JudgedCrash[] | undefined;
   readonly wentDown?: readonly NodeId[] | undefined;
-  /** The findings about nodes that did not serve after the faults. */
-  readonly outages?: readonly RunFinding[] | undefined;
+  /** How the nodes did not serve after the faults. */
+  readonly outages?: readonly ObservedOutage[] | undefined;
 }
 
 /** What the logs of a run's nodes contribute to its result. */

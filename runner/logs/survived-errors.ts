@@ -6,7 +6,7 @@ import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { RunWarning } from '../../core/run/run.ts';
 import type { RunFinding } from '../../core/verdict/finding.ts';
 import { judge } from '../findings/judge.ts';
-import type { Circumstances } from '../findings/observation.ts';
+import type { Circumstances, ObservedOutage } from '../findings/observation.ts';
 import { classifyLogLine } from '../verdict/failure-kind.ts';
 import { type LineOrigin, describeOrigin } from './line-times.ts';
 
@@ -25,7 +25,7 @@ export interface SurvivedError {
 export interface SurvivedErrorOptions extends Circumstances {
   readonly node: NodeId;
   readonly locate: (at: number) => LineOrigin;
-  readonly outages?: readonly RunFinding[] | undefined;
+  readonly outages?: readonly ObservedOutage[] | undefined;
 }
 
 export interface JudgedErrors {

@@ -1,22 +1,22 @@
 import type { Cluster } from '../../core/cluster/cluster.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { worldTraits } from '../../core/cluster/world-traits.ts';
+import { worldTraits, getNodeKind } from '../../core/cluster/world-traits.ts';
 import { verifyHealing } from '../faults/healing.ts';
 import { type Recovery, checkRecovery, readBack, shouldRestart } from './recovery.ts';
 import { detectSplitBrain } from './split-brain.ts';
 import { recoverWithRestarts } from '../faults/restarts.ts';
 import type { RunContext } from '../run-context.ts';
 import type { MainPhase } from './main-phase.ts';
-import type { JudgedVerdict } from '../findings/findings.ts';
 import { RecoveryWait } from './outages/long-wait.ts';
-import { type OutageReport, reportOutage } from './outages/report.ts';
+import { type OutageReport, observeOutages, observeProtocolOutage } from './outages/report.ts';
 import { readWithStoppedNodes } from './outages/rolling-stop.ts';
 import { listFailure } from './outcomes.ts';
+import type { ObservedOutage } from '../findings/observation.ts';
 
 /** The state of the cluster after the faults. */
 export interface Aftermath extends Recovery {
-  /** Present if the healed cluster, or a part of it, did not serve or catch up. */
-  readonly outage?: JudgedVerdict | null;
+  /** How the healed cluster, or a part of it, did not serve or catch up. */
+  readonly outages?: readonly ObservedOutage[];
   /** What the probes of the healed links found. */
   readonly facts: Cluster['facts'];
   /** Present if several nodes kept leading after all faults were healed. */
@@ -49,8 +49,11 @@ export async function recoverFromFaults(
   const splitBrain =
     recovery.phases.healing.status === 'failed' ? await detectSplitBrain(context) : undefined;
   if (splitBrain !== undefined) return { ...recovery, facts, splitBrain };
-  const outage = await reportOutage(context, await findOutage(context, recovery));
-  return { ...recovery, facts, outage };
+  const outages =
+    getNodeKind(test.plan) === 'protocol'
+      ? observeProtocolOutage(recovery.notServing)
+      : await observeOutages(context, await findOutage(context, recovery));
+  return { ...recovery, facts, outages };
 }
 
 /** Returns the first way in which the cluster failed to serve, and looks further if there was none. */

@@ -15,16 +15,15 @@ import { hasQuiescence } from '../../core/cluster/cluster.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { getNodeKind, getRecoveryTimeoutMs } from '../../core/cluster/world-traits.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';
-import type { RunFinding } from '../../core/verdict/finding.ts';
-import { judge } from '../findings/judge.ts';
 import { findLeader, listLeaders } from '../observer.ts';
-import { type RunContext, getCircumstances } from '../run-context.ts';
+import type { RunContext } from '../run-context.ts';
 import { splitByShard } from '../shards.ts';
 import type { OutageReport } from './outages/report.ts';
 import { readWithoutOneOf } from './outages/rolling-stop.ts';
 import { type PhaseOutcome, finishPhase, unfinished } from './outcomes.ts';
 import { mayLoseNodes } from './readiness.ts';
 import { type Attempt, type Step, waitForStep } from './wait.ts';
+import type { ObservedOutage } from '../findings/observation.ts';
 
 /** By shard, the index that its leader had applied at some moment. */
 export type AppliedTargets = ReadonlyMap<string, number>;
@@ -125,22 +124,15 @@ export async function waitForAppliedTargets(
   }
   // A real replica may only have been slow.
   if (idleLag !== undefined && getNodeKind(test.plan) === 'program')
-    longWait?.findings.push(reportIdleLag(context, idleLag));
+    longWait?.outages.push(observeIdleLag(idleLag));
   return undefined;
 }
 
-function reportIdleLag(context: RunContext, lag: string): RunFinding {
-  const seen = {
-    kind: 'outage',
-    scope: 'node',
-    isLasting: false,
-    hasEndedWithUpdates: true,
-  } as const;
+function observeIdleLag(lag: string): ObservedOutage {
   return {
-    kind: 'outage',
+    seen: { kind: 'outage', scope: 'node', isLasting: false, hasEndedWithUpdates: true },
     cause: 'a replica did not catch up while the healed cluster was idle',
     summary: `a replica still lagged after the healed cluster had been idle for ${(pollsPerUpdate * pollIntervalMs) / 1000} s (${lag})`,
-    ...judge(seen, getCircumstances(context)),
   };
 }
 

@@ -76,7 +76,7 @@ export function startRecording(
 /** Saves the history and reads the counters, before the final checks disturb the cluster. */
 export async function finishRecording(
   run: Recording,
-  { phases, outage }: Aftermath,
+  { phases, outages = [] }: Aftermath,
 ): Promise<Measurements> {
   const { cluster, recorder, observer, balancer, monitor, meter } = run;
   meter.say("reading the nodes' counters and logs");
@@ -86,7 +86,7 @@ export async function finishRecording(
   const messages = await cluster.network.messages?.();
   const areLinksIdle = !(await areLinksUsed(cluster.network));
   await sampleStates(run);
-  const isHealthy = phases.resume.status === 'passed' && outage == null;
+  const isHealthy = phases.resume.status === 'passed' && outages.length === 0;
   const leaderReports = await checkLeaderReports(run, { isHealthy });
   const monitoring = await monitor.finish();
   return { shares, inDoubt, messages, areLinksIdle, leaderReports, ...monitoring };

@@ -1,7 +1,5 @@
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { getNodeKind } from '../../core/cluster/world-traits.ts';
-import { judge } from '../findings/judge.ts';
-import { type RunContext, getCircumstances } from '../run-context.ts';
+import type { RunContext } from '../run-context.ts';
 import type { KeyReadResult } from './key-reads.ts';
 import type { OutageReport } from './outages/report.ts';
 import type { ResumeResult } from './resume.ts';
@@ -14,7 +12,10 @@ interface CheckResults {
   readonly settling: Settling | undefined;
 }
 
-/** Says whether every kind of operation and every node served again, and which keys were read. */
+/**
+ * Says whether every kind of operation and every node served again, and which keys were read. A
+ * failure is only `unknown` here, and is judged as an outage.
+ */
 export function createRecoveryVerdict(context: RunContext, results: CheckResults): Verdict {
   const { resumed, reads, restarted, settling } = results;
   const { plan, system } = context.test;
@@ -56,18 +57,7 @@ export function createRecoveryVerdict(context: RunContext, results: CheckResults
     };
   }
   const summary = `no ${worst.op} succeeded within ${seconds} s after ${after} (${worst.attempts} attempts; the last on ${worst.lastError})`;
-  // `reportOutage` has the outage of a program judged.
-  const isLasting = worst.isPersistent && getNodeKind(plan) === 'protocol';
-  const { status } = judge(
-    { kind: 'outage', scope: 'cluster', isLasting },
-    getCircumstances(context),
-  );
-  return {
-    checker: 'recovery',
-    valid: status === 'violation' ? 'invalid' : 'unknown',
-    summary,
-    details,
-  };
+  return { checker: 'recovery', valid: 'unknown', summary, details };
 }
 
 function summarize(
@@ -90,5 +80,5 @@ export function describeOutage(
   if (valid === 'valid') return undefined;
   if (failing.length === 0) return { scope: 'node', summary, isWaitOver };
   const isPersistent = failing.some((each) => each.isPersistent);
-  return { scope: 'cluster', summary, isWaitOver: isWaitOver && isPersistent };
+  return { scope: 'cluster', summary, isPersistent, isWaitOver };
 }

@@ -108,7 +108,9 @@ export const runConditions: readonly RunCondition[] = [
     countsExceptionsAsCrashes(plan) ? null : checkExceptions(execution, circumstances),
   ),
   adaptCondition(logsShowNoBug, ({ logVerdicts }) => logVerdicts),
-  defineCheck('cluster-made-progress', checkProgress),
+  defineCheck('cluster-made-progress', ({ plan, execution, circumstances }) =>
+    checkLiveness(plan, execution, circumstances),
+  ),
   defineCheck('operations-succeeded-again', ({ execution }) => execution.recovery ?? null),
   baselinePassed,
   adaptCondition(
@@ -233,12 +235,6 @@ function hasTooFewResults({ historyVerdict, stats }: RunFacts): boolean {
     return hasNoSuccess || details.reservations !== undefined;
   };
   return isExplained(historyVerdict);
-}
-
-function checkProgress({ plan, execution, circumstances }: RunFacts): readonly JudgedVerdict[] {
-  const { outage = null } = execution;
-  if (outage !== null && outage.valid !== 'valid') return [outage];
-  return [outage, checkLiveness(plan, execution, circumstances)].filter((part) => part !== null);
 }
 
 function summarizeEvidence(

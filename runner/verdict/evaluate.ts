@@ -71,7 +71,7 @@ export async function evaluateRun(
   // If the nodes' state is visible, invariants replace the search of their logs.
   const { verdicts: logVerdicts, warnings: logWarnings } = await analyzeLogs(
     getNodeKind(plan) === 'protocol' ? [] : [...logs],
-    { ...execution, ...circumstances, outages: execution.outage?.findings },
+    { ...execution, ...circumstances },
   );
 
   const facts = { plan, nemeses, execution, stats, faults, reads, historyVerdict, logVerdicts };

@@ -2,53 +2,44 @@ import { type FaultEvent, type OpEvent, isFaultEvent } from '../../core/history/
 import { describeFault, listFaultTargets } from '../../core/faults/fault-spans.ts';
 import type { History } from '../../core/history/history.ts';
 import type { Plan } from '../../core/run/run.ts';
-import { requiresProgress } from '../../core/cluster/world-traits.ts';
+import { requiresProgress, getNodeKind } from '../../core/cluster/world-traits.ts';
 import { type FaultKinds, getEvidence } from '../../core/faults/fault-evidence.ts';
 import type { Execution } from '../execution.ts';
 import { findLeader } from '../observer.ts';
 import { listFailure } from '../phases/outcomes.ts';
-import { type JudgedVerdict, summarizeFindings } from '../findings/findings.ts';
+import { type JudgedVerdict, summarizeFindings, reportGap } from '../findings/findings.ts';
 import { judge } from '../findings/judge.ts';
-import type { Circumstances } from '../findings/observation.ts';
+import type { Circumstances, ObservedOutage } from '../findings/observation.ts';
 import { classifyReason } from './failure-kind.ts';
+import type { RunFinding } from '../../core/verdict/finding.ts';
 
 /**
- * Checks that a simulated cluster made progress, or returns null if the plan does not require
- * that. After healing there must be a leader, operations must succeed, and replicas
- * must catch up. In `liveness` mode faults never affect a majority, so in every period with
- * unchanged faults, operations must continue and the leader must be stable.
+ * Has every outage of a run judged: those that the recovery check has observed and, if the plan
+ * requires progress, those that its history shows. Returns null if there is nothing to say.
  */
 export function checkLiveness(
   plan: Plan,
   execution: Execution,
   circumstances: Circumstances,
 ): JudgedVerdict | null {
-  if (!requiresProgress(plan)) return null;
-  const { phases } = execution;
-  const { nemeses } = circumstances;
-  const wrong = [
-    ...listFailure(phases.healing),
-    ...listFailure(phases.catchUp),
-    findNoFinalSuccess(execution),
-    ...listFailure(phases.finalReads),
-  ].filter((each) => each !== null);
-  const periods = plan.mode === 'liveness' ? listPeriods(plan, execution, nemeses) : [];
-  wrong.push(
-    ...periods.flatMap((period) => [
-      ...findGaps(period, plan),
-      ...findLeaderChurn(period),
-      ...findStalledNodes(period, plan),
-    ]),
-  );
-  const [first] = wrong;
-  if (first !== undefined) {
-    const judgment = judge({ kind: 'outage', scope: 'cluster', isLasting: true }, circumstances);
-    const cause = `liveness: ${classifyReason(first)}`;
-    const finding = { kind: 'outage', cause, summary: first, ...judgment } as const;
-    return summarizeFindings('liveness', [finding], { wrong });
-  }
-  // `every-phase-finished` reports this.
-  if (phases.healing.status !== 'passed') return null;
+  const mustProgress = requiresProgress(plan);
+  const periods =
+    mustProgress && plan.mode === 'liveness'
+      ? listPeriods(plan, execution, circumstances.nemeses)
+      : [];
+  const wrong = mustProgress ? listProgressFailures(plan, execution, periods) : [];
+  const observed = execution.outages ?? [];
+  const judgeAll = (outages: readonly ObservedOutage[]): RunFinding[] =>
+    outages.map((outage) => judgeOutage(outage, circumstances));
+  const own = judgeAll(observed);
+  // The recovery check of a program knows whether the outage lasted, which the phases do not say.
+  const isDecided =
+    getNodeKind(plan) !== 'protocol' && own.some(({ status }) => status !== 'excused');
+  const findings = isDecided ? own : [...judgeAll(wrong.slice(0, 1).map(observeFailure)), ...own];
+  const judged = summarizeFindings('liveness', findings, wrong.length > 0 ? { wrong } : {});
+  // `every-phase-finished` reports an unfinished healing.
+  if (!mustProgress || execution.phases.healing.status !== 'passed') return judged;
+  if (judged !== null && judged.valid !== 'valid') return judged;
   if (plan.mode === 'liveness' && periods.length === 0) {
     const summary =
       `no fault lasted longer than ${progressBoundMs(plan)} ms while enough clients were ` +
@@ -56,11 +47,49 @@ export function checkLiveness(
       'try a longer --time or --nemesis-interval, and at least as many clients ' +
       '(--concurrency) as nodes';
     // Nothing looked wrong, and another seed may have longer faults.
-    return { checker: 'liveness', valid: 'unknown', summary, findings: [] };
+    return { checker: 'liveness', valid: 'unknown', summary, findings };
   }
   const under = plan.mode === 'liveness' ? `, and during faults (periods: ${periods.length})` : '';
   const summary = `operations went on after all faults were healed${under}`;
-  return { checker: 'liveness', valid: 'valid', summary };
+  return judged ?? { checker: 'liveness', valid: 'valid', summary };
+}
+
+function judgeOutage(
+  { seen, ...described }: ObservedOutage,
+  circumstances: Circumstances,
+): RunFinding {
+  if (seen.wasCutShort === true)
+    return reportGap(`${described.summary}; after a violation, dtest did not wait longer`);
+  return { kind: 'outage', ...described, ...judge(seen, circumstances) };
+}
+
+function observeFailure(summary: string): ObservedOutage {
+  const seen = { kind: 'outage', scope: 'cluster', isLasting: true } as const;
+  return { seen, cause: `liveness: ${classifyReason(summary)}`, summary };
+}
+
+/**
+ * After healing there must be a leader, operations must succeed, and replicas must catch up. In
+ * `liveness` mode faults never affect a majority, so in every period with unchanged faults,
+ * operations must continue and the leader must be stable.
+ */
+function listProgressFailures(
+  plan: Plan,
+  execution: Execution,
+  periods: readonly Period[],
+): string[] {
+  const { phases } = execution;
+  return [
+    ...listFailure(phases.healing),
+    ...listFailure(phases.catchUp),
+    findNoFinalSuccess(execution),
+    ...listFailure(phases.finalReads),
+    ...periods.flatMap((period) => [
+      ...findPauses(period, plan),
+      ...findLeaderChurn(period),
+      ...findStalledNodes(period, plan),
+    ]),
+  ].filter((each) => each !== null);
 }
 
 /** Detects that operations were invoked after the last fault was healed, but none succeeded. */
@@ -144,7 +173,7 @@ function mayPreventQuorum(faults: readonly FaultEvent[], { nodes }: Plan): boole
 }
 
 /** Finds periods without a success that are longer than the bound. */
-function findGaps({ fromNs, toNs, faults, operations }: Period, plan: Plan): string[] {
+function findPauses({ fromNs, toNs, faults, operations }: Period, plan: Plan): string[] {
   const limitNs = 1e6 * progressBoundMs(plan);
   const times = operations.filter(({ phase }) => phase === 'ok').map(({ timeNs }) => timeNs);
   let sinceNs = fromNs;

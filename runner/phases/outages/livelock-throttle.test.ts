@@ -6,7 +6,7 @@ import { createSimulation } from '../../../worlds/simulator/virtual-time.ts';
 import { createRecorder, noSink } from '../../recorder.ts';
 import type { RunContext } from '../../run-context.ts';
 import { RecoveryWait } from './long-wait.ts';
-import { reportOutage } from './report.ts';
+import { observeOutages } from './report.ts';
 
 /** Waits for nodes that answer each other's messages, at about 5,000 a second on fast links. */
 function waitForLoop({
@@ -61,8 +61,8 @@ function waitForLoop({
     while (await wait.extend()) fastSeconds = (time.nowNs() - slowUntilNs) / 1e9;
     const waitedSeconds = Math.round(wait.elapsedMs / 1000);
     const outage = { scope: 'cluster', summary: 'no write succeeded' } as const;
-    const verdict = await reportOutage({ ...context, longWait: wait }, outage);
-    return { waitedSeconds, busySeconds, fastSeconds, messages: network.counts.sent, verdict };
+    const [observed] = await observeOutages({ ...context, longWait: wait }, outage);
+    return { waitedSeconds, busySeconds, fastSeconds, messages: network.counts.sent, observed };
   });
 }
 
@@ -79,9 +79,9 @@ it('makes its last attempt after three elections on fast links', async () => {
 
 it('says in the outage that the links were slowed, and only then', async () => {
   const slowed = await waitForLoop({});
-  expect(slowed.verdict?.summary).toMatch(/slowed their links for 1\d\d s, .*recoveryTimeoutMs/);
+  expect(slowed.observed?.summary).toMatch(/slowed their links for 1\d\d s, .*recoveryTimeoutMs/);
   const idle = await waitForLoop({ maxMessages: 100 });
-  expect(idle.verdict?.summary).toBe('no write succeeded');
+  expect(idle.observed?.summary).toBe('no write succeeded');
 });
 
 it('lets a replica catch up on a long log at full speed', async () => {

@@ -14,7 +14,7 @@ function measureWait(eventsPerSecond: number, traits = {}, violatedMs = Infinity
   tick();
   return time.run(async () => {
     const context = {
-      test: { plan: { hasOpaqueNodes: true }, system: { traits }, world, clock },
+      test: { plan: { world: 'sim', hasOpaqueNodes: true }, system: { traits }, world, clock },
       recorder: createRecorder(noSink, clock, () => undefined),
       cluster: { nodes: [], network: { setExtraDelay: () => undefined } },
       observer: { restFor: () => undefined },

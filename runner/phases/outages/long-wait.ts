@@ -8,13 +8,13 @@
 // The wait ends early in two cases, both to save CPU time: the run has a violation already, or the
 // nodes are in a livelock. If dtest has slowed the links meanwhile (livelock-throttle.ts), the last
 // attempt is made on fast ones, so that dtest's own delay is not mistaken for an outage.
-import type { RunFinding } from '../../../core/verdict/finding.ts';
 import { judge } from '../../findings/judge.ts';
 import { isRunViolated } from '../../live-check.ts';
 import { type LongWait, type RunContext, getCircumstances } from '../../run-context.ts';
 import { findLastFault, whileStopped } from './late-faults.ts';
 import { LivelockThrottle, countEvents } from './livelock-throttle.ts';
 import { getNodeKind } from '../../../core/cluster/world-traits.ts';
+import type { ObservedOutage } from '../../findings/observation.ts';
 
 /**
  * Five times the longest back-off of TCP and of gRPC, which is 120 s. With a shorter wait, a
@@ -44,7 +44,7 @@ const restartDowntimeMs = 200;
 
 /** A simulated program gets a long wait by default, and a real one only if its file asks for it. */
 export class RecoveryWait implements LongWait, Disposable {
-  readonly findings: RunFinding[] = [];
+  readonly outages: ObservedOutage[] = [];
   wasCutShort = false;
   readonly #context: RunContext;
   readonly #isViolated: () => Promise<boolean>;
@@ -92,7 +92,7 @@ export class RecoveryWait implements LongWait, Disposable {
     const isOver = this.isOver;
     const isTimeUp = this.#isTimeUp();
     if (isTimeUp) this.#fastAttemptNs = recorder.nowNs();
-    if (isOver || this.findings.some(({ status }) => status === 'doubt')) return false;
+    if (isOver || this.outages.some(({ seen }) => seen.wasNotRestarted === true)) return false;
     meter.say(`waiting up to ${this.#totalMs / 1000} s for the cluster to recover`);
     this.#throttle.isSuspended = isTimeUp;
     const pauseMs = this.#getPauseMs();
@@ -150,27 +150,22 @@ export class RecoveryWait implements LongWait, Disposable {
       const failedCall = node.getStart?.()?.failedCall;
       if (failedCall === undefined) continue;
       const seen = { kind: 'outage', scope: 'node', isLasting: false, failedCall } as const;
-      const circumstances = getCircumstances(context);
-      const judgment = judge(seen, circumstances);
-      if (judgment.status !== 'excused') continue;
+      if (judge(seen, getCircumstances(context)).status !== 'excused') continue;
+      const where = { node: node.id, atNs: context.recorder.nowNs() };
       if (!expectsRestarts(context)) {
-        this.findings.push({
-          kind: 'outage',
-          node: node.id,
-          atNs: context.recorder.nowNs(),
+        this.outages.push({
+          ...where,
+          seen: { ...seen, wasNotRestarted: true },
           cause: 'a node stopped serving after a disk error',
           summary: `the cluster did not recover by itself after a ${failedCall} on ${node.id}`,
-          ...judge({ ...seen, wasNotRestarted: true }, circumstances),
         });
         continue;
       }
-      this.findings.push({
-        kind: 'outage',
-        node: node.id,
-        atNs: context.recorder.nowNs(),
+      this.outages.push({
+        ...where,
+        seen,
         cause: 'a node needed a restart after a disk error',
         summary: `the cluster had not recovered by itself, so dtest restarted ${node.id}`,
-        ...judgment,
       });
       const wait = (): Promise<void> => context.test.clock.sleep(restartDowntimeMs);
       await whileStopped(context, { node, why: 'after a disk error' }, wait);

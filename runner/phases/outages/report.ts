@@ -1,11 +1,7 @@
-// Turns the first outage of a run into a finding. This file collects the facts: whether the outage
-// lasted for the whole wait, whether threads hang at a lock, and which gaps the nodes have met.
-// `judge` then decides whether that is a violation, a doubt or excused.
-import type { RunFinding } from '../../../core/verdict/finding.ts';
+// Collects the facts about the first outage of a run: whether it lasted for the whole wait, whether
+// threads hang at a lock, and which gaps the nodes have met. `verdict/liveness.ts` has it judged.
 import { getNodeKind } from '../../../core/cluster/world-traits.ts';
-import { type JudgedVerdict, reportGap, summarizeFindings } from '../../findings/findings.ts';
-import { judge } from '../../findings/judge.ts';
-import type { Outage } from '../../findings/observation.ts';
+import type { Outage, ObservedOutage } from '../../findings/observation.ts';
 import { listLockWaits, summarizeStacks } from '../../logs/stacks.ts';
 import { findExits } from '../../monitor.ts';
 import { type RunContext, getCircumstances } from '../../run-context.ts';
@@ -16,12 +12,15 @@ import { covers } from '../../faults/fault-windows.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { mayLoseNodes } from '../readiness.ts';
 import type { ThreadStack } from '../../../core/simulation/stacks.ts';
+import { classifyReason } from '../../verdict/failure-kind.ts';
 
 /** How a healed cluster failed to serve. */
 export interface OutageReport extends Pick<Outage, 'scope' | 'sinceNs' | 'isFailoverUnclear'> {
   readonly summary: string;
   /** Default: that of its scope. */
   readonly cause?: string;
+  /** False if too few attempts have failed to rule out chance. */
+  readonly isPersistent?: boolean;
   /** Whether it was seen for the whole of the long wait. Default: whether that wait is over now. */
   readonly isWaitOver?: boolean;
 }
@@ -31,31 +30,44 @@ const causes = {
   node: 'a node did not recover after all faults were healed',
 };
 
-/** Has the first outage of a run judged. `checkLiveness` does that for a simulated protocol. */
-export async function reportOutage(
+/** Lists the outages that have ended with dtest's help, and then the one that has not. */
+export async function observeOutages(
   context: RunContext,
   found: OutageReport | undefined,
-): Promise<JudgedVerdict | null> {
+): Promise<readonly ObservedOutage[]> {
   const { test, longWait, earlyStop } = context;
-  if (getNodeKind(test.plan) === 'protocol') return null;
-  const findings = [...(longWait?.findings ?? [])];
+  const ended = longWait?.outages ?? [];
   const outage = found ?? (await findMissingNodes(context));
-  if (outage !== undefined && longWait?.wasCutShort === true) {
-    findings.push(reportGap(`${outage.summary}; after a violation, dtest did not wait longer`));
-  } else if (outage !== undefined && !(await isDownAfterCrash(context))) {
-    const { isWaitOver = longWait?.isOver === true } = outage;
-    const isLasting =
-      isWaitOver && getNodeKind(test.plan) === 'program' && !earlyStop.signal.aborted;
-    findings.push(await createFinding(context, outage, isLasting));
+  if (outage === undefined) return ended;
+  if (longWait?.wasCutShort === true) {
+    const seen = {
+      kind: 'outage',
+      scope: outage.scope,
+      isLasting: false,
+      wasCutShort: true,
+    } as const;
+    return [...ended, { seen, cause: causes[outage.scope], summary: outage.summary }];
   }
-  return summarizeFindings('liveness', findings);
+  if (await isDownAfterCrash(context)) return ended;
+  const { isWaitOver = longWait?.isOver === true, isPersistent = true } = outage;
+  const isLasting =
+    isWaitOver && isPersistent && getNodeKind(test.plan) === 'program' && !earlyStop.signal.aborted;
+  return [...ended, await examineOutage(context, outage, isLasting)];
 }
 
-async function createFinding(
+/** A protocol gets no long wait. `verdict/liveness.ts` reads its other outages from the phases. */
+export function observeProtocolOutage(found: OutageReport | undefined): readonly ObservedOutage[] {
+  if (found?.isPersistent !== true) return [];
+  const { scope, summary } = found;
+  const seen = { kind: 'outage', scope, isLasting: true } as const;
+  return [{ seen, cause: `recovery: ${classifyReason(summary)}`, summary }];
+}
+
+async function examineOutage(
   context: RunContext,
   { scope, sinceNs, isFailoverUnclear, summary, cause = causes[scope] }: OutageReport,
   isLasting: boolean,
-): Promise<RunFinding> {
+): Promise<ObservedOutage> {
   const dumps = await dumpStacks(context);
   const log = summarizeStacks(dumps);
   const deadlock = isLasting ? await findDeadlock(context, dumps) : undefined;
@@ -71,12 +83,11 @@ async function createFinding(
     gaps: [...latest.values()].flatMap(({ gaps = [] }) => gaps),
   };
   return {
-    kind: 'outage',
+    seen,
     cause: deadlock === undefined ? cause : 'a node hangs at a lock that is never released',
     summary:
       deadlock === undefined ? summary + describeSlowLinks(context) : `${deadlock}; ${summary}`,
     ...(log.length > 0 && { log }),
-    ...judge(seen, getCircumstances(context)),
   };
 }
 
