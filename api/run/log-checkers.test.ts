@@ -89,12 +89,16 @@ describe('node logs', () => {
     ])('are %s if %s stopped serving after a disk error', async (expected, _, lines, where) => {
       const labeled = lines.map((line) => `2.000000 | ${line}\n`).join('');
       log('n1', `0.000000 | [dtest] started\n${labeled}6.000000 | [dtest] started\n`);
-      const stall = { kind: 'outage', ...where, cause: 'a stall', summary: 'a stall' } as const;
-      const findings = [{ ...stall, status: 'excused', excuse: 'a sync failed' } as const];
-      const outage = { checker: 'liveness', valid: 'valid', summary: '', findings } as const;
+      const seen = {
+        kind: 'outage',
+        scope: 'node',
+        isLasting: false,
+        failedCall: 'a sync failed',
+      } as const;
+      const outages = [{ seen, ...where, cause: 'a stall', summary: 'a stall' }];
       const { valid, reason, warnings } = await evaluate(
         { hasOpaqueNodes: true },
-        { crashes: [], lifetimes, outage },
+        { crashes: [], lifetimes, outages },
       );
       expect(valid).toBe(expected);
       expect(expected === 'valid' ? JSON.stringify(warnings) : reason).toContain(lines.at(-1));

@@ -72,7 +72,7 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a progr
     ['exits', forever, undefined, 'invalid', /lease of the last process/],
   ])(
     'that %s for %i s after a restart, with a limit of %s s, is %s',
-    async (symptom, seconds, limit, valid, reason) => {
+    async (...[symptom, seconds, limit, valid, reason]) => {
       const fields = limit === undefined ? {} : { recoveryTimeoutMs: 1000 * limit };
       const run = await simulateCase({ symptom, seconds, fields });
       expect([run.valid, run.reason]).toEqual([valid, expect.stringMatching(reason)]);
