@@ -19,7 +19,7 @@ export interface WorldTraits {
   /** The default time between the starts of two faults. */
   readonly faultIntervalMs: number;
   /** How long the nodes may take to become ready after a restart or a healed fault. */
-  readonly recoveryTimeoutMs: number;
+  readonly restartTimeoutMs: number;
 }
 
 /** How long each step of the recovery check waits for a healed cluster, unless it needs a restart's time. */
@@ -32,14 +32,14 @@ const processTraits: WorldTraits = {
   startsNodes: true,
   canProbeLinks: true,
   faultIntervalMs: 5000,
-  recoveryTimeoutMs: recoveryStepMs,
+  restartTimeoutMs: recoveryStepMs,
 };
 
 export const worldTraits: Readonly<Record<WorldName, WorldTraits>> = {
   docker: processTraits,
   local: processTraits,
   // A new pod takes seconds to start, and its peers may have cached its old address for 30 s.
-  kubernetes: { ...processTraits, faultIntervalMs: 10_000, recoveryTimeoutMs: 90_000 },
+  kubernetes: { ...processTraits, faultIntervalMs: 10_000, restartTimeoutMs: 90_000 },
   there: { ...processTraits, startsNodes: false, canProbeLinks: false },
   sim: {
     ...processTraits,
@@ -50,12 +50,12 @@ export const worldTraits: Readonly<Record<WorldName, WorldTraits>> = {
   },
 };
 
-/** Returns how long a system may take to recover. A restart may be as slow as the first start. */
-export function getRecoveryTimeoutMs(
+/** Returns how long dtest waits for nodes to become ready again. A restart may be as slow as the first start. */
+export function getRestartTimeoutMs(
   world: WorldName,
   { startTimeoutMs = 0 }: { readonly startTimeoutMs?: number | undefined } = {},
 ): number {
-  return Math.max(worldTraits[world].recoveryTimeoutMs, startTimeoutMs);
+  return Math.max(worldTraits[world].restartTimeoutMs, startTimeoutMs);
 }
 
 /**

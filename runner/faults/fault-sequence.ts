@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../core/json.ts';
 import type { FaultTrigger } from '../../core/faults/planned-fault.ts';
-import { getRecoveryTimeoutMs, worldTraits } from '../../core/cluster/world-traits.ts';
+import { getRestartTimeoutMs, worldTraits } from '../../core/cluster/world-traits.ts';
 import { hasRejoiningNode } from './fault-choice.ts';
 import type { ActiveFault, Injector } from './injector.ts';
 import { type FaultLoopOptions, type NumberedFault, getNemesis } from './loop-options.ts';
@@ -142,7 +142,7 @@ export class FaultSequence {
   async #waitForRejoin(): Promise<void> {
     const { clock, cluster, signal, traits } = this.#options;
     if (traits?.fullRestart !== false) return;
-    const endNs = clock.nowNs() + getRecoveryTimeoutMs(cluster.world, traits) * 1e6;
+    const endNs = clock.nowNs() + getRestartTimeoutMs(cluster.world, traits) * 1e6;
     while (hasRejoiningNode(this.#options, this.#injector.listActive())) {
       if (isOver(signal) || clock.nowNs() > endNs) return;
       await clock.sleep(pollMs, signal);

@@ -1,7 +1,7 @@
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { listStartStages } from '../../core/system/roles.ts';
-import { getRecoveryTimeoutMs } from '../../core/cluster/world-traits.ts';
+import { getRestartTimeoutMs } from '../../core/cluster/world-traits.ts';
 import type { RunContext } from '../run-context.ts';
 import { sampleWithoutStandbys } from '../standbys.ts';
 
@@ -32,7 +32,7 @@ async function waitUntilResponding(
   nodes: readonly NodeId[],
   { test: { plan, clock, system }, cluster, observer, earlyStop: { signal } }: RunContext,
 ): Promise<void> {
-  const endNs = clock.nowNs() + getRecoveryTimeoutMs(plan.world, system.traits) * 1e6;
+  const endNs = clock.nowNs() + getRestartTimeoutMs(plan.world, system.traits) * 1e6;
   while (!signal.aborted && clock.nowNs() < endNs) {
     const { statuses } = await sampleWithoutStandbys({ cluster, observer, traits: system.traits });
     if (nodes.every((node) => statuses[node] !== null)) return;

@@ -4,7 +4,7 @@ import { isMonitored } from '../../core/cluster/incarnation.ts';
 import type { Fault, Nemesis } from '../../core/faults/nemesis.ts';
 import type { Tally } from '../../core/cluster/real-node.ts';
 import type { RunControl } from '../../core/faults/run-control.ts';
-import { getRecoveryTimeoutMs } from '../../core/cluster/world-traits.ts';
+import { getRestartTimeoutMs } from '../../core/cluster/world-traits.ts';
 import { type StandbyContext, sampleWithoutStandbys } from '../standbys.ts';
 import { minUptimeMs } from '../verdict/lifetimes.ts';
 
@@ -69,7 +69,7 @@ async function waitUntilReady(
   early?: AbortSignal,
 ): Promise<boolean> {
   const { cluster, clock, traits } = context;
-  const lateNs = clock.nowNs() + getRecoveryTimeoutMs(cluster.world, traits) * 1e6;
+  const lateNs = clock.nowNs() + getRestartTimeoutMs(cluster.world, traits) * 1e6;
   while (clock.nowNs() < lateNs && early?.aborted !== true && (await node.isRunning())) {
     const status = (await sampleWithoutStandbys(context)).statuses[node.id];
     if (status !== null && status?.obstacle === undefined) return true;

@@ -13,7 +13,7 @@
 // current index, and without further writes.
 import { hasQuiescence } from '../../core/cluster/cluster.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
-import { getNodeKind, getRecoveryTimeoutMs } from '../../core/cluster/world-traits.ts';
+import { getNodeKind, getRestartTimeoutMs } from '../../core/cluster/world-traits.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';
 import { findLeader, listLeaders } from '../observer.ts';
 import type { RunContext } from '../run-context.ts';
@@ -109,7 +109,7 @@ export async function waitForAppliedTargets(
       if (isLate || count % pollsPerUpdate === 0) await sendUpdates();
       await test.clock.sleep(pollIntervalMs);
     },
-    timeoutMs: getRecoveryTimeoutMs(test.plan.world, test.system.traits),
+    timeoutMs: getRestartTimeoutMs(test.plan.world, test.system.traits),
     retryMs: mayLoseNodes(context) ? undefined : 0,
     signal: earlyStop.signal,
   });

@@ -14,7 +14,7 @@ import { UpdatesInFlight } from '../faults/updates-in-flight.ts';
 import { watchForViolation } from '../live-check.ts';
 import { listExitedByDesign } from '../monitor.ts';
 import type { RunContext } from '../run-context.ts';
-import { getRecoveryTimeoutMs, getNodeKind } from '../../core/cluster/world-traits.ts';
+import { getRestartTimeoutMs, getNodeKind } from '../../core/cluster/world-traits.ts';
 import { createRunControl } from './run-control.ts';
 import { hasQuiescence } from '../../core/cluster/cluster.ts';
 
@@ -163,7 +163,7 @@ function createTrackers({
       nowNs,
       reads,
       visibility: getVisibilityOptions(plan, workload, start),
-      deadlineMs: getRecoveryTimeoutMs(test.plan.world, test.system.traits),
+      deadlineMs: getRestartTimeoutMs(test.plan.world, test.system.traits),
     }),
     updates: new UpdatesInFlight({ clock, nowNs, reads }),
   };

@@ -4,7 +4,7 @@ import { messageOf } from '../../core/message-of.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { NodeStatus } from '../../core/cluster/node-status.ts';
-import { getRecoveryTimeoutMs } from '../../core/cluster/world-traits.ts';
+import { getRestartTimeoutMs } from '../../core/cluster/world-traits.ts';
 import { type Observer, isSettled, isSettledByMajority, observe } from '../observer.ts';
 import { judge } from '../findings/judge.ts';
 import { type RunContext, getCircumstances } from '../run-context.ts';
@@ -161,7 +161,7 @@ export async function waitForRecovery(
       return isBack(sample) && isStable ? null : sample;
     },
     pause: pollIntervalMs,
-    timeoutMs: getRecoveryTimeoutMs(test.plan.world, traits),
+    timeoutMs: getRestartTimeoutMs(test.plan.world, traits),
     retryMs,
     signal: supervision?.signal,
   });

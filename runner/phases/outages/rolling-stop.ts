@@ -16,7 +16,7 @@ import { recoverWithRestarts } from '../../faults/restarts.ts';
 import { isSettledByMajority } from '../../observer.ts';
 import type { RunContext } from '../../run-context.ts';
 import { readKeysOnEveryNode } from '../key-reads.ts';
-import { getRecoveryTimeoutMs } from '../../../core/cluster/world-traits.ts';
+import { getRestartTimeoutMs } from '../../../core/cluster/world-traits.ts';
 import { mustKeepData } from '../stored-data.ts';
 import { waitForStep } from '../wait.ts';
 import { readAfterFailedCalls } from './after-failed-calls.ts';
@@ -134,6 +134,6 @@ async function waitForLeader(context: RunContext): Promise<void> {
   await waitForStep(context, {
     findMissing: async () => (isSettledByMajority(await observer.look()) ? null : 'a leader'),
     pause: pollIntervalMs,
-    timeoutMs: getRecoveryTimeoutMs(test.plan.world, test.system.traits),
+    timeoutMs: getRestartTimeoutMs(test.plan.world, test.system.traits),
   });
 }
