@@ -45,6 +45,23 @@ export interface RunContext extends ClusterContext {
   readonly logSampler?: LogSampler | undefined;
   /** Present in the phases that follow the healing of all faults. */
   readonly longWait?: LongWait | undefined;
+  /** Present in those phases if the system declares `recoveryTimeoutMs`. */
+  readonly recoveryLimit?: RecoveryLimit | undefined;
+}
+
+/** Something that a healed cluster lacks. */
+export interface Shortfall {
+  /** `node` if the rest of the cluster serves. */
+  readonly scope: 'cluster' | 'node';
+  /** A clause, such as `no write succeeded`. */
+  readonly what: string;
+}
+
+/** Compares the time that a cluster needs to recover with the time that it declares. */
+export interface RecoveryLimit {
+  /** Records that something was missing throughout a period of the run's clock. */
+  add(shortfall: Shortfall, fromNs: number, toNs: number): void;
+  listExceeded(): readonly ObservedOutage[];
 }
 
 /** The time that a healed cluster gets beyond the deadlines of the single phases, which all share it. */

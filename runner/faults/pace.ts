@@ -88,7 +88,7 @@ export class Pace {
     const symptom = this.#hasHiddenUpdate
       ? 'it accepted updates, but none of them became visible'
       : `last error: ${this.#lastError?.error ?? 'no response'}`;
-    this.stall = `from ${from} s on, the system made no progress for ${deadlineMs / 1000} s although no fault was active (${symptom}). If it needs longer to recover, raise \`startTimeoutMs\` in the system file`;
+    this.stall = `from ${from} s on, the system made no progress for ${deadlineMs / 1000} s although no fault was active (${symptom}). If it needs longer to recover, raise \`recoveryTimeoutMs\` in the system file`;
     return true;
   }
 

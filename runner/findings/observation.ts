@@ -104,7 +104,7 @@ export interface Outage {
   readonly kind: 'outage';
   /** `node` if the rest of the cluster served. */
   readonly scope: 'cluster' | 'node';
-  /** Whether it outlasted the whole wait in virtual time, where no machine is slow. */
+  /** Whether it outlasted the time that the cluster had, in virtual time, where no machine is slow. */
   readonly isLasting: boolean;
   /** When a node was first seen to be down although no fault was active, if it never came back. */
   readonly sinceNs?: number | undefined;
@@ -118,6 +118,8 @@ export interface Outage {
   readonly failedCall?: string | undefined;
   /** Whether that process was left running, so that it is unknown what a restart would do. */
   readonly wasNotRestarted?: boolean;
+  /** Whether it has ended, but only after the time that the system declares. */
+  readonly hasExceededLimit?: boolean;
   /** Whether dtest gave up waiting, because the run was invalid already. */
   readonly wasCutShort?: boolean;
   /** Whether it was the lag of an idle replica, which further updates have ended. */

@@ -12,6 +12,7 @@ import { type OutageReport, observeOutages, observeProtocolOutage } from './outa
 import { readWithStoppedNodes } from './outages/rolling-stop.ts';
 import { listFailure } from './outcomes.ts';
 import type { ObservedOutage } from '../findings/observation.ts';
+import { createRecoveryLimit } from './outages/recovery-limit.ts';
 
 /** The state of the cluster after the faults. */
 export interface Aftermath extends Recovery {
@@ -34,7 +35,8 @@ export async function recoverFromFaults(
   const { test, workers, earlyStop } = run;
   const isWorthWaiting = !isDecided && unhealed === null;
   using longWait = isWorthWaiting ? new RecoveryWait(run) : undefined;
-  const context = { ...run, longWait };
+  const recoveryLimit = isWorthWaiting ? createRecoveryLimit(run) : undefined;
+  const context = { ...run, longWait, recoveryLimit };
   const isHealed = (): boolean => unhealed === null && earlyStop.explainLostControl() === null;
   const facts = await verifyHealingIfPossible(context, unhealed);
   const notRecovered = await waitUntilHealthy(context, unhealed);
@@ -49,11 +51,12 @@ export async function recoverFromFaults(
   const splitBrain =
     recovery.phases.healing.status === 'failed' ? await detectSplitBrain(context) : undefined;
   if (splitBrain !== undefined) return { ...recovery, facts, splitBrain };
-  const outages =
-    getNodeKind(test.plan) === 'protocol'
-      ? observeProtocolOutage(recovery.notServing)
-      : await observeOutages(context, await findOutage(context, recovery));
-  return { ...recovery, facts, outages };
+  const isProtocol = getNodeKind(test.plan) === 'protocol';
+  const found = isProtocol ? recovery.notServing : await findOutage(context, recovery);
+  const outages = isProtocol ? observeProtocolOutage(found) : await observeOutages(context, found);
+  // A recovery that has never come is not also late.
+  const late = found === undefined ? (recoveryLimit?.listExceeded() ?? []) : [];
+  return { ...recovery, facts, outages: [...outages, ...late] };
 }
 
 /** Returns the first way in which the cluster failed to serve, and looks further if there was none. */

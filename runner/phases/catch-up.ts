@@ -95,6 +95,7 @@ export async function waitForAppliedTargets(
   let idleLag: string | undefined;
   let withoutFollower: OutageReport | undefined;
   let isLate = false;
+  let hasSentUpdates = false;
   const lag = await waitForReplicas(context, {
     async listLagging(sample, { count, deadline }) {
       const behind = listBehindTargets(sample, targets);
@@ -105,8 +106,12 @@ export async function waitForAppliedTargets(
       isLate = deadline.hasPassed();
       return withoutFollower === undefined ? behind : [];
     },
+    toShortfall: (found) => (hasSentUpdates ? { scope: 'node', what: found } : undefined),
     async pause({ count }) {
-      if (isLate || count % pollsPerUpdate === 0) await sendUpdates();
+      if (isLate || count % pollsPerUpdate === 0) {
+        await sendUpdates();
+        hasSentUpdates = true;
+      }
       await test.clock.sleep(pollIntervalMs);
     },
     timeoutMs: getRestartTimeoutMs(test.plan.world, test.system.traits),

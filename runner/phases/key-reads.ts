@@ -5,7 +5,7 @@ import type { KeyRead } from '../../core/workload/workload.ts';
 import { drainBacklog } from './drain-backlog.ts';
 import { Redirects } from './redirects.ts';
 import type { Recorder } from '../recorder.ts';
-import type { RunContext } from '../run-context.ts';
+import type { RunContext, Shortfall } from '../run-context.ts';
 import { isSharded } from '../shards.ts';
 import type { WorkSource } from '../clients/workers.ts';
 import { recoveryStepMs, getNodeKind } from '../../core/cluster/world-traits.ts';
@@ -108,11 +108,21 @@ export async function readKeysOnEveryNode(
   };
   await waitForStep(context, {
     findMissing: readRound,
+    toShortfall: () => describeShortfall(reading.unread()),
     pause,
     timeoutMs,
     retryMs: isReadback ? undefined : retryMs,
   });
   return reading.result();
+}
+
+function describeShortfall([first]: readonly KeyRead[]): Shortfall | undefined {
+  return (
+    first && {
+      scope: 'cluster',
+      what: `no node answered reads of key ${JSON.stringify(first.key)}`,
+    }
+  );
 }
 
 /** What a round of reads asks its caller. */

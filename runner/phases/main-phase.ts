@@ -130,8 +130,10 @@ const calmAfterMs = 5000;
  * Stops the seed's background loss, reordering and stalls early in the recovery period. A protocol
  * guarantees progress only once messages arrive in time (Dwork, Lynch and Stockmeyer 1988).
  */
-function stabilizeNetwork({ test: { clock }, cluster }: RunContext): void {
-  if (hasQuiescence(cluster)) clock.after(calmAfterMs, () => cluster.calm());
+function stabilizeNetwork({ test: { clock, system }, cluster }: RunContext): void {
+  // A declared time to recover assumes a healthy network from its start.
+  const delayMs = system.traits?.recoveryTimeoutMs === undefined ? calmAfterMs : 0;
+  if (hasQuiescence(cluster)) clock.after(delayMs, () => cluster.calm());
 }
 
 /** Reports each operation to the trackers, which use it to time faults. */
@@ -154,7 +156,7 @@ function createTrackers({
   start,
   recorder: { nowNs },
 }: RunContext): { readonly pace: Pace; readonly updates: UpdatesInFlight } | undefined {
-  const { plan, clock, workload } = test;
+  const { plan, clock, system, workload } = test;
   const isExplicit = (plan.nemesisFile ?? plan.nemesisSchedule ?? plan.operations) !== undefined;
   if (isExplicit || getNodeKind(plan) !== 'real' || plan.faults.length === 0) return undefined;
   const reads = listReads(workload.reads);
@@ -163,7 +165,10 @@ function createTrackers({
       nowNs,
       reads,
       visibility: getVisibilityOptions(plan, workload, start),
-      deadlineMs: getRestartTimeoutMs(test.plan.world, test.system.traits),
+      deadlineMs: Math.max(
+        getRestartTimeoutMs(plan.world, system.traits),
+        system.traits?.recoveryTimeoutMs ?? 0,
+      ),
     }),
     updates: new UpdatesInFlight({ clock, nowNs, reads }),
   };

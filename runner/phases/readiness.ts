@@ -16,7 +16,7 @@ import {
 } from '../standbys.ts';
 import { isSharded } from '../shards.ts';
 import type { Test, RunListener } from '../test.ts';
-import { waitForStep } from './wait.ts';
+import { waitForStep, type WaitContext } from './wait.ts';
 
 const defaultStartTimeoutMs = 60_000;
 const pollIntervalMs = 50;
@@ -147,12 +147,13 @@ interface Supervision {
  * as long as the longest partition.
  */
 export async function waitForRecovery(
-  context: Pick<RunContext, 'test' | 'cluster' | 'recorder' | 'observer' | 'start' | 'longWait'>,
+  context: WaitContext & Pick<RunContext, 'cluster' | 'observer' | 'start'>,
   supervision?: Supervision,
 ): Promise<string | null> {
   const { test, cluster, recorder, observer } = context;
   const { traits } = test.system;
   const startNs = recorder.nowNs();
+  const hasLeader = traits?.hasNoLeader !== true;
   const isBack = mayLoseNodes(context) ? isSettledByMajority : isSettled;
   const last = await waitForStep(context, {
     async findMissing({ deadline }) {
@@ -160,6 +161,13 @@ export async function waitForRecovery(
       const isStable = deadline.hasPassed() || supervision?.isStable() !== false;
       return isBack(sample) && isStable ? null : sample;
     },
+    toShortfall: (sample) =>
+      isBack(sample)
+        ? undefined
+        : {
+            scope: 'cluster',
+            what: `the nodes were not all ready: ${formatSample(sample, hasLeader)}`,
+          },
     pause: pollIntervalMs,
     timeoutMs: getRestartTimeoutMs(test.plan.world, traits),
     retryMs,
@@ -168,7 +176,6 @@ export async function waitForRecovery(
   if (last === null) return null;
   if (supervision?.signal.aborted === true) return String(supervision.signal.reason);
   const seconds = Math.round((last.timeNs - startNs) / 1e9);
-  const hasLeader = traits?.hasNoLeader !== true;
   const missing =
     hasLeader && observer.statusSamples.some(reportsRoles)
       ? 'did not follow one leader'

@@ -148,6 +148,28 @@ describe('after healing', () => {
     },
   );
 
+  it.each([
+    [20_000, 'valid', /linearizable/],
+    [10_000, 'unknown', /^the recovery took at least 1\d\.\d s, .* allows 10 s .*slow machine/],
+  ])(
+    'two steps of 8 s share a declared limit of %i ms',
+    async (recoveryTimeoutMs, valid, reason) => {
+      const data = new Map<unknown, Json>();
+      const script: Script = {
+        inspect: (id, { nowMs }) => ({
+          id,
+          role: nowMs > 5000 && nowMs < 14_000 ? 'candidate' : 'equal',
+          term: 0,
+        }),
+        respond: (_, op, { nowMs }) =>
+          op.op === 'write' && nowMs > 4000 && nowMs < 22_000 ? rejected : apply(data, op),
+        system: { traits: { recoveryTimeoutMs } },
+      };
+      const run = await runScript(script, { ...partition, nemesisInterval: '2s' });
+      expect([run.valid, run.reason]).toEqual([valid, expect.stringMatching(reason)]);
+    },
+  );
+
   it('a cluster that needs 15 s to accept writes again is valid, also with one client', async () => {
     const data = new Map<unknown, Json>();
     const respond: Script['respond'] = (node, op, { heals, nowMs }) =>

@@ -112,6 +112,7 @@ export async function resumeWorkload(
       isActive(worker) ? source.take(worker) : Promise.resolve(null);
     await workers.work({ take, update }, recorder, name);
     isFirstTurn = false;
+    addToLimit(context, { tally, service }, startNs);
     if (isReplay || isDone()) return null;
     // A custom generator may have ended, or have left the phase that had some kind of operation.
     const isFailing =
@@ -144,6 +145,22 @@ export async function resumeWorkload(
   };
 }
 
+/** A turn goes on after a failure, so only the operations themselves tell how long an outage lasted. */
+function addToLimit(
+  { test, recorder, workers, recoveryLimit }: RunContext,
+  { tally, service }: { readonly tally: Tally; readonly service: NodeService },
+  startNs: number,
+): void {
+  if (recoveryLimit === undefined) return;
+  for (const { op, untilNs } of tally.listOutages(workers.nodes))
+    recoveryLimit.add({ scope: 'cluster', what: `no ${op} succeeded` }, startNs, untilNs);
+  for (const { node, forMs } of service.listFailing()) {
+    // The node may have recovered while its last request was waiting for the timeout.
+    const untilNs = Math.min(recorder.nowNs(), startNs + forMs * 1e6) - test.plan.timeoutMs * 1e6;
+    recoveryLimit.add({ scope: 'node', what: `${node} did not serve` }, startNs, untilNs);
+  }
+}
+
 /** A simulated protocol has final checks instead. */
 function listNodesThatMustServe(context: RunContext): readonly NodeId[] {
   const { test, cluster, observer, workers } = context;
@@ -155,6 +172,8 @@ function listNodesThatMustServe(context: RunContext): readonly NodeId[] {
 interface Failures {
   readonly firstNs: number;
   readonly lastByNode: Map<NodeId | undefined, OpEvent>;
+  /** When the last attempt on each node was sent that failed before the first success. */
+  readonly sentNsByNode: Map<NodeId | undefined, number>;
   attempts: number;
   last: OpEvent;
 }
@@ -166,8 +185,8 @@ class Tally {
   readonly #expected = new Set<OpName>();
   readonly #succeeded = new Set<OpName>();
   readonly #failures = new Map<OpName, Failures>();
-  /** The processes whose current operation counts. */
-  readonly #counting = new Set<number>();
+  /** When each process sent its current operation, if that counts. */
+  readonly #sentNs = new Map<number, number>();
 
   constructor(sinceNs: number, setup: readonly OpName[]) {
     this.#sinceNs = sinceNs;
@@ -178,12 +197,14 @@ class Tally {
     if (isFaultEvent(event) || this.#setup.includes(event.op)) return;
     const { op, phase, process, timeNs } = event;
     if (phase === 'invoke') {
-      if (timeNs >= this.#sinceNs) this.#counting.add(process);
+      if (timeNs >= this.#sinceNs) this.#sentNs.set(process, timeNs);
       return;
     }
     // A kind that has only ever succeeded late is slow, and cannot be expected to succeed in time now.
     if (phase === 'ok' && event.timedOutNs === undefined) this.#expected.add(op);
-    if (!this.#counting.delete(process)) return;
+    const sentNs = this.#sentNs.get(process);
+    if (sentNs === undefined) return;
+    this.#sentNs.delete(process);
     if (!isError(event)) {
       this.#succeeded.add(op);
       return;
@@ -191,10 +212,12 @@ class Tally {
     const failures = this.#failures.get(op) ?? {
       firstNs: timeNs,
       lastByNode: new Map<NodeId | undefined, OpEvent>(),
+      sentNsByNode: new Map<NodeId | undefined, number>(),
       attempts: 0,
       last: event,
     };
     failures.lastByNode.set(event.node, event);
+    if (!this.#succeeded.has(op)) failures.sentNsByNode.set(event.node, sentNs);
     failures.attempts++;
     failures.last = event;
     this.#failures.set(op, failures);
@@ -202,6 +225,16 @@ class Tally {
 
   isComplete(): boolean {
     return this.#expected.isSubsetOf(this.#succeeded);
+  }
+
+  /** Lists until when each kind of operation failed on all of these nodes. */
+  listOutages(nodes: readonly NodeId[]): { readonly op: OpName; readonly untilNs: number }[] {
+    return [...this.#failures].flatMap(([op, { sentNsByNode }]) => {
+      // The operations of a client that chooses the nodes itself name none.
+      const isEverywhere = sentNsByNode.has(undefined) || sentNsByNode.size >= nodes.length;
+      if (!this.#expected.has(op) || !isEverywhere) return [];
+      return { op, untilNs: Math.min(...sentNsByNode.values()) };
+    });
   }
 
   /** Quotes the error of the `leader`, since a follower may only say that it does not lead. */

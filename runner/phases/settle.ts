@@ -247,8 +247,9 @@ async function runFinalOperations(context: RunContext, retry: boolean): Promise<
       await workers.extendTimeout();
       await workers.rotate();
       deadline.postpone(await drainBacklog(context));
-      return 'a success';
+      return 'no final operation succeeded';
     },
+    toShortfall: (what) => ({ scope: 'cluster', what }),
   });
 }
 

@@ -4,7 +4,7 @@
 // write, an entry on a replica. This file decides when to look again and when to give up.
 import { recoveryStepMs } from '../../core/cluster/world-traits.ts';
 import type { Clock } from '../../core/time/clock.ts';
-import type { RunContext } from '../run-context.ts';
+import type { RunContext, Shortfall } from '../run-context.ts';
 
 /** The time that one step has left. */
 export class Deadline {
@@ -48,6 +48,11 @@ export interface Attempt {
 export interface Step<Missing> {
   /** Looks once. Resolves with what is still missing, or with null if the step is over. */
   readonly findMissing: (attempt: Attempt) => Promise<Missing | null>;
+  /**
+   * Returns what counts against a declared `recoveryTimeoutMs`, or undefined if this attempt does
+   * not show an outage. Default: none does.
+   */
+  readonly toShortfall?: (missing: Missing) => Shortfall | undefined;
   /** What happens between two attempts: a sleep of so many milliseconds, or this work. Default: nothing. */
   readonly pause?: number | ((attempt: Attempt) => Promise<unknown>);
   /** Default: `recoveryStepMs`. */
@@ -61,15 +66,30 @@ export interface Step<Missing> {
   readonly signal?: AbortSignal | undefined;
 }
 
+export type WaitContext = Pick<RunContext, 'test' | 'recorder' | 'longWait' | 'recoveryLimit'>;
+
 /** Repeats a step until nothing is missing. Resolves with null, or with what was missing at the end. */
 export async function waitForStep<Missing>(
-  { test: { clock }, longWait }: Pick<RunContext, 'test' | 'longWait'>,
-  { findMissing, pause, timeoutMs = recoveryStepMs, retryMs, signal }: Step<Missing>,
+  context: WaitContext,
+  step: Step<Missing>,
 ): Promise<Missing | null> {
+  const {
+    test: { clock },
+    recorder,
+    longWait,
+    recoveryLimit,
+  } = context;
+  const { pause, timeoutMs = recoveryStepMs, retryMs, signal } = step;
   const deadline = new Deadline(clock, timeoutMs);
+  let missingSinceNs: number | undefined;
   for (let count = 1; ; count++) {
-    const missing = await findMissing({ count, deadline });
+    const startNs = recorder.nowNs();
+    const missing = await step.findMissing({ count, deadline });
     if (missing === null || signal?.aborted === true) return missing;
+    const shortfall = recoveryLimit && step.toShortfall?.(missing);
+    if (shortfall === undefined) missingSinceNs = undefined;
+    // An attempt may take long, and shows an outage only at some moment within it.
+    else recoveryLimit?.add(shortfall, (missingSinceNs ??= recorder.nowNs()), startNs);
     if (deadline.hasPassed()) {
       if (retryMs === undefined || (await longWait?.extend()) !== true) return missing;
       deadline.renew(retryMs);

@@ -4,7 +4,7 @@ import type { Rng } from '../../../core/math/rng.ts';
 import { findMembers } from '../../observer.ts';
 import type { RunContext } from '../../run-context.ts';
 import type { Prober } from './probes.ts';
-import { waitForStep } from '../wait.ts';
+import { waitForStep, type WaitContext } from '../wait.ts';
 
 /** The context of a check that changes the healed cluster. */
 export interface CheckContext extends RunContext {
@@ -36,7 +36,7 @@ export function chooseProbedNodes(nodes: readonly Node[], rng: Rng): readonly No
 
 /** Polls the nodes until `describe` finds nothing missing. Resolves with null, or with its last description. */
 export function pollStatuses(
-  context: Pick<RunContext, 'test' | 'observer' | 'earlyStop'>,
+  context: WaitContext & Pick<RunContext, 'observer' | 'earlyStop'>,
   describe: (sample: StatusSample) => string | null,
 ): Promise<string | null> {
   return waitForStep(context, {

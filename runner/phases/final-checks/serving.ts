@@ -30,30 +30,28 @@ export async function findServiceFailure(
 }
 
 async function probeUntilServed(
-  { test, earlyStop }: Pick<RunContext, 'test' | 'earlyStop'>,
+  context: RunContext,
   prober: Prober,
   { nodes, kind, isOneEnough = false }: Service & { readonly kind: ProbeKind },
 ): Promise<string | null> {
+  const { test, earlyStop } = context;
   const mayReject = kind === 'unsupported' || test.plan.settings.forward === 'off';
   const responded = new Set<Node>();
   let isServed = kind === 'unsupported';
   const isOver = (node: Node): boolean =>
     earlyStop.signal.aborted || (isServed && (isOneEnough || responded.has(node)));
   const probe = (node: Node): Promise<(ProbeResult & { readonly node: Node }) | null> =>
-    waitForStep(
-      { test },
-      {
-        async findMissing({ count }) {
-          if (count > 1 && isOver(node)) return null;
-          const result = await prober.send(node, kind);
-          const { status } = result;
-          isServed ||= status === 'served';
-          if (status === 'served' || (status === 'rejected' && mayReject)) responded.add(node);
-          return isOver(node) ? null : { ...result, node };
-        },
-        pause: retryDelayMs,
+    waitForStep(context, {
+      async findMissing({ count }) {
+        if (count > 1 && isOver(node)) return null;
+        const result = await prober.send(node, kind);
+        const { status } = result;
+        isServed ||= status === 'served';
+        if (status === 'served' || (status === 'rejected' && mayReject)) responded.add(node);
+        return isOver(node) ? null : { ...result, node };
       },
-    );
+      pause: retryDelayMs,
+    });
   const results = await Promise.all(nodes.map(probe));
 
   const failed = results.filter((result) => result !== null).filter(({ node }) => !isOver(node));

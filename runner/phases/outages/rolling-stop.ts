@@ -98,7 +98,9 @@ async function readWithout(context: RunContext, node: Node): Promise<OutageRepor
     const failover = assessFailover(context);
     const mustServe = failover !== 'none';
     const options = { stage: 'recovery', retry: mustServe, without: node.id } as const;
-    const { unread } = await readKeysOnEveryNode(context, options);
+    // A slow failover counts only if the system is known to have one.
+    const timed = failover === 'shown' ? context : { ...context, recoveryLimit: undefined };
+    const { unread } = await readKeysOnEveryNode(timed, options);
     if (!mustServe || unread.length === 0) return undefined;
     const seconds = Math.round((context.longWait?.elapsedMs ?? 0) / 1000);
     return {
@@ -131,8 +133,11 @@ async function listStoppableNodes(context: RunContext): Promise<readonly Node[]>
 /** Gives up silently, because the reads then show whether the nodes serve. */
 async function waitForLeader(context: RunContext): Promise<void> {
   const { test, observer } = context;
+  const mustElect = assessFailover(context) === 'shown';
   await waitForStep(context, {
-    findMissing: async () => (isSettledByMajority(await observer.look()) ? null : 'a leader'),
+    findMissing: async () =>
+      isSettledByMajority(await observer.look()) ? null : 'the other nodes had no leader',
+    toShortfall: (what) => (mustElect ? { scope: 'cluster', what } : undefined),
     pause: pollIntervalMs,
     timeoutMs: getRestartTimeoutMs(test.plan.world, test.system.traits),
   });

@@ -1,0 +1,65 @@
+// Enforces a declared `recoveryTimeoutMs`.
+//
+// The steps do not give up at a short limit. They wait as usual, so the final reads still happen,
+// and the user learns how long the recovery took. They only report the periods in which something
+// was demonstrably missing, and this file adds those up from the last fault on. The time that dtest
+// itself needs, as for reading a thousand keys, therefore never counts against the cluster.
+import { getNodeKind } from '../../../core/cluster/world-traits.ts';
+import { isFaultEvent } from '../../../core/history/event.ts';
+import type { ObservedOutage } from '../../findings/observation.ts';
+import type { RecoveryLimit, RunContext, Shortfall } from '../../run-context.ts';
+
+type Context = Pick<RunContext, 'test' | 'cluster' | 'recorder'>;
+
+/** Returns undefined if the system declares no limit. */
+export function createRecoveryLimit(context: Context): RecoveryLimit | undefined {
+  const limitMs = context.test.system.traits?.recoveryTimeoutMs;
+  return limitMs === undefined ? undefined : new DeclaredLimit(context, limitMs);
+}
+
+class DeclaredLimit implements RecoveryLimit {
+  readonly #context: Context;
+  readonly #limitMs: number;
+  /** The recoveries that took too long, by the index of the fault event before each. */
+  readonly #exceeded = new Map<number, ObservedOutage>();
+  #seenEvents = 0;
+  #faultIndex = -1;
+  #countedUntilNs = -Infinity;
+  #totalNs = 0;
+
+  constructor(context: Context, limitMs: number) {
+    this.#context = context;
+    this.#limitMs = limitMs;
+  }
+
+  add({ scope, what }: Shortfall, fromNs: number, toNs: number): void {
+    const { test, cluster } = this.#context;
+    this.#restartAtFaults();
+    if (toNs <= Math.max(fromNs, this.#countedUntilNs)) return;
+    this.#totalNs += toNs - Math.max(fromNs, this.#countedUntilNs);
+    this.#countedUntilNs = toNs;
+    if (this.#totalNs <= this.#limitMs * 1e6) return;
+    const failedCall = cluster.nodes.map((node) => node.getStart?.()?.failedCall).find(Boolean);
+    const isLasting = getNodeKind(test.plan) !== 'real';
+    this.#exceeded.set(this.#faultIndex, {
+      seen: { kind: 'outage', scope, isLasting, failedCall, hasExceededLimit: true },
+      cause: 'the cluster needed longer to recover than it declares',
+      summary: `the recovery took at least ${(this.#totalNs / 1e9).toFixed(1)} s, but \`recoveryTimeoutMs\` allows ${this.#limitMs / 1000} s (${what})`,
+    });
+  }
+
+  listExceeded(): readonly ObservedOutage[] {
+    return [...this.#exceeded.values()];
+  }
+
+  /** Each stop and restart of the recovery check gives the cluster its whole time again. */
+  #restartAtFaults(): void {
+    const events = this.#context.recorder.since(this.#seenEvents);
+    this.#seenEvents += events.length;
+    const last = events.findLast(isFaultEvent);
+    if (last === undefined) return;
+    this.#faultIndex = last.index;
+    this.#countedUntilNs = last.timeNs;
+    this.#totalNs = 0;
+  }
+}
