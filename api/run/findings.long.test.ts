@@ -99,6 +99,14 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     expect(valid).toBe('invalid');
   });
 
+  it('is invalid if it can read but not commit without one node', async () => {
+    const { valid, reason } = await runWith('writes-need-all', { seed: 3 });
+    expect(reason).toMatch(
+      /alone was stopped, the other nodes acknowledged no update .*is missing/,
+    );
+    expect(valid).toBe('invalid');
+  });
+
   it('reports a replica that catches up only with further writes', async () => {
     const { valid, findings } = await runWith('idle-lag');
     expect(findings).toMatchObject([

@@ -7,7 +7,7 @@ import type { Workload } from '../../core/workload/workload.ts';
 import { isEmpty } from './empty-value.ts';
 
 /** The size of a run's key range, which is more than a run uses. */
-const keysPerRun = 100_000;
+export const keysPerRun = 100_000;
 /** The number of a run's first keys, all of which are read before it begins. */
 export const precheckedKeys = 100;
 /** Beyond those, keys are sampled at intervals of 10 %, so that no whole table fits in between. */

@@ -1,4 +1,4 @@
-// Stops the nodes of a simulated program in turn, and reads every key from the others.
+// Stops the nodes of a simulated program in turn, and has the others read every key and commit an update.
 //
 // A healed cluster can look correct although one replica has lost data or takes no part in quorums
 // any more, because its peers answer for it. Without one of those peers, a cluster of three depends
@@ -24,6 +24,7 @@ import { assessFailover } from './failover-evidence.ts';
 import { whileStopped } from './late-faults.ts';
 import type { OutageReport } from './report.ts';
 import { sampleStates } from '../../leader-reports/idle-states.ts';
+import { demandUpdate } from './demand-update.ts';
 
 const pollIntervalMs = 200;
 /**
@@ -101,11 +102,18 @@ async function readWithout(context: RunContext, node: Node): Promise<OutageRepor
     // A slow failover counts only if the system is known to have one.
     const timed = failover === 'shown' ? context : { ...context, recoveryLimit: undefined };
     const { unread } = await readKeysOnEveryNode(timed, options);
-    if (!mustServe || unread.length === 0) return undefined;
+    if (!mustServe) return undefined;
+    const symptom =
+      unread.length > 0
+        ? `had not recovered (keys without a read: ${unread.length})`
+        : await demandUpdate(timed, node.id).then(
+            (error) => error && `acknowledged no update (the last error on ${error})`,
+          );
+    if (symptom === null) return undefined;
     const seconds = Math.round((context.longWait?.elapsedMs ?? 0) / 1000);
     return {
       cause: 'the cluster did not recover from the loss of one node',
-      summary: `${seconds} s after ${node.id} alone was stopped, the other nodes had not recovered (keys without a read: ${unread.length})`,
+      summary: `${seconds} s after ${node.id} alone was stopped, the other nodes ${symptom}`,
       isWaitOver: context.longWait?.isOver === true,
       isFailoverUnclear: failover === 'unclear',
     };

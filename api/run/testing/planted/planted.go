@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"log"
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -47,6 +48,10 @@ func plant(r *Raft, id int, directory string) http.Handler {
 			http.Error(w, fmt.Sprint("leading: ", leader == r.self), http.StatusServiceUnavailable)
 			return
 		}
+		if defect == "writes-need-all" && request.Method == http.MethodPut && isPeerDown(r) {
+			http.Error(w, "a replica is missing", http.StatusServiceUnavailable)
+			return
+		}
 		if id == 1 && since.IsZero() && isDue {
 			since = time.Now()
 			for _, each := range defects {
@@ -84,6 +89,16 @@ func plant(r *Raft, id int, directory string) http.Handler {
 			return
 		}
 		http.DefaultServeMux.ServeHTTP(w, request)
+	})
+}
+
+func isPeerDown(r *Raft) bool {
+	return slices.ContainsFunc(r.peers, func(peer string) bool {
+		connection, err := net.DialTimeout("tcp", peer, time.Second)
+		if err == nil {
+			connection.Close()
+		}
+		return err != nil
 	})
 }
 
