@@ -18,14 +18,14 @@ interface Case {
   readonly seconds: number;
   /** The number of writes after which the symptom begins. Default: it begins with each restart. */
   readonly trigger?: number;
-  readonly fields?: Pick<SystemDefinition, 'recoveryTimeoutMs' | 'needsOperator'>;
+  readonly fields?: Pick<SystemDefinition, 'recoveryTimeoutMs' | 'needsOperator' | 'roles'>;
   readonly options?: RunOptions;
 }
 
 function createOptions({ symptom, seconds, trigger = 0, fields, options }: Case): RunOptions {
   const system = defineSystem({
     name: 'recovering',
-    nodes: 1,
+    ...(fields?.roles === undefined && { nodes: 1 }),
     cwd: store,
     command: ({ host, port, dataDir }) =>
       [executable, host, port, dataDir, symptom, seconds, trigger].map(String),
@@ -89,6 +89,29 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a progr
       const fields = limit === undefined ? {} : { recoveryTimeoutMs: 1000 * limit };
       const run = await simulateCase({ symptom, seconds, fields });
       expect([run.valid, run.reason]).toEqual([valid, expect.stringMatching(reason)]);
+    },
+  );
+
+  it.each([
+    [55, {}, 'valid', 70],
+    [forever, {}, 'invalid', 90],
+    [100, { recoveryTimeoutMs: 200_000 }, 'valid', 120],
+  ])(
+    'that refuses to start for %i s after a disturbed start, with %o, is %s',
+    async (seconds, fields, valid, maxSeconds) => {
+      // A refusal to start is excused while a peer is down.
+      const roles = { store: { nodes: 1 }, peer: { nodes: 1, clients: false } };
+      const nemesis = [{ fault: 'kill', nodes: ['n1', 'n2'], at: '2500ms', for: '400ms' }];
+      const run = await simulateCase({
+        symptom: 'exits',
+        seconds,
+        fields: { ...fields, roles },
+        options: { nemesis },
+      });
+      expect(run.valid, run.reason).toBe(valid);
+      expect(
+        run.execution.lifetimes!.findLast(({ node }) => node === 'n1')!.startNs / 1e9,
+      ).toBeLessThan(maxSeconds);
     },
   );
 

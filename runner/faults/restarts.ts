@@ -1,9 +1,11 @@
 import type { Node } from '../../core/cluster/cluster.ts';
 import { isMonitored } from '../../core/cluster/incarnation.ts';
-import { hasCrashed } from '../monitor.ts';
+import { hasCrashed, findExits } from '../monitor.ts';
 import { waitForRecovery } from '../phases/readiness.ts';
-import type { RunContext } from '../run-context.ts';
+import { type RunContext, getCircumstances } from '../run-context.ts';
 import { minUptimeMs } from '../verdict/lifetimes.ts';
+import { type Crash, isViolation } from '../verdict/crashes.ts';
+import { classifyLogLine } from '../verdict/failure-kind.ts';
 
 const pollIntervalMs = 250;
 /**
@@ -14,6 +16,11 @@ const pollIntervalMs = 250;
 const maxBackoffMs = 4000;
 /** After this many restarts, a node whose exit has already decided the verdict is left down. */
 const maxRestartsAfterCrash = 3;
+/**
+ * A node that fails to start in the same way this often, and for this long, is left down too. The
+ * time outlasts the 60 s for which Linux may keep the port of the last process, and usual leases.
+ */
+const sameFailure = { minStarts: 5, minNs: 65e9 };
 
 /**
  * Waits for the cluster to recover, and meanwhile restarts nodes that exit, as a supervisor would. A
@@ -32,7 +39,7 @@ export async function recoverWithRestarts(context: RunContext): Promise<string |
     for (let restarts = 0; !done.signal.aborted;) {
       let delayMs = pollIntervalMs;
       if (!(await node.isRunning())) {
-        if (restarts >= maxRestartsAfterCrash && (await hasCrashed([node.id], context))) {
+        if (restarts >= maxRestartsAfterCrash && (await isHopeless(node, context))) {
           done.abort(`${node.id} did not stay up after ${restarts} restarts`);
           return;
         }
@@ -56,4 +63,21 @@ export async function recoverWithRestarts(context: RunContext): Promise<string |
     done.abort();
     await supervising;
   }
+}
+
+/** Whether further restarts could not change the verdict, or are very unlikely to. */
+async function isHopeless({ id }: Node, context: RunContext): Promise<boolean> {
+  const { test, cluster, recorder } = context;
+  if (await hasCrashed([id], context)) return true;
+  // A declared time to recover is never shortened.
+  if (test.system.traits?.recoveryTimeoutMs !== undefined) return false;
+  const exits = await findExits(getCircumstances(context), cluster.nodes, recorder.nowNs);
+  const failed = exits.filter((exit) => exit.node === id && exit.failedAfterHealing === true);
+  const last = failed.at(-1);
+  if (last === undefined || !isViolation(last)) return false;
+  const describe = ({ code, signal, cause }: Crash): string =>
+    `${code} ${signal} ${classifyLogLine(cause)}`;
+  const same = failed.slice(failed.findLastIndex((exit) => describe(exit) !== describe(last)) + 1);
+  const durationNs = last.seen.latestNs - (same[0] ?? last).seen.latestNs;
+  return same.length >= sameFailure.minStarts && durationNs >= sameFailure.minNs;
 }
