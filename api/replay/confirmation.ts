@@ -117,24 +117,30 @@ export function countBudgetFor(passes: number): number {
 /** Says in one sentence what the passes show, and what is missing if they are too few. */
 export function describeConfirmation(confirmation: Confirmation): string {
   const { before, passes, needed = 0, chance = 1 } = confirmation;
-  const { inconclusive = 0, whyInconclusive = 'no reason was recorded' } = confirmation;
   const missed = `the saved failure did not recur in ${plural(passes, 'run')}`;
   if (before === undefined) {
     return `${missed}, but its campaign did not record how rare it is, so this does not show a fix; run that campaign again on the code without the fix`;
   }
   const rate = `it had failed ${count(before.failures)} of ${plural(before.times, 'run')} ${sourcePhrases[before.source]}`;
   if (!isConfirmed(confirmation)) {
-    // A larger budget would only add more runs that do not count.
-    const advice =
-      inconclusive > Math.max(passes, needed)
-        ? `${plural(inconclusive, 'other run')} did not count, most often because ${whyInconclusive}`
-        : `add --budget ${countBudgetFor(needed)}, or use dtest remember before the fix to find a plan that fails more often`;
+    const advice = adviseOnTooFewPasses(confirmation);
     return `${missed}, but that may be chance: ${rate}, so a fix needs ${plural(needed, 'passing run')}; ${advice}`;
   }
   if (before.source === 'run' && before.times === 1) {
     return `${missed}; no rate was recorded, so a bug that fewer than 10 % of runs show could still be there, and dtest remember measures that before a fix`;
   }
   return `${missed}; ${rate}, so a bug that is still there passes with a probability ${formatChance(chance)}`;
+}
+
+function adviseOnTooFewPasses(confirmation: Confirmation): string {
+  const { passes, needed = 0, inconclusive = 0, whyInconclusive = '' } = confirmation;
+  const remember = 'or use dtest remember before the fix to find a plan that fails more often';
+  if (inconclusive <= passes) return `add --budget ${countBudgetFor(needed)}, ${remember}`;
+  const uncounted = `${plural(inconclusive, 'other run')} did not count, most often because ${whyInconclusive}`;
+  // A larger budget would only add more runs that do not count.
+  if (inconclusive > needed) return uncounted;
+  const runsPerPass = 1 + inconclusive / Math.max(1, passes);
+  return `add --budget ${countBudgetFor(needed * runsPerPass)}; ${uncounted}`;
 }
 
 const sourcePhrases: Readonly<Record<RateSource, string>> = {

@@ -1,11 +1,12 @@
-// Local reads make nearly every run of the bundled Raft stale, so its checker shows nothing else.
+// Local reads give every run of the bundled Raft a stale read, at which the run ends.
 import { beforeAll, expect, it } from 'vitest';
 import type { ReplayResult } from '../../api/replay/replay.ts';
 import { createWorkspace } from '../../cli/testing/workspace.ts';
 import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
 
 const { json, read, write } = createWorkspace({ hasReports: false });
-const flags = { reads: 'local', nemesis: 'none', nodes: '3', time: '1s', keys: '1', rate: '100' };
+const load = { nemesis: 'none', time: '30s', keys: '1', rate: '200', 'fail-fast': true };
+const flags = { reads: 'local', ...load };
 const plan = { workload: 'register', flags, failures: 20, times: 20 };
 const failure = 'linearizable cas-register';
 
