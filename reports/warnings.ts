@@ -3,15 +3,16 @@ import { plural } from './format.ts';
 import { clip } from './markup/visible.ts';
 import { formatFinding } from '../core/verdict/finding.ts';
 import { listOtherFindings, listOwnWarnings } from './findings.ts';
+import { describeStandstill, type StandstillNotice } from './standstill.ts';
 
 const maxWarnings = 5;
 const maxSummaryLength = 400;
 const maxLogLines = 8;
 const maxLineLength = 240;
 
-/** A finding that did not decide the verdict, or a warning. */
+/** A finding that did not decide the verdict, a warning, or evidence of a standstill. */
 export interface Notice extends RunWarning {
-  readonly label: 'Violation' | 'Doubt' | 'Excused' | 'Warning';
+  readonly label: 'Violation' | 'Doubt' | 'Excused' | 'Warning' | StandstillNotice['label'];
 }
 
 const labels = { violation: 'Violation', doubt: 'Doubt', excused: 'Excused' } as const;
@@ -32,7 +33,7 @@ export function listWarnings({ results, facts }: Pick<Run, 'results' | 'facts'>)
     summary: clip(summary, maxSummaryLength),
     log,
   }));
-  return [...findings, ...shown].map((notice) => ({
+  return [...describeStandstill(results), ...findings, ...shown].map((notice) => ({
     ...notice,
     log: shortenLog(notice.log).map((line) => clip(line, maxLineLength)),
   }));

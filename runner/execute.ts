@@ -16,6 +16,8 @@ import { type Recording, finishRecording, startRecording } from './phases/record
 import { recoverFromFaults } from './phases/after-faults.ts';
 import { Termination, abandonAfterTermination } from '../core/concurrent/termination.ts';
 import { getNodeKind } from '../core/cluster/world-traits.ts';
+import { unfinished } from './phases/outcomes.ts';
+import { isAtStandstill } from './findings/observation.ts';
 
 export interface ExecutionListener extends RunListener {
   /** Called with what was recorded before the cluster stops, also if the harness has failed. */
@@ -102,7 +104,7 @@ const terminationGraceMs = 2500;
 async function runRecordedPhases(run: Recording): Promise<Execution> {
   const main = await runMainPhase(run);
   const aftermath = await recoverFromFaults(run, main);
-  const catchUp = await compareStates(run);
+  const catchUp = isAtStandstill(aftermath) ? unfinished : await compareStates(run);
   const measurements = await finishRecording(run, aftermath);
   const finalChecks = await runFinalChecks(run, { ...aftermath.phases, catchUp });
 

@@ -134,6 +134,7 @@ export function collectFailedStart(
     baseline,
     crashes,
     logEnds = [],
+    outages,
     distances,
   }: FailedStart & Partial<Pick<Start, 'distances'>>,
 ): Execution {
@@ -145,6 +146,7 @@ export function collectFailedStart(
     ...empty,
     baseline,
     crashes,
+    outages,
     ...logs,
     facts: { ...empty.facts, ...distances, ...origin },
     machineEvents: cluster.listMachineEvents?.(),

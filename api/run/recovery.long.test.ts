@@ -123,4 +123,61 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a progr
       expect([run.valid, run.reason]).toEqual(['unknown', expect.stringMatching(/needsOperator/)]);
     },
   );
+
+  describe('that stops serving without a fault', () => {
+    const options = { nemesis: 'kill', nemesisInterval: '3s', time: '6s' };
+
+    it.each([
+      [
+        'refuses-writes',
+        /^the cluster stopped serving without a fault: .* no write succeeded for 6\d\d s; n1 then logged "the ring of slots/,
+      ],
+      [
+        'hangs',
+        /^the cluster stopped serving without a fault: .* no operation succeeded for 6\d\d s/,
+      ],
+    ])('and %s is invalid, and gets no kill that would cure it', async (symptom, reason) => {
+      const run = await simulateCase({ symptom, seconds: forever, trigger: 4, options });
+      expect([run.valid, run.reason]).toEqual(['invalid', expect.stringMatching(reason)]);
+      expect(run.log).not.toContain('[dtest] killed');
+      expect(run.findings).toHaveLength(1);
+    });
+
+    it('has the line of its log quoted at which the new message began', async () => {
+      const run = await simulateCase({
+        symptom: 'refuses-writes',
+        seconds: forever,
+        trigger: 4,
+        options,
+      });
+      const { line } = run.findings![0]!.standstill!.logged!;
+      expect(run.log.split('\n').findIndex((each) => each.includes('ring of slots'))).toBe(
+        line - 1,
+      );
+    });
+
+    it('is invalid if that happens before the workload', async () => {
+      const run = await simulateCase({
+        symptom: 'hangs-after-reads',
+        seconds: forever,
+        trigger: 30,
+        options,
+      });
+      expect([run.valid, run.reason]).toEqual([
+        'invalid',
+        expect.stringContaining('while dtest looked for unused keys'),
+      ]);
+    });
+
+    it('gets its faults once it serves again', async () => {
+      const run = await simulateCase({
+        symptom: 'refuses-writes',
+        seconds: 3,
+        trigger: 4,
+        options,
+      });
+      expect(run.valid, run.reason).toBe('valid');
+      expect(run.log.lastIndexOf('ring of slots')).toBeLessThan(run.log.indexOf('[dtest] killed'));
+    });
+  });
 });

@@ -45,6 +45,40 @@ export interface FindingDescription {
   readonly stack?: readonly StackFrame[];
   /** How often it occurred in the run. Default: 1. */
   readonly count?: number;
+  /** Present if the cluster stopped serving before any fault. */
+  readonly standstill?: StandstillEvidence;
+}
+
+/** What clients and logs show of a cluster that stopped serving before any fault. */
+export interface StandstillEvidence {
+  /** The last successful operations, oldest first. Those that preceded the workload have no time. */
+  readonly successes: readonly {
+    readonly atNs?: number;
+    readonly node?: NodeId;
+    readonly request: string;
+    readonly response: string;
+  }[];
+  /** One example of each kind of failure since then, the most frequent first. */
+  readonly responses: readonly {
+    readonly op: string;
+    readonly nodes: readonly NodeId[];
+    readonly error: string;
+    readonly count: number;
+  }[];
+  /** Absent if no node logged anything new. */
+  readonly logged?: LogOnset;
+}
+
+/** A message that a node began to log when it stopped serving. */
+export interface LogOnset {
+  readonly node: NodeId;
+  /** The number of the line in the node's saved log at which the message first appears. */
+  readonly line: number;
+  readonly message: string;
+  /** How many lines of the saved log have its form. */
+  readonly count: number;
+  /** The message with the lines that belong to it, such as its stack trace. */
+  readonly lines: readonly string[];
 }
 
 /** Something in a run that looks wrong, and what it means for the verdict. */

@@ -5,6 +5,9 @@ import type { Client, ConnectOptions, System } from '../../core/system/system.ts
 import { sameData } from '../../core/collections/same-data.ts';
 import type { Workload } from '../../core/workload/workload.ts';
 import { isEmpty } from './empty-value.ts';
+import type { Op, Outcome } from '../../core/history/event.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import { messageOf } from '../../core/message-of.ts';
 
 /** The size of a run's key range, which is more than a run uses. */
 export const keysPerRun = 100_000;
@@ -23,7 +26,7 @@ const maxRuns = 2 ** 14;
 /** Two keys above those of all runs and baselines. */
 const untouchedKeys = [2 ** 31 - 7, 2 ** 31 - 3] as const;
 /** A proxy such as nginx avoids a backend for 10 s after one failure. */
-const maxOutageMs = 15_000;
+const defaultMaxOutageMs = 15_000;
 const outagePollMs = 200;
 
 export interface KeyOptions extends ConnectOptions {
@@ -34,6 +37,8 @@ export interface KeyOptions extends ConnectOptions {
   readonly concurrency?: number;
   /** Whether a search has found the first range unused in a cluster that was set up in the same way. */
   readonly hasUnusedKeys?: boolean | undefined;
+  /** For how long the system may serve no read. Default: 15 s. */
+  readonly maxOutageMs?: number;
   /** Called with what the search is doing. */
   readonly onProgress?: (message: string) => void;
 }
@@ -53,7 +58,29 @@ export interface KeyStart {
 }
 
 /** The system stopped serving reads during the search for unused keys. */
-export class OutageError extends Error {}
+export class OutageError extends Error {
+  readonly durationMs: number;
+  /** The last read that succeeded, and those that failed since. */
+  readonly reads: readonly SearchRead[];
+
+  constructor(system: string, durationMs: number, reads: readonly SearchRead[]) {
+    const last = reads.at(-1)?.outcome;
+    const error =
+      last === undefined || last.phase === 'ok' ? '' : ` (the last error: ${last.error})`;
+    super(
+      `expected ${system} to serve reads before any fault, but it stopped and served none ` +
+        `for ${Math.round(durationMs / 1000)} s${error}; see the logs of its nodes`,
+    );
+    this.durationMs = durationMs;
+    this.reads = reads;
+  }
+}
+
+export interface SearchRead {
+  readonly node: NodeId;
+  readonly op: Op;
+  readonly outcome: Outcome;
+}
 
 /**
  * Finds an unused key range. A database beside the nodes outlives them, with its owner's rows and
@@ -108,20 +135,21 @@ async function findReadableKey(
  * Distinguishes an unreadable key from an outage: a failed read is repeated once the control key,
  * which was readable before, can be read again.
  */
-function outlastOutages(reader: Reader, controlKey: number, { clock, system }: KeyOptions): Reader {
+function outlastOutages(reader: Reader, controlKey: number, options: KeyOptions): Reader {
+  const { clock, system, maxOutageMs = defaultMaxOutageMs } = options;
   return {
+    reads: reader.reads,
     async valueAt(key) {
+      const startNs = clock.nowNs();
       const value = await reader.valueAt(key);
       if (value !== undefined) return value;
-      const deadlineNs = clock.nowNs() + maxOutageMs * 1e6;
+      const failedNs = clock.nowNs();
       while ((await reader.valueAt(controlKey)) === undefined) {
-        if (clock.nowNs() >= deadlineNs) {
-          throw new OutageError(
-            `expected ${system.name} to serve reads before any fault, but it stopped and served none ` +
-              `for ${maxOutageMs / 1000} s; see the logs of its nodes, or raise --timeout`,
-          );
-        }
-        await clock.sleep(outagePollMs);
+        const durationMs = (clock.nowNs() - startNs) / 1e6;
+        if (durationMs >= maxOutageMs) throw new OutageError(system.name, durationMs, reader.reads);
+        // A long outage costs few attempts, and the last one comes at the limit.
+        const pauseMs = Math.max(outagePollMs, (clock.nowNs() - failedNs) / 8e6);
+        await clock.sleep(Math.min(pauseMs, maxOutageMs - durationMs));
       }
       return await reader.valueAt(key);
     },
@@ -206,6 +234,8 @@ async function isRangeUsed(
 }
 
 interface Reader {
+  /** Its last read that succeeded, and those that have failed since. */
+  readonly reads: readonly SearchRead[];
   /** Resolves with undefined if no node returns the key. */
   valueAt(key: number): Promise<Json | undefined>;
 }
@@ -217,17 +247,25 @@ interface Reader {
 function createReader(options: KeyOptions): Reader & AsyncDisposable {
   const clients = new Map<Node, Client>();
   let nodes = listClientNodes(options.system, options.cluster.nodes);
-  const read = async (node: Node, key: number): Promise<Json | undefined> => {
+  const reads: SearchRead[] = [];
+  const send = async (node: Node, op: Op): Promise<Outcome> => {
     try {
       const client = clients.get(node) ?? (await options.system.driver.connect(node, options));
       clients.set(node, client);
-      const outcome = await client.invoke({ op: 'read', key, value: null });
-      return outcome.phase === 'ok' ? outcome.value : undefined;
-    } catch {
-      return undefined;
+      return await client.invoke(op);
+    } catch (error) {
+      return { phase: 'fail', reason: 'unreachable', error: messageOf(error) };
     }
   };
+  const read = async (node: Node, key: number): Promise<Json | undefined> => {
+    const op = { op: 'read', key, value: null };
+    const outcome = await send(node, op);
+    if (outcome.phase === 'ok') reads.length = 0;
+    reads.push({ node: node.id, op, outcome });
+    return outcome.phase === 'ok' ? outcome.value : undefined;
+  };
   return {
+    reads,
     async valueAt(key) {
       for (const node of nodes) {
         const value = await read(node, key);

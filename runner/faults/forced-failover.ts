@@ -7,7 +7,7 @@ import { type Takeover, areWritersHidden, findWriters, waitForTakeover } from '.
 import type { ActiveFault } from './injector.ts';
 import { areLinksUsed } from './link-use.ts';
 import type { FaultLoopOptions, NumberedFault } from './loop-options.ts';
-import { isOver, waitUntil } from './triggers.ts';
+import { isOver, waitUntil, waitOutStandstill } from './triggers.ts';
 
 interface FaultActions {
   /** Resolves with a reason if the fault was not injected. */
@@ -39,6 +39,7 @@ export async function forceFailover(
 ): Promise<ForcedFailover> {
   const { clock, cluster, observer, recorder, signal } = options;
   await waitUntil(planned.atMs, options);
+  await waitOutStandstill(options);
   const nodes = cluster.nodes.map((node) => node.id);
   const quorums = listFailoverRoles({ nodes: nodes.length, roles: options.traits?.roles });
   const { candidates, isLeader } = await findWriters(
@@ -48,6 +49,8 @@ export async function forceFailover(
   const forced = (await isCutFutile(options))
     ? { ...planned, kind: 'kill', variant: 'leader' }
     : planned;
+  // The search for the writers takes time.
+  await waitOutStandstill(options);
   const endNs = recorder.nowNs() + planned.durationMs * 1e6;
   const remainingMs = (): number => Math.max(0, (endNs - recorder.nowNs()) / 1e6);
   let writer: NodeId | undefined;

@@ -22,6 +22,8 @@ export interface FaultLoopOptions extends FailoverContext {
   readonly listExited?: () => Promise<readonly Node[]>;
   /** Makes each random fault wait until the system has served. Default: faults keep their times. */
   readonly pace?: Pace;
+  /** Random faults wait while this is true, because the cluster has stopped serving without any. */
+  readonly isAtStandstill?: () => boolean;
   /** Aims random faults at updates. Default: only the plan decides their targets. */
   readonly updates?: UpdatesInFlight;
   /** Reads the logs around each fault that may excuse a line in them. */

@@ -27,6 +27,15 @@ export function waitUntil(
   return clock.sleep(Math.max(0, atMs - recorder.nowNs() / 1e6), signal);
 }
 
+/** Waits for as long as the cluster, before any fault, does not serve. */
+export async function waitOutStandstill({
+  clock,
+  signal,
+  isAtStandstill,
+}: FaultLoopOptions): Promise<void> {
+  while (!isOver(signal) && isAtStandstill?.() === true) await clock.sleep(pollMs, signal);
+}
+
 /** Waits for a number of elections since the run began. Resolves with false if it ends first. */
 export async function waitForElections(
   count: number,
@@ -55,7 +64,11 @@ export async function waitUntilSettled(options: FaultLoopOptions): Promise<void>
 }
 
 /** Whether the system has served since the last fault, and slow recoveries postpone this one no further. */
-export function isDue({ atMs }: FaultTrigger, { pace, recorder }: FaultLoopOptions): boolean {
+export function isDue(
+  { atMs }: FaultTrigger,
+  { pace, recorder, isAtStandstill }: FaultLoopOptions,
+): boolean {
+  if (isAtStandstill?.() === true) return false;
   if (pace === undefined) return true;
   if (!pace.admitFault()) return false;
   return pace.delayNs() === 0 || recorder.nowNs() >= atMs * 1e6 + pace.delayNs();

@@ -259,8 +259,8 @@ function judgeOutage(seen: Outage, circumstances: Circumstances): Judgment {
   const reason = findReasonToStayDown(faults, circumstances);
   if (reason !== undefined)
     return seen.scope === 'node' ? excuse(reason) : doubt(`${reason}, so this may be intended`);
-  if (!seen.isLasting && seen.hasExceededLimit === true)
-    return doubt('a slow machine may be the reason, which --world sim rules out');
+  if (!seen.isLasting && (seen.hasExceededLimit === true || seen.precedesFaults === true))
+    return doubt('only --world sim can rule out a slow machine as the reason');
   if (!seen.isLasting)
     return doubt('if the system needs longer, set `recoveryTimeoutMs` in its file');
   if (seen.isFailoverUnclear === true)

@@ -99,7 +99,7 @@ export interface Divergence extends Contradiction {
   readonly isLasting: boolean;
 }
 
-/** After all faults were healed, the cluster or some of its nodes did not serve or catch up. */
+/** Before any fault, or after all were healed, the cluster or some of its nodes did not serve or catch up. */
 export interface Outage {
   readonly kind: 'outage';
   /** `node` if the rest of the cluster served. */
@@ -118,6 +118,8 @@ export interface Outage {
   readonly failedCall?: string | undefined;
   /** Whether that process was left running, so that it is unknown what a restart would do. */
   readonly wasNotRestarted?: boolean;
+  /** Whether it began before any fault, so that none was injected. */
+  readonly precedesFaults?: boolean;
   /** Whether it has ended, but only after the time that the system declares. */
   readonly hasExceededLimit?: boolean;
   /** Whether dtest gave up waiting, because the run was invalid already. */
@@ -129,6 +131,15 @@ export interface Outage {
 /** An outage that has yet to be judged, with what its finding will say. */
 export interface ObservedOutage extends Omit<FindingDescription, 'kind'> {
   readonly seen: Outage;
+}
+
+/** Whether a cluster has stopped serving before any fault, which ends its run. */
+export function isAtStandstill({
+  outages = [],
+}: {
+  readonly outages?: readonly ObservedOutage[] | undefined;
+}): boolean {
+  return outages.some(({ seen }) => seen.precedesFaults === true);
 }
 
 /** A violation in a run in which a node crashed, possibly because of a gap in the simulator. */

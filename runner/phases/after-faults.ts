@@ -10,9 +10,12 @@ import type { MainPhase } from './main-phase.ts';
 import { RecoveryWait } from './outages/long-wait.ts';
 import { type OutageReport, observeOutages, observeProtocolOutage } from './outages/report.ts';
 import { readWithStoppedNodes } from './outages/rolling-stop.ts';
-import { listFailure } from './outcomes.ts';
+import { listFailure, finishPhase, unfinished } from './outcomes.ts';
 import type { ObservedOutage } from '../findings/observation.ts';
 import { createRecoveryLimit } from './outages/recovery-limit.ts';
+import { confirmStandstill, type StandstillContext } from '../standstill/confirm.ts';
+import { standstillCause } from '../standstill/report.ts';
+import { isRunViolated } from '../live-check.ts';
 
 /** The state of the cluster after the faults. */
 export interface Aftermath extends Recovery {
@@ -29,11 +32,14 @@ export interface Aftermath extends Recovery {
  * violation ended the main phase, it only reads the keys back.
  */
 export async function recoverFromFaults(
-  run: RunContext,
-  { driver, mainEndNs, unhealed, isDecided }: MainPhase,
+  run: StandstillContext,
+  main: MainPhase,
 ): Promise<Aftermath> {
   const { test, workers, earlyStop } = run;
+  const { driver, mainEndNs, unhealed, isDecided } = main;
   const isWorthWaiting = !isDecided && unhealed === null;
+  const standstill = isWorthWaiting ? await confirmStandstill(run, main) : {};
+  if (standstill.outages !== undefined) return skipRecovery(run, standstill.outages);
   using longWait = isWorthWaiting ? new RecoveryWait(run) : undefined;
   const recoveryLimit = isWorthWaiting ? createRecoveryLimit(run) : undefined;
   const context = { ...run, longWait, recoveryLimit };
@@ -46,7 +52,8 @@ export async function recoverFromFaults(
     const storesNoData = isHealed() && test.plan.fullRestart && !(await shouldRestart(context));
     return { ...recovery, facts: { ...facts, ...(storesNoData && { storesNoData }) } };
   }
-  const recovery = await checkRecovery(context, { driver, mainEndNs, notRecovered });
+  const resumed = test.plan.operations && standstill.resumed;
+  const recovery = await checkRecovery(context, { driver, mainEndNs, notRecovered, resumed });
   if (!isHealed() || earlyStop.violated()) return { ...recovery, facts };
   const splitBrain =
     recovery.phases.healing.status === 'failed' ? await detectSplitBrain(context) : undefined;
@@ -57,6 +64,27 @@ export async function recoverFromFaults(
   // A recovery that has never come is not also late.
   const late = found === undefined ? (recoveryLimit?.listExceeded() ?? []) : [];
   return { ...recovery, facts, outages: [...outages, ...late] };
+}
+
+/** A cluster that has stopped serving by itself has nothing to recover from, and cannot be read. */
+async function skipRecovery(
+  run: RunContext,
+  outages: readonly ObservedOutage[],
+): Promise<Aftermath> {
+  const { plan, workload } = run.test;
+  // Without the final reads, an element that is only late would count as lost.
+  const isEventual = workload.guarantee?.(plan).mayHoldLater !== undefined;
+  const isPremature = isEventual && !(await isRunViolated(run));
+  return {
+    phases: {
+      healing: finishPhase(null),
+      resume: finishPhase(standstillCause),
+      finalReads: unfinished,
+    },
+    settling: isPremature ? { outcome: 'interrupted', afterMs: 0, polls: 0 } : undefined,
+    facts: {},
+    outages,
+  };
 }
 
 /** Returns the first way in which the cluster failed to serve, and looks further if there was none. */

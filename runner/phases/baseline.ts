@@ -38,6 +38,8 @@ export interface Baseline {
   readonly verdict: Verdict;
   /** The operations that the history must begin with, because the run uses the object that they changed. */
   readonly events?: readonly OpEvent[];
+  /** The operations that succeeded, if the baseline has passed. */
+  readonly successes?: readonly Exchange[];
 }
 
 /**
@@ -80,7 +82,7 @@ export async function runBaseline(
     // The client's write may have shown that it uses keys after all.
     if (ignoresKeys() === true || single.verdict.valid !== 'valid') return single;
   }
-  return { verdict: await probeEachNode(test, { workers, firstKey }, listener) };
+  return await probeEachNode(test, { workers, firstKey }, listener);
 }
 
 async function runSmokeBaseline(
@@ -107,6 +109,7 @@ async function runSmokeBaseline(
   const summary = `before any fault, a client could ${smokeTest.did}${note}`;
   return {
     verdict: { checker: 'baseline', valid: 'valid', summary },
+    successes: session.exchanges.filter(({ outcome }) => outcome.phase === 'ok'),
     ...(isSingle && smokeTest.leavesNoState !== true && { events: session.events }),
   };
 }
@@ -139,7 +142,7 @@ async function probeEachNode(
   { system, workload, plan, clock }: Test,
   { workers, firstKey }: { readonly workers: Workers; readonly firstKey: number },
   { signal, onUnready }: ReadinessListener,
-): Promise<Verdict> {
+): Promise<Baseline> {
   let count = 0;
   const isRouted = system.traits?.asksAllNodes === true;
   // A client that chooses the nodes itself can show nothing about a particular one.
@@ -153,7 +156,7 @@ async function probeEachNode(
   for (let round = 0; ; round++) {
     const hadWrite = baseline.written.length > 0;
     const misread = (await baseline.writeThroughEachNode()) ?? (await baseline.readBack());
-    if (misread !== undefined) return toVerdict(system, misread);
+    if (misread !== undefined) return { verdict: toVerdict(system, misread) };
     if (!hadWrite && baseline.written.length > 0) startNs = clock.nowNs();
     const defaultMs = baseline.written.length > 0 ? readDeadlineMs : writeDeadlineMs;
     const deadlineMs = Math.max(defaultMs, startTimeoutMs);
@@ -162,13 +165,17 @@ async function probeEachNode(
     const [exchange] = problem.exchanges.slice(-1).map(formatExchange);
     onUnready?.(`waiting for the baseline to write and read back; ${exchange ?? ''}`, []);
     if (signal?.aborted === true) throw new Error(interruptedMessage);
-    if (clock.nowNs() > startNs + deadlineMs * 1e6) return toVerdict(system, problem, plan);
+    if (clock.nowNs() > startNs + deadlineMs * 1e6)
+      return { verdict: toVerdict(system, problem, plan) };
     await clock.sleep(Math.min(1000, 50 * 2 ** round), signal);
   }
   const shared =
     system.driver.ignoresKeys === undefined ? await baseline.findSharedKey() : undefined;
   const unnoticed = shared ?? (await baseline.tryRejection());
-  return unnoticed === undefined ? baseline.summarize(isRouted) : toVerdict(system, unnoticed);
+  if (unnoticed !== undefined) return { verdict: toVerdict(system, unnoticed) };
+  const exchanges = baseline.written.flatMap(({ write, reads }) => [write, ...reads.values()]);
+  const successes = exchanges.filter(({ outcome }) => outcome.phase === 'ok');
+  return { verdict: baseline.summarize(isRouted), successes };
 }
 
 /** The verdict on a cluster whose nodes never became ready. */

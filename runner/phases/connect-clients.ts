@@ -3,11 +3,16 @@ import { listClientNodes } from '../../core/system/roles.ts';
 import { createKeyGuard } from '../clients/key-guard.ts';
 import { type Logs, readLogs } from '../logs/read.ts';
 import { unlessCrashed } from '../monitor.ts';
-import type { ClusterContext, RunContext } from '../run-context.ts';
+import type { RunContext } from '../run-context.ts';
 import type { FailedStart } from './start-check.ts';
-import { findUnusedKeys } from '../clients/unused-keys.ts';
+import { findUnusedKeys, OutageError } from '../clients/unused-keys.ts';
 import { createWorkers } from '../clients/workers.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
+import { LogSamples } from '../standstill/log-onset.ts';
+import type { StartedCluster } from './start-cluster.ts';
+import { getStandstillLimitMs } from '../standstill/service-tracker.ts';
+import { defaultVirtualWaitMs } from './outages/long-wait.ts';
+import { observeFailedSearch } from '../standstill/report.ts';
 
 /** Clients that are ready to send the workload. */
 export interface Clients extends Pick<RunContext, 'workers' | 'readsAbsentKeys'> {
@@ -16,6 +21,8 @@ export interface Clients extends Pick<RunContext, 'workers' | 'readsAbsentKeys'>
   readonly firstKey: number;
   /** What the nodes logged before the workload. */
   readonly startupLogs: Logs;
+  /** What they log while they serve, for comparison if they stop. */
+  readonly earlyLogs: LogSamples;
 }
 
 /** A seed may choose a timeout that most reads miss. */
@@ -23,7 +30,7 @@ const minSearchTimeoutMs = 2000;
 
 /** Connects the clients to keys that are not in use. Disposing of `cleanup` disconnects them. */
 export async function connectClients(
-  { test, cluster, meter }: Pick<ClusterContext, 'test' | 'cluster' | 'meter'>,
+  { test, cluster, meter, logs }: Pick<StartedCluster, 'test' | 'cluster' | 'meter' | 'logs'>,
   cleanup: AsyncDisposableStack,
 ): Promise<Clients | Omit<FailedStart, 'baseline'>> {
   const { plan, system, clock } = test;
@@ -35,15 +42,27 @@ export async function connectClients(
   const { timeoutMs, settings, concurrency } = plan;
   const clientOptions = { cluster: reachable, system, clock, timeoutMs, settings };
 
+  const earlyLogs = new LogSamples(cluster.nodes, clock);
+  await earlyLogs.take();
+
+  const isSimulated = getNodeKind(plan) !== 'real';
   const search = findUnusedKeys({
     ...clientOptions,
     timeoutMs: Math.max(timeoutMs, minSearchTimeoutMs),
+    maxOutageMs: Math.max(getStandstillLimitMs(test), isSimulated ? defaultVirtualWaitMs : 0),
     workload: test.workload,
     concurrency,
     hasUnusedKeys: plan.hasUnusedKeys,
     onProgress: (message) => meter.say(message),
   });
-  const keys = await unlessCrashed(search, test, cluster);
+  const keys = await unlessCrashed(search, test, cluster).catch((error: unknown) => {
+    if (error instanceof OutageError) return error;
+    throw error;
+  });
+  if (keys instanceof OutageError) {
+    const outage = await observeFailedSearch(keys, { test, cluster, logs, earlyLogs });
+    return { notReady: outage.summary, crashes: [], outages: [outage] };
+  }
   if ('crashes' in keys) return { notReady: 'a node crashed', ...keys };
   const { firstKey, readsAbsentKeys, isUnused } = keys;
   const guarded = readsAbsentKeys ? createKeyGuard(firstKey, isUnused) : undefined;
@@ -59,5 +78,5 @@ export async function connectClients(
   if (getNodeKind(test.plan) === 'real') await workers.connect();
   // Must finish before the workload, or a crash in its first operations would count as part of startup.
   const startupLogs = await readLogs(cluster.nodes, test);
-  return { workers, firstKey, readsAbsentKeys, balancer, startupLogs };
+  return { workers, firstKey, readsAbsentKeys, balancer, startupLogs, earlyLogs };
 }

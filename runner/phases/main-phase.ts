@@ -17,6 +17,7 @@ import type { RunContext } from '../run-context.ts';
 import { getRestartTimeoutMs, getNodeKind } from '../../core/cluster/world-traits.ts';
 import { createRunControl } from './run-control.ts';
 import { hasQuiescence } from '../../core/cluster/cluster.ts';
+import { StandstillWatch, type WatchContext } from '../standstill/watch.ts';
 
 export interface MainPhase {
   /** When the main phase ended, in nanoseconds of the run's clock. */
@@ -34,13 +35,15 @@ export interface MainPhase {
   readonly driver: WorkloadDriver;
   /** Whether a violation ended the phase. */
   readonly isDecided: boolean;
+  /** Knows whether the cluster has stopped serving before any fault. */
+  readonly standstills: StandstillWatch;
 }
 
 /**
  * Runs the workload under faults until the time, the operation limit, a violation or the user ends
  * it, then heals the faults.
  */
-export async function runMainPhase(context: RunContext): Promise<MainPhase> {
+export async function runMainPhase(context: WatchContext): Promise<MainPhase> {
   const { test, cluster, recorder, observer, workers, meter, earlyStop, listener } = context;
   const { plan, clock } = test;
   const { nemeses } = context.start;
@@ -53,7 +56,9 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   const ended = new AbortController();
   const trackers = createTrackers(context);
   const run = createRunControl(context, ended.signal);
+  const standstills = new StandstillWatch(context);
   const faults = createFaultLoop({
+    isAtStandstill: () => standstills.find() !== undefined,
     run,
     ...trackers,
     faults: plan.faults,
@@ -80,6 +85,8 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   if (earlyStop.signal.aborted) stop();
   meter.enter('running', { recorder, observer, faults });
   void warnOfIdleLinks(context, ended.signal).catch(() => undefined);
+  // The final pass over the nodes meets the same errors, and reports them.
+  void standstills.run(ended.signal, stop).catch(() => undefined);
   let isDecided = false;
   const pauses = watchForViolation(context, ended.signal, () => {
     // Without its final operations, a queue would seem to have lost every element.
@@ -117,7 +124,7 @@ export async function runMainPhase(context: RunContext): Promise<MainPhase> {
   const unissued = plan.rate > 0 && plan.ops === 0 ? source.overdue(dueNs) : 0;
   const stall = trackers?.pace.stall;
   const holds = [...(run?.clients.holds ?? []), ...pauses].sort((a, b) => a.fromMs - b.fromMs);
-  return { mainEndNs, unissued, holds, unhealed, stall, driver, isDecided };
+  return { mainEndNs, unissued, holds, unhealed, stall, driver, isDecided, standstills };
 }
 
 /**

@@ -18,7 +18,7 @@ import type { Aftermath } from './after-faults.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
 
 /** A run whose operations, node statuses, processes and links are being recorded. */
-export interface Recording extends RunContext, Clients {
+export interface Recording extends RunContext, Clients, Pick<StartedCluster, 'logs'> {
   readonly start: Start;
   readonly monitor: Monitor;
 }

@@ -42,6 +42,8 @@ export interface MainPhaseEnd {
   readonly mainEndNs: number;
   /** Why the nodes did not become ready after the faults were healed, or null if they did. */
   readonly notRecovered: string | null;
+  /** Present if a replay has already sent the operations that it lists for this check. */
+  readonly resumed?: ResumeResult | undefined;
 }
 
 /** A success in the main phase counts if it came after the last fault, and this recently. */
@@ -99,7 +101,7 @@ export async function checkRecovery(context: RunContext, main: MainPhaseEnd): Pr
   meter.enter('final', context);
   const targets = kind === 'protocol' ? new Map() : await readAppliedTargets(context);
   const restartsAll = !earlyStop.signal.aborted && (await shouldRestart(context));
-  let state: RecoveryState = { notRecovered: main.notRecovered };
+  let state: RecoveryState = { notRecovered: main.notRecovered, resumed: main.resumed };
   for (const step of listSteps(kind, restartsAll)) {
     if (state.notRecovered !== null || earlyStop.violated()) break;
     state = { ...state, ...(await step({ ...main, context, targets }, state)) };
@@ -143,7 +145,6 @@ async function resumeOperations(
   { context, driver, mainEndNs }: RecoveryCheck,
   { resumed }: RecoveryState,
 ): Promise<Partial<RecoveryState>> {
-  // The load before the restart has already failed.
   if (resumed !== undefined) return {};
   const sinceNs = Math.max(findLastFault(context).timeNs, mainEndNs - recentNs);
   return { resumed: await resumeWorkload(context, driver, { stage: 'resume', sinceNs }) };

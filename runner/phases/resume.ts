@@ -1,11 +1,5 @@
-import {
-  type HistoryEvent,
-  type OpEvent,
-  type OpName,
-  isFaultEvent,
-} from '../../core/history/event.ts';
+import type { HistoryEvent, OpName } from '../../core/history/event.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
-import { isError } from '../../core/history/reason.ts';
 import { chooseActiveWorkers, drainBacklog } from './drain-backlog.ts';
 import { findLeader } from '../observer.ts';
 import type { RunContext } from '../run-context.ts';
@@ -14,8 +8,9 @@ import type { ResumeStage, WorkloadDriver } from '../clients/workload-driver.ts'
 import { mayLoseNodes } from './readiness.ts';
 import { observeStandbyRoles } from '../standbys.ts';
 import { type FailingNode, NodeService } from './node-service.ts';
-import { getNodeKind } from '../../core/cluster/world-traits.ts';
+import { getNodeKind, recoveryStepMs } from '../../core/cluster/world-traits.ts';
 import { type Attempt, waitForStep } from './wait.ts';
+import { Tally, persistentAfterNs, type FailingOperation } from './operation-tally.ts';
 
 export interface ResumeOptions {
   readonly stage: ResumeStage;
@@ -23,17 +18,12 @@ export interface ResumeOptions {
   readonly sinceNs: number;
   /** The workload runs at least this long. Default: 0. */
   readonly minMs?: number;
+  /** Default: that of a step of the recovery check. */
+  readonly timeoutMs?: number;
+  /** The kinds that must succeed although they never have in the history. */
+  readonly expected?: readonly OpName[];
   /** Called when every kind has succeeded, while other operations are still in flight. */
   readonly onSuccess?: () => void;
-}
-
-/** A kind of operation that succeeded earlier in the run, and has only failed since. */
-export interface FailingOperation {
-  readonly op: OpName;
-  readonly attempts: number;
-  readonly lastError: string;
-  /** It failed on every node, and for long enough that an election cannot explain it. */
-  readonly isPersistent: boolean;
 }
 
 export interface ResumeResult {
@@ -52,11 +42,6 @@ export interface ResumeResult {
 /** After this long, workers move to other nodes if there are not enough for all. */
 const turnMs = 2000;
 /**
- * A node or a kind of operation must fail for this long before an election is ruled out as the
- * reason.
- */
-const persistentAfterNs = 10e9;
-/**
  * If operations still fail after this long, the workload itself may be the cause. Clients that
  * retry faster than the cluster commits can keep a correct system from ever responding in time
  * (drain-backlog.ts).
@@ -71,10 +56,11 @@ const overloadedAfterNs = 6e9;
 export async function resumeWorkload(
   context: RunContext,
   driver: WorkloadDriver,
-  { stage: name, sinceNs, minMs = 0, onSuccess }: ResumeOptions,
+  options: ResumeOptions,
 ): Promise<ResumeResult> {
+  const { stage: name, sinceNs, minMs = 0, timeoutMs = recoveryStepMs, onSuccess } = options;
   const { test, recorder, workers, earlyStop } = context;
-  const tally = new Tally(sinceNs, test.workload.setup ?? []);
+  const tally = new Tally(sinceNs, test.workload.setup ?? [], options.expected ?? []);
   const service = new NodeService(listNodesThatMustServe(context), () =>
     context.observer.statusSamples.at(-1),
   );
@@ -131,7 +117,12 @@ export async function resumeWorkload(
   if (!isDone() && !earlyStop.signal.aborted) {
     // One turn for each group of nodes, and one to replace the connections that have died meanwhile.
     const retryMs = (1 + Math.ceil(workers.nodes.length / test.plan.concurrency)) * turnMs;
-    await waitForStep(context, { findMissing: runTurn, retryMs, signal: earlyStop.signal });
+    await waitForStep(context, {
+      findMissing: runTurn,
+      timeoutMs,
+      retryMs,
+      signal: earlyStop.signal,
+    });
   }
   await workers.awaitLateResponses(earlyStop.signal);
   const failingNodes = service.listFailing();
@@ -167,93 +158,4 @@ function listNodesThatMustServe(context: RunContext): readonly NodeId[] {
   if (getNodeKind(test.plan) === 'protocol' || mayLoseNodes(context)) return [];
   const roles = observeStandbyRoles({ cluster, observer, traits: test.system.traits });
   return workers.nodes.filter((node) => !roles.some(({ nodes }) => nodes.includes(node)));
-}
-
-interface Failures {
-  readonly firstNs: number;
-  readonly lastByNode: Map<NodeId | undefined, OpEvent>;
-  /** When the last attempt on each node was sent that failed before the first success. */
-  readonly sentNsByNode: Map<NodeId | undefined, number>;
-  attempts: number;
-  last: OpEvent;
-}
-
-/** Tracks which kinds of operations have succeeded, in the whole run and since a given time. */
-class Tally {
-  readonly #sinceNs: number;
-  readonly #setup: readonly OpName[];
-  readonly #expected = new Set<OpName>();
-  readonly #succeeded = new Set<OpName>();
-  readonly #failures = new Map<OpName, Failures>();
-  /** When each process sent its current operation, if that counts. */
-  readonly #sentNs = new Map<number, number>();
-
-  constructor(sinceNs: number, setup: readonly OpName[]) {
-    this.#sinceNs = sinceNs;
-    this.#setup = setup;
-  }
-
-  add(event: HistoryEvent): void {
-    if (isFaultEvent(event) || this.#setup.includes(event.op)) return;
-    const { op, phase, process, timeNs } = event;
-    if (phase === 'invoke') {
-      if (timeNs >= this.#sinceNs) this.#sentNs.set(process, timeNs);
-      return;
-    }
-    // A kind that has only ever succeeded late is slow, and cannot be expected to succeed in time now.
-    if (phase === 'ok' && event.timedOutNs === undefined) this.#expected.add(op);
-    const sentNs = this.#sentNs.get(process);
-    if (sentNs === undefined) return;
-    this.#sentNs.delete(process);
-    if (!isError(event)) {
-      this.#succeeded.add(op);
-      return;
-    }
-    const failures = this.#failures.get(op) ?? {
-      firstNs: timeNs,
-      lastByNode: new Map<NodeId | undefined, OpEvent>(),
-      sentNsByNode: new Map<NodeId | undefined, number>(),
-      attempts: 0,
-      last: event,
-    };
-    failures.lastByNode.set(event.node, event);
-    if (!this.#succeeded.has(op)) failures.sentNsByNode.set(event.node, sentNs);
-    failures.attempts++;
-    failures.last = event;
-    this.#failures.set(op, failures);
-  }
-
-  isComplete(): boolean {
-    return this.#expected.isSubsetOf(this.#succeeded);
-  }
-
-  /** Lists until when each kind of operation failed on all of these nodes. */
-  listOutages(nodes: readonly NodeId[]): { readonly op: OpName; readonly untilNs: number }[] {
-    return [...this.#failures].flatMap(([op, { sentNsByNode }]) => {
-      // The operations of a client that chooses the nodes itself name none.
-      const isEverywhere = sentNsByNode.has(undefined) || sentNsByNode.size >= nodes.length;
-      if (!this.#expected.has(op) || !isEverywhere) return [];
-      return { op, untilNs: Math.min(...sentNsByNode.values()) };
-    });
-  }
-
-  /** Quotes the error of the `leader`, since a follower may only say that it does not lead. */
-  result(
-    nodes: readonly NodeId[],
-    leader: NodeId | null = null,
-  ): Pick<ResumeResult, 'succeeded' | 'failing'> {
-    const failing = [...this.#failures]
-      .filter(([op]) => this.#expected.has(op) && !this.#succeeded.has(op))
-      .map(([op, { attempts, last, firstNs, lastByNode }]) => ({
-        op,
-        attempts,
-        lastError: formatError(leader === null ? last : (lastByNode.get(leader) ?? last)),
-        isPersistent: lastByNode.size >= nodes.length && last.timeNs - firstNs >= persistentAfterNs,
-      }));
-    return { succeeded: [...this.#succeeded].sort(), failing };
-  }
-}
-
-function formatError({ node = 'the client', error, phase }: OpEvent): string {
-  return `${node}: ${error ?? phase}`;
 }

@@ -17,12 +17,16 @@ import { findExits } from '../monitor.ts';
 import { placeNodes } from '../distances.ts';
 import type { JudgedCrash } from '../verdict/crashes.ts';
 import { runPreflight } from '../faults/check-faults.ts';
+import type { Exchange } from './baseline-probes.ts';
+import type { ObservedOutage } from '../findings/observation.ts';
 
 /** A start after which clients can begin. */
 export interface Start extends StartFacts {
   readonly baseline: Verdict | undefined;
   /** The operations of the baseline that the history must begin with. */
   readonly baselineEvents: readonly OpEvent[];
+  /** The operations that succeeded in the baseline. */
+  readonly baselineSuccesses: readonly Exchange[];
   /** The measured round trips, if the plan places the nodes at a distance. */
   readonly distances: Cluster['facts'] | undefined;
 }
@@ -34,6 +38,8 @@ export interface FailedStart {
   readonly crashes: readonly JudgedCrash[];
   /** The last log lines of simulated programs, unless a crash has its own. */
   readonly logEnds?: readonly string[];
+  /** Present if the cluster had served, and then stopped. */
+  readonly outages?: readonly ObservedOutage[];
 }
 
 /** Checks that the cluster serves and that the faults work, and prepares it for the workload. */
@@ -47,7 +53,8 @@ export async function checkStart(context: ClusterContext): Promise<Start | Faile
     await Promise.allSettled([checking]);
     if (listener.signal?.aborted !== true) nemeses = await runPreflight(test, cluster, listener);
   }
-  const { notReady, baseline, baselineEvents = [], presumesStandbys = false } = await checking;
+  const { notReady, baseline, ...learned } = await checking;
+  const { baselineEvents = [], baselineSuccesses = [], presumesStandbys = false } = learned;
   if (notReady !== null) {
     const crashes = await findExits(test, cluster.nodes);
     const needsLogs = getNodeKind(plan) === 'program' && crashes.length === 0;
@@ -59,7 +66,15 @@ export async function checkStart(context: ClusterContext): Promise<Start | Faile
   for (const { storage } of cluster.nodes.filter(hasStorage)) await storage.sync();
   const distances = plan.geography && (await placeNodes(cluster, plan.geography, listener));
   const ignoresKeys = system.driver.ignoresKeys?.(workload.operations) === true;
-  return { nemeses, ignoresKeys, presumesStandbys, baseline, baselineEvents, distances };
+  return {
+    nemeses,
+    ignoresKeys,
+    presumesStandbys,
+    baseline,
+    baselineEvents,
+    baselineSuccesses,
+    distances,
+  };
 }
 
 interface Readiness {
@@ -68,6 +83,7 @@ interface Readiness {
   readonly presumesStandbys?: boolean;
   readonly baseline?: Verdict | undefined;
   readonly baselineEvents?: readonly OpEvent[] | undefined;
+  readonly baselineSuccesses?: readonly Exchange[] | undefined;
 }
 
 /**
@@ -127,8 +143,14 @@ async function checkReadiness(context: ClusterContext): Promise<Readiness> {
   if (system.traits?.needsBaseline !== true || hasNoBaseline)
     return { notReady: null, presumesStandbys };
   say('baseline: testing the client and the cluster without faults');
-  const { verdict, events } = await runBaseline(test, cluster, startListener);
+  const { verdict, events, successes } = await runBaseline(test, cluster, startListener);
   const notReady = verdict.valid === 'unknown' ? verdict.summary : null;
   if (notReady !== null && hasViolation()) return { notReady: 'the baseline did not finish' };
-  return { notReady, baseline: verdict, baselineEvents: events, presumesStandbys };
+  return {
+    notReady,
+    baseline: verdict,
+    baselineEvents: events,
+    baselineSuccesses: successes,
+    presumesStandbys,
+  };
 }

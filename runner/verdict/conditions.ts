@@ -42,7 +42,7 @@ import {
   mergeFindings,
   reportGap,
 } from '../findings/findings.ts';
-import type { Circumstances } from '../findings/observation.ts';
+import { type Circumstances, isAtStandstill } from '../findings/observation.ts';
 
 // A run is valid if it meets every condition below. docs/reference/verdicts.md has a row for each
 // `id`, and a test keeps the two in agreement.
@@ -196,7 +196,12 @@ function applyConditions(facts: RunFacts): RunDecision {
   const parts = assessments.flatMap((each) => each.parts ?? []).flatMap(toSavedPart);
   const gaps = unmet.filter((each) => !('parts' in each));
   if (hasStarted && !wasRefused(facts.execution)) parts.push(summarizeEvidence(facts, gaps));
-  const summary = parts.find((part) => part.valid === valid)?.summary ?? '';
+  // A standstill is the reason for whatever else the run could not establish.
+  const standstill = unmet.find(
+    ({ id }) =>
+      id === 'cluster-made-progress' && valid === 'unknown' && isAtStandstill(facts.execution),
+  );
+  const summary = standstill?.reason ?? parts.find((part) => part.valid === valid)?.summary ?? '';
   const findings = assessments.flatMap((each, at) => {
     if (each.status === 'not-established' && conditions[at]?.isMissedByChance?.(facts)) return [];
     return (
@@ -206,7 +211,7 @@ function applyConditions(facts: RunFacts): RunDecision {
   return {
     verdict: { checker: 'run', valid, summary, parts },
     findings: mergeFindings(omitConsequences(findings)),
-    decidedBy: unmet[0]?.id,
+    decidedBy: (standstill ?? unmet[0])?.id,
   };
 }
 

@@ -9,7 +9,11 @@ import { findLeader } from '../observer.ts';
 import { listFailure } from '../phases/outcomes.ts';
 import { type JudgedVerdict, summarizeFindings, reportGap } from '../findings/findings.ts';
 import { judge } from '../findings/judge.ts';
-import type { Circumstances, ObservedOutage } from '../findings/observation.ts';
+import {
+  type Circumstances,
+  type ObservedOutage,
+  isAtStandstill,
+} from '../findings/observation.ts';
 import { classifyReason } from './failure-kind.ts';
 import type { RunFinding } from '../../core/verdict/finding.ts';
 
@@ -22,7 +26,7 @@ export function checkLiveness(
   execution: Execution,
   circumstances: Circumstances,
 ): JudgedVerdict | null {
-  const mustProgress = requiresProgress(plan);
+  const mustProgress = requiresProgress(plan) && !isAtStandstill(execution);
   const periods =
     mustProgress && plan.mode === 'liveness'
       ? listPeriods(plan, execution, circumstances.nemeses)

@@ -2,7 +2,7 @@
 // Usage: recovering-store HOST PORT DIRECTORY SYMPTOM SECONDS TRIGGER
 //
 // The symptom lasts SECONDS. If TRIGGER is 0, it begins with each restart. Otherwise it begins once,
-// after that many writes.
+// after that many writes, or reads for the symptom hangs-after-reads.
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -18,7 +18,7 @@ enum { MAX_CLIENTS = 256, MAX_RECORDS = 1 << 16 };
 static struct record {
   long key, value;
 } records[MAX_RECORDS];
-static int count, old_count, journal, trigger;
+static int count, old_count, read_count, journal, trigger;
 static const char *symptom;
 static long duration_ms, until_ms;
 
@@ -47,6 +47,8 @@ static void put(int client, struct record record) {
 
 static void get(int client, long key) {
   int at = count - 1;
+  if (strcmp(symptom, "hangs-after-reads") == 0 && ++read_count == trigger)
+    until_ms = read_clock_ms() + duration_ms;
   while (at >= 0 && records[at].key != key) at--;
   if (at < 0) dprintf(client, "null\n");
   else if (at < old_count && key == 0 && shows("hides-a-key")) dprintf(client, "ERR loading\n");
@@ -55,7 +57,7 @@ static void get(int client, long key) {
 
 static void serve(int client, const char *line) {
   struct record record;
-  if (shows("hangs")) return;
+  if (shows("hangs") || shows("hangs-after-reads")) return;
   fprintf(stderr, "request of %zu bytes\n", strlen(line));
   if (sscanf(line, "PUT %ld %ld", &record.key, &record.value) == 2) put(client, record);
   else if (sscanf(line, "GET %ld", &record.key) == 1) get(client, record.key);

@@ -21,7 +21,7 @@ import type { ObservedOutage } from '../../findings/observation.ts';
  * correct program whose reconnects have backed off during a long partition would be called invalid.
  * A longer one costs CPU time in every run that has a real outage.
  */
-const defaultVirtualWaitMs = 600_000;
+export const defaultVirtualWaitMs = 600_000;
 /**
  * A cluster that has this many simulator events without load is hardly backing off, and is costly
  * to simulate. It gets a shorter wait, which still outlasts one back-off of 120 s. With a lower

@@ -51,7 +51,7 @@ export async function observeOutages(
   if (await isDownAfterCrash(context)) return ended;
   const { isWaitOver = longWait?.isOver === true, isPersistent = true } = outage;
   const isLasting =
-    isWaitOver && isPersistent && getNodeKind(test.plan) === 'program' && !earlyStop.signal.aborted;
+    isWaitOver && isPersistent && getNodeKind(test.plan) !== 'real' && !earlyStop.signal.aborted;
   return [...ended, await examineOutage(context, outage, isLasting)];
 }
 

@@ -1,0 +1,131 @@
+// Notices that a cluster has stopped serving although no fault has begun, which is a _standstill_.
+//
+// Single errors are normal, and so is a follower that refuses every request. A kind of operation is
+// therefore at a standstill only if every node has been asked since its last success, and none has
+// served it. A node that hangs keeps its clients from sending anything else, so the same test also
+// applies to all kinds together.
+import type { NodeId } from '../../core/cluster/node-id.ts';
+import {
+  type HistoryEvent,
+  type OpEvent,
+  type OpName,
+  isFaultEvent,
+} from '../../core/history/event.ts';
+import { isError } from '../../core/history/reason.ts';
+import type { Test } from '../test.ts';
+
+export interface Standstill {
+  /** Absent if no operation of any kind succeeds. */
+  readonly op?: OpName;
+  /** When the first of the unserved requests was sent, or the last success if that came later. */
+  readonly sinceNs: number;
+}
+
+export interface TrackerOptions {
+  /** The nodes that have clients. */
+  readonly nodes: readonly NodeId[];
+  /** The kinds that succeeded before the history began. */
+  readonly served: readonly OpName[];
+  /** The kinds that the workload sends only once. */
+  readonly setup: readonly OpName[];
+  readonly timeoutMs: number;
+}
+
+interface Service {
+  lastSuccessNs: number;
+  lastErrorNs: number;
+  /** When each node was sent the first request that has failed since the last success. */
+  readonly failingSinceNs: Map<NodeId | undefined, number>;
+}
+
+/** A workload that has not sent a kind for this long, beyond the timeout, may have moved on to others. */
+const abandonedAfterMs = 3000;
+/** The kinds of operations of a cluster that hangs stop one after another, within a short time. */
+const minWholeShare = 0.8;
+
+/** Longer than an election or a collection of garbage, and short enough to wait for at a terminal. */
+const minLastingMs = 15_000;
+
+/** Returns for how long a standstill must last to be reported. */
+export function getStandstillLimitMs({ plan, system }: Pick<Test, 'plan' | 'system'>): number {
+  return Math.max(minLastingMs, 2 * plan.timeoutMs, system.traits?.recoveryTimeoutMs ?? 0);
+}
+
+export class ServiceTracker {
+  hasFaultBegun = false;
+  readonly #options: TrackerOptions;
+  /** The kinds that have succeeded. `undefined` stands for all of them together. */
+  readonly #services = new Map<OpName | undefined, Service>();
+  /** The open operation of each process. */
+  readonly #open = new Map<number, OpEvent>();
+
+  constructor(options: TrackerOptions) {
+    this.#options = options;
+    for (const op of options.served) this.#addSuccess(op, 0);
+  }
+
+  add(event: HistoryEvent): void {
+    this.hasFaultBegun ||= isFaultEvent(event);
+    if (isFaultEvent(event) || this.hasFaultBegun || this.#options.setup.includes(event.op)) return;
+    if (event.phase === 'invoke') {
+      this.#open.set(event.process, event);
+      return;
+    }
+    const { timeNs: sentNs } = this.#open.get(event.process) ?? event;
+    this.#open.delete(event.process);
+    if (!isError(event)) {
+      this.#addSuccess(event.op, event.timeNs);
+      return;
+    }
+    for (const service of [this.#services.get(undefined), this.#services.get(event.op)]) {
+      if (service === undefined) continue;
+      service.lastErrorNs = event.timeNs;
+      if (!service.failingSinceNs.has(event.node)) service.failingSinceNs.set(event.node, sentNs);
+    }
+  }
+
+  /** Returns the standstill of all operations, or else the oldest of one kind. */
+  find(nowNs: number): Standstill | undefined {
+    if (this.hasFaultBegun) return undefined;
+    const all = [...this.#services].flatMap(([op, service]): Standstill | [] => {
+      const sinceNs = this.#findStart(op, service, nowNs);
+      return sinceNs === undefined ? [] : { ...(op !== undefined && { op }), sinceNs };
+    });
+    const [oldest] = all.toSorted((one, other) => one.sinceNs - other.sinceNs);
+    const whole = all.find(({ op }) => op === undefined);
+    if (oldest === undefined || whole === undefined) return oldest;
+    // Between two successful reads, a cluster that refuses writes briefly serves nothing at all.
+    return nowNs - whole.sinceNs >= minWholeShare * (nowNs - oldest.sinceNs) ? whole : oldest;
+  }
+
+  #addSuccess(op: OpName, timeNs: number): void {
+    for (const kind of [undefined, op]) {
+      const service = this.#services.get(kind);
+      if (service === undefined) {
+        this.#services.set(kind, {
+          lastSuccessNs: timeNs,
+          lastErrorNs: -Infinity,
+          failingSinceNs: new Map(),
+        });
+        continue;
+      }
+      service.lastSuccessNs = timeNs;
+      if (service.failingSinceNs.size > 0) service.failingSinceNs.clear();
+    }
+  }
+
+  #findStart(op: OpName | undefined, service: Service, nowNs: number): number | undefined {
+    const { nodes, timeoutMs } = this.#options;
+    const open = [...this.#open.values()].filter((event) => op === undefined || event.op === op);
+    const lastAttemptNs = Math.max(service.lastErrorNs, ...open.map(({ timeNs }) => timeNs));
+    if (nowNs - lastAttemptNs > (timeoutMs + abandonedAfterMs) * 1e6) return undefined;
+    const unserved = [
+      ...service.failingSinceNs,
+      ...open.map(({ node, timeNs }) => [node, timeNs] as const),
+    ];
+    const asked = new Set(unserved.map(([node]) => node));
+    // The operations of a client that chooses the nodes itself name none.
+    if (!asked.has(undefined) && !nodes.every((node) => asked.has(node))) return undefined;
+    return Math.max(service.lastSuccessNs, Math.min(...unserved.map(([, sentNs]) => sentNs)));
+  }
+}
