@@ -38,7 +38,7 @@ const curlOptions = {
   location: { ...flag, short: 'L' },
   fail: { ...flag, short: 'f' },
   'fail-with-body': flag,
-  // These concern curl's output and its patience. dtest has its own deadline, and repeats the step.
+  // These concern curl's output and its timeouts. dtest has its own deadline, and repeats the step.
   silent: { ...flag, short: 's' },
   'show-error': { ...flag, short: 'S' },
   verbose: { ...flag, short: 'v' },
