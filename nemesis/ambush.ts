@@ -3,12 +3,15 @@ import {
   type Ambushable,
   ambushStages,
   ambushVariants,
+  eventVariants,
   isAmbushable,
   isScripted,
 } from '../core/faults/ambush.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { checkScript, describeSteps, healScript, runScript } from './elections/scripts.ts';
 import { chooseEventAmbush, isEventVariant, parseEventAmbush } from './event-ambush.ts';
+import { chooseHandovers, healHandovers, runHandovers } from './handovers/fault.ts';
+import { handoverVariant } from '../core/faults/handover.ts';
 import type { FaultCluster } from '../core/faults/fault-cluster.ts';
 import { holdsTrafficFor } from '../core/cluster/cluster.ts';
 
@@ -39,10 +42,20 @@ export const ambush: Nemesis = {
   variants,
   selection: {
     isStateTriggered: true,
+    standaloneVariants: [handoverVariant],
+    threeNodeVariants: [handoverVariant],
+    includedFaults: {
+      [handoverVariant]: [
+        'kill',
+        'power',
+        'pause',
+        ...eventVariants.map((each) => `ambush:${each}`),
+      ],
+    },
     optInForProtocols: variants.filter(
       (variant) => !ambushVariants.some((each) => each === variant),
     ),
-    electionVariants: [...variants.filter(isScripted), 'hung-disk'],
+    electionVariants: [...variants.filter(isScripted), 'hung-disk', handoverVariant],
   },
   evidence: { unrecordedRestarts: 'all' },
   requires: {
@@ -63,6 +76,7 @@ export const ambush: Nemesis = {
   preflight: (cluster, ...rest) =>
     isAmbushable(cluster) ? Promise.resolve() : checkScript(cluster, ...rest),
   choose(variant, context) {
+    if (variant === handoverVariant) return chooseHandovers(context);
     if (isEventVariant(variant)) return chooseEventAmbush(variant, context);
     const { rng, nodes, isReal, canHoldTraffic } = context;
     const data = { cutMs: rng.pick([200, 500, 1500]), holds: rng.float() < 0.5 };
@@ -78,7 +92,7 @@ export const ambush: Nemesis = {
     };
   },
   async inject({ variant, data }, cluster) {
-    if (!isTriggeredByWorld(cluster, variant)) return {};
+    if (variant === handoverVariant || !isTriggeredByWorld(cluster, variant)) return {};
     await cluster.beginAmbush(
       isEventVariant(variant)
         ? parseEventAmbush(variant, data)
@@ -86,8 +100,10 @@ export const ambush: Nemesis = {
     );
     return {};
   },
-  sustain: runScript,
+  sustain: (fault, ...rest) =>
+    (fault.variant === handoverVariant ? runHandovers : runScript)(fault, ...rest),
   async heal(fault, cluster) {
+    if (fault.variant === handoverVariant) return healHandovers(fault, cluster);
     if (!isTriggeredByWorld(cluster, fault.variant)) return healScript(fault, cluster);
     const count = await cluster.endAmbush();
     if (!isEventVariant(fault.variant)) return { struck: count };

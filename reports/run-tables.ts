@@ -130,6 +130,7 @@ const effectLabels: ReadonlyMap<string, string> = new Map([
   ['lateVotes', 'candidates given outdated votes'],
   ['lateAcks', 'replaced leaders given old acknowledgments'],
   ['idleLeaders', 'replaced leaders tested for stale reads'],
+  ['handovers', 'changes of the quorum'],
 ]);
 
 function describeEffects({ injected, effects }: FaultEffect): string {

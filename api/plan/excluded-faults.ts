@@ -23,10 +23,12 @@ export function removeExcludedFaults(
   known: KnownFaults = nemeses,
 ): NemesisChoice[] {
   const excluded = new Set(listExclusions(text).flatMap((name) => resolveName(name, known)));
-  const isExcluded = (kind: string, variant: string): boolean =>
-    [kind, variant, `${kind}:${variant}`].some((name) => excluded.has(name));
+  const isExcluded = ({ name: kind, selection }: Nemesis, variant: string): boolean =>
+    [kind, variant, `${kind}:${variant}`, ...(selection?.includedFaults?.[variant] ?? [])].some(
+      (name) => excluded.has(name),
+    );
   return choices.flatMap((choice) => {
-    const variants = choice.variants.filter((variant) => !isExcluded(choice.nemesis.name, variant));
+    const variants = choice.variants.filter((variant) => !isExcluded(choice.nemesis, variant));
     return variants.length === 0 && choice.variants.length > 0 ? [] : { ...choice, variants };
   });
 }

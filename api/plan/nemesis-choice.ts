@@ -84,9 +84,9 @@ export function isAllFaults(text: string | undefined): boolean {
   return splitFaults(text ?? '').join() === 'all';
 }
 
-/** Whether `--nemesis` names this kind of fault itself, and not only through a group such as `all`. */
-export function namesFault(text: string, kind: string): boolean {
-  return splitFaults(text).some((fault) => fault.split(':')[0] === kind);
+/** Whether `--nemesis` names this fault itself, as `KIND` or `KIND:VARIANT`, and not only through a group such as `all`. */
+export function namesFault(text: string, name: string): boolean {
+  return splitFaults(text).some((fault) => `${fault}:`.startsWith(`${name}:`));
 }
 
 function splitFaults(text: string): string[] {
@@ -355,6 +355,7 @@ function listDefaultVariants(nemesis: Nemesis, aim: Aim, scope: NemesisScope): r
         ? !optInVariants.includes(variant) && hasEnoughNodes(nemesis, variant, aim, scope)
         : betweenRoles?.defaults.includes(variant),
     )
+    .filter((variant) => nemesis.selection?.standaloneVariants?.includes(variant) !== true)
     .filter((variant) => fitsNodes(nemesis, variant, aim, scope))
     .filter((variant) => scope.isProtocol !== true || !optInForProtocols.includes(variant))
     .filter((variant) => scope.hasNoLeader !== true || !needsLeader(nemesis, variant));

@@ -2,13 +2,13 @@ import { randomInt } from 'node:crypto';
 import type { Checker } from '../../core/verdict/checker.ts';
 import { type WorldName, formatWorld } from '../../core/cluster/cluster.ts';
 import type { Mode, Plan } from '../../core/run/run.ts';
+import { defaultElectionMs } from '../../core/simulation/environment.ts';
 import type { Settings } from '../../core/options/settings.ts';
 import { type System, getDefaultNodes } from '../../core/system/system.ts';
 import type { Workload } from '../../core/workload/workload.ts';
 import { progressBoundMs } from '../../runner/verdict/liveness.ts';
 import { parseThreshold } from '../../runner/verdict/thresholds.ts';
 import {
-  defaultElectionMs,
   randomBursts,
   randomEnvironment,
   randomGoroutines,
@@ -36,6 +36,7 @@ import {
   assertValidSettings,
   assertWorldSupported,
 } from '../worlds/compatibility.ts';
+import { planHandovers } from './plan-handovers.ts';
 import { planDate, planProgram } from './program.ts';
 import type { ProgramProfile } from './program-profile.ts';
 import { listProgramRanges } from './program-ranges.ts';
@@ -127,6 +128,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
   const isFull = options.fullRun || (options.time ?? options.ops) !== undefined;
   const plan = {
     ...unchecked,
+    ...planHandovers(unchecked, workload),
     ...(!isFull && mayStopEarly(unchecked, system) && { stopsEarly: true }),
     ...planCheckerOptions({ workload, system }, { ...options, consistency }, unchecked),
   };

@@ -9,9 +9,11 @@
 // elections take (measure-program.ts). A fault that is much shorter than an election causes no
 // failover, and one that is much longer only adds heartbeats to simulate.
 import { isScripted } from '../../core/faults/ambush.ts';
+import { handoverVariant } from '../../core/faults/handover.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { System } from '../../core/system/system.ts';
 import { namesFault } from './nemesis-choice.ts';
+import { countClientNodes, echoClientsPerNode, hasDefaultHandovers } from './plan-handovers.ts';
 import { type SwarmRange, anyOf, narrowRange } from './swarm-ranges.ts';
 
 /**
@@ -57,6 +59,20 @@ export interface ProgramRangeOptions {
 
 /** Lists the kinds of seeds that can affect a system. One that is listed twice is drawn twice as often. */
 export function listProgramRanges(
+  system: System,
+  options: ProgramRangeOptions,
+): readonly SwarmRange[] {
+  const { nodes, nemesis = 'all', hasCostlyStarts = false } = options;
+  const handovers = createHandoverRange(system, options);
+  if (namesFault(nemesis, 'ambush:handover')) return [handovers];
+  const others = listOtherRanges(system, options);
+  if (!hasDefaultHandovers(system, nodes, nemesis)) return others;
+  // A quarter of the seeds, or an eighth if their many restarts are costly.
+  const count = Math.round(others.length / (hasCostlyStarts ? 7 : 3));
+  return [...others, ...Array.from({ length: count }, () => handovers)];
+}
+
+function listOtherRanges(
   { driver, extensions }: System,
   options: ProgramRangeOptions,
 ): readonly SwarmRange[] {
@@ -189,6 +205,31 @@ function listStorageRanges(
     fewFaults: [anyOf('disk:sync-error'), anyOf('disk:full'), anyOf('ambush:power')],
   };
   return [powerLosses, errors];
+}
+
+/** Nearly all operations are updates, because each step waits for one, and echo reads follow them. */
+function createHandoverRange(
+  system: System,
+  { nodes, electionMs }: ProgramRangeOptions,
+): SwarmRange {
+  const clientNodes = countClientNodes({ nodes, roles: system.traits?.roles });
+  const { toMs, toRate } = createScale(electionMs);
+  const timeMs = Math.max(minTimeMs, toMs(2 * electionsPerRun));
+  return {
+    ...narrowRange,
+    timeMs,
+    timeoutsMs: [Math.max(minTimeoutMs, toMs(2))],
+    // About two faults fill the run, each with its own kinds of hits.
+    intervalsMs: [timeMs / 4],
+    opsPerKey: [20],
+    onlyFault: { kind: 'ambush', variant: handoverVariant },
+    load: (rng) => ({
+      concurrency: 3 * echoClientsPerNode * clientNodes,
+      rate: toRate(rng.pick([15, 30])),
+      keys: rng.pick([2, 5]),
+      readRatio: 0.1,
+    }),
+  };
 }
 
 /** An ambush interrupts what an operator has asked for, such as a transfer or a compaction. */

@@ -24,6 +24,8 @@ export interface SwarmRange {
   readonly opsPerKey?: readonly number[];
   /** The seed chooses one fault for each of these predicates, and no other faults. */
   readonly fewFaults?: readonly ((nemesis: Nemesis, variant: string) => boolean)[];
+  /** The seed has this fault and no other, if `all` includes its kind. */
+  readonly onlyFault?: Readonly<Record<'kind' | 'variant', string>>;
   /** The faults that a seed leaves out unless `fewFaults` chooses them. Default: none. */
   readonly omits?: (nemesis: Nemesis, variant: string) => boolean;
   /**

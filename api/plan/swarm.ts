@@ -193,10 +193,14 @@ function findDonorSeed(
  * while other faults are active. A focused range chooses none if the system lacks its first fault.
  */
 function pickRangeFaults(
-  { fewFaults = [], isFocused = false }: SwarmRange,
+  { fewFaults = [], isFocused = false, onlyFault }: SwarmRange,
   kinds: readonly NemesisChoice[],
   rng: Rng,
 ): NemesisChoice[] {
+  if (onlyFault !== undefined) {
+    const own = kinds.filter(({ nemesis }) => nemesis.name === onlyFault.kind);
+    return own.map(({ nemesis }) => ({ nemesis, variants: [onlyFault.variant] }));
+  }
   const candidates = kinds
     .filter(({ nemesis }) => isFocused || nemesis.effects?.needsQuorumToHeal !== true)
     .flatMap(({ nemesis, variants }) => {

@@ -4,6 +4,7 @@ import { divideRanges } from '../../core/time/time-ranges.ts';
 import { mergeValidity } from '../../core/verdict/verdict.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
 import { type NamedPeriod, listPeriods } from '../../reports/run-tables.ts';
+import { removeEchoReads } from '../../core/history/echo-reads.ts';
 import { measurePeriods } from '../../runner/verdict/stats.ts';
 import { computeMean } from './intervals.ts';
 import { isRatio } from './metrics.ts';
@@ -95,7 +96,7 @@ function measureParts(
   const holds = ranges === undefined ? [] : (stats.periods?.holds ?? []);
   // Unsent operations belong to no part, so `recenter` adds them to the errors of all.
   const load = {
-    history,
+    history: removeEchoReads(history, plan),
     mainEndNs: stats.durationMs * 1e6,
     unissued: 0,
     holds,

@@ -42,6 +42,7 @@ export const ambushStages: Readonly<Record<string, readonly AmbushStage[]>> = {
   'idle-leader': ['real', 'program', 'protocol'],
   'paused-leader': ['real', 'program', 'protocol'],
   ...Object.fromEntries(eventVariants.map((variant) => [variant, ['program']])),
+  handover: ['program'],
 };
 
 /** Whether a variant is a script that holds the traffic between nodes, and needs their `leader` reports. */

@@ -17,6 +17,8 @@ export interface FaultContext {
   readonly nodes: readonly NodeId[];
   /** The nodes of other roles, whose links to a target a link fault also affects. Default: none. */
   readonly otherNodes?: readonly NodeId[];
+  /** @internal Whether `nodes` need a majority of each other. Default: true. */
+  readonly isQuorum?: boolean;
   /** The nodes of a second role, if a link fault must affect only the links to them. */
   readonly peers?: readonly NodeId[];
   /** Who can call whom through a statement proxy. Absent if the cluster has none. */
@@ -150,6 +152,8 @@ export interface Nemesis {
 export interface FaultSelection {
   /** Variants that are used only if the user names them. */
   readonly optInVariants?: readonly string[];
+  /** @internal Those that must be named too, unless a campaign gives them a seed of their own. */
+  readonly standaloneVariants?: readonly string[];
   /** @internal Those that must be named only for a simulated protocol, whose own triggers are more precise. */
   readonly optInForProtocols?: readonly string[];
   /**
@@ -168,6 +172,8 @@ export interface FaultSelection {
   readonly resolveVariant?: (name: string, variants: readonly string[]) => string;
   /** @internal For each variant that waits for a mistake of the system, a similar one that always acts. */
   readonly unconditionalVariants?: Readonly<Record<string, string>>;
+  /** @internal The faults that a variant includes. Leaving out one of them leaves out that variant too. */
+  readonly includedFaults?: Readonly<Record<string, readonly string[]>>;
   /** The variant that targets the leader. */
   readonly leaderVariant?: string;
   /** @internal The variants that wait for an election. Default: none. */

@@ -14,6 +14,14 @@ export interface RunControl {
   recordStatus(): void;
   /** Whether the system is expected to survive the restart of a majority. */
   mayRestartMajority(): Promise<boolean>;
+  /** Waits until an update that begins from now on is acknowledged. Gives up after some elections, or at the signal. */
+  waitForProgress(cut: QuorumCut, signal: AbortSignal): Promise<void>;
+}
+
+/** A partition of one role that leaves a majority connected. */
+export interface QuorumCut {
+  readonly quorum: readonly NodeId[];
+  readonly outside: readonly NodeId[];
 }
 
 /** Postpones the workload's operations. None is dropped or changed. */

@@ -43,6 +43,11 @@ export interface Plan {
   readonly geography?: Geography | undefined;
   /** The number of clients. */
   readonly concurrency: number;
+  /**
+   * How many of them, counted from the last, only read what others have just written. Their reads
+   * are checked, but are no part of latency and throughput. Default: none.
+   */
+  readonly echoClients?: number | undefined;
   /** Operations per second in an open loop; 0 means a closed loop. */
   readonly rate: number;
   /** The duration of the main phase. */

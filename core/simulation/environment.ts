@@ -51,3 +51,6 @@ export interface ClockBehavior {
 
 /** What a power loss can leave of a simulated program's files: only what ext4 or XFS can, or all that POSIX allows. */
 export type FileSystemRules = 'ext4' | 'posix';
+
+/** The time scale of a simulated program in which no election was seen. */
+export const defaultElectionMs = 1000;

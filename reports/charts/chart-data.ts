@@ -1,4 +1,5 @@
 import { formatWorld } from '../../core/cluster/cluster.ts';
+import { removeEchoReads } from '../../core/history/echo-reads.ts';
 import type { Periods, Plan, RunStats, TimeRange } from '../../core/run/run.ts';
 import { spanRanges } from '../../core/time/time-ranges.ts';
 import { count, duration, plural, rate } from '../format.ts';
@@ -47,13 +48,18 @@ export interface ChartData {
 
 const cache = new WeakMap<ReportInput, ChartData>();
 
-/** Returns the chart data of a run. It is cached, so the history is read only once. */
+/** Returns the chart data of a run's load. It is cached, so the history is read only once. */
 export function getChartData(run: ReportInput): ChartData {
   const cached = cache.get(run);
   if (cached !== undefined) return cached;
-  const subject = gather(run);
+  const subject = gather({ ...run, history: removeEchoReads(run.history, run.plan) });
   cache.set(run, subject);
   return subject;
+}
+
+/** Returns the same data with the echo reads, which may be the evidence of a failure. */
+export function getAllOperations(run: ReportInput): ChartData {
+  return run.plan?.echoClients === undefined ? getChartData(run) : gather(run);
 }
 
 /** Returns whether latency figures count an operation: it succeeded or timed out. */

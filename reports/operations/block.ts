@@ -2,7 +2,7 @@ import { isFaultEvent, type OpEvent } from '../../core/history/event.ts';
 import { base64 } from '../base64.ts';
 import { type FaultBand, assignLanes, mergeCrowdedBands } from '../charts/fault-bands.ts';
 import { columnAt, open as neverCompleted, outcomeOf } from '../charts/observations.ts';
-import { type ChartData, describeOperationCount, getChartData } from '../charts/chart-data.ts';
+import { type ChartData, describeOperationCount, getAllOperations } from '../charts/chart-data.ts';
 import { count } from '../format.ts';
 import { shorten } from '../markup/visible.ts';
 import type { ReportInput } from '../records.ts';
@@ -59,7 +59,7 @@ const maxLabelText = 1_000_000;
  * It reads the history again for the labels, which the chart data lacks.
  */
 export function operationBlock(run: ReportInput, limit = maxOperations): OperationBlock {
-  const subject = getChartData(run);
+  const subject = getAllOperations(run);
   const regions = findEvidenceRegions(run);
   const chosen = selectOperations(subject.seen, { regions, bands: subject.bands, limit });
   const written = write(run, chosen);

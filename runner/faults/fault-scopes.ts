@@ -13,7 +13,14 @@ import type { Observer } from '../observer.ts';
 /** The nodes among which a fault chooses its targets, and how many of them it may affect. */
 export type FaultScope = Pick<
   FaultContext,
-  'nodes' | 'otherNodes' | 'peers' | 'leader' | 'leaders' | 'afflicted' | 'maxAfflicted'
+  | 'nodes'
+  | 'isQuorum'
+  | 'otherNodes'
+  | 'peers'
+  | 'leader'
+  | 'leaders'
+  | 'afflicted'
+  | 'maxAfflicted'
 >;
 
 export interface ScopeOptions {
@@ -79,6 +86,7 @@ function createScope(
   const isSharded = observer.countShards(nodes) > 1;
   return {
     nodes,
+    isQuorum: role.kind === 'quorum',
     otherNodes: options.nodes.filter((node) => !nodes.includes(node)),
     ...(peerRole === undefined ? {} : { peers: getRole(peerRole, options).nodes }),
     leader:

@@ -15,7 +15,7 @@ import { watchForViolation } from '../live-check.ts';
 import { listExitedByDesign } from '../monitor.ts';
 import type { RunContext } from '../run-context.ts';
 import { getRestartTimeoutMs, getNodeKind } from '../../core/cluster/world-traits.ts';
-import { createRunControl } from './run-control.ts';
+import { addEchoReads, createRunControl } from './run-control.ts';
 import { hasQuiescence } from '../../core/cluster/cluster.ts';
 import { StandstillWatch, type WatchContext } from '../standstill/watch.ts';
 
@@ -115,7 +115,8 @@ export async function runMainPhase(context: WatchContext): Promise<MainPhase> {
     return earlyStop.explainLostControl() ?? injecting;
   };
   const tracked = trackOperations(source, trackers);
-  const worked = workers.work(run?.clients.wrap(tracked) ?? tracked, recorder).then(() =>
+  const echoed = addEchoReads(context, run?.clients.wrap(tracked) ?? tracked);
+  const worked = workers.work(echoed, recorder).then(() =>
     // Listed operations may be answered sooner than those of the record.
     plan.operations ? faults.exactFaultsBegun.then(recorder.nowNs) : recorder.nowNs(),
   );

@@ -1,6 +1,10 @@
 import { historyOf } from '../../core/history/history.ts';
 import type { RunControl } from '../../core/faults/run-control.ts';
 import { ClientGate } from '../clients/client-gate.ts';
+import { defaultElectionMs } from '../../core/simulation/environment.ts';
+import { EchoReads } from '../clients/echo-reads.ts';
+import type { WorkSource } from '../clients/workers.ts';
+import { waitForProgress } from '../faults/quorum-progress.ts';
 import { listReads } from '../clients/operation-kinds.ts';
 import type { RunContext } from '../run-context.ts';
 import { storesData } from './stored-data.ts';
@@ -8,9 +12,10 @@ import { steersElections } from '../../core/faults/nemesis.ts';
 
 /** Creates the access to the run that ambushes on elections need, if the plan has any. */
 export function createRunControl(
-  { test, cluster, observer, workers, recorder }: RunContext,
+  context: RunContext,
   signal: AbortSignal,
 ): (RunControl & { readonly clients: ClientGate }) | undefined {
+  const { test, cluster, observer, workers, recorder } = context;
   const { plan, clock, system, workload, world, nemeses } = test;
   const isSimulated = world.time !== undefined;
   const isNeeded = plan.faults.some(({ kind, variant }) => {
@@ -45,5 +50,20 @@ export function createRunControl(
       system.traits?.fullRestart !== false &&
       cluster.restartObstacle === undefined &&
       (await storesData(cluster)),
+    waitForProgress: (cut, over) => waitForProgress(context, cut, over),
   };
+}
+
+/** Adds the echo reads of a plan to a source. Listed operations include them already. */
+export function addEchoReads({ test, workers }: RunContext, source: WorkSource): WorkSource {
+  const { plan, workload } = test;
+  if (plan.echoClients === undefined || plan.operations !== undefined) return source;
+  return new EchoReads(source, {
+    concurrency: plan.concurrency,
+    echoClients: plan.echoClients,
+    electionMs: plan.electionMs ?? defaultElectionMs,
+    reads: listReads(workload.reads),
+    nodeOf: (worker) => workers.nodeOf(worker),
+    findRead: (update) => workload.finalReads?.(plan, historyOf(update))[0]?.op,
+  });
 }

@@ -112,11 +112,12 @@ async function renumberWorkers(search: Search<Plan>): Promise<void> {
     worker: used.indexOf(each.worker),
   }));
   if (most < plan.concurrency) {
-    const fewer = { ...plan, concurrency: most, operations: renumbered };
+    const fewer = { ...plan, concurrency: most, echoClients: undefined, operations: renumbered };
     if (await search.attempt(fewer)) return;
   }
   const last = Math.max(0, ...used) + 1;
-  if (last < plan.concurrency) await search.attempt({ ...plan, concurrency: last });
+  if (last < plan.concurrency)
+    await search.attempt({ ...plan, concurrency: last, echoClients: undefined });
 }
 
 /** Fewer than three nodes cannot tolerate a fault. */

@@ -10,6 +10,7 @@ import { type ExercisedOptions, summarizeExercised } from './exercised.ts';
 import { exitCodeOf } from '../../core/verdict/exit-codes.ts';
 import { getNodeKind, worldTraits } from '../../core/cluster/world-traits.ts';
 import { computePeriods } from './periods.ts';
+import { removeEchoReads } from '../../core/history/echo-reads.ts';
 import { computeRunStats } from './stats.ts';
 import { checkThreshold, parseThreshold } from './thresholds.ts';
 import { assessFaults } from './fault-effects.ts';
@@ -123,16 +124,18 @@ function toWarning(finding: RunFinding): RunWarning | [] {
 }
 
 function computeStats(
-  { world, timeoutMs }: Plan,
+  plan: Plan,
   execution: Execution,
   progressNs: readonly number[] | undefined,
 ): RunStats {
-  const { history, mainEndNs, unissued, holds, messages, shares, inDoubt } = execution;
+  const { world, timeoutMs } = plan;
+  const { mainEndNs, unissued, holds, messages, shares, inDoubt } = execution;
+  const history = removeEchoReads(execution.history, plan);
   return {
     ...computeRunStats(history, mainEndNs, unissued, timeoutMs),
     ...(holds && {
       periods: computePeriods(
-        { ...execution, holds, progressNs, timeoutMs },
+        { ...execution, history, holds, progressNs, timeoutMs },
         worldTraits[world].hasVirtualTime,
       ),
     }),

@@ -41,9 +41,6 @@ export function randomEnvironment(seed: number): SimulatedEnvironment {
   };
 }
 
-/** The time scale of a Go program in which no election was seen. */
-export const defaultElectionMs = 1000;
-
 /** Chooses how the goroutines of a Go program are scheduled. Some seeds keep Go's usual order. */
 export function randomGoroutines(
   seed: number,

@@ -1,11 +1,13 @@
 import type { Ambushable } from '../../../core/faults/ambush.ts';
 import type { Cluster, Quiescence } from '../../../core/cluster/cluster.ts';
+import type { HandoverControl } from '../../../core/faults/handover.ts';
 import type { JsonObject } from '../../../core/json.ts';
 import { rngOf } from '../../../core/math/rng.ts';
 import type { CallKindCoverage } from '../../../core/simulation/storage-calls.ts';
 import type { SimulatorLimits } from '../../../core/simulation/simulator-limits.ts';
 import type { WorldOptions } from '../../../core/cluster/world.ts';
-import { defaultEnvironment, defaultElectionMs, describeEnvironment } from '../environment.ts';
+import { defaultElectionMs } from '../../../core/simulation/environment.ts';
+import { defaultEnvironment, describeEnvironment } from '../environment.ts';
 import { createLinks } from '../links.ts';
 import { createNetworkControl } from '../network-control.ts';
 import type { Simulation } from '../virtual-time.ts';
@@ -15,6 +17,7 @@ import { type LinuxMachines, createLinuxMachines } from './machines.ts';
 import { Backlog } from './network/backlog.ts';
 import { SimulatedHold } from '../traffic-hold.ts';
 import { EventAmbushes } from './ambush/at-events.ts';
+import { Handovers } from './ambush/handovers.ts';
 
 /** Starts programs on simulated machines. Their processes and files end with the simulation. */
 export async function startLinuxCluster(
@@ -31,12 +34,13 @@ export async function startLinuxCluster(
     onProgress,
     onNodes,
   }: WorldOptions,
-): Promise<Cluster & Quiescence & Ambushable> {
+): Promise<Cluster & Quiescence & Ambushable & HandoverControl> {
   const rng = rngOf(seed, 'simulator');
   const network = createLinks(time, conditions.network, rng.split('links'));
   const backlog = new Backlog(time);
   const hold = new SimulatedHold(time.clock);
   const ambushes = new EventAmbushes({ time, backlog, electionMs, seed, rng: rng.split('events') });
+  const handovers = new Handovers({ time, backlog, electionMs, seed, rng: rng.split('handovers') });
   const created = createLinuxMachines({
     time,
     nodes,
@@ -50,7 +54,10 @@ export async function startLinuxCluster(
     drawEnding: network.drawEnding,
     hold,
     transmit: (from, to, deliver) => network.send(from, to, deliver),
-    onEvent: (machine, event) => ambushes.observe(machine, event),
+    onEvent(machine, event) {
+      ambushes.observe(machine, event);
+      handovers.observe(machine, event);
+    },
   });
   time.use(created);
   const { machines } = created;
@@ -72,15 +79,8 @@ export async function startLinuxCluster(
       hold,
       setExtraDelay: network.setExtraDelay,
     },
-    beginAmbush(ambush) {
-      ambushes.begin(ambush, machines);
-      return Promise.resolve();
-    },
-    endAmbush: () => Promise.resolve(ambushes.end()),
-    listAmbushSteps: () => ambushes.steps,
-    countHeldThreads: () => ambushes.countHeldThreads(),
-    describeActivity: (ids) =>
-      ambushes.describeActivity(machines.filter(({ id }) => ids.includes(id))),
+    ...createAmbushControl(ambushes, machines),
+    ...handovers.createControl(machines),
     facts: { ...describeEnvironment(conditions), ...guests.facts },
     collectFacts: () => collectFacts(guests, created, ambushes),
     markReady: () => ambushes.calls.kinds.markReady(),
@@ -95,6 +95,23 @@ export async function startLinuxCluster(
       for (const machine of machines) machine.shutDown();
       return Promise.resolve();
     },
+  };
+}
+
+function createAmbushControl(
+  ambushes: EventAmbushes,
+  machines: readonly LinuxMachine[],
+): Ambushable {
+  return {
+    beginAmbush(ambush) {
+      ambushes.begin(ambush, machines);
+      return Promise.resolve();
+    },
+    endAmbush: () => Promise.resolve(ambushes.end()),
+    listAmbushSteps: () => ambushes.steps,
+    countHeldThreads: () => ambushes.countHeldThreads(),
+    describeActivity: (ids) =>
+      ambushes.describeActivity(machines.filter(({ id }) => ids.includes(id))),
   };
 }
 

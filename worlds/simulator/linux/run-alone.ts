@@ -2,7 +2,8 @@ import type { SimulatedEnvironment } from '../../../core/simulation/environment.
 import type { NodeExit } from '../../../core/cluster/incarnation.ts';
 import { rngOf } from '../../../core/math/rng.ts';
 import type { Launch } from '../../../core/system/system.ts';
-import { defaultEnvironment, defaultElectionMs } from '../environment.ts';
+import { defaultElectionMs } from '../../../core/simulation/environment.ts';
+import { defaultEnvironment } from '../environment.ts';
 import { createSimulation } from '../virtual-time.ts';
 import { virtualPaths } from './files/initial-files.ts';
 import type { Guest } from './guest.ts';
