@@ -114,7 +114,7 @@ export function collectExecution(
     recovery: finalChecks.stuck ?? aftermath.recovery,
     settling: aftermath.settling,
     splitBrain: aftermath.splitBrain,
-    outages: aftermath.outages,
+    outages: [main.stalledQuorum ?? [], aftermath.outages ?? []].flat(),
     kubeletRestarts: cluster.listKubeletRestarts?.().length,
     outside: listViolatedAssumptions(test),
     standbyRoles: observeStandbyRoles({ cluster, observer, traits: test.system.traits }),

@@ -14,7 +14,11 @@ export interface RunControl {
   recordStatus(): void;
   /** Whether the system is expected to survive the restart of a majority. */
   mayRestartMajority(): Promise<boolean>;
-  /** Waits until an update that begins from now on is acknowledged. Gives up after some elections, or at the signal. */
+  /**
+   * Waits until an update that begins from now on is acknowledged. If the system need not serve with
+   * this quorum, it gives up after some elections, or at the signal. Otherwise the cut must stay until
+   * it resolves, because the run reports a quorum that never serves.
+   */
   waitForProgress(cut: QuorumCut, signal: AbortSignal): Promise<void>;
 }
 
@@ -22,6 +26,8 @@ export interface RunControl {
 export interface QuorumCut {
   readonly quorum: readonly NodeId[];
   readonly outside: readonly NodeId[];
+  /** Whether some nodes of the quorum were outside until this cut began. */
+  readonly hasNewNodes: boolean;
 }
 
 /** Postpones the workload's operations. None is dropped or changed. */

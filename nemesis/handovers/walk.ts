@@ -50,6 +50,7 @@ export class QuorumWalk {
   readonly #electionMs: number;
   readonly #startNs: number;
   #outside: readonly NodeId[] = [];
+  #hasNewNodes = false;
 
   constructor(options: WalkOptions) {
     this.#options = options;
@@ -61,7 +62,8 @@ export class QuorumWalk {
   async run(): Promise<number> {
     const { run, signal, rng, isQuiet } = this.#options;
     for (let handovers = 0; ; handovers++) {
-      await run.waitForProgress({ quorum: this.#listQuorum(), outside: this.#outside }, signal);
+      const sides = { quorum: this.#listQuorum(), outside: this.#outside };
+      await run.waitForProgress({ ...sides, hasNewNodes: this.#hasNewNodes }, signal);
       if (isQuiet) this.#cutOff([]);
       await this.#sleep(rng.pick(lengths.serving));
       try {
@@ -135,6 +137,7 @@ export class QuorumWalk {
     const { leaving, joining } = change;
     this.#options.cluster.changeQuorum(change);
     this.#outside = leaving;
+    this.#hasNewNodes = joining.length > 0;
     if (joining.length > 0) this.#record({ step: `${joining.join(' and ')} reconnected` });
     for (const node of leaving) this.#record({ step: `${node} cut off`, node, action: 'isolate' });
   }

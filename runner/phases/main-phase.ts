@@ -1,4 +1,5 @@
 import { isFaultEvent } from '../../core/history/event.ts';
+import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { TimeRange } from '../../core/run/run.ts';
 import { settleAll } from '../../core/concurrent/settle-all.ts';
 import { blocksPeers } from '../../core/faults/fault-evidence.ts';
@@ -13,7 +14,10 @@ import { Pace } from '../faults/pace.ts';
 import { UpdatesInFlight } from '../faults/updates-in-flight.ts';
 import { watchForViolation } from '../live-check.ts';
 import { listExitedByDesign } from '../monitor.ts';
-import type { RunContext } from '../run-context.ts';
+import { type RunContext, getCircumstances } from '../run-context.ts';
+import { judge } from '../findings/judge.ts';
+import type { ObservedOutage } from '../findings/observation.ts';
+import { findStalledQuorum } from './outages/stalled-quorum.ts';
 import { getRestartTimeoutMs, getNodeKind } from '../../core/cluster/world-traits.ts';
 import { addEchoReads, createRunControl } from './run-control.ts';
 import { hasQuiescence } from '../../core/cluster/cluster.ts';
@@ -33,6 +37,8 @@ export interface MainPhase {
   /** Set if a fault waited in vain for the system to serve. */
   readonly stall: string | undefined;
   readonly driver: WorkloadDriver;
+  /** Set if a majority did not serve after the last handover, although dtest waited with the cut in place. */
+  readonly stalledQuorum: ObservedOutage | undefined;
   /** Whether a violation ended the phase. */
   readonly isDecided: boolean;
   /** Knows whether the cluster has stopped serving before any fault. */
@@ -48,11 +54,7 @@ export async function runMainPhase(context: WatchContext): Promise<MainPhase> {
   const { plan, clock } = test;
   const { nemeses } = context.start;
   const formerLeader = findClientLeader(plan);
-  if (formerLeader !== undefined) {
-    // The clients of the former leader must be on the same side of a fault as before.
-    await observer.look();
-    await workers.move(followLeader(formerLeader, observer.leaders(), plan));
-  }
+  if (formerLeader !== undefined) await moveClients(context, formerLeader);
   const ended = new AbortController();
   const trackers = createTrackers(context);
   const run = createRunControl(context, ended.signal);
@@ -120,12 +122,39 @@ export async function runMainPhase(context: WatchContext): Promise<MainPhase> {
     // Listed operations may be answered sooner than those of the record.
     plan.operations ? faults.exactFaultsBegun.then(recorder.nowNs) : recorder.nowNs(),
   );
-  const [mainEndNs, unhealed] = await settleAll([worked, worked.then(heal, heal)]);
+  const examined = worked.then(() => findStalledQuorum(context, run?.progress, ended.signal));
+  const [mainEndNs, stalledQuorum, unhealed] = await settleAll([
+    worked,
+    examined,
+    examined.then(heal, heal),
+  ]);
+  // A second long wait, after healing, could not change the verdict.
+  if (stalledQuorum !== undefined)
+    isDecided ||= judge(stalledQuorum.seen, getCircumstances(context)).status === 'violation';
   const dueNs = Math.min(mainEndNs, plan.timeMs * 1e6);
   const unissued = plan.rate > 0 && plan.ops === 0 ? source.overdue(dueNs) : 0;
   const stall = trackers?.pace.stall;
   const holds = [...(run?.clients.holds ?? []), ...pauses].sort((a, b) => a.fromMs - b.fromMs);
-  return { mainEndNs, unissued, holds, unhealed, stall, driver, isDecided, standstills };
+  return {
+    mainEndNs,
+    unissued,
+    holds,
+    unhealed,
+    stall,
+    stalledQuorum,
+    driver,
+    isDecided,
+    standstills,
+  };
+}
+
+/** The clients of the former leader must be on the same side of a fault as before. */
+async function moveClients(
+  { test, observer, workers }: RunContext,
+  formerLeader: NodeId,
+): Promise<void> {
+  await observer.look();
+  await workers.move(followLeader(formerLeader, observer.leaders(), test.plan));
 }
 
 /**

@@ -4,7 +4,7 @@ import { ClientGate } from '../clients/client-gate.ts';
 import { defaultElectionMs } from '../../core/simulation/environment.ts';
 import { EchoReads } from '../clients/echo-reads.ts';
 import type { WorkSource } from '../clients/workers.ts';
-import { waitForProgress } from '../faults/quorum-progress.ts';
+import { QuorumProgress } from '../faults/quorum-progress.ts';
 import { listReads } from '../clients/operation-kinds.ts';
 import type { RunContext } from '../run-context.ts';
 import { storesData } from './stored-data.ts';
@@ -14,7 +14,7 @@ import { steersElections } from '../../core/faults/nemesis.ts';
 export function createRunControl(
   context: RunContext,
   signal: AbortSignal,
-): (RunControl & { readonly clients: ClientGate }) | undefined {
+): (RunControl & { readonly clients: ClientGate; readonly progress: QuorumProgress }) | undefined {
   const { test, cluster, observer, workers, recorder } = context;
   const { plan, clock, system, workload, world, nemeses } = test;
   const isSimulated = world.time !== undefined;
@@ -23,8 +23,10 @@ export function createRunControl(
     return nemesis !== undefined && steersElections(nemesis, variant, cluster);
   });
   if (!isNeeded) return undefined;
+  const progress = new QuorumProgress(context, signal);
   return {
     signal,
+    progress,
     electionMs: plan.electionMs,
     clients: new ClientGate({
       clock,
@@ -50,7 +52,7 @@ export function createRunControl(
       system.traits?.fullRestart !== false &&
       cluster.restartObstacle === undefined &&
       (await storesData(cluster)),
-    waitForProgress: (cut, over) => waitForProgress(context, cut, over),
+    waitForProgress: (cut, over) => progress.wait(cut, over),
   };
 }
 

@@ -12,20 +12,23 @@ const retryMs = 2000;
 const keysPerStop = 2000;
 
 /**
- * Sends updates through the running nodes until one is acknowledged. A cluster may still read although
+ * Sends updates through the other nodes until one is acknowledged. A cluster may still read although
  * it can no longer commit. Resolves with the last error, or with null if an update succeeded or none
  * can be demanded.
  *
  * The updates are not recorded, because checkers take the final reads for the end of the history.
  * Each has a key of its own from the end of the run's range, which no workload reaches.
  */
-export async function demandUpdate(context: RunContext, stopped: NodeId): Promise<string | null> {
-  const { test, workers, start, earlyStop } = context;
+export async function demandUpdate(
+  context: RunContext,
+  without: readonly NodeId[],
+  onFailure?: (node: NodeId) => void,
+): Promise<string | null> {
+  const { test, workers, earlyStop } = context;
   const { plan, workload } = test;
   const { probe } = workload;
-  if (probe === undefined || start.ignoresKeys || !hasSucceeded(context, probe(0, 0).write.op))
-    return null;
-  const stops = findLastFault(context).maxId - plan.faults.length;
+  if (probe === undefined || !canDemandUpdate(context)) return null;
+  const stops = findLastFault(context).maxId + 1 - plan.faults.length;
   const lastKey = keysPerRun - 1 - Math.max(0, stops) * keysPerStop;
   let sent = 0;
   const sendThroughEachNode = async (): Promise<string | null> => {
@@ -35,11 +38,12 @@ export async function demandUpdate(context: RunContext, stopped: NodeId): Promis
     );
     const leaders = context.observer.leaders();
     const errors = new Map<NodeId, string>();
-    for (const worker of all.filter((each) => workers.nodeOf(each) !== stopped)) {
+    for (const worker of all.filter((each) => !without.includes(workers.nodeOf(each)))) {
       const node = workers.nodeOf(worker);
       const { write } = probe(lastKey - (sent++ % keysPerStop), 1);
       const outcome = await workers.send(worker, write);
       if (outcome.phase === 'ok') return null;
+      onFailure?.(node);
       errors.set(node, `${node}: ${outcome.error}`);
     }
     await workers.extendTimeout();
@@ -49,7 +53,10 @@ export async function demandUpdate(context: RunContext, stopped: NodeId): Promis
   };
   const error = await waitForStep(context, {
     findMissing: sendThroughEachNode,
-    toShortfall: () => ({ scope: 'cluster', what: `no update succeeded without ${stopped}` }),
+    toShortfall: () => ({
+      scope: 'cluster',
+      what: `no update succeeded without ${without.join(', ')}`,
+    }),
     pause: pauseMs,
     retryMs,
     signal: earlyStop.signal,
@@ -57,7 +64,10 @@ export async function demandUpdate(context: RunContext, stopped: NodeId): Promis
   return earlyStop.signal.aborted ? null : error;
 }
 
-function hasSucceeded({ recorder }: RunContext, op: string): boolean {
+/** Whether the workload has an update for an unused key, of a kind that has succeeded in this run. */
+export function canDemandUpdate({ test, start, recorder }: RunContext): boolean {
+  const op = test.workload.probe?.(0, 0).write.op;
+  if (op === undefined || start.ignoresKeys) return false;
   for (const event of recorder.history().events()) {
     if (!isFaultEvent(event) && event.op === op && event.phase === 'ok') return true;
   }

@@ -106,7 +106,7 @@ async function readWithout(context: RunContext, node: Node): Promise<OutageRepor
     const symptom =
       unread.length > 0
         ? `had not recovered (keys without a read: ${unread.length})`
-        : await demandUpdate(timed, node.id).then(
+        : await demandUpdate(timed, [node.id]).then(
             (error) => error && `acknowledged no update (the last error on ${error})`,
           );
     if (symptom === null) return undefined;
