@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
+import type { Role } from '../../core/system/roles.ts';
 import type { System } from '../../core/system/system.ts';
 import { ambush } from '../../nemesis/ambush.ts';
 import { disk } from '../../nemesis/disk.ts';
-import { listProgramRanges } from './program-ranges.ts';
+import { type ProgramRangeOptions, listProgramRanges } from './program-ranges.ts';
 
 /** Returns the mean length of a seed, and the fraction of seeds in which a fault may restart nodes again and again. */
 function summarizeRanges(hasCostlyStarts: boolean) {
@@ -40,9 +41,39 @@ it.each([1, 3])('plans no disk fault for %d nodes without data files', (nodes) =
   const system = { driver: { reportsLeader: true } } as System;
   const countWithDisk = (hasNoDataFiles: boolean): number =>
     listProgramRanges(system, { nodes, electionMs: 500, hasNoDataFiles }).filter(
-      ({ fewFaults, omits }) =>
-        fewFaults?.some((fits) => fits(disk, 'full')) ?? omits?.(disk, 'full') !== true,
+      ({ onlyFault, fewFaults, omits }) =>
+        onlyFault === undefined &&
+        (fewFaults?.some((fits) => fits(disk, 'full')) ?? omits?.(disk, 'full') !== true),
     ).length;
   expect(countWithDisk(false)).toBeGreaterThan(0);
   expect(countWithDisk(true)).toBe(0);
+});
+
+const role = { nodeNames: [], dependsOn: [], hasClients: true, hasFaults: true };
+const nodes = ['n1', 'n2', 'n3'];
+
+it.each<[string, Partial<ProgramRangeOptions>, readonly Role[] | undefined, number]>([
+  ['three nodes', {}, undefined, 1 / 4],
+  ['five nodes', { nodes: 5 }, undefined, 1 / 4],
+  ['costly starts', { hasCostlyStarts: true }, undefined, 1 / 8],
+  ['two nodes', { nodes: 2 }, undefined, 0],
+  ['a role that is a quorum', {}, [{ ...role, name: 'db', kind: 'quorum', nodes }], 1 / 4],
+  [
+    'a quorum without faults',
+    {},
+    [{ ...role, name: 'db', kind: 'quorum', nodes, hasFaults: false }],
+    0,
+  ],
+  ['stateless replicas', {}, [{ ...role, name: 'web', kind: 'replicas', nodes }], 0],
+  ['handovers by name', { nemesis: 'ambush:handover' }, undefined, 1],
+  ['other faults by name', { nemesis: 'ambush,kill' }, undefined, 0],
+  ['no power losses', { nemesis: 'all,-power' }, undefined, 0],
+  ['no handovers', { nemesis: 'all,-ambush:handover' }, undefined, 0],
+  ['no disk errors', { nemesis: 'all,-disk' }, undefined, 1 / 4],
+])('with %s, the expected share of the seeds has handovers', (_, options, roles, expected) => {
+  const system = { driver: { reportsLeader: true }, traits: { roles } } as System;
+  const ranges = listProgramRanges(system, { nodes: 3, electionMs: 500, ...options });
+  const share =
+    ranges.filter(({ onlyFault }) => onlyFault?.variant === 'handover').length / ranges.length;
+  expect(share).toBeCloseTo(expected, expected % 1 === 0 ? 9 : 1);
 });

@@ -1,0 +1,47 @@
+// Added to a copy of examples/go-raft, where it plants the defect that DEFECT names.
+
+package main
+
+import (
+	"net/http"
+	"os"
+	"sync/atomic"
+	"time"
+)
+
+var defect = os.Getenv("DEFECT")
+
+// syncLog lets a node with the defect "early-ack" answer before its sync has finished.
+func syncLog(file *os.File) {
+	if defect == "early-ack" {
+		go func() { check(file.Sync()) }()
+		return
+	}
+	check(file.Sync())
+}
+
+// plant returns the node's handler. With "needs-n1", no write succeeds while the first node is silent.
+// With "waits-for-n1", that holds only for a process that has heard from it, so a restart helps.
+func plant(r *Raft) http.Handler {
+	var hasHeard, isSilent atomic.Bool
+	if defect == "needs-n1" || defect == "waits-for-n1" {
+		go func() {
+			impatient := http.Client{Timeout: 100 * time.Millisecond}
+			for range time.Tick(200 * time.Millisecond) {
+				response, err := impatient.Get("http://" + r.nodes[0] + "/status")
+				isSilent.Store(os.IsTimeout(err))
+				if err == nil {
+					hasHeard.Store(true)
+					response.Body.Close()
+				}
+			}
+		}()
+	}
+	return http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
+		if request.Method == http.MethodPut && isSilent.Load() && (hasHeard.Load() || defect == "needs-n1") {
+			http.Error(w, "waiting for n1", http.StatusMisdirectedRequest)
+			return
+		}
+		http.DefaultServeMux.ServeHTTP(w, request)
+	})
+}
