@@ -79,6 +79,20 @@ const exceptions: readonly Exception[] = [
     reason: "They act on the simulator's internals: protocol states, power supplies and disks.",
   },
   {
+    files: ['nemesis/ambush.ts', 'nemesis/handovers/'],
+    imports: [
+      'core/faults/handover.ts',
+      'AmbushStep',
+      'Clock',
+      'RunControl',
+      'SlowPart',
+      'defaultElectionMs',
+      'rngOf',
+    ],
+    reason:
+      "A handover changes the simulator's links and processes in one instant, and waits for the clients.",
+  },
+  {
     files: ['nemesis/elections/'],
     imports: [
       'core/faults/election-triggers.ts',

@@ -111,6 +111,7 @@ export const beyondGate: readonly string[] = [
     'api/run/default-faults',
     'api/run/existing-cluster',
     'api/run/existing-rows',
+    'api/run/handovers',
     'api/run/host-faults',
     'api/run/kafka-client',
     'api/run/local-network',
