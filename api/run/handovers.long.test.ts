@@ -18,6 +18,8 @@ import { createRunRequest } from './run.ts';
 const root = join(import.meta.dirname, '../..');
 const cwd = join(createSuiteDirectory(), 'program');
 
+type Declarations = Pick<SystemDefinition, 'fullRestart' | 'leaderReports'>;
+
 function replaceInFile(name: string, text: string, replacement: string): void {
   const path = join(cwd, name);
   writeFileSync(path, readFileSync(path, 'utf8').replace(text, replacement));
@@ -33,11 +35,7 @@ beforeAll(() => {
 });
 
 /** Runs the corrected example with a defect. A short wait keeps the tests quick. */
-async function runWith(
-  defect: string,
-  fields: Partial<SystemDefinition>,
-  options: RunOptions = {},
-) {
+async function runWith(defect: string, fields: Declarations, options: RunOptions = {}) {
   const env = { DEFECT: defect };
   const { plan, parts } = await createRunRequest({
     workload: 'rw',
@@ -62,7 +60,7 @@ async function runWith(
 }
 
 /** The seeds differ with the release of Go, so a test takes the first one that has a finding. */
-async function findFailure(defect: string, fields: Partial<SystemDefinition> = {}) {
+async function findFailure(defect: string, fields: Declarations = {}) {
   for (let seed = 1; seed <= 20; seed++) {
     const run = await runWith(defect, fields, { seed });
     if (run.results.valid !== 'valid' || run.results.findings !== undefined) return run;
@@ -107,6 +105,15 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('ambush:handover', () => {
     const explicit = createExplicitPlan({ ...execution, plan });
     expect(explicit.losses).toEqual([]);
     expect((await simulate(explicit.plan, { parts })).results.valid).toBe('invalid');
+  });
+
+  it('ends although the listed operations are over before its last fault', async () => {
+    const { plan, parts, execution } = await runWith('none', {}, { nemesisInterval: '1s' });
+    const explicit = createExplicitPlan({ ...execution, plan }).plan;
+    const operations = explicit.operations?.filter(({ atNs }) => atNs < 1.5e9) ?? [];
+    const again = await simulate({ ...explicit, operations }, { parts });
+    expect(explicit.faults.length).toBeGreaterThan(1);
+    expect(again.results.faults[0]?.injected).toBe(explicit.faults.length);
   });
 
   it('reports a majority that serves only after a restart', async () => {

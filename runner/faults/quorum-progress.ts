@@ -23,6 +23,7 @@ export class QuorumProgress {
   /** Aborts when the faults are healed. */
   readonly #ended: AbortSignal;
   #awaited: QuorumCut | undefined;
+  #isWorkloadOver = false;
   #isFrozen = false;
   #hasServedWithNewNodes = false;
 
@@ -45,15 +46,21 @@ export class QuorumProgress {
     };
     this.#awaited = cut;
     let isOver = await waitOneRound(signal);
-    while (!isOver && !this.#ended.aborted && (await this.#isExpectedToServe(cut)))
+    const mayStillServe = (): boolean => !this.#isWorkloadOver && !this.#ended.aborted;
+    while (!isOver && mayStillServe() && (await this.#isExpectedToServe(cut)))
       isOver = await waitOneRound(this.#ended);
     if (this.#isFrozen) await waitForAbort(this.#ended);
     this.#hasServedWithNewNodes ||= isOver && cut.hasNewNodes;
     this.#awaited = undefined;
   }
 
+  /** No update can come any more. A wait that went on would keep the later faults of a replay from beginning. */
+  endWorkload(): void {
+    this.#isWorkloadOver = true;
+  }
+
   /**
-   * Called when the clients have finished. Returns the quorum that still owes an update, if there is
+   * Called at the end of the main phase. Returns the quorum that still owes an update, if there is
    * one, and keeps its fault waiting until all faults are healed.
    */
   async holdStalledQuorum(): Promise<QuorumCut | undefined> {

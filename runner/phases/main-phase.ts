@@ -10,6 +10,7 @@ import { type WorkloadDriver, createWorkloadDriver } from '../clients/workload-d
 import { createFaultLoop } from '../faults/fault-loop.ts';
 import { findClientLeader, followLeader } from '../faults/follow-leader.ts';
 import { areLinksUsed, idleLinks } from '../faults/link-use.ts';
+import type { FaultLoopOptions } from '../faults/loop-options.ts';
 import { Pace } from '../faults/pace.ts';
 import { UpdatesInFlight } from '../faults/updates-in-flight.ts';
 import { watchForViolation } from '../live-check.ts';
@@ -50,9 +51,8 @@ export interface MainPhase {
  * it, then heals the faults.
  */
 export async function runMainPhase(context: WatchContext): Promise<MainPhase> {
-  const { test, cluster, recorder, observer, workers, meter, earlyStop, listener } = context;
-  const { plan, clock } = test;
-  const { nemeses } = context.start;
+  const { test, recorder, observer, workers, meter, earlyStop, listener } = context;
+  const { plan } = test;
   const formerLeader = findClientLeader(plan);
   if (formerLeader !== undefined) await moveClients(context, formerLeader);
   const ended = new AbortController();
@@ -60,22 +60,11 @@ export async function runMainPhase(context: WatchContext): Promise<MainPhase> {
   const run = createRunControl(context, ended.signal);
   const standstills = new StandstillWatch(context);
   const faults = createFaultLoop({
-    isAtStandstill: () => standstills.find() !== undefined,
-    run,
+    ...getFaultLoopOptions(context),
     ...trackers,
-    faults: plan.faults,
-    hasOpaqueNodes: plan.hasOpaqueNodes,
-    nemeses,
-    cluster,
-    observer,
-    clock,
-    recorder,
+    run,
     signal: ended.signal,
-    interruption: listener.signal,
-    reads: test.workload.reads,
-    traits: test.system.traits,
-    logSampler: context.logSampler,
-    listExited: () => listExitedByDesign(context),
+    isAtStandstill: () => standstills.find() !== undefined,
   });
   const driver = createWorkloadDriver(context, faults, run?.clients);
   const source = driver.main;
@@ -92,11 +81,8 @@ export async function runMainPhase(context: WatchContext): Promise<MainPhase> {
   let isDecided = false;
   const pauses = watchForViolation(context, ended.signal, () => {
     // Without its final operations, a queue would seem to have lost every element.
-    if (
-      plan.failFast === true &&
-      test.workload.finalGenerator === undefined &&
-      getNodeKind(test.plan) === 'real'
-    ) {
+    const needsFinalPhase = test.workload.finalGenerator !== undefined;
+    if (plan.failFast === true && !needsFinalPhase && getNodeKind(plan) === 'real') {
       earlyStop.onViolation();
       return;
     }
@@ -118,10 +104,11 @@ export async function runMainPhase(context: WatchContext): Promise<MainPhase> {
   };
   const tracked = trackOperations(source, trackers);
   const echoed = addEchoReads(context, run?.clients.wrap(tracked) ?? tracked);
-  const worked = workers.work(echoed, recorder).then(() =>
+  const worked = workers.work(echoed, recorder).then(() => {
+    run?.progress.endWorkload();
     // Listed operations may be answered sooner than those of the record.
-    plan.operations ? faults.exactFaultsBegun.then(recorder.nowNs) : recorder.nowNs(),
-  );
+    return plan.operations ? faults.exactFaultsBegun.then(recorder.nowNs) : recorder.nowNs();
+  });
   const examined = worked.then(() => findStalledQuorum(context, run?.progress, ended.signal));
   const [mainEndNs, stalledQuorum, unhealed] = await settleAll([
     worked,
@@ -145,6 +132,24 @@ export async function runMainPhase(context: WatchContext): Promise<MainPhase> {
     driver,
     isDecided,
     standstills,
+  };
+}
+
+function getFaultLoopOptions(context: RunContext): Omit<FaultLoopOptions, 'signal'> {
+  const { test, cluster, observer, recorder, listener, start, logSampler } = context;
+  return {
+    faults: test.plan.faults,
+    hasOpaqueNodes: test.plan.hasOpaqueNodes,
+    nemeses: start.nemeses,
+    cluster,
+    observer,
+    clock: test.clock,
+    recorder,
+    interruption: listener.signal,
+    reads: test.workload.reads,
+    traits: test.system.traits,
+    logSampler,
+    listExited: () => listExitedByDesign(context),
   };
 }
 
