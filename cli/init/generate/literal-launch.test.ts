@@ -27,6 +27,12 @@ describe('dtest init keeps the command of each node', () => {
       "commands: ['kv -id a -p 7001 -dir {dataDir} {dataDir}/.kv1','kv -id b -p 7002 -dir {dataDir} {dataDir}/.kv2',],nodePorts: [7001, 7002],",
     ],
     [
+      'with a data directory also for a node that would use the default',
+      ['kv -p 7001 a', 'WAL_DIR=/tmp/w2 kv -p 7002 --data-dir /tmp/kv2 b'],
+      7001,
+      "commands: ['WAL_DIR={dataDir} kv --data-dir {dataDir} -p 7001 a','WAL_DIR={dataDir} kv -p 7002 --data-dir {dataDir} b',],nodePorts: [7001, 7002],",
+    ],
+    [
       'in order, if the first has no flags',
       ['kv', 'kv -addr :7002 -join :7001'],
       7001,

@@ -159,7 +159,7 @@ function formatCommand(command: StartCommand, group: StartGroup, root: string): 
   const workingDirectory = resolve(root, directory);
   const source = listDataPaths(command, group, workingDirectory).reduce(
     replacePath,
-    command.source,
+    addDataSettings(command, group, workingDirectory),
   );
   const { prelude, steps, from } = command;
   // A README may enter the directory of its clone, but the user's own line works as it is.
@@ -172,6 +172,27 @@ function formatCommand(command: StartCommand, group: StartGroup, root: string): 
     return relative(root, target).startsWith('..') ? shellQuote(target) : path;
   });
   return directory === '.' ? line : `cd ${shellQuote(directory)} && ${line}`;
+}
+
+/**
+ * Returns a command's source with the data settings that only other nodes of its program have. The
+ * default may be a fixed path such as /tmp/kv, from which the next run would start with old data.
+ */
+function addDataSettings(command: StartCommand, group: StartGroup, directory: string): string {
+  const program = command.program.join(' ');
+  const missing = group
+    .filter((other) => other.program.join(' ') === program)
+    .flatMap((other) => listDataPaths(other, group, directory))
+    .filter(
+      ({ name }) => !name.startsWith('#') && command.settings.every((own) => own.name !== name),
+    );
+  return [...new Map(missing.map(({ name, replacement }) => [name, replacement]))].reduce(
+    (source, [name, path]) =>
+      name.startsWith('-')
+        ? source.replace(program, () => `${program} ${name} ${path}`)
+        : `${name}=${path} ${source}`,
+    command.source,
+  );
 }
 
 interface DataPath {
