@@ -18,7 +18,7 @@ import { createRunRequest } from './run.ts';
 const root = join(import.meta.dirname, '../..');
 const cwd = join(createSuiteDirectory(), 'program');
 
-type Declarations = Pick<SystemDefinition, 'fullRestart' | 'leaderReports'>;
+type Declarations = Pick<SystemDefinition, 'fullRestart' | 'leaderReports' | 'roles'>;
 
 function replaceInFile(name: string, text: string, replacement: string): void {
   const path = join(cwd, name);
@@ -41,7 +41,7 @@ async function runWith(defect: string, fields: Declarations, options: RunOptions
     workload: 'rw',
     system: { ...raft, cwd, env, recoveryTimeoutMs: 35_000, ...fields },
     world: 'sim',
-    nodes: 3,
+    ...(fields.roles === undefined && { nodes: 3 }),
     nemesis: 'ambush:handover',
     nemesisInterval: '2s',
     time: '8s',
@@ -97,6 +97,34 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('ambush:handover', () => {
     const actions = new Set(steps.map(({ action }) => action));
     expect(actions).toContain('isolate');
     expect(actions.isDisjointFrom(new Set(['kill', 'power']))).toBe(true);
+  });
+
+  it('keeps to the role that allows faults', async () => {
+    const defineCluster = (name: string): NonNullable<Declarations['roles']>[string] => ({
+      nodes: 3,
+      kind: 'quorum',
+      leader: 'GET /status -> leader, term',
+      command: ({ program, id, nodes, dataDir }) => {
+        const own = nodes.filter(({ role }) => role === name);
+        const index = own.findIndex((node) => node.id === id);
+        return [
+          program,
+          `-id=${index}`,
+          `-nodes=${own.map(({ address }) => address).join()}`,
+          `-data=${dataDir}`,
+        ];
+      },
+    });
+    const spared = {
+      ...defineCluster('spared'),
+      clients: false,
+      faults: false,
+    };
+    const { results, steps } = await runWith('none', {
+      roles: { spared, store: defineCluster('store') },
+    });
+    expect([results.valid, results.findings]).toEqual(['valid', undefined]);
+    expect(new Set(steps.flatMap(({ node }) => node ?? []))).toEqual(new Set(['n4', 'n5', 'n6']));
   });
 
   it('finds an acknowledgment before its sync, and the recorded operations and faults find it again', async () => {

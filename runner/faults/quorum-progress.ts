@@ -88,10 +88,10 @@ export class QuorumProgress {
   async #isExpectedToServe({ quorum, outside }: QuorumCut): Promise<boolean> {
     const context = this.#context;
     const { test, cluster, workers } = context;
-    const role = listRoles(test.plan).find(({ nodes }) => quorum.some((id) => nodes.includes(id)));
-    // A leader that is cut off still reaches other roles, and may rightly keep a lease in one of them.
-    const isSelfContained = role?.dependsOn.length === 0 && role.hasStandbys !== true;
-    // A front end or a balancer may keep sending everything to a node that is cut off.
+    // A leader that is cut off still reaches other roles, and may rightly keep their votes or a lease.
+    const [role, ...otherRoles] = listRoles(test.plan);
+    const isSelfContained = otherRoles.length === 0 && role?.hasStandbys !== true;
+    // A load balancer may keep sending everything to a node that is cut off.
     const isReachable = quorum.every((id) => workers.nodes.includes(id));
     const claimsToServe =
       this.#hasServedWithNewNodes || test.system.traits?.leaderReports?.term === 'election';
