@@ -112,12 +112,15 @@ function listOtherRanges(
     }),
   };
   const [calls, failedCalls] = listStorageRanges(long, electionMs);
+  // Power losses and kills keep some programs from their snapshots, or reach the steps of one before an error does.
+  const failedSnapshots: SwarmRange = {
+    ...long,
+    intervalsMs: [3, 5].map(toMs),
+    opsPerKey: [5, 5, 200],
+    fewFaults: [anyOf('disk:sync-error'), anyOf('disk:sync-error', 'disk:full')],
+  };
   // Most loads are chosen for other faults, and write too little to reach a snapshot.
-  if (namesFault(nemesis, 'disk')) {
-    // Each seed then has all of the named faults, whose restarts may keep a program from its snapshots.
-    const unhurried = { ...long, intervalsMs: [3, 5].map(toMs), opsPerKey: [5, 5, 200] };
-    return [disks, failedCalls, unhurried, unhurried];
-  }
+  if (namesFault(nemesis, 'disk')) return [disks, failedCalls, failedSnapshots, failedSnapshots];
   // If starts cost more CPU time than the rest of a run, a longer run gets more out of the first
   // start of each node, and the `sparse` seeds need few others.
   const lengthen = (range: SwarmRange): SwarmRange =>
@@ -142,11 +145,13 @@ function listOtherRanges(
   );
   const holdsElections = nodes > 2 && driver.reportsLeader === true;
   ranges.push(
-    ...(nodes > 1 ? listClusterRanges(lengthen(mixed), electionMs, holdsElections) : [disks]),
+    ...(nodes > 1
+      ? listClusterRanges(lengthen(mixed), electionMs, holdsElections)
+      : [failedSnapshots]),
   );
   const declared = extensions?.nemeses?.map(({ name }) => name) ?? [];
   if (declared.length > 0) ranges.push(...listOperatorRanges(mixed, electionMs, declared, nodes));
-  const storageRanges = hasNoDataFiles === true ? [disks, calls, failedCalls] : [];
+  const storageRanges = hasNoDataFiles === true ? [disks, calls, failedCalls, failedSnapshots] : [];
   return ranges.filter((range) => !storageRanges.includes(range));
 }
 
