@@ -34,8 +34,8 @@ export interface Workers extends AsyncDisposable {
    * Their responses get a little more time, unless the run has been stopped.
    */
   awaitLateResponses(stopped: AbortSignal): Promise<void>;
-  /** Performs one operation without recording it. The worker must be idle. */
-  send(worker: number, op: Op): Promise<Outcome>;
+  /** Performs one operation without recording it. The worker must be idle. With `isUnguarded`, its key is not read first. */
+  send(worker: number, op: Op, options?: { readonly isUnguarded?: boolean }): Promise<Outcome>;
   nodeOf(worker: number): NodeId;
   /**
    * Binds the workers to the next nodes if there are fewer workers than nodes. Their current nodes
@@ -118,9 +118,10 @@ export function createWorkers(options: WorkersOptions): Workers {
       await Promise.all(workers.map((worker) => runWorker(worker, source, work)));
     },
     awaitLateResponses: (stopped) => late.finish(stopped.aborted ? 0 : lateGraceMs),
-    async send(index, op) {
+    async send(index, op, { isUnguarded = false } = {}) {
       const worker = workers[index] as Worker;
-      const outcome = await invoke(worker, { op }, { ...options, timeoutMs });
+      const guarded = isUnguarded ? undefined : options.guarded;
+      const outcome = await invoke(worker, { op }, { ...options, timeoutMs, guarded });
       if (outcome.phase === 'info') await dropClient(worker);
       return outcome;
     },
