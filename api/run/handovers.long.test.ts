@@ -148,6 +148,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('ambush:handover', () => {
     const { results } = await findFailure('waits-for-n1');
     expect(results.valid).toBe('invalid');
     expect(results.findings).toMatchObject([{ kind: 'outage', status: 'violation' }]);
+    expect(results.causes).toMatchObject([{ link: { relation: 'handed-over' } }]);
     expect(results.findings?.[0]?.summary).toMatch(
       /^with n1 cut off, n2 and n3 were running and connected, but acknowledged no update .*PUT.*waiting for n1.*restarted them$/,
     );

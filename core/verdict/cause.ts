@@ -52,9 +52,15 @@ export interface LinkedFault {
 
 /**
  * How a fault concerns the node that showed the violation, or the one that held the lost state.
- * `targeted` is any other fault that was acting on it, such as a custom one.
+ * `handed-over` is a change of the quorum that no update has followed. `targeted` is any other fault that was acting on it, such as a custom one.
  */
-export type FaultRelation = 'cut-off' | 'paused' | 'restarted' | 'failed-over' | 'targeted';
+export type FaultRelation =
+  | 'cut-off'
+  | 'paused'
+  | 'restarted'
+  | 'failed-over'
+  | 'handed-over'
+  | 'targeted';
 
 /** Where and when the linked event took place. */
 interface LinkedEvent {
@@ -136,6 +142,7 @@ const relationClauses: Readonly<Record<FaultRelation, string>> = {
   paused: 'at a node that was paused',
   restarted: 'after a node was restarted',
   'failed-over': 'after another node took over',
+  'handed-over': 'after a change of the quorum',
   targeted: 'while a fault was acting on the node',
 };
 

@@ -3,6 +3,7 @@
 // Campaigns tell bugs apart by this link, so it must be the same in most runs of one bug, whatever other
 // faults are active. Each rule therefore asks for a connection that chance seldom makes, and without one
 // there is no link. The story also shows weaker connections, which `links.ts` adds.
+import { isHandover, stalledQuorumCause } from '../../../core/faults/handover.ts';
 import { getFaultAction } from '../../../core/faults/fault-action.ts';
 import { type FaultSpan, isActiveWithin } from '../../../core/faults/fault-spans.ts';
 import { type Operation, findRespondingNode } from '../../../core/history/history.ts';
@@ -36,7 +37,7 @@ export function findCauseLink(
   if (begun.length === 0) return { kind: 'no-fault' };
   const linkers: Record<Evidence['kind'], () => CauseLink | undefined> = {
     crash: () => linkCrash(evidence, recording),
-    outage: () => linkOutage(evidence, recording),
+    outage: () => linkStalledQuorum(evidence) ?? linkOutage(evidence, recording),
     result: () => linkResult(scene, loss, recording),
     reports: () => undefined,
   };
@@ -129,6 +130,18 @@ function linkFailedStart(
   return (
     linkStartToStorage(first, summary, recording) ?? (restart && linkDisruption(restart, recording))
   );
+}
+
+/** The cut of the last handover has lasted for the whole outage. */
+function linkStalledQuorum({ finding, scene }: Evidence): FaultLink | undefined {
+  if (finding?.cause !== stalledQuorumCause) return undefined;
+  const span = scene.faults.findLast(({ name, variant = '' }) =>
+    isHandover({ kind: name, variant }),
+  );
+  const step = span?.reports.end.steps?.at(-1);
+  if (span === undefined || step === undefined) return undefined;
+  const atNs = (span.active ?? span.begin).timeNs + 1e6 * step.afterMs;
+  return { kind: 'fault', relation: 'handed-over', atNs, fault: toLinkedFault(span) };
 }
 
 /** Any fault may be active when a system stops serving, so only what its last processes have met counts. */
