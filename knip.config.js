@@ -15,6 +15,8 @@ export default {
   ],
   // Tests start many of these as programs, by their paths.
   ignoreFiles: ['**/testing/**'],
+  // The configuration of the site has a package of its own, which need not be installed.
+  ignore: ['scripts/site/.vitepress/**'],
   ignoreExportsUsedInFile: true,
   // Loaded by name, or imported only by the programs in which they are bundled.
   ignoreDependencies: [

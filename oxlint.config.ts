@@ -170,6 +170,8 @@ const enable = (names: readonly string[]): Record<string, 'error'> =>
   Object.fromEntries(names.map((name) => [name, 'error']));
 
 export default defineConfig({
+  // Its imports need not be installed. `scripts/site/site.package.test.ts` checks its types.
+  ignorePatterns: ['scripts/site/.vitepress'],
   plugins: ['typescript'],
   // For `no-restricted-syntax`, which Oxlint lacks.
   jsPlugins: [{ name: 'eslint-js', specifier: 'oxlint-plugin-eslint' }],

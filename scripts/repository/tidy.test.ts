@@ -47,7 +47,7 @@ const root = join(import.meta.dirname, '../..');
 function sources(directory: string): string[] {
   return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
     const path = join(directory, entry.name);
-    if (entry.isDirectory()) return sources(path);
+    if (entry.isDirectory()) return entry.name === 'node_modules' ? [] : sources(path);
     return path.endsWith('.ts') && !path.endsWith('.d.ts') ? [path] : [];
   });
 }
@@ -188,7 +188,7 @@ function listAnchors(page: string): string[] {
 describe('the documentation', () => {
   const pages = globSync(
     ['*.md', 'docs/**/*.md', 'examples/*/README.md', `{${directories.join()}}/**/README.md`],
-    { cwd: root },
+    { cwd: root, exclude: ['**/node_modules'] },
   );
 
   it.each(pages)('%s has no broken links', (page) => {

@@ -187,6 +187,7 @@ export const beyondGate: readonly string[] = [
     'worlds/simulator/native/x86-64/decode',
   ]),
   ...listFiles('package', [
+    'scripts/site/site',
     'cli/explore/tutorial',
     'cli/journeys',
     'cli/run/async-node-tutorial',
