@@ -6,6 +6,7 @@ import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
 import { applyDiff, readSource } from './testing/apply-diff.ts';
 import { bin } from './testing/installation.ts';
+import { whyMachineUnsupported } from '../worlds/simulator/native/support.ts';
 
 const root = join(import.meta.dirname, '..');
 const page = readFileSync(join(root, 'docs/tutorials/test-a-service.md'), 'utf8');
@@ -17,9 +18,12 @@ const expectedResults = [
   { exitCode: 1, output: /^✗ INVALID +not linearizable/ },
   { exitCode: 1, output: /from [\d,]+ operations to \d+ .*shrunk\.jsonl/ },
   { exitCode: 0, output: /^✓ VALID +all [\d,]+ operations .* linearizable as cas-register/ },
+  { exitCode: 1, output: /^✗ INVALID [^]*lost write, after a power loss/, isSimulated: true },
+  { exitCode: 0, output: /^✓ VALID +the saved failure did not recur/, isSimulated: true },
+  { exitCode: 0, output: /^✓ VALID +no failure in 4 runs/, isSimulated: true },
 ];
 
-it('the tutorial finds, shrinks and fixes the race in examples/key-value', async () => {
+it('the tutorial finds and fixes the race and the lost write in examples/key-value', async () => {
   const parent = mkdtempSync(join(tmpdir(), 'dtest-tutorial-'));
   onTestFinished(() => rmSync(parent, { recursive: true }));
   let cwd = join(parent, 'checkout');
@@ -37,6 +41,7 @@ it('the tutorial finds, shrinks and fixes the race in examples/key-value', async
     const [, command = '', shownOutput] = /^\$ dtest (.*)\n([^]*)/.exec(block) ?? [];
     const expected = remaining.shift();
     if (expected === undefined) throw new Error(`add a result for \`dtest ${command}\``);
+    if (expected.isSimulated === true && whyMachineUnsupported() !== null) continue;
     const args = [bin, ...command.split(' ')];
     const { exitCode, stdout, stderr } = await execa(process.execPath, args, {
       cwd,

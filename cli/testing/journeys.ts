@@ -112,6 +112,7 @@ function defineExamples(createProject: (name: string) => Promise<Project>): void
       'server.js': readPage('examples/key-value/server.js'),
       'kv.system.ts': /^```ts\n([^]*?)^```/m.exec(readPage('README.md'))?.[1] ?? '',
     });
+    expect(await project.run(readme.tryOwnSystem)).toContain('✓ write 1, then read: 1');
     expect(await project.run(readme.ownSystem, 1)).toContain('not linearizable');
   });
 

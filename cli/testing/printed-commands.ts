@@ -27,6 +27,7 @@ export function readReadmeCommands() {
     bench: take('dtest bench'),
     replay: take('dtest replay'),
     confirmFix: take('dtest replay'),
+    tryOwnSystem: take('dtest try'),
     ownSystem: take('dtest run --system'),
     database: take('dtest run bank'),
   };
