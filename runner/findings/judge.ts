@@ -1,5 +1,6 @@
-// Decides what each observation means. Every excuse of every command is in this file, and
-// docs/reference/verdicts.md has the same rules for users.
+// Decides what each observation means. Every excuse that appears in a result is in this file, and
+// docs/reference/verdicts.md has the same rules for users. docs/design/verdict.md lists the few
+// events that observers leave out by rules of their own.
 //
 // An excuse needs a recorded cause that came before the observation, and that can have led to it.
 // This guarantees that a later fault never removes a violation: if an assertion fails at 2 s and
