@@ -27,7 +27,7 @@ export class Deadline {
     return this.leftNs <= 0;
   }
 
-  /** Starts the time anew, as when the cluster has made progress. */
+  /** Starts the time again, as when the cluster has made progress. */
   renew(timeoutMs = this.#timeoutMs): void {
     this.endNs = this.#clock.nowNs() + timeoutMs * 1e6;
   }

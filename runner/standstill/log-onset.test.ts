@@ -15,11 +15,11 @@ function find(...later: string[][]) {
 }
 
 it('finds a new message by its repetition, whatever its words', () => {
-  const onset = find(repeat(6, (at) => [...routine(at), `Platz ${at} ist schon vergeben`]));
+  const onset = find(repeat(6, (at) => [...routine(at), `seat ${at} belongs to someone else`]));
   expect(onset).toMatchObject({
     node: 'n1',
     line: 13,
-    message: 'Platz 0 ist schon vergeben',
+    message: 'seat 0 belongs to someone else',
     count: 6,
   });
 });

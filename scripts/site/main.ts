@@ -27,7 +27,7 @@ const examples: readonly Example[] = [
 const output = join(import.meta.dirname, 'public/reports');
 
 async function generate({ name, command, exitCode }: Example, cwd: string): Promise<void> {
-  console.error(`dtest ${command}`);
+  process.stderr.write(`dtest ${command}\n`);
   const result = await execa(
     process.execPath,
     [join(root, 'bin/dtest.js'), ...command.split(' ')],

@@ -1,4 +1,5 @@
 // Builds the site as its workflow does, and reads it in a browser.
+// cspell:ignore networkidle localsearch
 import { readFile } from 'node:fs/promises';
 import { type Server, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
