@@ -3,7 +3,7 @@ import { defineConfig } from 'oxlint';
 // Only these directories may do I/O. All others take a Clock and an Rng, so that the simulator can
 // control both.
 const outside = [
-  'core/cluster/node-start.ts',
+  'core/cluster/incarnation-start.ts',
   'core/host/go-build.ts',
   'core/host/go-command.ts',
   'core/host/open-file.ts',

@@ -2,7 +2,7 @@ import type Docker from 'dockerode';
 import type { Node, Pausable, CpuLimit } from '../core/cluster/cluster.ts';
 import type { LogChunk, Monitored } from '../core/cluster/incarnation.ts';
 import { messageOf } from '../core/message-of.ts';
-import type { StartKind } from '../core/cluster/node-start.ts';
+import type { StartKind } from '../core/cluster/incarnation-start.ts';
 import { type Stoppable, stopGraceMs } from '../core/cluster/real-node.ts';
 import { collectLogEnd } from '../worlds/local/log-file.ts';
 import { ignoreStatus } from './errors.ts';

@@ -2,7 +2,7 @@ import { constants } from 'node:os';
 import type Docker from 'dockerode';
 import type { Node } from '../core/cluster/cluster.ts';
 import type { Monitored, NodeExit } from '../core/cluster/incarnation.ts';
-import type { StartKind } from '../core/cluster/node-start.ts';
+import type { StartKind } from '../core/cluster/incarnation-start.ts';
 import { type IncarnationRecord, createIncarnationLog } from '../worlds/local/incarnation-log.ts';
 import { demultiplex } from './demultiplex.ts';
 

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../core/cluster/cluster.ts';
 import type { Container } from '../core/system/container.ts';
 import type { NodeId } from '../core/cluster/node-id.ts';
-import type { StartKind } from '../core/cluster/node-start.ts';
+import type { StartKind } from '../core/cluster/incarnation-start.ts';
 import { sameData } from '../core/collections/same-data.ts';
 import type { PortSpec } from '../core/system/system.ts';
 import type { Version } from './container-node.ts';

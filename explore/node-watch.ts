@@ -5,7 +5,7 @@ import { createNodeNamer } from '../reports/node-names.ts';
 import { checkExcerpts } from '../runner/logs/analyze.ts';
 import { type LogSources, type Logs, readLogs } from '../runner/logs/read.ts';
 import { findCrashes, findExits } from '../runner/monitor.ts';
-import { listLifetimes } from '../runner/verdict/lifetimes.ts';
+import { listIncarnationSpans } from '../runner/verdict/incarnation-spans.ts';
 import { type Crash, describeCrashKind, isViolation } from '../runner/verdict/crashes.ts';
 import { formatFinding } from '../core/verdict/finding.ts';
 
@@ -45,10 +45,10 @@ export class NodeWatch {
 
   async takeLogs(): Promise<LogFindings> {
     const logs = await readLogs(this.#nodes, this.#declarations, this.#cursor);
-    const lifetimes = await listLifetimes(this.#nodes, () => 0);
+    const incarnations = await listIncarnationSpans(this.#nodes, () => 0);
     const circumstances = { ...this.#declarations, nemeses: new Map(), windows: [] };
     const crashes = findCrashes(
-      { lifetimes, logs, startupLogs: this.#startupLogs, wentDown: [] },
+      { incarnations, logs, startupLogs: this.#startupLogs, wentDown: [] },
       circumstances,
     );
     this.#startupLogs = undefined;

@@ -11,7 +11,11 @@ import {
   isViolation,
   observeExits,
 } from './verdict/crashes.ts';
-import { type Lifetime, hasStarted, listLifetimes } from './verdict/lifetimes.ts';
+import {
+  type IncarnationSpan,
+  hasStarted,
+  listIncarnationSpans,
+} from './verdict/incarnation-spans.ts';
 import { listFaultWindows } from './faults/fault-windows.ts';
 import { type LinkRecord, sampleLinks } from './faults/link-use.ts';
 import { type RunContext, getCircumstances } from './run-context.ts';
@@ -51,7 +55,7 @@ type MonitorContext = Pick<RunContext, 'test' | 'cluster' | 'recorder' | 'start'
 
 /**
  * Starts monitoring the processes and links of a ready cluster. `finish` returns the link samples,
- * process lifetimes and crashes. Exceptions in `startupLogs` are not crashes: while a cluster forms,
+ * process incarnations and crashes. Exceptions in `startupLogs` are not crashes: while a cluster forms,
  * a program may fail and be restarted until its peers are up.
  */
 export function monitorCluster(
@@ -68,14 +72,14 @@ export function monitorCluster(
       if (!nodes.some(isMonitored)) return { links };
       // Logs first: an exit after this point has no exception in them that would count twice.
       const final = await finalLogs.read();
-      const lifetimes = await listLifetimes(nodes, recorder.nowNs);
+      const incarnations = await listIncarnationSpans(nodes, recorder.nowNs);
       const history = recorder.history();
       const windows = listFaultWindows(history);
-      const wentDown = [...findNodesThatWentDown(history, windows, lifetimes, test.nemeses)];
+      const wentDown = [...findNodesThatWentDown(history, windows, incarnations, test.nemeses)];
       const logSamples = context.logSampler?.samples;
-      const seen = { lifetimes, logSamples, startupLogs, logs: final, wentDown };
+      const seen = { incarnations, logSamples, startupLogs, logs: final, wentDown };
       const found = examineNodes(seen, { ...test, nemeses: start.nemeses, windows, restarts });
-      return { links, lifetimes, logSamples, wentDown, ...found };
+      return { links, incarnations, logSamples, wentDown, ...found };
     },
     [Symbol.dispose]: () => sampler?.stop(),
   };
@@ -87,8 +91,8 @@ export async function findExits(
   nodes: readonly Node[],
   nowNs: () => number = () => 0,
 ): Promise<JudgedCrash[]> {
-  const lifetimes = await listLifetimes(nodes, nowNs);
-  return listExits(lifetimes, { nemeses: new Map(), windows: [], ...context });
+  const incarnations = await listIncarnationSpans(nodes, nowNs);
+  return listExits(incarnations, { nemeses: new Map(), windows: [], ...context });
 }
 
 /**
@@ -115,8 +119,8 @@ export async function hasCrashed(
   context: MonitorContext,
 ): Promise<boolean> {
   const { cluster, recorder } = context;
-  const lifetimes = await listLifetimes(cluster.nodes, recorder.nowNs);
-  return listExits(lifetimes, getCircumstances(context)).some(
+  const incarnations = await listIncarnationSpans(cluster.nodes, recorder.nowNs);
+  return listExits(incarnations, getCircumstances(context)).some(
     (crash) => nodes.includes(crash.node) && isViolation(crash) && !crash.failedAfterHealing,
   );
 }
@@ -128,9 +132,9 @@ export async function listExitedByDesign({
   recorder,
 }: MonitorContext): Promise<Node[]> {
   if (listExpectedExits(test).length === 0) return [];
-  const lifetimes = await listLifetimes(cluster.nodes, recorder.nowNs);
+  const incarnations = await listIncarnationSpans(cluster.nodes, recorder.nowNs);
   return cluster.nodes.filter(({ id }) => {
-    const last = lifetimes.findLast(({ node }) => node === id);
+    const last = incarnations.findLast(({ node }) => node === id);
     if (last?.exit === undefined) return false;
     return observeExits(last).some(
       ({ seen }) => seen.isChild !== true && findExpectedExit(seen, test) !== undefined,
@@ -140,15 +144,15 @@ export async function listExitedByDesign({
 
 const disturbance = 'it was refusing to start during a fault or while a peer was down';
 
-function listExits(lifetimes: readonly Lifetime[], context: ExitContext): JudgedCrash[] {
-  const { refused, final } = findRefusedStarts(lifetimes, context);
-  const exits = lifetimes.flatMap((lifetime) => {
+function listExits(incarnations: readonly IncarnationSpan[], context: ExitContext): JudgedCrash[] {
+  const { refused, final } = findRefusedStarts(incarnations, context);
+  const exits = incarnations.flatMap((incarnation) => {
     const isRefusal =
       context.restarts === 'all-at-once'
-        ? lifetime.startNs > 0 && lifetime.exit !== undefined && !hasStarted(lifetime)
-        : refused.has(lifetime) && !final.has(lifetime);
-    const isFinal = final.has(lifetime);
-    return observeExits(lifetime).flatMap((crash): JudgedCrash | [] => {
+        ? incarnation.startNs > 0 && incarnation.exit !== undefined && !hasStarted(incarnation)
+        : refused.has(incarnation) && !final.has(incarnation);
+    const isFinal = final.has(incarnation);
+    return observeExits(incarnation).flatMap((crash): JudgedCrash | [] => {
       if (isRoutine(crash.seen)) return [];
       const seen = {
         ...crash.seen,
@@ -165,7 +169,7 @@ function listExits(lifetimes: readonly Lifetime[], context: ExitContext): Judged
 }
 
 interface NodeObservations extends LogRecords {
-  readonly lifetimes: readonly Lifetime[];
+  readonly incarnations: readonly IncarnationSpan[];
   /** The beginning of `logs` in which an exception is not a crash. */
   readonly startupLogs?: Logs | undefined;
   readonly logs: Logs;
@@ -188,8 +192,8 @@ export function examineNodes(
 
 /** Returns the exits in the order of time, then the crashes that only a log shows. */
 export function findCrashes(seen: NodeObservations, context: ExitContext): JudgedCrash[] {
-  const { lifetimes, logSamples, startupLogs, logs, wentDown } = seen;
-  const exits = listExits(lifetimes, context);
+  const { incarnations, logSamples, startupLogs, logs, wentDown } = seen;
+  const exits = listExits(incarnations, context);
   const logged = [...logs.excerpts].flatMap(([node, log]) =>
     findLoggedCrashes({
       node,
@@ -201,7 +205,7 @@ export function findCrashes(seen: NodeObservations, context: ExitContext): Judge
       wentDown: wentDown.includes(node),
       locate: createLineLocator(
         { node, lines: log.split('\n') },
-        { ...context, lifetimes, logSamples },
+        { ...context, incarnations, logSamples },
       ),
     }),
   );

@@ -76,7 +76,7 @@ describe('node logs', () => {
       '  File "kv.py", line 9, in serve',
       'KeyError: 7',
     ];
-    const lifetimes = [
+    const incarnations = [
       { node: 'n1', startNs: 0, endNs: 5e9 },
       { node: 'n1', startNs: 6e9, endNs: Infinity },
     ];
@@ -98,7 +98,7 @@ describe('node logs', () => {
       const outages = [{ seen, ...where, cause: 'a stall', summary: 'a stall' }];
       const { valid, reason, warnings } = await evaluate(
         { hasOpaqueNodes: true },
-        { crashes: [], lifetimes, outages },
+        { crashes: [], incarnations, outages },
       );
       expect(valid).toBe(expected);
       expect(expected === 'valid' ? JSON.stringify(warnings) : reason).toContain(lines.at(-1));

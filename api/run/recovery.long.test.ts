@@ -110,7 +110,7 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a progr
       });
       expect(run.valid, run.reason).toBe(valid);
       expect(
-        run.execution.lifetimes!.findLast(({ node }) => node === 'n1')!.startNs / 1e9,
+        run.execution.incarnations!.findLast(({ node }) => node === 'n1')!.startNs / 1e9,
       ).toBeLessThan(maxSeconds);
     },
   );

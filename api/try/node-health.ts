@@ -4,7 +4,7 @@ import type { Verdict } from '../../core/verdict/verdict.ts';
 import { checkExcerpts } from '../../runner/logs/analyze.ts';
 import { readLogs } from '../../runner/logs/read.ts';
 import { findCrashes } from '../../runner/monitor.ts';
-import { listLifetimes } from '../../runner/verdict/lifetimes.ts';
+import { listIncarnationSpans } from '../../runner/verdict/incarnation-spans.ts';
 import { type JudgedCrash, checkCrashes } from '../../runner/verdict/crashes.ts';
 import {
   logsShowNoBug,
@@ -34,9 +34,9 @@ export async function tryNodeHealth(
   if (!nodes.some(isMonitored)) return [];
   const context = { system, plan: { settings }, nemeses: new Map(), windows: [] };
   const logs = await readLogs(nodes, context);
-  const lifetimes = await listLifetimes(nodes, () => clock.nowNs() - startNs);
+  const incarnations = await listIncarnationSpans(nodes, () => clock.nowNs() - startNs);
   const crashes = findCrashes(
-    { lifetimes, logs, startupLogs: logs, wentDown: [] },
+    { incarnations, logs, startupLogs: logs, wentDown: [] },
     { ...context, restarts: nodes.length > 1 ? 'all-at-once' : 'retries' },
   );
   const { verdicts } = await checkExcerpts(logs.excerpts, { ...context, crashes });

@@ -4,7 +4,7 @@ import type { JudgedVerdict } from '../../runner/findings/findings.ts';
 import { checkExcerpts } from '../../runner/logs/analyze.ts';
 import { type LogSources, type Logs, readLogs } from '../../runner/logs/read.ts';
 import { examineNodes } from '../../runner/monitor.ts';
-import { listLifetimes } from '../../runner/verdict/lifetimes.ts';
+import { listIncarnationSpans } from '../../runner/verdict/incarnation-spans.ts';
 import type { Circumstances } from '../../runner/findings/observation.ts';
 import type { JudgedCrash } from '../../runner/verdict/crashes.ts';
 
@@ -23,9 +23,9 @@ export async function collectNodeFindings(
 ): Promise<NodeFindings> {
   const { startupLogs, nowNs } = context;
   const logs = await readLogs(nodes, context);
-  const lifetimes = await listLifetimes(nodes, nowNs);
+  const incarnations = await listIncarnationSpans(nodes, nowNs);
   const found = examineNodes(
-    { lifetimes, startupLogs, logs, wentDown: [] },
+    { incarnations, startupLogs, logs, wentDown: [] },
     { ...context, restarts: 'gives-up' },
   );
   const excerpts = new Map(logs.excerpts);

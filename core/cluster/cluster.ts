@@ -1,7 +1,7 @@
 import type { TimedEvent } from '../run/timeline.ts';
 import type { Json } from '../json.ts';
 import type { NodeId } from './node-id.ts';
-import type { NodeStart } from './node-start.ts';
+import type { IncarnationStart } from './incarnation-start.ts';
 import type { Administration } from '../protocol/protocol.ts';
 import type { StatementProxies } from '../system/statement.ts';
 import type { VirtualNetwork } from '../simulation/virtual-network.ts';
@@ -82,7 +82,7 @@ export interface Node {
    */
   start(): Promise<void>;
   /** @internal Returns the latest start, or undefined if dtest has seen none. Absent for a simulated protocol. */
-  getStart?(): NodeStart | undefined;
+  getStart?(): IncarnationStart | undefined;
   /** @internal Whether a simulated program has lost power, had a call fail, or had its files changed by a fault. */
   readonly hasMetStorageFault?: boolean;
   /** @internal Notes that the node's data was erased, which its next start is told. */

@@ -17,7 +17,7 @@ import type { LoadClient, LoadTarget, OnEnd } from './load-client.ts';
 import type { Nemesis } from '../faults/nemesis.ts';
 import type { FileSystemRules } from '../simulation/environment.ts';
 import type { NodeId } from '../cluster/node-id.ts';
-import type { StartKind } from '../cluster/node-start.ts';
+import type { StartKind } from '../cluster/incarnation-start.ts';
 import type { LeaderReports, NodeStatus } from '../cluster/node-status.ts';
 import type { Administration, Protocol } from '../protocol/protocol.ts';
 import type { Role } from './roles.ts';

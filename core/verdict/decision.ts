@@ -30,16 +30,16 @@ export function notEstablished(reason: string): Assessment {
   return { status: 'not-established', reason };
 }
 
-/** Defines a condition that cannot be violated. `findGaps` has a sentence for each thing that is missing. */
+/** Defines a condition that cannot be violated. `listMissing` has a sentence for each thing that is missing. */
 export function requireEvidence<Facts>(
   id: string,
-  findGaps: (facts: Facts) => readonly string[],
+  listMissing: (facts: Facts) => readonly string[],
 ): Condition<Facts> {
   return {
     id,
     assess(facts) {
-      const gaps = findGaps(facts);
-      return gaps.length === 0 ? met : notEstablished(gaps.join('; '));
+      const missing = listMissing(facts);
+      return missing.length === 0 ? met : notEstablished(missing.join('; '));
     },
   };
 }

@@ -3,7 +3,7 @@ import { isMonitored } from '../../core/cluster/incarnation.ts';
 import { hasCrashed, findExits } from '../monitor.ts';
 import { waitForRecovery } from '../phases/readiness.ts';
 import { type RunContext, getCircumstances } from '../run-context.ts';
-import { minUptimeMs } from '../verdict/lifetimes.ts';
+import { minUptimeMs } from '../verdict/incarnation-spans.ts';
 import { type Crash, isViolation } from '../verdict/crashes.ts';
 import { classifyLogLine } from '../verdict/failure-kind.ts';
 

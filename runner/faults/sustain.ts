@@ -6,7 +6,7 @@ import type { Tally } from '../../core/cluster/real-node.ts';
 import type { RunControl } from '../../core/faults/run-control.ts';
 import { getRestartTimeoutMs } from '../../core/cluster/world-traits.ts';
 import { type StandbyContext, sampleWithoutStandbys } from '../standbys.ts';
-import { minUptimeMs } from '../verdict/lifetimes.ts';
+import { minUptimeMs } from '../verdict/incarnation-spans.ts';
 
 interface SustainContext extends StandbyContext {
   readonly clock: Clock;

@@ -46,11 +46,13 @@ export function listFindings(verdict: JudgedVerdict): readonly RunFinding[] {
     const seen = { kind: 'anomaly', cause: failure.signature, summary: verdict.summary } as const;
     return [{ ...seen, ...(failure.atNs !== null && { atNs: failure.atNs }), ...judge(seen) }];
   }
-  return verdict.valid === 'valid' ? listMismatches(verdict) : [reportGap(verdict.summary)];
+  return verdict.valid === 'valid'
+    ? listMismatches(verdict)
+    : [reportMissingEvidence(verdict.summary)];
 }
 
 /** Creates the finding for a check that gave up, or for evidence that was not collected. */
-export function reportGap(summary: string): RunFinding {
+export function reportMissingEvidence(summary: string): RunFinding {
   const seen = { kind: 'incomplete-check', cause: classifyReason(summary), summary } as const;
   return { ...seen, ...judge(seen) };
 }

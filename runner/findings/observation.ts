@@ -6,7 +6,7 @@ import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
-import type { Gap } from '../verdict/lifetimes.ts';
+import type { Gap } from '../verdict/incarnation-spans.ts';
 import type { FindingDescription } from '../../core/verdict/finding.ts';
 
 /** Where the user declares what is expected of the system. */

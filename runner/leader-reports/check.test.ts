@@ -50,7 +50,7 @@ function judgePolls(
     nemeses: new Map(),
     windows: [],
   };
-  const conflicts = listConflicts(log, { updates: [], lifetimes: [], ...events });
+  const conflicts = listConflicts(log, { updates: [], incarnations: [], ...events });
   return conflicts.map((conflict) => judge(conflict, circumstances).status).join() || 'none';
 }
 
@@ -79,7 +79,7 @@ describe('reports of terms, undeclared, of elections and of last entries', () =>
       'a term is led again after a restart',
       'L4 o4 o4, L4 o4 o4, - - -, o4 L4 o4, o4 L4 o4',
       'violation violation violation',
-      { updates: [updateAfter(3, 'n3')], lifetimes: [{ node: 'n2', startNs: 25 }] },
+      { updates: [updateAfter(3, 'n3')], incarnations: [{ node: 'n2', startNs: 25 }] },
     ],
     [
       'a deposed leader overlaps with its successor',
@@ -166,7 +166,7 @@ it('more reports never remove a violation', () => {
     const some = all.filter(() => rng.float() < 0.7);
     const events = {
       updates: [4, 7].map((round) => updateAfter(round, rng.pick(nodes))),
-      lifetimes: [{ node: rng.pick(nodes), startNs: 100 * rng.float() }],
+      incarnations: [{ node: rng.pick(nodes), startNs: 100 * rng.float() }],
     };
     for (const declared of [...terms, ...hashes]) {
       if (!judgePolls(some, declared, events).includes('violation')) continue;

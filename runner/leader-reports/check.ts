@@ -5,13 +5,13 @@ import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import { isUpdate, listReads } from '../clients/operation-kinds.ts';
 import {
   type JudgedVerdict,
-  reportGap,
+  reportMissingEvidence,
   sortByStatus,
   summarizeFindings,
 } from '../findings/findings.ts';
 import { judge } from '../findings/judge.ts';
 import type { Circumstances } from '../findings/observation.ts';
-import { type Lifetime, listLifetimes } from '../verdict/lifetimes.ts';
+import { type IncarnationSpan, listIncarnationSpans } from '../verdict/incarnation-spans.ts';
 import { type RunContext, getCircumstances } from '../run-context.ts';
 import type { Test } from '../test.ts';
 import { type Conflict, type Update, listConflicts, mayHaveConflicts } from './conflicts.ts';
@@ -77,11 +77,11 @@ async function judgeConflicts(
   reports: ReportLog,
 ): Promise<(RunFinding & { readonly conflict: Conflict })[]> {
   const circumstances = getCircumstances(context);
-  const lifetimes = await listLifetimes(context.cluster.nodes, context.recorder.nowNs);
+  const incarnations = await listIncarnationSpans(context.cluster.nodes, context.recorder.nowNs);
   const memoryLostNs = (await isDurable(context))
     ? Infinity
-    : findFirstRestartNs(lifetimes, circumstances);
-  return listConflicts(reports, { updates: listUpdates(context), lifetimes }).map((conflict) => {
+    : findFirstRestartNs(incarnations, circumstances);
+  return listConflicts(reports, { updates: listUpdates(context), incarnations }).map((conflict) => {
     const { kind, summary, atNs } = conflict;
     const judgment = judge({ ...conflict, wasMemoryLost: memoryLostNs <= atNs }, circumstances);
     return { kind, cause: descriptions[kind].cause, summary, atNs, ...judgment, conflict };
@@ -100,10 +100,10 @@ function listUpdates({ test, recorder }: RunContext): Update[] {
 
 /** If dtest cannot see the processes, any fault that is not one of the network may have restarted one. */
 function findFirstRestartNs(
-  lifetimes: readonly Lifetime[],
+  incarnations: readonly IncarnationSpan[],
   { windows, nemeses }: Circumstances,
 ): number {
-  if (lifetimes.length > 0) return Math.min(...lifetimes.map(({ endNs }) => endNs));
+  if (incarnations.length > 0) return Math.min(...incarnations.map(({ endNs }) => endNs));
   const first = windows.find(({ fault }) => {
     const { setsCuts, impairsLinks } = nemeses.get(fault)?.requires ?? {};
     return setsCuts !== true && impairsLinks !== true;
@@ -126,7 +126,7 @@ function listMissingComparisons({ shards }: ReportLog): RunFinding[] {
   if (replicated.length === 0 || replicated.some(({ comparedIndexes }) => comparedIndexes > 0))
     return [];
   return [
-    reportGap(
+    reportMissingEvidence(
       'the state hashes were not compared, because no two nodes reported the same applied index; report the index in the replicated log, or no hash',
     ),
   ];
@@ -147,7 +147,7 @@ export function listChangingShards(samples: readonly StatusSample[]): RunFinding
   });
   if (!isChanging) return [];
   return [
-    reportGap(
+    reportMissingEvidence(
       'the leaders were not compared, because the shard of a node kept changing; the last of three fields in `leader` is the shard, so follow an applied index with a hash, or use a function',
     ),
   ];

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { Divergence, TwoLeaders } from '../findings/observation.ts';
-import type { Lifetime } from '../verdict/lifetimes.ts';
+import type { IncarnationSpan } from '../verdict/incarnation-spans.ts';
 import type { Claim, ReportLog, ShardLog } from './report-log.ts';
 
 /** Two reports that contradict each other. */
@@ -28,7 +28,7 @@ export interface Update {
 /** What happened beside the reports. */
 export interface RunEvents {
   readonly updates: readonly Update[];
-  readonly lifetimes: readonly Pick<Lifetime, 'node' | 'startNs'>[];
+  readonly incarnations: readonly Pick<IncarnationSpan, 'node' | 'startNs'>[];
 }
 
 /** A quick test, which is true whenever `listConflicts` can find anything. */
@@ -70,7 +70,7 @@ function listPairs(claims: readonly Claim[]): Rivals[] {
 function observeRivals(
   rivals: Rivals,
   shard: ShardLog,
-  { updates, lifetimes }: RunEvents,
+  { updates, incarnations }: RunEvents,
 ): TwoLeaders {
   const [first, second] = rivals;
   const { term } = first;
@@ -78,7 +78,7 @@ function observeRivals(
     rivals.some((claim) => claim.node === node && completedNs < claim.untilNs) ||
     [node, first.node, second.node].every((id) => completedNs < shard.getLastInTermNs(id, term));
   const hasRestartedSince = (claim: Claim, other: Claim): boolean =>
-    lifetimes.some(
+    incarnations.some(
       ({ node, startNs }) =>
         node === claim.node && startNs > other.sinceNs && startNs < claim.untilNs,
     );

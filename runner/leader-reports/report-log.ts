@@ -1,5 +1,5 @@
 import type { NodeId } from '../../core/cluster/node-id.ts';
-import type { NodeStart } from '../../core/cluster/node-start.ts';
+import type { IncarnationStart } from '../../core/cluster/incarnation-start.ts';
 import type { LeaderReports, NodeStatus, ShardStatus } from '../../core/cluster/node-status.ts';
 
 /** One status request, on the run's clock. */
@@ -10,7 +10,7 @@ export interface Poll {
   readonly askedNs: number;
   readonly answeredNs: number;
   /** Identifies the process that was asked, if dtest started it. */
-  readonly start?: NodeStart | undefined;
+  readonly start?: IncarnationStart | undefined;
 }
 
 /** A node reported that it leads a term. A further report can only extend a claim. */

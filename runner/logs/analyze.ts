@@ -12,7 +12,11 @@ import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { RunWarning } from '../../core/run/run.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { findExpectedExit } from '../findings/expected-exits.ts';
-import { type JudgedVerdict, reportGap, summarizeFindings } from '../findings/findings.ts';
+import {
+  type JudgedVerdict,
+  reportMissingEvidence,
+  summarizeFindings,
+} from '../findings/findings.ts';
 import { judge } from '../findings/judge.ts';
 import type { Circumstances, Declarations, ObservedOutage } from '../findings/observation.ts';
 import { type JudgedCrash, isViolation } from '../verdict/crashes.ts';
@@ -162,7 +166,9 @@ function sortLines(
       return judgment.status === 'violation';
     };
     if (assertion === 'unreadable')
-      findings.push(reportGap(`${node} logged an assertion that dtest cannot read, ${where}`));
+      findings.push(
+        reportMissingEvidence(`${node} logged an assertion that dtest cannot read, ${where}`),
+      );
     if (typeof assertion === 'object') {
       const { message, location = where } = assertion;
       report(

@@ -4,7 +4,7 @@
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import type { Circumstances, Occurrence, ProcessFailure } from '../findings/observation.ts';
-import type { Lifetime } from '../verdict/lifetimes.ts';
+import type { IncarnationSpan } from '../verdict/incarnation-spans.ts';
 import { normalizeLine } from './uncaught-exceptions.ts';
 
 /** What a real node had logged when a fault was about to begin or to be healed. */
@@ -20,24 +20,24 @@ export interface LogSample {
 
 /** What dtest recorded beside the logs. Without it, a line may be from any time. */
 export interface LogRecords {
-  readonly lifetimes?: readonly Lifetime[] | undefined;
+  readonly incarnations?: readonly IncarnationSpan[] | undefined;
   readonly logSamples?: readonly LogSample[] | undefined;
 }
 
 /** When a line was printed, and by which process. */
 export interface LineOrigin extends Occurrence {
   /** If several processes may have printed the line, this is the last of them. */
-  readonly lifetime: Lifetime | undefined;
+  readonly incarnation: IncarnationSpan | undefined;
   /** A call of that process that a fault had made fail by then. */
   readonly failedCall?: string | undefined;
 }
 
 /** States these facts about a failure that a line reports. */
 export function describeOrigin({
-  lifetime,
+  incarnation,
   ...origin
 }: LineOrigin): Pick<ProcessFailure, keyof Occurrence | 'startNs' | 'failedCall' | 'gaps'> {
-  return { ...origin, startNs: lifetime?.startNs, gaps: lifetime?.gaps };
+  return { ...origin, startNs: incarnation?.startNs, gaps: incarnation?.gaps };
 }
 
 /** Creates a function that takes the index of a line in the log of a node. */
@@ -45,12 +45,13 @@ export function createLineLocator(
   { node, lines }: { readonly node: NodeId; readonly lines: readonly string[] },
   context: Circumstances & LogRecords,
 ): (at: number) => LineOrigin {
-  const lifetimes = (context.lifetimes ?? []).filter((each) => each.node === node);
+  const incarnations = (context.incarnations ?? []).filter((each) => each.node === node);
   const isLabeled = context.plan.hasOpaqueNodes === true;
   let notes: readonly Note[] | undefined;
   return (at) =>
-    (isLabeled ? locateByLabel(at, lines, (notes ??= listNotes(lines)), lifetimes) : undefined) ??
-    locateBySamples({ node, lines, at }, lifetimes, context);
+    (isLabeled
+      ? locateByLabel(at, lines, (notes ??= listNotes(lines)), incarnations)
+      : undefined) ?? locateBySamples({ node, lines, at }, incarnations, context);
 }
 
 /** The simulator labels each line with the time, and adds notes of its own. */
@@ -91,7 +92,7 @@ function locateByLabel(
   at: number,
   lines: readonly string[],
   notes: readonly Note[],
-  lifetimes: readonly Lifetime[],
+  incarnations: readonly IncarnationSpan[],
 ): LineOrigin | undefined {
   const labelNs = readLabelNs(lines[at] ?? '');
   if (labelNs === undefined) return undefined;
@@ -100,11 +101,17 @@ function locateByLabel(
     (note) => note.labelNs < labelNs || (note.labelNs === labelNs && note.at < at),
   );
   const starts = earlier.filter(({ failedCall }) => failedCall === undefined);
-  const lifetime = lifetimes[starts.length - 1];
+  const incarnation = incarnations[starts.length - 1];
   // Until a log is saved, its labels are not on the run's clock.
-  const offsetNs = lifetime === undefined ? 0 : lifetime.startNs - (starts.at(-1)?.labelNs ?? 0);
+  const offsetNs =
+    incarnation === undefined ? 0 : incarnation.startNs - (starts.at(-1)?.labelNs ?? 0);
   const timeNs = labelNs + offsetNs;
-  return { earliestNs: timeNs, latestNs: timeNs, lifetime, failedCall: earlier.at(-1)?.failedCall };
+  return {
+    earliestNs: timeNs,
+    latestNs: timeNs,
+    incarnation,
+    failedCall: earlier.at(-1)?.failedCall,
+  };
 }
 
 /** Returns what stays the same of a line while its log grows and is saved. */
@@ -115,7 +122,7 @@ export function identifyLine(line: string): string {
 /** A line was printed after the last sample that lacks it, and before the first one that has it. */
 function locateBySamples(
   { node, lines, at }: { node: NodeId; lines: readonly string[]; at: number },
-  lifetimes: readonly Lifetime[],
+  incarnations: readonly IncarnationSpan[],
   { windows, logSamples = [] }: Circumstances & LogRecords,
 ): LineOrigin {
   const samples = logSamples.filter((sample) => sample.node === node);
@@ -136,6 +143,6 @@ function locateBySamples(
     }
     if (isWhole) earliestNs = timeNs;
   }
-  const lifetime = lifetimes.findLast(({ startNs }) => startNs <= latestNs);
-  return { earliestNs, latestNs, lifetime };
+  const incarnation = incarnations.findLast(({ startNs }) => startNs <= latestNs);
+  return { earliestNs, latestNs, incarnation };
 }

@@ -56,12 +56,12 @@ function precedesOutage(
 ): boolean {
   return outages.some(({ node: stalled, atNs }) => {
     if (stalled !== node || atNs === undefined) return false;
-    const { latestNs, lifetime } = locate(at);
-    return lifetime !== undefined && latestNs <= atNs && atNs <= lifetime.endNs + roundingNs;
+    const { latestNs, incarnation } = locate(at);
+    return incarnation !== undefined && latestNs <= atNs && atNs <= incarnation.endNs + roundingNs;
   });
 }
 
-/** dtest ends such a process at the time of the finding, and lifetimes are computed from milliseconds. */
+/** dtest ends such a process at the time of the finding, and incarnations are computed from milliseconds. */
 const roundingNs = 1000;
 
 function createFinding(

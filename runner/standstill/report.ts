@@ -13,7 +13,7 @@ import { type LogSamples, findLogOnset } from './log-onset.ts';
 import type { Standstill } from './service-tracker.ts';
 import type { OutageError } from '../clients/unused-keys.ts';
 import type { ClusterContext } from '../run-context.ts';
-import { listLifetimes } from '../verdict/lifetimes.ts';
+import { listIncarnationSpans } from '../verdict/incarnation-spans.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
 
 export const standstillCause = 'the cluster stopped serving without a fault';
@@ -133,13 +133,13 @@ export async function observeFailedSearch(
   const failures = reads.flatMap(({ node, op, outcome }) =>
     outcome.phase === 'ok' ? [] : { node, op: op.op, error: outcome.error },
   );
-  const lifetimes = await listLifetimes(cluster.nodes, () => 0);
+  const incarnations = await listIncarnationSpans(cluster.nodes, () => 0);
   const outage: ObservedOutage = {
     seen: {
       kind: 'outage',
       scope: 'cluster',
       isLasting: getNodeKind(test.plan) !== 'real',
-      gaps: lifetimes.flatMap(({ gaps = [] }) => gaps),
+      gaps: incarnations.flatMap(({ gaps = [] }) => gaps),
     },
     cause: standstillCause,
     summary: `${standstillCause}: while dtest looked for unused keys, no read succeeded for ${Math.round(durationMs / 1000)} s`,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { classifyBlockedTraffic } from './blocked-traffic.ts';
-import type { Lifetime } from './lifetimes.ts';
+import type { IncarnationSpan } from './incarnation-spans.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import type { LinkSample } from '../faults/link-use.ts';
 
@@ -28,8 +28,8 @@ function sample(at: number, fate: 'delivered' | 'blocked', from = 'n2'): LinkSam
 }
 
 /** n2 is down between the two given seconds; the other nodes run all the time. */
-function listLifetimes([downAt, upAt]: readonly number[]): Lifetime[] {
-  const whole = (node: string): Lifetime => ({ node, startNs: -second, endNs: Infinity });
+function listIncarnationSpans([downAt, upAt]: readonly number[]): IncarnationSpan[] {
+  const whole = (node: string): IncarnationSpan => ({ node, startNs: -second, endNs: Infinity });
   const n2 =
     downAt === undefined || upAt === undefined
       ? [whole('n2')]
@@ -57,6 +57,11 @@ it.each([
   { result: 'flowing', of: 'a slow count that spans a kill', samples: [slow], down: [17, 18] },
   { result: 'reconnects', of: 'a dead node', samples: [blocked, ...heartbeats], down: [9, 16] },
 ])('a partition blocked $result in the case of $of', ({ result, samples, down }) => {
-  const record = { samples, bypassed: [], lifetimes: listLifetimes(down), windows: [partition] };
+  const record = {
+    samples,
+    bypassed: [],
+    incarnations: listIncarnationSpans(down),
+    windows: [partition],
+  };
   expect(classifyBlockedTraffic(partition, record)).toBe(result);
 });

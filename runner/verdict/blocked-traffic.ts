@@ -1,10 +1,10 @@
 import type { Link } from '../../core/cluster/cluster.ts';
-import type { Lifetime } from './lifetimes.ts';
+import type { IncarnationSpan } from './incarnation-spans.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import type { LinkRecord, LinkSample } from '../faults/link-use.ts';
 
 export interface TrafficRecord extends LinkRecord {
-  readonly lifetimes: readonly Lifetime[];
+  readonly incarnations: readonly IncarnationSpan[];
   readonly windows: readonly FaultWindow[];
 }
 
@@ -59,9 +59,9 @@ export function classifyBlockedTraffic(
 function findLatestStart(
   { from, to }: Link,
   { fromNs, toNs }: Omit<LinkSample, 'links'>,
-  { lifetimes }: TrafficRecord,
+  { incarnations }: TrafficRecord,
 ): number | null {
-  const running = lifetimes.filter(
+  const running = incarnations.filter(
     ({ node, startNs, endNs }) =>
       (node === from || node === to) && startNs <= fromNs && endNs >= toNs,
   );
@@ -69,8 +69,8 @@ function findLatestStart(
 }
 
 function isInRegularUse(link: Link, record: TrafficRecord): boolean {
-  const { samples, lifetimes, windows } = record;
-  const restarts = lifetimes.filter(
+  const { samples, incarnations, windows } = record;
+  const restarts = incarnations.filter(
     ({ node, startNs }) => (node === link.from || node === link.to) && startNs > 0,
   );
   const cuts = windows.filter(({ cut = [] }) => cut.some((each) => isSamePair(each, link)));

@@ -40,7 +40,7 @@ import {
   type JudgedVerdict,
   listFindings,
   mergeFindings,
-  reportGap,
+  reportMissingEvidence,
 } from '../findings/findings.ts';
 import { type Circumstances, isAtStandstill } from '../findings/observation.ts';
 
@@ -205,7 +205,8 @@ function applyConditions(facts: RunFacts): RunDecision {
   const findings = assessments.flatMap((each, at) => {
     if (each.status === 'not-established' && conditions[at]?.isMissedByChance?.(facts)) return [];
     return (
-      each.parts?.flatMap(listFindings) ?? (each.status === 'met' ? [] : reportGap(each.reason))
+      each.parts?.flatMap(listFindings) ??
+      (each.status === 'met' ? [] : reportMissingEvidence(each.reason))
     );
   });
   return {

@@ -29,7 +29,7 @@ import {
   reportsFailedAssertion,
 } from '../logs/last-words.ts';
 import { type LineOrigin, describeOrigin } from '../logs/line-times.ts';
-import { type Lifetime, hasStarted } from './lifetimes.ts';
+import { type IncarnationSpan, hasStarted } from './incarnation-spans.ts';
 import { classifyLogLine } from './failure-kind.ts';
 import { findCrashingFunction, findThrowingFunction } from '../logs/stacks.ts';
 
@@ -69,8 +69,8 @@ interface Ending extends Pick<Crash, 'wasStopping' | 'isChild'> {
 }
 
 /** States the facts about the end of a process and of its children, in the order of time. */
-export function observeExits(lifetime: Lifetime): ObservedCrash[] {
-  const { exit, exitAfterStop, endNs: atNs, childCrashes = [] } = lifetime;
+export function observeExits(incarnation: IncarnationSpan): ObservedCrash[] {
+  const { exit, exitAfterStop, endNs: atNs, childCrashes = [] } = incarnation;
   // A shell passes on the status of its last command, which is then one crash and not two.
   const isPassedOn = childCrashes.at(-1)?.exit.code === (exit ?? exitAfterStop)?.code;
   const endings: Ending[] = [
@@ -82,11 +82,11 @@ export function observeExits(lifetime: Lifetime): ObservedCrash[] {
       ? []
       : [{ exit: exitAfterStop, atNs, wasStopping: true as const }]),
   ];
-  return endings.map((ending) => observeEnding(lifetime, ending));
+  return endings.map((ending) => observeEnding(incarnation, ending));
 }
 
-function observeEnding(lifetime: Lifetime, { exit, ...ending }: Ending): ObservedCrash {
-  const { node, startNs, respondedNs, gaps } = lifetime;
+function observeEnding(incarnation: IncarnationSpan, { exit, ...ending }: Ending): ObservedCrash {
+  const { node, startNs, respondedNs, gaps } = incarnation;
   const { code, signal, failedCall, stack = [] } = exit;
   const lines = splitLog(exit.log).filter((line) => line !== '');
   const own = lines.filter(isOwnLine);
@@ -107,7 +107,7 @@ function observeEnding(lifetime: Lifetime, { exit, ...ending }: Ending): Observe
       ? listLastReport(exit.log).some(namesDiskError)
       : exception.namesDiskError || namesDiskError(findAnnouncement(exception, own) ?? '');
   const manner = isOrderly ? 'exit' : classifyEnd(exit, { exception, report, isExplained });
-  const lacksPort = failedToBind(crash, lifetime);
+  const lacksPort = failedToBind(crash, incarnation);
   const seen: ProcessFailure = {
     kind: 'crash',
     node,
@@ -227,7 +227,7 @@ export function findLoggedCrashes(options: LoggedCrashOptions): ObservedCrash[] 
 export function findNodesThatWentDown(
   history: History,
   windows: readonly FaultWindow[],
-  lifetimes: readonly Lifetime[],
+  incarnations: readonly IncarnationSpan[],
   nemeses: FaultKinds,
 ): ReadonlySet<NodeId> {
   const disruptive = windows.filter(({ fault }) => !getEvidence(nemeses, fault).sparesClients);
@@ -243,7 +243,7 @@ export function findNodesThatWentDown(
     const sinceNs = lastResponseNs.get(node);
     lastResponseNs.delete(node);
     if (sinceNs === undefined) continue;
-    const isSameProcess = lifetimes.some(
+    const isSameProcess = incarnations.some(
       (each) => each.node === node && each.startNs < sinceNs && each.endNs > timeNs,
     );
     const isFaulted = disruptive.some(
@@ -272,12 +272,14 @@ const portInUse = 'its port was in use';
 const addressInUse = /EADDRINUSE|address already in use/i;
 
 /** Whether a start failed because another process, or a connection in TIME_WAIT, held a port. */
-function failedToBind({ cause, log }: Crash, lifetime: Lifetime): boolean {
-  if (lifetime.respondedNs === undefined)
+function failedToBind({ cause, log }: Crash, incarnation: IncarnationSpan): boolean {
+  if (incarnation.respondedNs === undefined)
     return addressInUse.test([cause, ...log.slice(-5)].join());
   // After a restart, a node may respond on one port just before it fails to open another.
   return (
-    lifetime.startNs > 0 && !hasStarted(lifetime) && addressInUse.test([cause, log.at(-1)].join())
+    incarnation.startNs > 0 &&
+    !hasStarted(incarnation) &&
+    addressInUse.test([cause, log.at(-1)].join())
   );
 }
 

@@ -126,13 +126,13 @@ it.each([
     { ...acquire, process: 1, phase: 'fail', reason: 'mismatch' },
   ];
   const history = historyOf(steps.map((step, index) => ({ ...step, index, timeNs: index * 2e6 })));
-  const lifetimes = [
+  const incarnations = [
     { node: 'n1', startNs: -1, endNs: 3e6 },
     { node: 'n1', startNs: 5e6, endNs: Infinity },
   ];
   const { notTried } = summarizeExercised(
     { ...calmPlan, checkerOptions: { fencing: 'none' } },
-    { ...emptyExecution, history, lifetimes },
+    { ...emptyExecution, history, incarnations },
     {
       nemeses,
       assessment: { faults: [], effective: [] },

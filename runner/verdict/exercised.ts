@@ -7,7 +7,7 @@ import type { Workload } from '../../core/workload/workload.ts';
 import { type FaultKinds, getEvidence } from '../../core/faults/fault-evidence.ts';
 import { listReads } from '../clients/operation-kinds.ts';
 import type { Execution } from '../execution.ts';
-import type { Lifetime } from './lifetimes.ts';
+import type { IncarnationSpan } from './incarnation-spans.ts';
 import { findResponder, observeFailovers } from './failovers.ts';
 import { type FaultWindow, listFaultWindows } from '../faults/fault-windows.ts';
 import { findIdleNodes } from './idle-nodes.ts';
@@ -32,16 +32,16 @@ export function summarizeExercised(
   execution: Execution,
   { nemeses, assessment, reads, unsupported, hasNoLeader = false, workload }: ExercisedOptions,
 ): Exercised {
-  const { history, lifetimes, crashes = [], recovery, kubeletRestarts } = execution;
+  const { history, incarnations, crashes = [], recovery, kubeletRestarts } = execution;
   const windows = listFaultWindows(history);
   const observed = observeFailovers(execution, reads);
   const { failovers, failoverEvidence } = observed;
-  const restarts = lifetimes
-    ? listProcessRestarts(lifetimes)
+  const restarts = incarnations
+    ? listProcessRestarts(incarnations)
     : listRestartedTargets(windows, nemeses);
   const mayHaveRestarted =
     restarts.length > 0 ||
-    (lifetimes === undefined && windows.some((each) => restartsAtUnknownTimes(each, nemeses)));
+    (incarnations === undefined && windows.some((each) => restartsAtUnknownTimes(each, nemeses)));
   const stateful = listRoles(plan).flatMap(({ kind, nodes }) => (kind === 'replicas' ? [] : nodes));
   const outages = restarts.filter(({ node }) => stateful.includes(node));
   const untried = listUntried({
@@ -76,9 +76,9 @@ interface Restart {
 }
 
 /** Lists the processes that started after the workload began, whatever ended their predecessors. */
-function listProcessRestarts(lifetimes: readonly Lifetime[]): Restart[] {
-  return lifetimes.flatMap(({ node, startNs }, at) => {
-    const previous = lifetimes.slice(0, at).findLast((other) => other.node === node);
+function listProcessRestarts(incarnations: readonly IncarnationSpan[]): Restart[] {
+  return incarnations.flatMap(({ node, startNs }, at) => {
+    const previous = incarnations.slice(0, at).findLast((other) => other.node === node);
     return startNs > 0 ? { node, stopNs: previous?.endNs ?? startNs, startNs } : [];
   });
 }

@@ -159,10 +159,10 @@ function adviseOnIdleLinks({ facts }: RunRecord): string {
 const minStallNs = 0.5e9;
 
 function assessPartition(window: FaultWindow, run: RunRecord): EffectResult {
-  const { links, lifetimes, windows } = run;
+  const { links, incarnations, windows } = run;
   if (links?.error !== undefined) return 'what it blocked is unknown';
-  if (links !== undefined && lifetimes !== undefined) {
-    const blocked = classifyBlockedTraffic(window, { ...links, lifetimes, windows });
+  if (links !== undefined && incarnations !== undefined) {
+    const blocked = classifyBlockedTraffic(window, { ...links, incarnations, windows });
     if (blocked === 'flowing') return true;
     if (blocked === 'bypassed') {
       return 'nodes connected to each other directly, bypassing the proxies that cut links. Give them network namespaces (`dtest doctor` says how), or an image and --world docker';

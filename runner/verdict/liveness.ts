@@ -7,7 +7,11 @@ import { type FaultKinds, getEvidence } from '../../core/faults/fault-evidence.t
 import type { Execution } from '../execution.ts';
 import { findLeader } from '../observer.ts';
 import { listFailure } from '../phases/outcomes.ts';
-import { type JudgedVerdict, summarizeFindings, reportGap } from '../findings/findings.ts';
+import {
+  type JudgedVerdict,
+  summarizeFindings,
+  reportMissingEvidence,
+} from '../findings/findings.ts';
 import { judge } from '../findings/judge.ts';
 import {
   type Circumstances,
@@ -63,7 +67,9 @@ function judgeOutage(
   circumstances: Circumstances,
 ): RunFinding {
   if (seen.wasCutShort === true)
-    return reportGap(`${described.summary}; after a violation, dtest did not wait longer`);
+    return reportMissingEvidence(
+      `${described.summary}; after a violation, dtest did not wait longer`,
+    );
   return { kind: 'outage', ...described, ...judge(seen, circumstances) };
 }
 

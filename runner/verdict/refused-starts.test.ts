@@ -1,19 +1,19 @@
 import { expect, it } from 'vitest';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import type { Circumstances } from '../findings/observation.ts';
-import type { Lifetime } from './lifetimes.ts';
+import type { IncarnationSpan } from './incarnation-spans.ts';
 import { findRefusedStarts } from './refused-starts.ts';
 
 const second = 1e9;
 const exit = { code: 1, signal: null, log: '' };
 
 /** A process that responds 0.1 s after its start, and runs until dtest stops it. */
-function serves(node: string, startS: number, endS = Infinity): Lifetime {
+function serves(node: string, startS: number, endS = Infinity): IncarnationSpan {
   const startNs = startS * second;
   return { node, startNs, respondedNs: startNs + 0.1 * second, endNs: endS * second };
 }
 
-function refuses(startS: number): Lifetime {
+function refuses(startS: number): IncarnationSpan {
   return { node: 'n2', startNs: startS * second, endNs: (startS + 0.1) * second, exit };
 }
 
@@ -36,7 +36,7 @@ const killed = [serves('n1', -1), serves('n2', -1, 5)];
 const kill = fault('kill', ['n2'], 4.9, 6);
 const partition = fault('partition', ['n2'], 4, 10);
 
-it.each<[string, Lifetime[], FaultWindow[], refused: number, final: number]>([
+it.each<[string, IncarnationSpan[], FaultWindow[], refused: number, final: number]>([
   ['after its own kill alone', [...killed, refuses(6.1), serves('n2', 7)], [kill], 0, 0],
   ['during a partition', [...killed, refuses(6.1), serves('n2', 11)], [kill, partition], 1, 0],
   [
@@ -75,12 +75,12 @@ it.each<[string, Lifetime[], FaultWindow[], refused: number, final: number]>([
     0,
     0,
   ],
-])('judges a node that exits %s', (...[, lifetimes, windows, refused, final]) => {
+])('judges a node that exits %s', (...[, incarnations, windows, refused, final]) => {
   const context = {
     windows,
     nemeses: new Map([['partition', { requires: { cutsLinks: true } }]]),
     system: { traits: { mustSurvive: ['corrupt'] } },
   } as unknown as Circumstances;
-  const found = findRefusedStarts(lifetimes, context);
+  const found = findRefusedStarts(incarnations, context);
   expect([found.refused.size, found.final.size]).toEqual([refused, final]);
 });

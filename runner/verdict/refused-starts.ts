@@ -1,56 +1,56 @@
 /* Tells a node that refused to start while the cluster was disturbed from one that cannot recover. */
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import type { Circumstances } from '../findings/observation.ts';
-import { type Lifetime, hasStarted } from './lifetimes.ts';
+import { type IncarnationSpan, hasStarted } from './incarnation-spans.ts';
 
 export interface RefusedStarts {
   /** Processes that exited at their start during a fault, or during the retries that followed. */
-  readonly refused: ReadonlySet<Lifetime>;
+  readonly refused: ReadonlySet<IncarnationSpan>;
   /** Those of them that started after the last fault was healed, of nodes that never came back. */
-  readonly final: ReadonlySet<Lifetime>;
+  readonly final: ReadonlySet<IncarnationSpan>;
 }
 
 /** Finds the refused starts among the processes of all nodes, which are in order for each node. */
 export function findRefusedStarts(
-  lifetimes: readonly Lifetime[],
+  incarnations: readonly IncarnationSpan[],
   context: Circumstances,
 ): RefusedStarts {
-  const refused = new Set<Lifetime>();
-  const final = new Set<Lifetime>();
+  const refused = new Set<IncarnationSpan>();
+  const final = new Set<IncarnationSpan>();
   const healedNs = Math.max(0, ...context.windows.map(({ healNs, beginNs }) => healNs ?? beginNs));
-  for (const own of Map.groupBy(lifetimes, ({ node }) => node).values()) {
-    let streak: Lifetime[] = [];
-    for (const lifetime of own) {
-      if (hasStarted(lifetime)) streak = [];
-      else if (lifetime.exit === undefined || lifetime.startNs <= 0) continue;
-      else if (mustStart(lifetime, context)) continue;
-      else if (streak.length > 0 || wasDisturbed(lifetime, lifetimes, context)) {
-        streak.push(lifetime);
-        refused.add(lifetime);
+  for (const own of Map.groupBy(incarnations, ({ node }) => node).values()) {
+    let streak: IncarnationSpan[] = [];
+    for (const incarnation of own) {
+      if (hasStarted(incarnation)) streak = [];
+      else if (incarnation.exit === undefined || incarnation.startNs <= 0) continue;
+      else if (mustStart(incarnation, context)) continue;
+      else if (streak.length > 0 || wasDisturbed(incarnation, incarnations, context)) {
+        streak.push(incarnation);
+        refused.add(incarnation);
       }
     }
-    for (const lifetime of streak) if (lifetime.startNs > healedNs) final.add(lifetime);
+    for (const incarnation of streak) if (incarnation.startNs > healedNs) final.add(incarnation);
   }
   return { refused, final };
 }
 
 /** Whether the process started under a fault that the system declares it survives. */
-function mustStart(lifetime: Lifetime, { system, windows }: Circumstances): boolean {
+function mustStart(incarnation: IncarnationSpan, { system, windows }: Circumstances): boolean {
   return windows.some(
     (window) =>
       system.traits?.mustSurvive?.includes(window.fault) === true &&
-      window.targets.includes(lifetime.node) &&
-      overlaps(window, lifetime),
+      window.targets.includes(incarnation.node) &&
+      overlaps(window, incarnation),
   );
 }
 
 /** Whether a peer was down or still starting, or a fault was active other than the node's own restart. */
 function wasDisturbed(
-  lifetime: Lifetime,
-  all: readonly Lifetime[],
+  incarnation: IncarnationSpan,
+  all: readonly IncarnationSpan[],
   { windows, nemeses }: Circumstances,
 ): boolean {
-  const { node, startNs, endNs } = lifetime;
+  const { node, startNs, endNs } = incarnation;
   const serving = all.filter(
     (other) => (other.respondedNs ?? Infinity) <= startNs && other.endNs >= endNs,
   );
@@ -63,9 +63,9 @@ function wasDisturbed(
     if (cutsLinks || impairsLinks || window.targets.some((target) => target !== node)) return false;
     return stops.some((stop) => stop.endNs >= window.beginNs && stop.endNs <= startNs);
   };
-  return windows.some((window) => overlaps(window, lifetime) && !isOwnRestart(window));
+  return windows.some((window) => overlaps(window, incarnation) && !isOwnRestart(window));
 }
 
-function overlaps(window: FaultWindow, { startNs, endNs }: Lifetime): boolean {
+function overlaps(window: FaultWindow, { startNs, endNs }: IncarnationSpan): boolean {
   return window.activeNs !== undefined && window.beginNs <= endNs && window.endNs >= startNs;
 }

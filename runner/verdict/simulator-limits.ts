@@ -11,7 +11,7 @@ import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { Execution } from '../execution.ts';
 import {
   type JudgedVerdict,
-  reportGap,
+  reportMissingEvidence,
   sortByStatus,
   summarizeFindings,
 } from '../findings/findings.ts';
@@ -79,7 +79,10 @@ export function applySimulatorLimits(
   }
   // The refusal is the reason for any missing evidence.
   const seen = judged.filter(({ kind }) => kind !== 'incomplete-check');
-  return summarizeFindings('simulator', sortByStatus([reportGap(simulatorRefusal), ...seen]));
+  return summarizeFindings(
+    'simulator',
+    sortByStatus([reportMissingEvidence(simulatorRefusal), ...seen]),
+  );
 }
 
 /** A crash that a gap may have caused can in turn be the cause of any later violation. */

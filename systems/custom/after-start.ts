@@ -1,5 +1,5 @@
 import type { Node } from '../../core/cluster/cluster.ts';
-import type { NodeStart } from '../../core/cluster/node-start.ts';
+import type { IncarnationStart } from '../../core/cluster/incarnation-start.ts';
 import { createDeadline } from './deadline.ts';
 import type { SystemDefinition } from './definition.ts';
 import { runHook } from './guarded.ts';
@@ -45,12 +45,12 @@ export function createStartHooks(
 ): StartHooks {
   if ([afterStart, ...Object.values(roles).map((role) => role.afterStart)].every((hook) => !hook))
     return { poll: () => null, adopt: () => undefined, close: () => undefined };
-  const progressByStart = new WeakMap<NodeStart, Progress>();
+  const progressByStart = new WeakMap<IncarnationStart, Progress>();
   const attempts = new Map<Node, AbortController>();
 
   const attempt = async (
     node: Node,
-    start: NodeStart,
+    start: IncarnationStart,
     cancellation: AbortSignal,
   ): Promise<void> => {
     using deadline = createDeadline(getClock(node), attemptTimeoutMs);
@@ -64,7 +64,7 @@ export function createStartHooks(
     const nodes = listCluster(node).map((each) => createTarget(each, signal));
     await runHook('afterStart', node, signal, () => hook(target, nodes));
   };
-  const begin = async (node: Node, start: NodeStart, progress: Progress): Promise<void> => {
+  const begin = async (node: Node, start: IncarnationStart, progress: Progress): Promise<void> => {
     attempts.get(node)?.abort(new Error('the node was restarted'));
     const cancellation = new AbortController();
     attempts.set(node, cancellation);

@@ -2,7 +2,7 @@ import type { GrpcClient } from './clients/grpc.ts';
 import type { TextClient } from './clients/text-requests.ts';
 import type { Address } from '../../core/cluster/cluster.ts';
 import type { Json } from '../../core/json.ts';
-import type { StartKind } from '../../core/cluster/node-start.ts';
+import type { StartKind } from '../../core/cluster/incarnation-start.ts';
 
 /** A host with its ports. */
 export interface Endpoint extends Address {

@@ -1,6 +1,6 @@
 import type { Address, Node, Pausable } from '../../core/cluster/cluster.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
-import { NodeStart } from '../../core/cluster/node-start.ts';
+import { IncarnationStart } from '../../core/cluster/incarnation-start.ts';
 import type { FaultActions } from '../../core/system/system.ts';
 import { accepts } from '../shared/sockets.ts';
 import { pollUntil } from '../shared/wait.ts';
@@ -25,13 +25,13 @@ export function createExistingNode(
       `expected ${id} ${state} within ${deadlineMs / 1000} s of its hook, but it did not`,
     );
   };
-  let latestStart: NodeStart | undefined;
+  let latestStart: IncarnationStart | undefined;
   const node: Node = {
     id,
     addresses,
     async start() {
       if (await isRunning()) return;
-      latestStart = new NodeStart('restart');
+      latestStart = new IncarnationStart('restart');
       await callHook('start', actions.start, node);
       await waitForRunning(true);
     },

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Incarnation, NodeExit } from '../../core/cluster/incarnation.ts';
 import { summarizeLog } from '../../core/cluster/log-summary.ts';
 import { messageOf } from '../../core/message-of.ts';
-import { NodeStart } from '../../core/cluster/node-start.ts';
+import { IncarnationStart } from '../../core/cluster/incarnation-start.ts';
 import { collectLogEnd, readLogEnd, streamLogFile } from '../local/log-file.ts';
 import { sidecarName } from './instrument.ts';
 import type { Lifecycle } from './lifecycle.ts';
@@ -22,7 +22,7 @@ import {
 export interface ContainerRun {
   readonly pod: Pod;
   readonly container: string;
-  readonly start: NodeStart;
+  readonly start: IncarnationStart;
   /** The start on the clock of the pod's machine, which events also use. */
   readonly startedAt: string;
   readonly startedMs: number;
@@ -90,7 +90,7 @@ export function createContainerHistory(
       }
       // A container may fail several times during the deployment.
       const hasResponded = listRuns().some(({ start }) => start.respondedMs !== undefined);
-      const start = new NodeStart(hasResponded ? 'restart' : 'first');
+      const start = new IncarnationStart(hasResponded ? 'restart' : 'first');
       const logPath = `${logPrefix}-${runs.size}.log`;
       run = { pod, container, start, startedAt, startedMs: performance.now(), logPath };
       runs.set(id, run);

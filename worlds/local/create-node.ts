@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import type { Exchange } from '../../core/system/exchange.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
-import type { StartKind } from '../../core/cluster/node-start.ts';
+import type { StartKind } from '../../core/cluster/incarnation-start.ts';
 import { isLinux, procPath } from '../../core/host/platform.ts';
 import type { DataExport } from '../../core/cluster/real-node.ts';
 import type { Settings } from '../../core/options/settings.ts';

@@ -1,5 +1,9 @@
 import type { Incarnation, NodeExit } from '../../core/cluster/incarnation.ts';
-import { NodeStart, type StartKind, getNextStartKind } from '../../core/cluster/node-start.ts';
+import {
+  IncarnationStart,
+  type StartKind,
+  getNextStartKind,
+} from '../../core/cluster/incarnation-start.ts';
 
 /** Records when the processes of one node start and end. Times are those of `performance.now()`. */
 export interface IncarnationLog {
@@ -7,12 +11,12 @@ export interface IncarnationLog {
   getNextKind(): StartKind;
   recordStart(kind: StartKind): IncarnationRecord;
   readonly recordWipe: () => void;
-  readonly getStart: () => NodeStart | undefined;
+  readonly getStart: () => IncarnationStart | undefined;
   list(): Promise<readonly Incarnation[]>;
 }
 
 export interface IncarnationRecord {
-  readonly start: NodeStart;
+  readonly start: IncarnationStart;
   readonly startedMs: number;
   /** Set when the process has ended. */
   endedMs?: number;
@@ -30,7 +34,7 @@ export function createIncarnationLog(): IncarnationLog {
   return {
     getNextKind: () => getNextStartKind(records, wipedAt),
     recordStart(kind) {
-      const record = { start: new NodeStart(kind), startedMs: performance.now() };
+      const record = { start: new IncarnationStart(kind), startedMs: performance.now() };
       records.push(record);
       return record;
     },

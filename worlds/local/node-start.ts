@@ -6,7 +6,7 @@ import type { Exchange, ExchangeMember } from '../../core/system/exchange.ts';
 import { ExitedAtStart, type NodeExit } from '../../core/cluster/incarnation.ts';
 import { summarizeLog } from '../../core/cluster/log-summary.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
-import type { StartKind } from '../../core/cluster/node-start.ts';
+import type { StartKind } from '../../core/cluster/incarnation-start.ts';
 import { type NodeProcess, spawnNodeProcess } from './node-process.ts';
 import type { ErasedLogs } from '../shared/erased-logs.ts';
 import { readFileLogs } from './file-logs.ts';

@@ -7,7 +7,7 @@ import { findExits } from '../../monitor.ts';
 import { type RunContext, getCircumstances } from '../../run-context.ts';
 import { sampleWithoutStandbys } from '../../standbys.ts';
 import { isViolation } from '../../verdict/crashes.ts';
-import { listLifetimes } from '../../verdict/lifetimes.ts';
+import { listIncarnationSpans } from '../../verdict/incarnation-spans.ts';
 import { covers } from '../../faults/fault-windows.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { mayLoseNodes } from '../readiness.ts';
@@ -71,8 +71,8 @@ async function examineOutage(
   const dumps = await dumpStacks(context);
   const log = summarizeStacks(dumps);
   const deadlock = isLasting ? await findDeadlock(context, dumps) : undefined;
-  const lifetimes = await listLifetimes(context.cluster.nodes, context.recorder.nowNs);
-  const latest = new Map(lifetimes.map((each) => [each.node, each]));
+  const incarnations = await listIncarnationSpans(context.cluster.nodes, context.recorder.nowNs);
+  const latest = new Map(incarnations.map((each) => [each.node, each]));
   const seen: Outage = {
     kind: 'outage',
     scope,

@@ -17,7 +17,7 @@ import type {
   NodeExit,
 } from '../../../core/cluster/incarnation.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
-import type { NodeStart, StartKind } from '../../../core/cluster/node-start.ts';
+import type { IncarnationStart, StartKind } from '../../../core/cluster/incarnation-start.ts';
 import {
   type DataDirectory,
   type Stoppable,
@@ -37,7 +37,7 @@ import { NodeLog } from './node-log.ts';
 import { type NodeEvent, describeEvent } from './node-event.ts';
 import { createStalls } from './stalls.ts';
 import { SlowParts } from './slow-parts.ts';
-import { type Life, Lives, type ProcessEnd } from './lives.ts';
+import { type IncarnationState, Incarnations, type ProcessEnd } from './incarnations.ts';
 import { Storage, type StorageSettings } from './storage.ts';
 import type { DataFiles } from './disk/data-files.ts';
 import { type ThreadStack, groupStacks } from '../../../core/simulation/stacks.ts';
@@ -99,7 +99,7 @@ export class LinuxMachine
   readonly #options: LinuxMachineOptions;
   readonly #clock: LocalClock;
   readonly #log: NodeLog;
-  readonly #lives: Lives;
+  readonly #incarnations: Incarnations;
   #process: Program | undefined;
   #suspended: Program | undefined;
   #wallAheadMs = 0;
@@ -116,7 +116,7 @@ export class LinuxMachine
     this.#clock = createMachineClock(time, conditions.clocks, rng);
     this.slowParts = new SlowParts(time, rng.split('slow parts'));
     this.#log = new NodeLog(time);
-    this.#lives = new Lives(this.#log, () => time.nowNs() / 1e6);
+    this.#incarnations = new Incarnations(this.#log, () => time.nowNs() / 1e6);
     this.#storage = new Storage({
       ...options,
       log: this.#log,
@@ -140,10 +140,10 @@ export class LinuxMachine
     const { time, host, guest, conditions, launcher, prepareStart, onOutput } = this.#options;
     host.hasPower = true;
     this.#storage.files.disk.repeatFault();
-    const rng = this.#options.rng.split(`life ${this.#lives.all.length}`);
+    const rng = this.#options.rng.split(`life ${this.#incarnations.all.length}`);
     this.note('started', 'start');
-    const life = this.#lives.begin();
-    const { start } = life;
+    const incarnation = this.#incarnations.begin();
+    const { start } = incarnation;
     this.#process = guest.start({
       time,
       launcher,
@@ -162,11 +162,11 @@ export class LinuxMachine
         this.#log.write(bytes);
         this.record({ kind: 'log', content: bytes });
       },
-      onGap: (what) => this.#recordGap(life, what),
-      onChildCrash: (code, stack) => life.recordChildCrash({ code, stack }),
+      onGap: (what) => this.#recordGap(incarnation, what),
+      onChildCrash: (code, stack) => incarnation.recordChildCrash({ code, stack }),
       onExit: (code, stack) => {
         this.#recordEnd(`exited with code ${code}`, 'exit', { code, stack });
-        if (!life.isStopping) time.soon(() => this.#restartAfterError());
+        if (!incarnation.isStopping) time.soon(() => this.#restartAfterError());
       },
     });
     this.observe({ kind: 'start', name: '' });
@@ -185,7 +185,7 @@ export class LinuxMachine
   /** Ends a running process where it is now, and starts another. */
   crash({ why, losesPower, staysDown = false }: CrashOptions): void {
     const process = this.#process;
-    if (process === undefined || this.#lives.getLatest()?.isStopping) return;
+    if (process === undefined || this.#incarnations.getLatest()?.isStopping) return;
     process.halt();
     this.#options.time.soon(() => {
       if (this.#process !== process) return;
@@ -232,7 +232,7 @@ export class LinuxMachine
   wipeDisk(): Promise<void> {
     this.note('its data was wiped');
     this.hasMetStorageFault = true;
-    this.#lives.recordWipe();
+    this.#incarnations.recordWipe();
     this.#storage.wipe();
     return Promise.resolve();
   }
@@ -244,13 +244,13 @@ export class LinuxMachine
   }
 
   async stop(): Promise<boolean> {
-    const life = this.#lives.getLatest();
-    if (life === undefined || this.#process === undefined) return true;
-    life.isStopping = true;
+    const incarnation = this.#incarnations.getLatest();
+    if (incarnation === undefined || this.#process === undefined) return true;
+    incarnation.isStopping = true;
     this.note('sent SIGTERM');
     this.#process.signal(sigterm);
-    await this.#options.time.clock.sleep(stopGraceMs, life.ended.signal);
-    if (life.ended.signal.aborted) return true;
+    await this.#options.time.clock.sleep(stopGraceMs, incarnation.ended.signal);
+    if (incarnation.ended.signal.aborted) return true;
     this.#kill('killed');
     return false;
   }
@@ -306,22 +306,22 @@ export class LinuxMachine
     return Promise.resolve(this.data.hasAny());
   }
 
-  getStart(): NodeStart | undefined {
-    return this.#lives.getLatest()?.start;
+  getStart(): IncarnationStart | undefined {
+    return this.#incarnations.getLatest()?.start;
   }
 
   /** Returns how the latest process ended, unless it was killed. */
   getExit(): NodeExit | undefined {
-    return this.#lives.getLatest()?.exit;
+    return this.#incarnations.getLatest()?.exit;
   }
 
   incarnations(): Promise<readonly Incarnation[]> {
-    return Promise.resolve(this.#lives.all.map((life) => life.describe()));
+    return Promise.resolve(this.#incarnations.all.map((incarnation) => incarnation.describe()));
   }
 
   /** Lists what any of its processes has asked the simulator for in vain. */
   listGaps(): string[] {
-    return this.#lives.listGaps();
+    return this.#incarnations.listGaps();
   }
 
   note(message: string, kind: MachineEventKind = 'machine'): void {
@@ -370,12 +370,13 @@ export class LinuxMachine
    * Ends a process that outlives a failed sync, and evicts the pages of that sync, as the remount of a real
    * volume does. If the process has ignored the error, a later snapshot would otherwise hide the loss.
    */
-  #killAfterFailedSync(start: NodeStart, rng: Rng): void {
+  #killAfterFailedSync(start: IncarnationStart, rng: Rng): void {
     const { disk } = this.#storage.files;
     if (!disk.hasErrorForRestart()) return;
     this.#options.time.after(1e6 * sampleMs(afterFailedSyncMs, rng), () => {
       if (this.getStart() !== start || !disk.hasErrorForRestart()) return;
-      if (this.#process === undefined || this.#lives.getLatest()?.isStopping === true) return;
+      if (this.#process === undefined || this.#incarnations.getLatest()?.isStopping === true)
+        return;
       this.#kill('killed (it has outlived a failed sync)');
       disk.dropFailedPages();
       this.boot();
@@ -411,7 +412,7 @@ export class LinuxMachine
       this.crash({ why: describeEvent(event), losesPower: true });
   }
 
-  #createContext(start: NodeStart, rng: Rng): MachineContext {
+  #createContext(start: IncarnationStart, rng: Rng): MachineContext {
     const { time, host, conditions } = this.#options;
     const { slowParts } = this;
     const drawStallMs = createStalls(time, conditions.goroutines, rng.split('stalls'));
@@ -449,8 +450,8 @@ export class LinuxMachine
     this.hasMetStorageFault = true;
     if (this.#process === undefined) this.record({ kind: 'power', text: how });
     this.#kill(how, 'power');
-    this.#clock.reboot(sampleMs(uptimeMs, rng.split(`boot ${this.#lives.all.length}`)));
-    this.data.losePower(rng.split(`power ${this.#lives.all.length}`));
+    this.#clock.reboot(sampleMs(uptimeMs, rng.split(`boot ${this.#incarnations.all.length}`)));
+    this.data.losePower(rng.split(`power ${this.#incarnations.all.length}`));
     time.trace?.programs?.stopped(this.id, copyFiles(this.#storage.files));
   }
 
@@ -469,19 +470,19 @@ export class LinuxMachine
       this.#options.time.trace?.programs?.stopped(this.id, copyFiles(this.#storage.files));
   }
 
-  #recordGap(life: Life, what: string): void {
-    if (life.gapsMs.has(what)) return;
+  #recordGap(incarnation: IncarnationState, what: string): void {
+    if (incarnation.gapsMs.has(what)) return;
     if (!this.listGaps().includes(what)) this.note(`the simulator lacks ${what}`);
-    life.recordGap(what);
+    incarnation.recordGap(what);
   }
 
   #recordEnd(description: string, kind: MachineEventKind, end?: ProcessEnd): void {
-    const life = this.#lives.getLatest() as Life;
+    const incarnation = this.#incarnations.getLatest() as IncarnationState;
     this.#process = undefined;
-    life.recordEnd(end);
-    const isOrderly = life.isStopping && (end?.code === 0 || end?.code === 128 + sigterm);
+    incarnation.recordEnd(end);
+    const isOrderly = incarnation.isStopping && (end?.code === 0 || end?.code === 128 + sigterm);
     this.note(description, isOrderly ? 'kill' : kind);
     this.#options.time.markPromisesPending();
-    life.ended.abort();
+    incarnation.ended.abort();
   }
 }

@@ -9,7 +9,7 @@ import { RegularFile } from '../files/inodes.ts';
 import { OpenFile } from '../files/open-file.ts';
 import type { Arguments } from '../protocol.ts';
 import type { CallContext, CallResult, Calls, Wait } from './context.ts';
-import { reportCall } from './storage-faults.ts';
+import { decideCall } from './storage-faults.ts';
 
 /** The limit of ext4. */
 const maxFileBytes = 2 ** 44 - pageBytes;
@@ -72,7 +72,7 @@ export function resizeFile(
   result = 0,
 ): CallResult {
   if (size > maxFileBytes) fail('EFBIG');
-  reportCall(context, file, { verb: size > file.content.size ? 'extension of' : 'truncation of' });
+  decideCall(context, file, { verb: size > file.content.size ? 'extension of' : 'truncation of' });
   return setSize(context, file, size, result);
 }
 
@@ -111,7 +111,7 @@ export function writeFile(
   const fitting = disk.holds(file)
     ? file.content.countAllocated(offset, bytes.length)
     : bytes.length;
-  const fails = reportCall(context, file, {
+  const fails = decideCall(context, file, {
     verb: offset + bytes.length > file.content.size ? 'append to' : 'write to',
     error: fitting < bytes.length ? 'ENOSPC' : undefined,
   });
@@ -156,14 +156,14 @@ export function syncFile(
   const { inode, knownFailures } = opened;
   const sync = files.disk.beginSync(inode, options);
   const name = fromName(inode.getPath());
-  reportCall(context, inode, { verb: 'sync of', isBeginning: true });
+  decideCall(context, inode, { verb: 'sync of', isBeginning: true });
   onEvent({ kind: 'syncing', name });
   return {
     until: context.drawSyncMs(),
     resume() {
       // The sync of a directory fails only if the journal does, which ends the whole file system.
       const error = inode instanceof RegularFile ? 'EIO' : undefined;
-      if (reportCall(context, inode, { verb: 'sync of', error }) && inode instanceof RegularFile)
+      if (decideCall(context, inode, { verb: 'sync of', error }) && inode instanceof RegularFile)
         files.disk.failSync(inode, sync, rng.float() < oddsOfEviction);
       else files.disk.endSync(sync);
       if (inode instanceof RegularFile && inode.failedSyncs > knownFailures) {
@@ -183,12 +183,12 @@ function syncDescriptor(context: CallContext, fd: number, call: SyncCall): CallR
 
 function syncAll({ files: { disk }, drawSyncMs, onEvent }: CallContext): Wait {
   const sync = disk.beginSync('all');
-  disk.reportCall({ verb: 'sync of', path: 'all files', isBeginning: true });
+  disk.decideCall({ verb: 'sync of', path: 'all files', isBeginning: true });
   onEvent({ kind: 'syncing', name: 'all files' });
   return {
     until: drawSyncMs(),
     resume() {
-      disk.reportCall({ verb: 'sync of', path: 'all files' });
+      disk.decideCall({ verb: 'sync of', path: 'all files' });
       disk.endSync(sync);
       onEvent({ kind: 'synced', name: 'all files' });
       return 0;
@@ -214,7 +214,7 @@ function allocate(context: CallContext, [fd, mode, offset, length]: Arguments): 
   const { content } = file;
   if (!hasFlag(mode, punchHole)) {
     const error = content.countAllocated(offset, length) < length ? 'ENOSPC' : undefined;
-    const fails = reportCall(context, file, { verb: 'extension of', error });
+    const fails = decideCall(context, file, { verb: 'extension of', error });
     if (fails || (error !== undefined && disk.isFullFor(file)))
       injectError(context, 'fallocate of', target, 'ENOSPC');
     disk.allocate(file, [offset, end]);

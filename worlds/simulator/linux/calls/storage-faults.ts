@@ -12,12 +12,12 @@ type Call = Pick<StorageCall, 'verb' | 'error' | 'isBeginning'>;
 const oddsOfStayingFull = 2 / 3;
 
 /** Returns whether the call must fail. */
-export function reportCall(context: CallContext, inode: Inode, call: Call, name?: string): boolean {
+export function decideCall(context: CallContext, inode: Inode, call: Call, name?: string): boolean {
   const { disk } = context.files;
   if (!disk.holds(inode)) return false;
   const directory = inode instanceof Directory && inode.parent !== undefined ? '/' : '';
   const path = fromName(`${inode.getPath()}${directory}${name ?? ''}`);
-  if (!disk.reportCall({ ...call, path })) return false;
+  if (!disk.decideCall({ ...call, path })) return false;
   if (call.error === 'ENOSPC') disk.fill(context.rng.float() < oddsOfStayingFull);
   return true;
 }
@@ -29,7 +29,7 @@ export function reportNameChange(
   { directory, name, inode }: Entry,
 ): void {
   const error = verb === 'removal of' || inode !== undefined ? undefined : 'ENOSPC';
-  if (!reportCall(context, directory, { verb, error }, name)) return;
+  if (!decideCall(context, directory, { verb, error }, name)) return;
   context.onFailedCall({ verb, path: fromName(`${directory.getPath()}/${name}`), error: 'ENOSPC' });
   fail('ENOSPC');
 }

@@ -153,7 +153,7 @@ export class Disk {
   }
 
   /** Returns whether the call must fail. A failed sync uses up one of the fault's failures. */
-  reportCall(call: Omit<StorageCall, 'isArmed' | 'isOverdue'>): boolean {
+  decideCall(call: Omit<StorageCall, 'isArmed' | 'isOverdue'>): boolean {
     const { full, failingSyncs, repeats } = this.fault;
     const isArmed =
       call.error === 'EIO'

@@ -5,7 +5,7 @@ import { type Incarnation, type NodeExit, isMonitored } from '../../core/cluster
 import type { NodeId } from '../../core/cluster/node-id.ts';
 
 /** One process of a node. */
-export interface Lifetime extends Pick<Incarnation, 'exit' | 'exitAfterStop'> {
+export interface IncarnationSpan extends Pick<Incarnation, 'exit' | 'exitAfterStop'> {
   readonly node: NodeId;
   readonly startNs: number;
   /** When it first responded to a status request. Absent if it never did. */
@@ -29,28 +29,28 @@ export interface Gap {
 export const minUptimeMs = 1000;
 
 /** Whether a process got past its start. */
-export function hasStarted({ respondedNs, endNs, exit }: Lifetime): boolean {
+export function hasStarted({ respondedNs, endNs, exit }: IncarnationSpan): boolean {
   if (respondedNs === undefined) return false;
   return exit === undefined || endNs - respondedNs > minUptimeMs * 1e6;
 }
 
 /** Lists the processes of the monitored nodes. The run's clock starts after the baseline, and reads 0 until then. */
-export async function listLifetimes(
+export async function listIncarnationSpans(
   nodes: readonly Node[],
   nowNs: () => number,
-): Promise<Lifetime[]> {
+): Promise<IncarnationSpan[]> {
   const lists = nodes.filter(isMonitored).map(async (node) => {
     const incarnations = await node.incarnations();
-    return toLifetimes(node.id, incarnations, nowNs());
+    return toIncarnationSpans(node.id, incarnations, nowNs());
   });
   return (await Promise.all(lists)).flat();
 }
 
-function toLifetimes(
+function toIncarnationSpans(
   node: NodeId,
   incarnations: readonly Incarnation[],
   nowNs: number,
-): Lifetime[] {
+): IncarnationSpan[] {
   const toNs = (agoMs: number): number => Math.round(nowNs - agoMs * 1e6);
   const outlived = new Set(
     incarnations

@@ -1,6 +1,6 @@
 // The record of a machine's processes, from which the verdict learns of crashes and gaps.
 import type { Incarnation, NodeExit } from '../../../core/cluster/incarnation.ts';
-import { NodeStart, getNextStartKind } from '../../../core/cluster/node-start.ts';
+import { IncarnationStart, getNextStartKind } from '../../../core/cluster/incarnation-start.ts';
 import type { NodeLog } from './node-log.ts';
 
 export interface ProcessEnd extends Pick<NodeExit, 'stack'> {
@@ -15,8 +15,8 @@ interface ChildCrash extends ProcessEnd {
 }
 
 /** One run of the machine's program, from its start until its first process ends. */
-export class Life {
-  readonly start: NodeStart;
+export class IncarnationState {
+  readonly start: IncarnationStart;
   /** When it first met each gap of the simulator. */
   readonly gapsMs = new Map<string, number>();
   readonly ended = new AbortController();
@@ -31,7 +31,7 @@ export class Life {
   readonly #childCrashes: ChildCrash[] = [];
   #endedMs: number | undefined;
 
-  constructor(start: NodeStart, log: NodeLog, nowMs: () => number) {
+  constructor(start: IncarnationStart, log: NodeLog, nowMs: () => number) {
     this.start = start;
     this.#log = log;
     this.#nowMs = nowMs;
@@ -94,8 +94,8 @@ export class Life {
   }
 }
 
-export class Lives {
-  readonly all: Life[] = [];
+export class Incarnations {
+  readonly all: IncarnationState[] = [];
   readonly #log: NodeLog;
   readonly #nowMs: () => number;
   /** Undefined until the first wipe. */
@@ -106,14 +106,17 @@ export class Lives {
     this.#nowMs = nowMs;
   }
 
-  begin(): Life {
-    const start = new NodeStart(getNextStartKind(this.all, this.#countBeforeWipe), this.#nowMs);
-    const life = new Life(start, this.#log, this.#nowMs);
-    this.all.push(life);
-    return life;
+  begin(): IncarnationState {
+    const start = new IncarnationStart(
+      getNextStartKind(this.all, this.#countBeforeWipe),
+      this.#nowMs,
+    );
+    const incarnation = new IncarnationState(start, this.#log, this.#nowMs);
+    this.all.push(incarnation);
+    return incarnation;
   }
 
-  getLatest(): Life | undefined {
+  getLatest(): IncarnationState | undefined {
     return this.all.at(-1);
   }
 

@@ -5,7 +5,7 @@
 export type StartKind = 'first' | 'restart' | 'wiped';
 
 /** One start of a node. The object is the same for as long as that process is the latest. */
-export class NodeStart {
+export class IncarnationStart {
   readonly kind: StartKind;
   /** When the process first responded to a status request, on its clock. */
   respondedMs: number | undefined;
@@ -30,7 +30,7 @@ export class NodeStart {
 
 /** Returns the kind of a node's next start. `countBeforeWipe` is the number of its starts before the last wipe. */
 export function getNextStartKind(
-  earlier: readonly { readonly start: NodeStart }[],
+  earlier: readonly { readonly start: IncarnationStart }[],
   countBeforeWipe: number | undefined,
 ): StartKind {
   if (earlier.length === 0) return 'first';
