@@ -57,7 +57,7 @@ export function listExchanges(
       } as const;
       successes.push({
         ...describeSuccess({ node: event.node, op: sent, outcome }),
-        atNs: event.timeNs,
+        ...(event.stage !== 'baseline' && { atNs: event.timeNs }),
       });
       if (successes.length > maxSuccesses) successes.shift();
     }
