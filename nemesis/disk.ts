@@ -59,7 +59,10 @@ export const disk: Nemesis = {
     const aim = programFaultMs !== undefined &&
       diskFault.slowMs === 0 && {
         rareCallWaitMs: Math.round(shareOfWait * programFaultMs),
-        ...(context.isScheduled !== true && { repeats: context.rng.pick(repeatCounts) }),
+        ...(context.isScheduled !== true && {
+          repeats: context.rng.pick(repeatCounts),
+          mayKill: context.hasRestarts === true,
+        }),
       };
     const trouble = { ...diskFault, ...aim };
     return { kind: 'disk', variant, targets, summary, data: { trouble } };

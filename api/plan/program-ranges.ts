@@ -112,12 +112,13 @@ function listOtherRanges(
     }),
   };
   const [calls, failedCalls] = listStorageRanges(long, electionMs);
-  // Power losses and kills keep some programs from their snapshots, or reach the steps of one before an error does.
+  // Frequent restarts keep some programs from their snapshots, and a power loss would reach the steps of one
+  // before an error does. Without any kill, a store that refuses writes after an error would not be restarted.
   const failedSnapshots: SwarmRange = {
     ...long,
     intervalsMs: [3, 5].map(toMs),
     opsPerKey: [5, 5, 200],
-    fewFaults: [anyOf('disk:sync-error'), anyOf('disk:sync-error', 'disk:full')],
+    fewFaults: [anyOf('disk:sync-error'), anyOf('kill:one')],
   };
   // Most loads are chosen for other faults, and write too little to reach a snapshot.
   if (namesFault(nemesis, 'disk')) return [disks, failedCalls, failedSnapshots, failedSnapshots];

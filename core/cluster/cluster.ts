@@ -185,9 +185,11 @@ export interface DiskFault {
   /**
    * Present if the fault is one of a series that goes through the kinds of calls of a simulated program. It
    * is the number of further processes that can get the error, which lets it reach the calls of a recovery.
-   * While any are left, a process is restarted if it exits after its error, or outlives a failed sync.
+   * While any are left, a process that exits after its error is restarted at once.
    */
   readonly repeats?: number;
+  /** Whether a process that outlives a failed sync is killed and restarted too. Default: false. */
+  readonly mayKill?: boolean;
 }
 
 export const healthyDisk: DiskFault = { slowMs: 0, full: false, failingSyncs: 0 };

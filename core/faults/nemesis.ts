@@ -51,6 +51,8 @@ export interface FaultContext {
   readonly canHoldTraffic?: boolean;
   /** @internal How long the fault is planned to last, if the nodes are simulated programs. */
   readonly programFaultMs?: number | undefined;
+  /** @internal Whether some fault of the run restarts nodes, so that the system is meant to survive that. */
+  readonly hasRestarts?: boolean;
   /** @internal Whether the user's schedule has this very fault. */
   readonly isScheduled?: boolean | undefined;
   /** @internal What `nodes` have done so far, if they are simulated programs. */
@@ -294,4 +296,9 @@ export interface FaultTracker {
 /** Whether the cluster keeps a record of injected faults, so that it can heal them later. */
 export function isFaultTracker(cluster: Cluster): cluster is Cluster & FaultTracker {
   return 'trackInjection' in cluster;
+}
+
+/** Whether a fault starts nodes again on their old data. */
+export function restartsNodes({ evidence, selection }: Nemesis): boolean {
+  return evidence?.restartsWith !== undefined || selection?.isStateTriggered === true;
 }

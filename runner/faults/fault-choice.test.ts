@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { Cluster } from '../../core/cluster/cluster.ts';
 import type { Fault, Nemesis } from '../../core/faults/nemesis.ts';
 import { disk } from '../../nemesis/disk.ts';
+import { kill } from '../../nemesis/kill.ts';
 import type { Observer } from '../observer.ts';
 import { chooseFault } from './fault-choice.ts';
 
@@ -33,6 +34,13 @@ it.each([
   },
 );
 
+const idleObserver = {
+  statusSamples: [],
+  leaders: () => [],
+  countShards: () => 0,
+  members: () => undefined,
+} as unknown as Observer;
+
 it.each<[string[], string[]]>([
   [['n2'], ['n2']],
   [[], ['n1', 'n2']],
@@ -55,16 +63,23 @@ it.each<[string[], string[]]>([
     hasClients: true,
     hasFaults: true,
   }));
-  const observer = {
-    statusSamples: [],
-    leaders: () => [],
-    countShards: () => 0,
-    members: () => undefined,
-  } as unknown as Observer;
-  const context = { cluster: simulated, observer, traits: { roles } };
+  const context = { cluster: simulated, observer: idleObserver, traits: { roles } };
   const targets = Array.from({ length: 20 }, (_, draw) => {
     const aim = { ...planned, kind: 'disk', variant: 'full', draw };
     return (chooseFault(aim, disk, [], context) as Fault).targets;
   });
   expect([...new Set(targets.flat())].sort()).toEqual(expected);
 });
+
+it.each([
+  [[disk], false],
+  [[disk, kill], true],
+])(
+  'a failed sync may be followed by a kill only in a run that has restarts (%#)',
+  (kinds, mayKill) => {
+    const nemeses = new Map(kinds.map((each) => [each.name, each]));
+    const aim = { ...planned, kind: 'disk', variant: 'sync-error' };
+    const context = { cluster, observer: idleObserver, nemeses, hasOpaqueNodes: true };
+    expect(chooseFault(aim, disk, [], context)).toMatchObject({ data: { trouble: { mayKill } } });
+  },
+);

@@ -1,6 +1,11 @@
 import { hasPowerControl } from '../../core/cluster/cluster.ts';
 import { isAmbushable } from '../../core/faults/ambush.ts';
-import { type Fault, type Nemesis, targetsLeader } from '../../core/faults/nemesis.ts';
+import {
+  type Fault,
+  type Nemesis,
+  restartsNodes,
+  targetsLeader,
+} from '../../core/faults/nemesis.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { FaultAim, FaultOrigin } from '../../core/faults/planned-fault.ts';
 import { rngOf } from '../../core/math/rng.ts';
@@ -15,6 +20,8 @@ import { type ChosenFault, actsOnNodes, canOverlap, shareState } from './overlap
 interface ChoiceContext extends StandbyContext {
   readonly preferred?: readonly NodeId[] | undefined;
   readonly hasOpaqueNodes?: boolean | undefined;
+  /** The kinds of faults of the run. Default: none. */
+  readonly nemeses?: ReadonlyMap<string, Nemesis>;
 }
 
 interface DrawContext extends ChoiceContext {
@@ -88,8 +95,9 @@ function chooseScheduled(
 export function drawFault(
   aim: FaultAim & Pick<FaultOrigin, 'isScheduled'> & { readonly durationMs?: number },
   nemesis: Nemesis,
-  { cluster, observer, traits, preferred, move, hasOpaqueNodes, faulted = new Set() }: DrawContext,
+  { cluster, observer, traits, move, faulted = new Set(), ...run }: DrawContext,
 ): Fault | null {
+  const { preferred, hasOpaqueNodes, nemeses } = run;
   const nodes = cluster.nodes.map((node) => node.id);
   const named = aim.nodes?.map(move);
   const members = observer.members();
@@ -108,6 +116,7 @@ export function drawFault(
       cluster.network.hold !== undefined && cluster.network.stepAmbushes === undefined,
     programFaultMs: hasOpaqueNodes === true ? aim.durationMs : undefined,
     isScheduled: aim.isScheduled,
+    hasRestarts: [...(nemeses?.values() ?? [])].some(restartsNodes),
     rng: rngOf(aim.draw, aim.variant),
   };
   const scopes = listFaultScopes(aim, nemesis, { nodes, roles: traits?.roles, faulted, observer })

@@ -9,7 +9,7 @@ import type { Results } from '../../core/run/run.ts';
 import type { Comparison } from '../../reports/comparison/comparison.ts';
 import type { Exploration } from '../../reports/exploration/exploration.ts';
 
-/** @public The compiler reads it, and no module imports it. */
+/** The compiler reads it, and no module imports it. */
 export interface SchemaTypes {
   readonly 'results.json': Results;
   readonly 'run.json': RunJson;

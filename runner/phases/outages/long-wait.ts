@@ -8,6 +8,7 @@
 // The wait ends early in two cases, both to save CPU time: the run has a violation already, or the
 // nodes are in a livelock. If dtest has slowed the links meanwhile (livelock-throttle.ts), the last
 // attempt is made on fast ones, so that dtest's own delay is not mistaken for an outage.
+import { restartsNodes } from '../../../core/faults/nemesis.ts';
 import { judge } from '../../findings/judge.ts';
 import { isRunViolated } from '../../live-check.ts';
 import { type LongWait, type RunContext, getCircumstances } from '../../run-context.ts';
@@ -179,11 +180,5 @@ export class RecoveryWait implements LongWait, Disposable {
  * own.
  */
 function expectsRestarts({ test: { system, nemeses } }: RunContext): boolean {
-  return (
-    system.driver.reportsLeader === true ||
-    [...nemeses.values()].some(
-      ({ evidence, selection }) =>
-        evidence?.restartsWith !== undefined || selection?.isStateTriggered === true,
-    )
-  );
+  return system.driver.reportsLeader === true || [...nemeses.values()].some(restartsNodes);
 }

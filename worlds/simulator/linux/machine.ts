@@ -372,7 +372,7 @@ export class LinuxMachine
    */
   #killAfterFailedSync(start: IncarnationStart, rng: Rng): void {
     const { disk } = this.#storage.files;
-    if (!disk.hasErrorForRestart()) return;
+    if (disk.fault.mayKill !== true || !disk.hasErrorForRestart()) return;
     this.#options.time.after(1e6 * sampleMs(afterFailedSyncMs, rng), () => {
       if (this.getStart() !== start || !disk.hasErrorForRestart()) return;
       if (this.#process === undefined || this.#incarnations.getLatest()?.isStopping === true)
