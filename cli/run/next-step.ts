@@ -28,7 +28,10 @@ export async function listNextStep({ plan, results }: Run, given: GivenTest): Pr
     return format('try', [], 'shows each request and its response');
   if (results.valid !== 'valid') return [];
   const workload = given.workload === undefined ? [] : ['--workloads', given.workload];
-  if (whyWorldUnsupported(await findSystem(given.system), 'sim') === null)
+  // The file may have been moved during the run, which must not cost the verdict.
+  const system = await findSystem(given.system).catch(() => null);
+  if (system === null) return [];
+  if (whyWorldUnsupported(system, 'sim') === null)
     return format('campaign', [...workload, '--time-limit', '10m'], 'many seeds, in the simulator');
   if (plan.world !== 'local' && plan.world !== 'docker') return [];
   return format('campaign', [...workload, '--world', plan.world, '--seeds', '1..10'], 'more seeds');
