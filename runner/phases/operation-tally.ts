@@ -35,14 +35,13 @@ interface Failures {
 export class Tally {
   readonly #sinceNs: number;
   readonly #setup: readonly OpName[];
-  readonly #expected: Set<OpName>;
+  readonly #expected = new Set<OpName>();
   readonly #succeeded = new Set<OpName>();
   readonly #failures = new Map<OpName, Failures>();
   /** When each process sent its current operation, if that counts. */
   readonly #sentNs = new Map<number, number>();
 
-  constructor(sinceNs: number, setup: readonly OpName[], expected: readonly OpName[]) {
-    this.#expected = new Set(expected);
+  constructor(sinceNs: number, setup: readonly OpName[]) {
     this.#sinceNs = sinceNs;
     this.#setup = setup;
   }

@@ -20,8 +20,8 @@ export interface ResumeOptions {
   readonly minMs?: number;
   /** Default: that of a step of the recovery check. */
   readonly timeoutMs?: number;
-  /** The kinds that must succeed although they never have in the history. */
-  readonly expected?: readonly OpName[];
+  /** Keeps the workload going for as long as it returns true. */
+  readonly isPending?: () => boolean;
   /** Called when every kind has succeeded, while other operations are still in flight. */
   readonly onSuccess?: () => void;
 }
@@ -60,7 +60,7 @@ export async function resumeWorkload(
 ): Promise<ResumeResult> {
   const { stage: name, sinceNs, minMs = 0, timeoutMs = recoveryStepMs, onSuccess } = options;
   const { test, recorder, workers, earlyStop } = context;
-  const tally = new Tally(sinceNs, test.workload.setup ?? [], options.expected ?? []);
+  const tally = new Tally(sinceNs, test.workload.setup ?? []);
   const service = new NodeService(listNodesThatMustServe(context), () =>
     context.observer.statusSamples.at(-1),
   );
@@ -75,7 +75,8 @@ export async function resumeWorkload(
   // A generator need not use every node, so one turn must do for those that it does not ask.
   let isFirstTurn = true;
   const areNodesBack = (): boolean =>
-    (isFirstTurn ? service.listPending() : service.listFailing()).length === 0;
+    (isFirstTurn ? service.listPending() : service.listFailing()).length === 0 &&
+    options.isPending?.() !== true;
   const isDone = (): boolean =>
     !isReplay && tally.isComplete() && areNodesBack() && recorder.nowNs() >= startNs + minMs * 1e6;
 

@@ -42,9 +42,7 @@ export async function confirmStandstill(
       stage: 'resume',
       sinceNs: suspected.sinceNs + 1,
       timeoutMs: kind === 'real' ? limitMs - measureMs(suspected) : simulatedTimeoutMs,
-      expected: run.start.baselineSuccesses
-        .map(({ op }) => op.op)
-        .filter((op) => op === (suspected.op ?? op)),
+      isPending: () => standstills.find() !== undefined,
     });
     const lasting = standstills.find();
     // The listed operations of a replay may end a little sooner than those of the original.
@@ -55,11 +53,19 @@ export async function confirmStandstill(
 
   await workers.awaitLateResponses(AbortSignal.abort());
   const seconds = Math.round(measureMs(found) / 1000);
-  const summary = `${standstillCause}: from ${(found.sinceNs / 1e9).toFixed(1)} s on, no ${found.op ?? 'operation'} succeeded for ${seconds} s`;
+  const { op = 'operation', node, sinceNs } = found;
+  const cause = node === undefined ? standstillCause : 'a node stopped serving without a fault';
+  const symptom = node === undefined ? `no ${op} succeeded` : `${node} answered no request`;
+  const summary = `${cause}: from ${(sinceNs / 1e9).toFixed(1)} s on, ${symptom} for ${seconds} s`;
   const startNs = test.clock.nowNs() - measureMs(found) * 1e6;
   const exchanges = listExchanges(recorder.history(), found, run.start.baselineSuccesses);
   const isWaitOver = kind === 'protocol' ? !earlyStop.signal.aborted : longWait?.isOver === true;
-  const report = { scope: 'cluster', cause: standstillCause, summary, isWaitOver } as const;
+  const report = {
+    scope: node === undefined ? 'cluster' : 'node',
+    cause,
+    summary,
+    isWaitOver,
+  } as const;
   const outages = await observeOutages(context, report);
   const described = outages.map((outage) => addEvidence(outage, { ...exchanges, startNs }, run));
   return { outages: await Promise.all(described) };

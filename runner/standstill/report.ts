@@ -35,15 +35,18 @@ interface Failure {
 /** Reads the last successes and the later failures from a history. `baseline` precedes it. */
 export function listExchanges(
   history: History,
-  { op, sinceNs }: Standstill,
+  { op, node, sinceNs }: Standstill,
   baseline: readonly Exchange[],
 ): Exchanges {
-  const isAffected = (name: string): boolean => op === undefined || name === op;
-  const successes = baseline.filter((each) => isAffected(each.op.op)).map(describeSuccess);
+  const isAffected = (name: string, on: NodeId | undefined): boolean =>
+    name === (op ?? name) && on === (node ?? on);
+  const successes = baseline
+    .filter((each) => isAffected(each.op.op, each.node))
+    .map(describeSuccess);
   const failures: Failure[] = [];
   const open = new Map<number, OpEvent>();
   for (const event of history.events()) {
-    if (isFaultEvent(event) || !isAffected(event.op)) continue;
+    if (isFaultEvent(event) || !isAffected(event.op, event.node)) continue;
     const sent = open.get(event.process) ?? event;
     open.delete(event.process);
     if (event.phase === 'invoke') open.set(event.process, event);
@@ -62,8 +65,8 @@ export function listExchanges(
       if (successes.length > maxSuccesses) successes.shift();
     }
   }
-  for (const { node, op: name } of open.values())
-    failures.push({ node, op: name, error: 'no response' });
+  for (const sent of open.values())
+    failures.push({ node: sent.node, op: sent.op, error: 'no response' });
   return { successes: successes.slice(-maxSuccesses), responses: groupFailures(failures) };
 }
 

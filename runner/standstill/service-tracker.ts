@@ -4,6 +4,9 @@
 // therefore at a standstill only if every node has been asked since its last success, and none has
 // served it. A node that hangs keeps its clients from sending anything else, so the same test also
 // applies to all kinds together.
+//
+// A leader that deadlocks is soon replaced, and the cluster then serves on. So one node is at a
+// standstill too if it has served, and now answers nothing, not even with a refusal.
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import {
   type HistoryEvent,
@@ -15,8 +18,10 @@ import { isError } from '../../core/history/reason.ts';
 import type { Test } from '../test.ts';
 
 export interface Standstill {
-  /** Absent if no operation of any kind succeeds. */
+  /** Present if only this kind of operation fails. */
   readonly op?: OpName;
+  /** Present if only this node does not answer. */
+  readonly node?: NodeId;
   /** When the first of the unserved requests was sent, or the last success if that came later. */
   readonly sinceNs: number;
 }
@@ -24,8 +29,10 @@ export interface Standstill {
 export interface TrackerOptions {
   /** The nodes that have clients. */
   readonly nodes: readonly NodeId[];
-  /** The kinds that succeeded before the history began. */
-  readonly served: readonly OpName[];
+  /** The operations that succeeded before the history began. */
+  readonly served: readonly { readonly op: OpName; readonly node: NodeId }[];
+  /** Whether a single node can be at a standstill. */
+  readonly watchesNodes: boolean;
   /** The kinds that the workload sends only once. */
   readonly setup: readonly OpName[];
   readonly timeoutMs: number;
@@ -38,10 +45,13 @@ interface Service {
   readonly failingSinceNs: Map<NodeId | undefined, number>;
 }
 
-/** A workload that has not sent a kind for this long, beyond the timeout, may have moved on to others. */
+/** A workload that has not used a kind or a node for this long, beyond the timeout, may have moved on to others. */
 const abandonedAfterMs = 3000;
-/** The kinds of operations of a cluster that hangs stop one after another, within a short time. */
-const minWholeShare = 0.8;
+/**
+ * The nodes and the kinds of operations of a cluster that hangs stop one after another. The wider
+ * standstill is reported if it has lasted for this share of the oldest one.
+ */
+export const minWholeShare = 0.8;
 
 /** Longer than an election or a collection of garbage, and short enough to wait for at a terminal. */
 const minLastingMs = 15_000;
@@ -58,10 +68,19 @@ export class ServiceTracker {
   readonly #services = new Map<OpName | undefined, Service>();
   /** The open operation of each process. */
   readonly #open = new Map<number, OpEvent>();
+  readonly #servers = new Set<NodeId | undefined>();
+  readonly #lastRequestNs = new Map<NodeId | undefined, number>();
+  readonly #lastResponseNs = new Map<NodeId | undefined, number>();
+  /** When each node was sent the first request that has timed out since its last response. */
+  readonly #silentSinceNs = new Map<NodeId | undefined, number>();
 
   constructor(options: TrackerOptions) {
     this.#options = options;
-    for (const op of options.served) this.#addSuccess(op, 0);
+    for (const { op, node } of options.served) {
+      this.#addSuccess(op, 0);
+      this.#servers.add(node);
+      this.#lastResponseNs.set(node, 0);
+    }
   }
 
   add(event: HistoryEvent): void {
@@ -69,11 +88,17 @@ export class ServiceTracker {
     if (isFaultEvent(event) || this.hasFaultBegun || this.#options.setup.includes(event.op)) return;
     if (event.phase === 'invoke') {
       this.#open.set(event.process, event);
+      this.#lastRequestNs.set(event.node, event.timeNs);
       return;
     }
     const { timeNs: sentNs } = this.#open.get(event.process) ?? event;
     this.#open.delete(event.process);
+    if (event.reason !== 'timeout') {
+      this.#lastResponseNs.set(event.node, event.timeNs);
+      this.#silentSinceNs.delete(event.node);
+    } else if (!this.#silentSinceNs.has(event.node)) this.#silentSinceNs.set(event.node, sentNs);
     if (!isError(event)) {
+      this.#servers.add(event.node);
       this.#addSuccess(event.op, event.timeNs);
       return;
     }
@@ -84,9 +109,29 @@ export class ServiceTracker {
     }
   }
 
+  /** Lists the standstills at this time, those of the whole cluster first. */
+  list(nowNs: number): readonly Standstill[] {
+    if (this.hasFaultBegun) return [];
+    return [this.#findInCluster(nowNs) ?? [], this.#listSilentNodes(nowNs)].flat();
+  }
+
+  #listSilentNodes(nowNs: number): Standstill[] {
+    const { nodes, timeoutMs, watchesNodes } = this.#options;
+    // In some systems, only the leader ever answers.
+    if (!watchesNodes || !nodes.every((node) => this.#lastResponseNs.has(node))) return [];
+    const open = Map.groupBy(this.#open.values(), ({ node }) => node);
+    return nodes.flatMap((node) => {
+      const sentNs = (open.get(node) ?? []).map(({ timeNs }) => timeNs);
+      const firstNs = Math.min(this.#silentSinceNs.get(node) ?? Infinity, ...sentNs);
+      const sinceNs = Math.max(firstNs, this.#lastResponseNs.get(node) ?? 0);
+      const hasTimedOut = nowNs - sinceNs > timeoutMs * 1e6;
+      const isStillAsked = this.#isRecent(this.#lastRequestNs.get(node) ?? -Infinity, nowNs);
+      return this.#servers.has(node) && hasTimedOut && isStillAsked ? { node, sinceNs } : [];
+    });
+  }
+
   /** Returns the standstill of all operations, or else the oldest of one kind. */
-  find(nowNs: number): Standstill | undefined {
-    if (this.hasFaultBegun) return undefined;
+  #findInCluster(nowNs: number): Standstill | undefined {
     const all = [...this.#services].flatMap(([op, service]): Standstill | [] => {
       const sinceNs = this.#findStart(op, service, nowNs);
       return sinceNs === undefined ? [] : { ...(op !== undefined && { op }), sinceNs };
@@ -96,6 +141,10 @@ export class ServiceTracker {
     if (oldest === undefined || whole === undefined) return oldest;
     // Between two successful reads, a cluster that refuses writes briefly serves nothing at all.
     return nowNs - whole.sinceNs >= minWholeShare * (nowNs - oldest.sinceNs) ? whole : oldest;
+  }
+
+  #isRecent(attemptNs: number, nowNs: number): boolean {
+    return nowNs - attemptNs <= (this.#options.timeoutMs + abandonedAfterMs) * 1e6;
   }
 
   #addSuccess(op: OpName, timeNs: number): void {
@@ -115,10 +164,10 @@ export class ServiceTracker {
   }
 
   #findStart(op: OpName | undefined, service: Service, nowNs: number): number | undefined {
-    const { nodes, timeoutMs } = this.#options;
+    const { nodes } = this.#options;
     const open = [...this.#open.values()].filter((event) => op === undefined || event.op === op);
     const lastAttemptNs = Math.max(service.lastErrorNs, ...open.map(({ timeNs }) => timeNs));
-    if (nowNs - lastAttemptNs > (timeoutMs + abandonedAfterMs) * 1e6) return undefined;
+    if (!this.#isRecent(lastAttemptNs, nowNs)) return undefined;
     const unserved = [
       ...service.failingSinceNs,
       ...open.map(({ node, timeNs }) => [node, timeNs] as const),

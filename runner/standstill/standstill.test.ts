@@ -101,3 +101,27 @@ it('followers that refuse every request are no standstill', async () => {
   const run = await runScript({ respond }, { nemesis: 'none', time: '40s', rate: 2 });
   expect(run.valid, run.reason).toBe('valid');
 });
+
+describe('a node that times out on every request', () => {
+  const timeout = { phase: 'info', reason: 'timeout', error: 'no answer' } as const;
+
+  it('is reported if it has served, although the others serve on', async () => {
+    const data = new Map<unknown, Json>();
+    const respond: Script['respond'] = (node, op) =>
+      node === 'n2' && data.has(0) ? timeout : apply(data, op);
+    const run = await runScript({ respond });
+    expect(run.reason).toMatch(
+      /^a node stopped serving without a fault: .* n2 answered no request for 1[56] s/,
+    );
+    expect([run.valid, run.faultEvents]).toEqual(['unknown', []]);
+  });
+
+  it('is not reported if only the leader ever answers', async () => {
+    const data = new Map<unknown, Json>();
+    const respond: Script['respond'] = (node, op, { nowMs }) =>
+      node === (nowMs < 5000 ? 'n1' : 'n2') ? apply(data, op) : timeout;
+    const run = await runScript({ respond }, { nemesis: 'none', time: '40s' });
+    expect(run.reason).not.toContain('without a fault');
+    expect(run.execution.mainEndNs).toBeGreaterThanOrEqual(40e9);
+  });
+});

@@ -7,7 +7,12 @@ import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import type { Clients } from '../phases/connect-clients.ts';
 import type { Start } from '../phases/start-check.ts';
 import type { RunContext } from '../run-context.ts';
-import { ServiceTracker, type Standstill, getStandstillLimitMs } from './service-tracker.ts';
+import {
+  ServiceTracker,
+  type Standstill,
+  getStandstillLimitMs,
+  minWholeShare,
+} from './service-tracker.ts';
 
 /** With a shorter time, faults would wait for ordinary slow requests, and miss those in flight. */
 const holdAfterNs = 300e6;
@@ -30,7 +35,9 @@ export class StandstillWatch {
     this.#context = context;
     this.#tracker = new ServiceTracker({
       nodes: workers.nodes,
-      served: start.baselineSuccesses.map(({ op }) => op.op),
+      served: start.baselineSuccesses.map(({ op, node }) => ({ op: op.op, node })),
+      // The final checks of a protocol ask each of its nodes.
+      watchesNodes: getNodeKind(test.plan) !== 'protocol',
       setup: test.workload.setup ?? [],
       timeoutMs: test.plan.timeoutMs,
     });
@@ -44,8 +51,10 @@ export class StandstillWatch {
     this.#seenEvents += events.length;
     for (const event of events) this.#tracker.add(event);
     const nowNs = recorder.nowNs();
-    const found = this.#tracker.find(nowNs);
-    return found !== undefined && nowNs - found.sinceNs >= holdAfterNs ? found : undefined;
+    const all = this.#tracker.list(nowNs).filter(({ sinceNs }) => nowNs - sinceNs >= holdAfterNs);
+    const oldestNs = Math.min(...all.map(({ sinceNs }) => sinceNs));
+    // If the whole cluster hangs, one of its nodes was the first to do so.
+    return all.find(({ sinceNs }) => nowNs - sinceNs >= minWholeShare * (nowNs - oldestNs));
   }
 
   /**
