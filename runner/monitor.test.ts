@@ -60,7 +60,8 @@ it('an exception that a supervisor has survived does not make its stop a crash',
   );
 });
 
-it.each([1, 2])('a run is unknown if read %i of its log fails', async (failingRead) => {
+// The first read is only a sample of usual lines, and the second reads the same text again.
+it.each([2, 3])('a run is unknown if read %i of its log fails', async (failingRead) => {
   let reads = 0;
   const readLog = (node: string): string => {
     if (node === 'n1' && ++reads === failingRead) throw new Error('no such file');
