@@ -60,11 +60,14 @@ it('an exception that a supervisor has survived does not make its stop a crash',
   );
 });
 
-// The first read is only a sample of usual lines, and the second reads the same text again.
-it.each([2, 3])('a run is unknown if read %i of its log fails', async (failingRead) => {
+// The first read and some later ones are only samples of usual lines, on which no verdict depends.
+it.each([
+  ['before the workload', (read: number) => read === 2],
+  ['at the end', (read: number) => read > 2],
+])('a run is unknown if its log cannot be read %s', async (_, fails) => {
   let reads = 0;
   const readLog = (node: string): string => {
-    if (node === 'n1' && ++reads === failingRead) throw new Error('no such file');
+    if (node === 'n1' && fails(++reads)) throw new Error('no such file');
     return '';
   };
   const options = { time: '1s', rate: 50, nemesis: 'none' };
