@@ -20,6 +20,12 @@ export interface Exchange {
   readonly outcome: Outcome;
 }
 
+/** Describes an operation whose client recorded no raw request. */
+export function formatOperation({ op, key, value }: Op): string {
+  const argument = value === null ? '' : ` ${JSON.stringify(value)}`;
+  return `${op}${argument}${key === undefined ? '' : ` of key ${key}`}`;
+}
+
 /** An acknowledged write, and the last read of its key on each node. */
 interface Written {
   readonly probe: Probe;

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../core/cluster/cluster.ts';
-import type { Op, OpEvent } from '../../core/history/event.ts';
+import type { OpEvent } from '../../core/history/event.ts';
 import type { JsonObject } from '../../core/json.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import type { SimulatedEnvironment } from '../../core/simulation/environment.ts';
@@ -15,6 +15,7 @@ import {
   type Problem,
   adviceOnDroppedWrites,
   adviceOnSplit,
+  formatOperation,
 } from './baseline-probes.ts';
 import type { ReadinessListener } from './readiness.ts';
 import {
@@ -238,11 +239,6 @@ function formatExchange({ node, op, outcome }: Exchange): string {
   }
   // The errors of the HTTP and gRPC clients quote the request and the response.
   return `${where}: ${raw === undefined ? `${request} → ` : ''}${outcome.error}`;
-}
-
-function formatOperation({ op, key, value }: Op): string {
-  const argument = value === null ? '' : ` ${JSON.stringify(value)}`;
-  return `${op}${argument}${key === undefined ? '' : ` of key ${key}`}`;
 }
 
 function toJson({ node, op, outcome }: Exchange): JsonObject {

@@ -7,7 +7,7 @@ import { isError } from '../../core/history/reason.ts';
 import type { StandstillEvidence } from '../../core/verdict/finding.ts';
 import type { ObservedOutage } from '../findings/observation.ts';
 import type { FinalLogs } from '../logs/read.ts';
-import type { Exchange } from '../phases/baseline-probes.ts';
+import { type Exchange, formatOperation } from '../phases/baseline-probes.ts';
 import { classifyLogLine } from '../verdict/failure-kind.ts';
 import { type LogSamples, findLogOnset } from './log-onset.ts';
 import type { Standstill } from './service-tracker.ts';
@@ -72,16 +72,15 @@ export function listExchanges(
 
 function describeSuccess({
   node,
-  op: { op, key, value },
+  op,
   outcome,
 }: Omit<Exchange, 'node'> & {
   readonly node: NodeId | undefined;
 }): StandstillEvidence['successes'][number] {
-  const argument = value === null ? '' : ` ${JSON.stringify(value)}`;
   const result = outcome.phase === 'ok' ? JSON.stringify(outcome.value) : outcome.error;
   return {
     ...(node !== undefined && { node }),
-    request: outcome.raw?.request ?? `${op}${argument}${key === undefined ? '' : ` of key ${key}`}`,
+    request: outcome.raw?.request ?? formatOperation(op),
     response: outcome.raw?.response ?? result,
   };
 }

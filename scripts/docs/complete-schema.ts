@@ -25,7 +25,7 @@ type JsonType = 'null' | 'boolean' | 'number' | 'string' | 'array' | 'object';
 /** These types hold any JSON value, so a schema can say nothing about their contents. */
 const openTypes = new Set(['Json', 'JsonObject']);
 
-/** Changes `root` in place. Throws if the type has a value that the schema rejects in a way that no addition mends. */
+/** Changes `root` in place. Throws if the type has a value that the schema rejects and that no addition can fix. */
 export function completeSchema(root: Schema, type: ts.Type, checker: ts.TypeChecker): void {
   new Completion(root, checker).complete(root, type, '');
 }
