@@ -155,13 +155,16 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('ambush:handover', () => {
   });
 
   it.each([
-    ['declares elections', {}, 'unknown', 'doubt'],
-    ['declares nothing', { leaderReports: {} }, 'valid', 'excused'],
+    ['declares elections', {}],
+    ['has served after an earlier handover', { leaderReports: {} }],
   ])(
-    'does not blame a system that %s if it may need the node outside',
-    async (_, fields, valid, status) => {
+    'neither blames nor passes a system that %s if it may need the node outside',
+    async (_, fields) => {
       const { results } = await findFailure('needs-n1', fields);
-      expect(results).toMatchObject({ valid, findings: [{ kind: 'outage', status }] });
+      expect(results).toMatchObject({
+        valid: 'unknown',
+        findings: [{ kind: 'outage', status: 'doubt' }],
+      });
     },
   );
 });

@@ -264,22 +264,18 @@ function judgeOutage(seen: Outage, circumstances: Circumstances): Judgment {
     return doubt('only --world sim can rule out a slow machine as the reason');
   if (!seen.isLasting)
     return doubt('if the system needs longer, set `recoveryTimeoutMs` in its file');
-  if (seen.mayNeedOtherNodes === true) return judgeMissingMinority(circumstances);
+  // A majority that does not serve even after a restart may no longer be one, by the system's own
+  // rules. But a bug that is stored on disk looks the same, so the cut is no excuse.
+  if (seen.mayNeedOtherNodes === true)
+    return doubt(
+      'if the system changes its own members, or has nodes that do not vote, use --nemesis all,-ambush:handover',
+    );
   if (seen.isFailoverUnclear === true)
     return doubt("if the system fails over, declare `leaderReports: { term: 'election' }`");
   // A timer may have been set while the clock was wrong.
   const jump = faults.find((fault) => fault.assumption !== undefined && isOfClock(fault));
   if (jump === undefined || seen.isDeadlock === true) return violation;
   return doubt(`${nameFault(jump)} may be the reason; set \`mustSurvive: ['${jump.fault}']\``);
-}
-
-/** A majority that does not serve even after a restart may no longer be one, by the system's own rules. */
-function judgeMissingMinority({ system }: Circumstances): Judgment {
-  return system.traits?.leaderReports?.term === 'election'
-    ? doubt(
-        'if the system changes its own members, or has nodes that do not vote, use --nemesis all,-ambush:handover',
-      )
-    : excuse('a minority was cut off, and the system does not declare that any majority can elect');
 }
 
 function findReasonToStayDown(
