@@ -107,6 +107,14 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     expect(valid).toBe('invalid');
   });
 
+  it('is not invalid if it can spare a node only some time after a fault', async () => {
+    const { valid, findings } = await runWith('late-voters', { seed: 3 });
+    expect(findings).toMatchObject([
+      { status: 'doubt', remedy: expect.stringContaining('survived the same stop later') },
+    ]);
+    expect(valid).toBe('unknown');
+  });
+
   it('reports a replica that catches up only with further writes', async () => {
     const { valid, findings } = await runWith('idle-lag');
     expect(findings).toMatchObject([

@@ -112,6 +112,8 @@ export interface Outage {
   readonly gaps?: readonly Gap[];
   /** Whether dtest had stopped one node, without knowing that the system is meant to serve then. */
   readonly isFailoverUnclear?: boolean | undefined;
+  /** Whether the cluster served without that node when dtest stopped it again, after a rest. */
+  readonly hasSurvivedLaterStop?: boolean | undefined;
   /** Whether a minority was still cut off, and nothing has shown that the other nodes are enough. */
   readonly mayNeedOtherNodes?: boolean;
   /** Whether threads wait for a lock that is never released. */

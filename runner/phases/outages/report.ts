@@ -15,7 +15,10 @@ import type { ThreadStack } from '../../../core/simulation/stacks.ts';
 import { classifyReason } from '../../verdict/failure-kind.ts';
 
 /** How a healed cluster failed to serve. */
-export interface OutageReport extends Pick<Outage, 'scope' | 'sinceNs' | 'isFailoverUnclear'> {
+export interface OutageReport extends Pick<
+  Outage,
+  'scope' | 'sinceNs' | 'isFailoverUnclear' | 'hasSurvivedLaterStop'
+> {
   readonly summary: string;
   /** Default: that of its scope. */
   readonly cause?: string;
@@ -65,9 +68,11 @@ export function observeProtocolOutage(found: OutageReport | undefined): readonly
 
 async function examineOutage(
   context: RunContext,
-  { scope, sinceNs, isFailoverUnclear, summary, cause = causes[scope] }: OutageReport,
+  outage: OutageReport,
   isLasting: boolean,
 ): Promise<ObservedOutage> {
+  const { scope, sinceNs, isFailoverUnclear, hasSurvivedLaterStop } = outage;
+  const { summary, cause = causes[scope] } = outage;
   const dumps = await dumpStacks(context);
   const log = summarizeStacks(dumps);
   const deadlock = isLasting ? await findDeadlock(context, dumps) : undefined;
@@ -79,6 +84,7 @@ async function examineOutage(
     sinceNs,
     isLasting,
     isFailoverUnclear,
+    hasSurvivedLaterStop,
     isDeadlock: deadlock !== undefined,
     gaps: [...latest.values()].flatMap(({ gaps = [] }) => gaps),
   };

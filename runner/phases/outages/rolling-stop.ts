@@ -8,6 +8,10 @@
 // a restart (`mustKeepData`). The remaining nodes must serve only if the system has shown or
 // declared that it fails over (failover-evidence.ts). Otherwise a system with a fixed primary would
 // be blamed for the loss of that primary.
+//
+// Nor may a stop come too soon. Consul, for example, removes a node that was cut off, and lets it
+// vote again only some time after its return. A stop that ends in an outage is therefore repeated
+// once the whole cluster has had that time.
 import type { Node } from '../../../core/cluster/cluster.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { rngOf } from '../../../core/math/rng.ts';
@@ -37,13 +41,26 @@ const rejoining = { elections: 2, minMs: 1000 };
  * costs a restart and a read of every key, so the other runs stop only the leader.
  */
 const thoroughFraction = 1 / 4;
+/** The time that a whole cluster gets before a stop is repeated. It outlasts a back-off of 120 s. */
+const defaultRestMs = 130_000;
 
 /** Runs the check, and reports the first stop after which the cluster did not serve. */
 export async function readWithStoppedNodes(context: RunContext): Promise<OutageReport | undefined> {
   const nodes = await listStoppableNodes(context);
   if (nodes.length === 0) return readAfterFailedCalls(context);
   const stopped = chooseStops(nodes, context.observer.leaders(), context.test.plan.seed);
-  return readWithoutEach(context, stopped);
+  // A restart may repair a replica that has diverged.
+  await sampleStates(context);
+  for (const node of stopped) {
+    if (context.earlyStop.violated()) return undefined;
+    if (node !== stopped[0]) await waitForRejoin(context);
+    const outage = await readWithout(context, node);
+    if (outage === undefined) continue;
+    const hasSurvivedLaterStop =
+      outage.isWaitOver === true && (await survivesLaterStops(context, node));
+    return { ...outage, hasSurvivedLaterStop };
+  }
+  return undefined;
 }
 
 /**
@@ -63,22 +80,6 @@ export function chooseStops<Stoppable extends Pick<Node, 'id' | 'hasMetStorageFa
   return leading.length > 0 ? leading : [rng.pick(nodes)];
 }
 
-async function readWithoutEach(
-  context: RunContext,
-  nodes: readonly Node[],
-): Promise<OutageReport | undefined> {
-  const { earlyStop } = context;
-  // A restart may repair a replica that has diverged.
-  if (nodes.length > 0) await sampleStates(context);
-  for (const node of nodes) {
-    if (earlyStop.violated()) return undefined;
-    if (node !== nodes[0]) await waitForRejoin(context);
-    const outage = await readWithout(context, node);
-    if (outage !== undefined) return outage;
-  }
-  return undefined;
-}
-
 /** Stops one of these followers, so that a cluster of three depends on the replica that has not caught up. */
 export async function readWithoutOneOf(
   context: RunContext,
@@ -86,7 +87,9 @@ export async function readWithoutOneOf(
 ): Promise<OutageReport | undefined> {
   const node = (await listStoppableNodes(context)).find(({ id }) => followers.includes(id));
   if (node === undefined) return undefined;
-  const outage = await readWithoutEach(context, [node]);
+  await sampleStates(context);
+  if (context.earlyStop.violated()) return undefined;
+  const outage = await readWithout(context, node);
   if (outage === undefined) await waitForRejoin(context);
   return outage;
 }
@@ -121,6 +124,31 @@ async function readWithout(context: RunContext, node: Node): Promise<OutageRepor
   if (outage !== undefined) return { ...outage, scope: 'cluster' };
   const summary = await recoverWithRestarts(context);
   return summary === null ? undefined : { scope: 'cluster', summary };
+}
+
+/** Also stops the node that leads now, because the first stop may have failed for lack of an election. */
+async function survivesLaterStops(context: RunContext, node: Node): Promise<boolean> {
+  const { observer, earlyStop } = context;
+  // The first stop has shown how long the outage lasts, so the usual deadlines are enough.
+  const brief = { ...context, longWait: undefined, recoveryLimit: undefined };
+  const survives = async (stopped: Node): Promise<boolean> =>
+    (await readWithout(brief, stopped)) === undefined && !earlyStop.signal.aborted;
+  if ((await recoverWithRestarts(context)) !== null) return false;
+  await rest(context);
+  await observer.look();
+  const stoppable = await listStoppableNodes(context);
+  const leader = stoppable.find(({ id }) => observer.leaders().includes(id)) ?? node;
+  if (!(await survives(leader))) return false;
+  if (leader === node) return true;
+  await rest(context);
+  return survives(node);
+}
+
+/** Waits through the long wait, which keeps a livelock cheap. */
+async function rest({ test, longWait }: RunContext): Promise<void> {
+  if (longWait === undefined) return;
+  const restMs = test.system.traits?.recoveryTimeoutMs ?? defaultRestMs;
+  while (longWait.elapsedMs < restMs) if (!(await longWait.extend())) return;
 }
 
 /** A node may respond before it has caught up. The loss of the next one would then be a second fault. */

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -34,6 +35,10 @@ func plant(r *Raft, id int, directory string) http.Handler {
 	}
 	http.HandleFunc("POST /campaign", func(http.ResponseWriter, *http.Request) { r.campaign() })
 	http.HandleFunc("POST /members/{change}", func(_ http.ResponseWriter, request *http.Request) { log.Print(request.URL) })
+	var lacksVoters atomic.Bool
+	if defect == "late-voters" {
+		go watchVoters(r, &lacksVoters)
+	}
 	started := time.Now()
 	var since time.Time
 	return http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
@@ -50,6 +55,10 @@ func plant(r *Raft, id int, directory string) http.Handler {
 		}
 		if defect == "writes-need-all" && request.Method == http.MethodPut && isPeerDown(r) {
 			http.Error(w, "a replica is missing", http.StatusServiceUnavailable)
+			return
+		}
+		if request.Method == http.MethodPut && lacksVoters.Load() {
+			http.Error(w, "a voter is missing", http.StatusServiceUnavailable)
 			return
 		}
 		if id == 1 && since.IsZero() && isDue {
@@ -90,6 +99,21 @@ func plant(r *Raft, id int, directory string) http.Handler {
 		}
 		http.DefaultServeMux.ServeHTTP(w, request)
 	})
+}
+
+// watchVoters lets the cluster spare a node only if all nodes were connected for the 20 s before.
+func watchVoters(r *Raft, lacksVoters *atomic.Bool) {
+	lastGap := time.Now()
+	canSpareNode := false
+	for range time.Tick(100 * time.Millisecond) {
+		isDown := isPeerDown(r)
+		if isDown {
+			lastGap = time.Now()
+		} else {
+			canSpareNode = time.Since(lastGap) > 20*time.Second
+		}
+		lacksVoters.Store(isDown && !canSpareNode)
+	}
 }
 
 func isPeerDown(r *Raft) bool {
