@@ -108,10 +108,8 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
   });
 
   it('is not invalid if it can spare a node only some time after a fault', async () => {
-    const { valid, findings } = await runWith('late-voters', { seed: 3 });
-    expect(findings).toMatchObject([
-      { status: 'doubt', remedy: expect.stringContaining('survived the same stop later') },
-    ]);
+    const { valid, reason } = await runWith('late-voters', { seed: 3 });
+    expect(reason).toMatch(/alone was stopped.*survived the same stop later/);
     expect(valid).toBe('unknown');
   });
 
