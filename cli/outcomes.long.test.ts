@@ -61,10 +61,10 @@ function save(line: string, execute = executeInProcess): Promise<string> {
 }
 
 /** Repeats the round of a benchmark, because a gate needs three. */
-async function saveBaseline(mode: string): Promise<string> {
+async function saveBaseline(mode: string, name = mode): Promise<string> {
   const saved = JSON.parse(read(await save(bench(mode)), 'bench.json')) as Bench;
   const rounds = [1, 2, 3].map((round) => ({ ...saved.rounds[0], round }));
-  return write(`baseline-${mode}/bench.json`, JSON.stringify({ ...saved, rounds }));
+  return write(`baseline-${name}/bench.json`, JSON.stringify({ ...saved, rounds }));
 }
 
 async function compare(candidate: string): Promise<string> {
@@ -170,7 +170,8 @@ const table: Readonly<Record<string, Readonly<Record<Ending, Cell>>>> = {
     SIGTERM: ['unknown', () => bench('announcing', '5m'), 'terminate'],
   },
   compare: {
-    pass: ['valid', async () => compare(await saveBaseline('correct-again'))],
+    // On a busy machine, a second measurement may be less than half as fast.
+    pass: ['valid', async () => compare(await saveBaseline('correct', 'copy'))],
     violation: ['invalid', async () => compare(await saveBaseline('wrong'))],
     'missed limit': ['thresholdMissed', async () => compare(await saveBaseline('slow'))],
     'too little evidence': ['unknown', async () => compare(await save(bench('correct')))],
