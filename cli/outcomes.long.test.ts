@@ -170,7 +170,7 @@ const table: Readonly<Record<string, Readonly<Record<Ending, Cell>>>> = {
     SIGTERM: ['unknown', () => bench('announcing', '5m'), 'terminate'],
   },
   compare: {
-    // On a busy machine, a second measurement may be less than half as fast.
+    // A second measurement would make the result depend on the load of the machine.
     pass: ['valid', async () => compare(await saveBaseline('correct', 'copy'))],
     violation: ['invalid', async () => compare(await saveBaseline('wrong'))],
     'missed limit': ['thresholdMissed', async () => compare(await saveBaseline('slow'))],
