@@ -113,6 +113,13 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     expect(valid).toBe('unknown');
   });
 
+  it('is invalid if the loss of a node causes a deadlock, although a restart would end it', async () => {
+    const system = getSystem("recoveryTimeoutMs: 35_000, leaderReports: { term: 'election' }");
+    const { valid, reason } = await runWith('failover-deadlock', { system, nemesis: 'disk:slow' });
+    expect(reason).toMatch(/hangs at a lock in main\.\S+ at \S+planted\.go:\d+.*alone was stopped/);
+    expect(valid).toBe('invalid');
+  });
+
   it('reports a replica that catches up only with further writes', async () => {
     const { valid, findings } = await runWith('idle-lag');
     expect(findings).toMatchObject([

@@ -80,6 +80,7 @@ it.each<[string, Observation, string, beginS: number, string]>([
   ['an outage in real time', { ...outage, isLasting: false }, 'kill', 1, 'doubt'],
   ['an outage', outage, 'wall-clock', 1, 'doubt'],
   ['an outage that needed a failover', { ...outage, isFailoverUnclear: true }, 'kill', 1, 'doubt'],
+  ['an outage that did not recur', { ...outage, hasSurvivedLaterStop: true }, 'kill', 1, 'doubt'],
   ['a deadlock', { ...outage, isDeadlock: true }, 'wall-clock', 1, 'violation'],
   ['an outage of the whole cluster', { ...outage, scope: 'cluster' }, 'wipe', 1, 'doubt'],
 ])('judges %s (case %#)', (...[, seen, fault, beginS, status]) => {

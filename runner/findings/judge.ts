@@ -273,7 +273,7 @@ function judgeOutage(seen: Outage, circumstances: Circumstances): Judgment {
   if (seen.isFailoverUnclear === true)
     return doubt("if the system fails over, declare `leaderReports: { term: 'election' }`");
   // The restart between the two stops may also have cured a bug, so the second one is no excuse.
-  if (seen.hasSurvivedLaterStop === true && seen.isDeadlock !== true)
+  if (seen.hasSurvivedLaterStop === true)
     return doubt(
       'it survived the same stop later; if a node votes only some time after its return, let `ready` wait for that',
     );

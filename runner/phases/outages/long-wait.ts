@@ -23,13 +23,15 @@ import type { ObservedOutage } from '../../findings/observation.ts';
  * A longer one costs CPU time in every run that has a real outage.
  */
 export const defaultVirtualWaitMs = 600_000;
+/** The shortest wait that outlasts one such back-off. */
+export const oneBackOffWaitMs = 130_000;
 /**
  * A cluster that has this many simulator events without load is hardly backing off, and is costly
  * to simulate. It gets a shorter wait, which still outlasts one back-off of 120 s. With a lower
  * `minEventsPerMs`, heartbeats alone would shorten the wait. With a higher one, a slow livelock
  * would be simulated for the whole ten minutes.
  */
-const livelock = { minWaitMs: 130_000, minEventsPerMs: 1 };
+const livelock = { minWaitMs: oneBackOffWaitMs, minEventsPerMs: 1 };
 /**
  * The time on fast links before the last attempt, which allows for a few elections. A program that
  * gives up a request between its nodes after 12 ms cannot recover while its links are slow, and its

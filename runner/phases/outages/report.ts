@@ -1,18 +1,16 @@
-// Collects the facts about the first outage of a run: whether it lasted for the whole wait, whether
-// threads hang at a lock, and which gaps the nodes have met. `verdict/liveness.ts` has it judged.
+// Collects the facts about the first outage of a run: whether it lasted for the whole wait, and
+// what the processes show about it (evidence.ts). `verdict/liveness.ts` has it judged.
 import { getNodeKind } from '../../../core/cluster/world-traits.ts';
 import type { Outage, ObservedOutage } from '../../findings/observation.ts';
-import { listLockWaits, summarizeStacks } from '../../logs/stacks.ts';
 import { findExits } from '../../monitor.ts';
 import { type RunContext, getCircumstances } from '../../run-context.ts';
 import { sampleWithoutStandbys } from '../../standbys.ts';
 import { isViolation } from '../../verdict/crashes.ts';
-import { listIncarnationSpans } from '../../verdict/incarnation-spans.ts';
 import { covers } from '../../faults/fault-windows.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { mayLoseNodes } from '../readiness.ts';
-import type { ThreadStack } from '../../../core/simulation/stacks.ts';
 import { classifyReason } from '../../verdict/failure-kind.ts';
+import { type OutageEvidence, collectEvidence } from './evidence.ts';
 
 /** How a healed cluster failed to serve. */
 export interface OutageReport extends Pick<
@@ -26,6 +24,8 @@ export interface OutageReport extends Pick<
   readonly isPersistent?: boolean;
   /** Whether it was seen for the whole of the long wait. Default: whether that wait is over now. */
   readonly isWaitOver?: boolean;
+  /** Present if dtest has restarted nodes since the outage. Default: what the processes show now. */
+  readonly evidence?: OutageEvidence;
 }
 
 const causes = {
@@ -73,11 +73,8 @@ async function examineOutage(
 ): Promise<ObservedOutage> {
   const { scope, sinceNs, isFailoverUnclear, hasSurvivedLaterStop } = outage;
   const { summary, cause = causes[scope] } = outage;
-  const dumps = await dumpStacks(context);
-  const log = summarizeStacks(dumps);
-  const deadlock = isLasting ? await findDeadlock(context, dumps) : undefined;
-  const incarnations = await listIncarnationSpans(context.cluster.nodes, context.recorder.nowNs);
-  const latest = new Map(incarnations.map((each) => [each.node, each]));
+  const { stacks, deadlock, gaps } =
+    outage.evidence ?? (await collectEvidence(context, { isLasting }));
   const seen: Outage = {
     kind: 'outage',
     scope,
@@ -86,14 +83,14 @@ async function examineOutage(
     isFailoverUnclear,
     hasSurvivedLaterStop,
     isDeadlock: deadlock !== undefined,
-    gaps: [...latest.values()].flatMap(({ gaps = [] }) => gaps),
+    gaps,
   };
   return {
     seen,
     cause: deadlock === undefined ? cause : 'a node hangs at a lock that is never released',
     summary:
       deadlock === undefined ? summary + describeSlowLinks(context) : `${deadlock}; ${summary}`,
-    ...(log.length > 0 && { log }),
+    ...(stacks.length > 0 && { log: stacks }),
   };
 }
 
@@ -138,34 +135,4 @@ async function isDownAfterCrash(context: RunContext): Promise<boolean> {
   const exits = await findExits(getCircumstances(context), cluster.nodes, recorder.nowNs);
   const { statuses } = await observer.look();
   return exits.some((exit) => isViolation(exit) && statuses[exit.node] === null);
-}
-
-/**
- * The virtual time between two dumps of the stacks. A thread that waits for a lock at the same
- * place in both is taken to be deadlocked, because a lock that is only contended changes hands in
- * this time.
- */
-const dumpIntervalMs = 60_000;
-const maxPlaces = 3;
-
-type Dumps = ReadonlyMap<string, readonly ThreadStack[]>;
-
-async function dumpStacks({ cluster }: RunContext): Promise<Dumps> {
-  const dumps = cluster.nodes.map(
-    async (node) => [node.id, (await node.dumpStacks?.()) ?? []] as const,
-  );
-  return new Map(await Promise.all(dumps));
-}
-
-/** Describes the first node that hangs at a lock. */
-async function findDeadlock(context: RunContext, earlier: Dumps): Promise<string | undefined> {
-  if (![...earlier.values()].flat().some(({ waitsForLock }) => waitsForLock)) return undefined;
-  context.observer.restFor(dumpIntervalMs);
-  await context.test.clock.sleep(dumpIntervalMs);
-  for (const [id, later] of await dumpStacks(context)) {
-    const places = listLockWaits(earlier.get(id) ?? [], later);
-    if (places.length > 0)
-      return `${id} hangs at a lock in ${places.slice(0, maxPlaces).join(', and in ')}`;
-  }
-  return undefined;
 }

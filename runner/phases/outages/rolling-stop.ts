@@ -24,8 +24,10 @@ import { getRestartTimeoutMs } from '../../../core/cluster/world-traits.ts';
 import { mustKeepData } from '../stored-data.ts';
 import { waitForStep } from '../wait.ts';
 import { readAfterFailedCalls } from './after-failed-calls.ts';
+import { collectEvidence, listCurrentGaps } from './evidence.ts';
 import { assessFailover } from './failover-evidence.ts';
 import { whileStopped } from './late-faults.ts';
+import { oneBackOffWaitMs } from './long-wait.ts';
 import type { OutageReport } from './report.ts';
 import { sampleStates } from '../../leader-reports/idle-states.ts';
 import { demandUpdate } from './demand-update.ts';
@@ -41,8 +43,6 @@ const rejoining = { elections: 2, minMs: 1000 };
  * costs a restart and a read of every key, so the other runs stop only the leader.
  */
 const thoroughFraction = 1 / 4;
-/** The time that a whole cluster gets before a stop is repeated. It outlasts a back-off of 120 s. */
-const defaultRestMs = 130_000;
 
 /** Runs the check, and reports the first stop after which the cluster did not serve. */
 export async function readWithStoppedNodes(context: RunContext): Promise<OutageReport | undefined> {
@@ -56,9 +56,9 @@ export async function readWithStoppedNodes(context: RunContext): Promise<OutageR
     if (node !== stopped[0]) await waitForRejoin(context);
     const outage = await readWithout(context, node);
     if (outage === undefined) continue;
-    const hasSurvivedLaterStop =
-      outage.isWaitOver === true && (await survivesLaterStops(context, node));
-    return { ...outage, hasSurvivedLaterStop };
+    return outage.isWaitOver === true
+      ? { ...outage, ...(await examineStop(context, node)) }
+      : outage;
   }
   return undefined;
 }
@@ -126,6 +126,19 @@ async function readWithout(context: RunContext, node: Node): Promise<OutageRepor
   return summary === null ? undefined : { scope: 'cluster', summary };
 }
 
+/** Collects the evidence first, because the later stops restart nodes. A deadlock needs no more proof. */
+async function examineStop(
+  context: RunContext,
+  node: Node,
+): Promise<Pick<OutageReport, 'evidence' | 'hasSurvivedLaterStop'>> {
+  const evidence = await collectEvidence(context, { isLasting: true });
+  if (evidence.deadlock !== undefined) return { evidence };
+  const hasSurvivedLaterStop = await survivesLaterStops(context, node);
+  // A gap may also be the reason why a later stop has failed.
+  const gaps = [...evidence.gaps, ...(await listCurrentGaps(context))];
+  return { evidence: { ...evidence, gaps }, hasSurvivedLaterStop };
+}
+
 /** Also stops the node that leads now, because the first stop may have failed for lack of an election. */
 async function survivesLaterStops(context: RunContext, node: Node): Promise<boolean> {
   const { observer, earlyStop } = context;
@@ -147,7 +160,7 @@ async function survivesLaterStops(context: RunContext, node: Node): Promise<bool
 /** Waits through the long wait, which keeps a livelock cheap. */
 async function rest({ test, longWait }: RunContext): Promise<void> {
   if (longWait === undefined) return;
-  const restMs = test.system.traits?.recoveryTimeoutMs ?? defaultRestMs;
+  const restMs = test.system.traits?.recoveryTimeoutMs ?? oneBackOffWaitMs;
   while (longWait.elapsedMs < restMs) if (!(await longWait.extend())) return;
 }
 

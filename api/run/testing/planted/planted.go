@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -39,6 +40,7 @@ func plant(r *Raft, id int, directory string) http.Handler {
 	if defect == "late-voters" {
 		go watchVoters(r, &lacksVoters)
 	}
+	var writes sync.Mutex
 	started := time.Now()
 	var since time.Time
 	return http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
@@ -60,6 +62,13 @@ func plant(r *Raft, id int, directory string) http.Handler {
 		if request.Method == http.MethodPut && lacksVoters.Load() {
 			http.Error(w, "a voter is missing", http.StatusServiceUnavailable)
 			return
+		}
+		if defect == "failover-deadlock" && request.Method == http.MethodPut && leader == r.self {
+			writes.Lock()
+			// Only a young process keeps the lock, so the cluster would survive the same stop later.
+			if !isDue || time.Since(started) > 30*time.Second || !isPeerDown(r) {
+				writes.Unlock()
+			}
 		}
 		if id == 1 && since.IsZero() && isDue {
 			since = time.Now()
