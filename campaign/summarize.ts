@@ -136,7 +136,7 @@ function countOtherFindings(groups: readonly FindingGroup[], moreDoubts: number)
     groups.filter(({ status }) => status === wanted).length;
   const counts = [
     [countOf('doubt') + moreDoubts, 'may be a bug'],
-    [countOf('excused'), 'does not count as a bug'],
+    [countOf('excused'), 'dtest does not count as a bug'],
   ] as const;
   const parts = counts.flatMap(([kinds, meaning]) =>
     kinds === 0 ? [] : `${plural(kinds, 'kind')} of problem that ${meaning}`,

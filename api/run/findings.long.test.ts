@@ -217,7 +217,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
       workers: 1,
     });
     expect(summary.reason).toMatch(
-      /^no failure .*; also \d kinds? of problem that does not count as a bug$/,
+      /^no failure .*; also \d kinds? of problem that dtest does not count as a bug$/,
     );
     const saved = summary.otherFindings![0]!.examples.find(({ path }) => path !== null)!;
     expect(saved.reason).toMatch(/excused because .* failed with EIO in this process/);
