@@ -182,6 +182,16 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     expect(valid).toBe('valid');
   });
 
+  it('must recover in time, even if the loss of one node is excused', async () => {
+    const system = getSystem('needsOperator: true, recoveryTimeoutMs: 3000');
+    const { valid, reason } = await runWith('stuck-replica,late-writes', {
+      system,
+      nemesis: 'partition',
+    });
+    expect(reason).toMatch(/the recovery took at least .* allows 3 s/);
+    expect(valid).toBe('unknown');
+  });
+
   it('never passes with a planted defect under random faults, unless a call had failed in that process', async () => {
     const faults = ['partition', 'pause', 'kill', 'clock', 'wall-clock', 'disk:slow', 'disk:full'];
     const defects = ['panic', 'assertion', 'divergence', 'two-leaders'];

@@ -61,8 +61,7 @@ export async function recoverFromFaults(
   const isProtocol = getNodeKind(test.plan) === 'protocol';
   const found = isProtocol ? recovery.notServing : await findOutage(context, recovery);
   const outages = isProtocol ? observeProtocolOutage(found) : await observeOutages(context, found);
-  // A recovery that has never come is not also late.
-  const late = found === undefined ? (recoveryLimit?.listExceeded() ?? []) : [];
+  const late = recoveryLimit?.listExceeded(found?.scope) ?? [];
   return { ...recovery, facts, outages: [...outages, ...late] };
 }
 

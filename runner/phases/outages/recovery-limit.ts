@@ -14,14 +14,29 @@ type Context = Pick<RunContext, 'test' | 'cluster' | 'recorder'>;
 /** Returns undefined if the system declares no limit. */
 export function createRecoveryLimit(context: Context): RecoveryLimit | undefined {
   const limitMs = context.test.system.traits?.recoveryTimeoutMs;
-  return limitMs === undefined ? undefined : new DeclaredLimit(context, limitMs);
+  if (limitMs === undefined) return undefined;
+  // The outage of a single node may be excused, and must not hide that the whole cluster was late.
+  const ofCluster = new MissingTime(context, limitMs);
+  const ofAnyScope = new MissingTime(context, limitMs);
+  return {
+    add(shortfall, fromNs, toNs) {
+      ofAnyScope.add(shortfall, fromNs, toNs);
+      if (shortfall.scope === 'cluster') ofCluster.add(shortfall, fromNs, toNs);
+    },
+    listExceeded(unrecovered) {
+      if (unrecovered === 'cluster') return [];
+      const others = unrecovered === undefined ? ofAnyScope.exceeded : [];
+      return [...new Map([...others, ...ofCluster.exceeded]).values()];
+    },
+  };
 }
 
-class DeclaredLimit implements RecoveryLimit {
+/** Adds up the periods in which something was missing. */
+class MissingTime {
+  /** The recoveries that took too long, by the index of the fault event before each. */
+  readonly exceeded = new Map<number, ObservedOutage>();
   readonly #context: Context;
   readonly #limitMs: number;
-  /** The recoveries that took too long, by the index of the fault event before each. */
-  readonly #exceeded = new Map<number, ObservedOutage>();
   #seenEvents = 0;
   #faultIndex = -1;
   #countedUntilNs = -Infinity;
@@ -41,15 +56,11 @@ class DeclaredLimit implements RecoveryLimit {
     if (this.#totalNs <= this.#limitMs * 1e6) return;
     const failedCall = cluster.nodes.map((node) => node.getStart?.()?.failedCall).find(Boolean);
     const isLasting = getNodeKind(test.plan) !== 'real';
-    this.#exceeded.set(this.#faultIndex, {
+    this.exceeded.set(this.#faultIndex, {
       seen: { kind: 'outage', scope, isLasting, failedCall, hasExceededLimit: true },
       cause: 'the cluster needed longer to recover than it declares',
       summary: `the recovery took at least ${(this.#totalNs / 1e9).toFixed(1)} s, but \`recoveryTimeoutMs\` allows ${this.#limitMs / 1000} s (${what})`,
     });
-  }
-
-  listExceeded(): readonly ObservedOutage[] {
-    return [...this.#exceeded.values()];
   }
 
   /** Each stop and restart of the recovery check gives the cluster its whole time again. */

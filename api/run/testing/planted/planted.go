@@ -30,7 +30,7 @@ func plant(r *Raft, id int, directory string) http.Handler {
 		r.Unlock()
 	}
 	// With these defects, the node never campaigns.
-	if id == 1 && slices.Contains([]string{"no-quorum", "no-appends", "stuck-replica", "idle-lag", "two-leaders"}, defect) {
+	if id == 1 && slices.Contains([]string{"no-quorum", "no-appends", "stuck-replica", "idle-lag", "two-leaders"}, defects[0]) {
 		r.timeout.Stop()
 		r.timeout = time.AfterFunc(time.Hour, func() {})
 	}
@@ -53,6 +53,10 @@ func plant(r *Raft, id int, directory string) http.Handler {
 		}
 		if defect == "no-writes" && isDue && request.Method == http.MethodPut {
 			http.Error(w, fmt.Sprint("leading: ", leader == r.self), http.StatusServiceUnavailable)
+			return
+		}
+		if slices.Contains(defects, "late-writes") && isDue && request.Method == http.MethodPut && time.Since(started) < 55*time.Second {
+			http.Error(w, "later", http.StatusServiceUnavailable)
 			return
 		}
 		if defect == "writes-need-all" && request.Method == http.MethodPut && isPeerDown(r) {
@@ -84,7 +88,7 @@ func plant(r *Raft, id int, directory string) http.Handler {
 		case defect == "back-off" && time.Since(since) < 130*time.Second:
 			http.Error(w, "later", http.StatusServiceUnavailable)
 			return
-		case defect == "stuck-replica" && path == "/status":
+		case slices.Contains(defects, "stuck-replica") && path == "/status":
 			fmt.Fprintf(w, `{"leader":%q,"term":%d,"applied":0,"hash":0}`, leader, term)
 			return
 		case defect == "idle-lag" && path == "/status":
