@@ -61,8 +61,8 @@ export interface Shortfall {
 export interface RecoveryLimit {
   /** Records that something was missing throughout a period of the run's clock. */
   add(shortfall: Shortfall, fromNs: number, toNs: number): void;
-  /** `unrecovered` is the scope of an outage that has not ended. A recovery that has never come is not also late. */
-  listExceeded(unrecovered: Shortfall['scope'] | undefined): readonly ObservedOutage[];
+  /** `lastingScope` is the scope of an outage that has not ended. A recovery that has never come is not also late. */
+  listExceeded(lastingScope: Shortfall['scope'] | undefined): readonly ObservedOutage[];
 }
 
 /** The time that a healed cluster gets beyond the deadlines of the single phases, which all share it. */

@@ -23,9 +23,9 @@ export function createRecoveryLimit(context: Context): RecoveryLimit | undefined
       ofAnyScope.add(shortfall, fromNs, toNs);
       if (shortfall.scope === 'cluster') ofCluster.add(shortfall, fromNs, toNs);
     },
-    listExceeded(unrecovered) {
-      if (unrecovered === 'cluster') return [];
-      const others = unrecovered === undefined ? ofAnyScope.exceeded : [];
+    listExceeded(lastingScope) {
+      if (lastingScope === 'cluster') return [];
+      const others = lastingScope === undefined ? ofAnyScope.exceeded : [];
       return [...new Map([...others, ...ofCluster.exceeded]).values()];
     },
   };
