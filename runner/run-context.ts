@@ -61,7 +61,12 @@ export interface Shortfall {
 export interface RecoveryLimit {
   /** Records that something was missing throughout a period of the run's clock. */
   add(shortfall: Shortfall, fromNs: number, toNs: number): void;
-  /** `lastingScope` is the scope of an outage that has not ended. A recovery that has never come is not also late. */
+  /** Discards the time since the last fault, because another finding reports that outage. */
+  discardCurrent(): void;
+  /**
+   * Lists the recoveries that took too long. `lastingScope` is the scope of an outage that has not
+   * ended, which is reported by itself and therefore left out here.
+   */
   listExceeded(lastingScope: Shortfall['scope'] | undefined): readonly ObservedOutage[];
 }
 

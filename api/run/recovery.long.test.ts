@@ -18,7 +18,10 @@ interface Case {
   readonly seconds: number;
   /** The number of writes after which the symptom begins. Default: it begins with each restart. */
   readonly trigger?: number;
-  readonly fields?: Pick<SystemDefinition, 'recoveryTimeoutMs' | 'needsOperator' | 'roles'>;
+  readonly fields?: Pick<
+    SystemDefinition,
+    'recoveryTimeoutMs' | 'needsOperator' | 'mustSurvive' | 'roles'
+  >;
   readonly options?: RunOptions;
 }
 
@@ -123,6 +126,44 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a progr
       expect([run.valid, run.reason]).toEqual(['unknown', expect.stringMatching(/needsOperator/)]);
     },
   );
+
+  describe('that refuses writes after a failed sync', () => {
+    const nemesis = [
+      { fault: 'kill', at: '500ms', for: '200ms' },
+      { fault: 'disk:sync-error', at: '2s', for: '800ms' },
+    ];
+    const backOff = (seconds: number, more = {}) =>
+      simulateCase({
+        symptom: 'backs-off',
+        seconds,
+        trigger: forever,
+        fields: { recoveryTimeoutMs: 3000, ...more },
+        options: { nemesis },
+      });
+
+    it('is unknown if it recovers by itself, but later than it declares', async () => {
+      const { valid, reason } = await backOff(20);
+      expect([valid, reason]).toEqual(['unknown', expect.stringMatching(/allows 3 s.*EIO/)]);
+    });
+
+    it('is invalid if it is late and must survive that fault', async () => {
+      const { valid, reason } = await backOff(20, { mustSurvive: ['disk'] });
+      expect([valid, reason]).toEqual(['invalid', expect.stringContaining('allows 3 s')]);
+    });
+
+    it('is valid if it recovers in time', async () => {
+      const { valid, findings } = await backOff(2);
+      expect([valid, findings]).toEqual(['valid', undefined]);
+    });
+
+    it('is excused if it waits for a restart', async () => {
+      const { valid, findings } = await backOff(forever);
+      expect(findings).toMatchObject([
+        { status: 'excused', cause: 'a node needed a restart after a disk error' },
+      ]);
+      expect(valid).toBe('valid');
+    });
+  });
 
   describe('that stops serving without a fault', () => {
     const options = { nemesis: 'kill', nemesisInterval: '3s', time: '6s' };

@@ -253,13 +253,19 @@ function judgeOutage(seen: Outage, circumstances: Circumstances): Judgment {
   if (seen.hasEndedWithUpdates === true)
     return excuse('it caught up once clients wrote again, and some systems replicate only then');
   const faults = listFaults(circumstances, seen.sinceNs ?? Infinity);
-  if (seen.failedCall !== undefined && !mustSurviveDisk(circumstances))
+  const failedCall = mustSurviveDisk(circumstances) ? undefined : seen.failedCall;
+  if (failedCall !== undefined && seen.hasExceededLimit !== true)
     return seen.wasNotRestarted === true
       ? doubt('if it needs a restart then, add kill to --nemesis')
-      : excuse(`${seen.failedCall} in its process`);
+      : excuse(`${failedCall} in its process`);
   const reason = findReasonToStayDown(faults, circumstances);
   if (reason !== undefined)
     return seen.scope === 'node' ? excuse(reason) : doubt(`${reason}, so this may be intended`);
+  // A cluster that recovers late needed no restart, so nothing shows that the call is the reason.
+  if (failedCall !== undefined)
+    return doubt(
+      `${failedCall}, which may be the reason; raise \`recoveryTimeoutMs\`, or set \`mustSurvive: ['disk']\``,
+    );
   if (!seen.isLasting && (seen.hasExceededLimit === true || seen.precedesFaults === true))
     return doubt('only --world sim can rule out a slow machine as the reason');
   if (!seen.isLasting)

@@ -40,8 +40,8 @@ export async function recoverFromFaults(
   const isWorthWaiting = !isDecided && unhealed === null;
   const standstill = isWorthWaiting ? await confirmStandstill(run, main) : {};
   if (standstill.outages !== undefined) return skipRecovery(run, standstill.outages);
-  using longWait = isWorthWaiting ? new RecoveryWait(run) : undefined;
   const recoveryLimit = isWorthWaiting ? createRecoveryLimit(run) : undefined;
+  using longWait = isWorthWaiting ? new RecoveryWait({ ...run, recoveryLimit }) : undefined;
   const context = { ...run, longWait, recoveryLimit };
   const isHealed = (): boolean => unhealed === null && earlyStop.explainLostControl() === null;
   const facts = await verifyHealingIfPossible(context, unhealed);

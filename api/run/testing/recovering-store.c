@@ -2,7 +2,8 @@
 // Usage: recovering-store HOST PORT DIRECTORY SYMPTOM SECONDS TRIGGER
 //
 // The symptom lasts SECONDS. If TRIGGER is 0, it begins with each restart. Otherwise it begins once,
-// after that many writes, or reads for the symptom hangs-after-reads.
+// after that many writes, or reads for the symptom hangs-after-reads. The symptom backs-off is an
+// exception: it refuses writes after each failed sync.
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -33,14 +34,18 @@ static int shows(const char *name) {
 }
 
 static void put(int client, struct record record) {
-  if (shows("refuses-writes")) {
+  if (shows("refuses-writes") || shows("backs-off")) {
     fprintf(stderr, "the ring of slots is exhausted at key %ld\n", record.key);
     dprintf(client, "ERR no slot\n");
     return;
   }
-  if (count == MAX_RECORDS || write(journal, &record, sizeof record) < 0 || fsync(journal) < 0)
-    exit(1);
+  if (count == MAX_RECORDS || write(journal, &record, sizeof record) < 0) exit(1);
   records[count++] = record;
+  if (fsync(journal) < 0) {
+    if (strcmp(symptom, "backs-off") != 0) exit(1);
+    until_ms = read_clock_ms() + duration_ms;
+    return;
+  }
   if (count == trigger) until_ms = read_clock_ms() + duration_ms;
   dprintf(client, "OK\n");
 }

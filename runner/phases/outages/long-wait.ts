@@ -170,6 +170,7 @@ export class RecoveryWait implements LongWait, Disposable {
         cause: 'a node needed a restart after a disk error',
         summary: `the cluster had not recovered by itself, so dtest restarted ${node.id}`,
       });
+      context.recoveryLimit?.discardCurrent();
       const wait = (): Promise<void> => context.test.clock.sleep(restartDowntimeMs);
       await whileStopped(context, { node, why: 'after a disk error' }, wait);
     }

@@ -23,6 +23,10 @@ export function createRecoveryLimit(context: Context): RecoveryLimit | undefined
       ofAnyScope.add(shortfall, fromNs, toNs);
       if (shortfall.scope === 'cluster') ofCluster.add(shortfall, fromNs, toNs);
     },
+    discardCurrent() {
+      ofAnyScope.discardCurrent();
+      ofCluster.discardCurrent();
+    },
     listExceeded(lastingScope) {
       if (lastingScope === 'cluster') return [];
       const others = lastingScope === undefined ? ofAnyScope.exceeded : [];
@@ -61,6 +65,11 @@ class MissingTime {
       cause: 'the cluster needed longer to recover than it declares',
       summary: `the recovery took at least ${(this.#totalNs / 1e9).toFixed(1)} s, but \`recoveryTimeoutMs\` allows ${this.#limitMs / 1000} s (${what})`,
     });
+  }
+
+  discardCurrent(): void {
+    this.#restartAtFaults();
+    this.exceeded.delete(this.#faultIndex);
   }
 
   /** Each stop and restart of the recovery check gives the cluster its whole time again. */
