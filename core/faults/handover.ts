@@ -5,9 +5,6 @@ import type { SlowPart } from './ambush.ts';
 /** The variant of `ambush` that keeps changing the quorum of a simulated program. */
 export const handoverVariant = 'handover';
 
-/** The cause of the finding about a quorum that does not serve while the cut of a handover lasts. */
-export const stalledQuorumCause = 'a healthy, connected majority did not serve';
-
 /** The fault that one node gets at the moment of a handover. */
 export type HandoverHit = { readonly node: NodeId; readonly durationMs: number } & (
   | {

@@ -1,5 +1,6 @@
 import { type Judgment, type RunFinding, formatFinding } from '../../core/verdict/finding.ts';
 import type { JsonObject } from '../../core/json.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
 import type { Validity, Verdict } from '../../core/verdict/verdict.ts';
 import { classifyFailure, classifyReason } from '../verdict/failure-kind.ts';
 import { judge } from './judge.ts';
@@ -59,7 +60,7 @@ export function reportMissingEvidence(summary: string): RunFinding {
 
 function listMismatches({ details, parts = [] }: Verdict): RunFinding[] {
   if (typeof details?.caveat !== 'string') return parts.flatMap(listMismatches);
-  const cause = 'a cas failed although its key had the expected value';
+  const cause = signatures.falseMismatch;
   const seen = { kind: 'false-mismatch', cause, summary: details.caveat } as const;
   return [{ ...seen, ...judge(seen) }];
 }

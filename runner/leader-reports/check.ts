@@ -17,6 +17,7 @@ import type { Test } from '../test.ts';
 import { type Conflict, type Update, listConflicts, mayHaveConflicts } from './conflicts.ts';
 import { ReportLog } from './report-log.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
 
 const checker = 'leader-reports';
 
@@ -60,13 +61,13 @@ export async function checkLeaderReports(
 const descriptions = {
   'two-leaders': {
     anomaly: 'two leaders',
-    cause: 'two nodes reported that they lead the same term',
+    cause: signatures.twoLeaders,
     advice:
       'If two nodes may lead with the same number, as in one round of Paxos, report the whole ballot as the term, or no term. If they lead different groups, report `shard`.',
   },
   'diverged-replicas': {
     anomaly: 'diverged replicas',
-    cause: 'replicas diverged: one applied index had two state hashes',
+    cause: signatures.divergedReplicas,
     advice:
       'The hash must cover only replicated state, in a fixed order, and be read together with the index.',
   },

@@ -11,6 +11,7 @@ import { historyOf } from '../../core/history/history.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { RunWarning } from '../../core/run/run.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
 import { findExpectedExit } from '../findings/expected-exits.ts';
 import {
   type JudgedVerdict,
@@ -172,7 +173,7 @@ function sortLines(
     if (typeof assertion === 'object') {
       const { message, location = where } = assertion;
       report(
-        `an assertion failed: ${message}`,
+        signatures.failedAssertion(message),
         `failed assertion on ${node}: ${message} (${location})`,
       );
     }
@@ -182,7 +183,7 @@ function sortLines(
     if (crash !== undefined) return isViolation(crash) ? line : '';
     const isDefect = reportsDefect(text) || findException()?.isRuntimeError === true;
     if (name !== undefined && isUnhandled(line)) {
-      const cause = `a node logged a ${name}: ${classifyLogLine(text)}`;
+      const cause = signatures.loggedFailure(name, classifyLogLine(text));
       return report(cause, `${node} logged a ${name} ${where}: ${text}`, isDefect) ? line : '';
     }
     if (findExpectedExit(seen, options) === undefined)

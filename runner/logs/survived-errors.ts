@@ -5,6 +5,7 @@
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { RunWarning } from '../../core/run/run.ts';
 import type { RunFinding } from '../../core/verdict/finding.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
 import { judge } from '../findings/judge.ts';
 import type { Circumstances, ObservedOutage } from '../findings/observation.ts';
 import { classifyLogLine } from '../verdict/failure-kind.ts';
@@ -74,7 +75,7 @@ function createFinding(
   return {
     kind,
     node,
-    cause: `a node stopped serving after a runtime error: ${classifyLogLine(line)}`,
+    cause: signatures.stoppedAfterRuntimeError(classifyLogLine(line)),
     summary: `${node} stopped serving after a runtime error ${where}: ${line}`,
     atNs: origin.latestNs,
     ...judge({ kind, node, lines: [line], manner: 'defect', ...origin }, options),

@@ -1,6 +1,7 @@
 import type { Cluster } from '../../core/cluster/cluster.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import { worldTraits, getNodeKind } from '../../core/cluster/world-traits.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
 import { verifyHealing } from '../faults/healing.ts';
 import { type Recovery, checkRecovery, readBack, shouldRestart } from './recovery.ts';
 import { detectSplitBrain } from './split-brain.ts';
@@ -14,7 +15,6 @@ import { listFailure, finishPhase, unfinished } from './outcomes.ts';
 import type { ObservedOutage } from '../findings/observation.ts';
 import { createRecoveryLimit } from './outages/recovery-limit.ts';
 import { confirmStandstill, type StandstillContext } from '../standstill/confirm.ts';
-import { standstillCause } from '../standstill/report.ts';
 import { isRunViolated } from '../live-check.ts';
 
 /** The state of the cluster after the faults. */
@@ -77,7 +77,7 @@ async function skipRecovery(
   return {
     phases: {
       healing: finishPhase(null),
-      resume: finishPhase(standstillCause),
+      resume: finishPhase(signatures.clusterStandstill),
       finalReads: unfinished,
     },
     settling: isPremature ? { outcome: 'interrupted', afterMs: 0, polls: 0 } : undefined,

@@ -15,6 +15,7 @@ import { hasQuiescence } from '../../core/cluster/cluster.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { getNodeKind, getRestartTimeoutMs } from '../../core/cluster/world-traits.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
 import { findLeader, listLeaders } from '../observer.ts';
 import type { RunContext } from '../run-context.ts';
 import { splitByShard } from '../shards.ts';
@@ -62,7 +63,7 @@ function describeLag(lagging: readonly Lag[]): string {
   return lagging.map(({ description }) => description).join('; ');
 }
 
-const cause = 'a replica did not catch up after all faults were healed';
+const cause = signatures.replicaBehind;
 const pollIntervalMs = 250;
 /**
  * Clients write again after this many polls (5 s). Sooner writes would hide a replica that cannot
@@ -136,7 +137,7 @@ export async function waitForAppliedTargets(
 function observeIdleLag(lag: string): ObservedOutage {
   return {
     seen: { kind: 'outage', scope: 'node', isLasting: false, hasEndedWithUpdates: true },
-    cause: 'a replica did not catch up while the healed cluster was idle',
+    cause: signatures.idleReplicaBehind,
     summary: `a replica still lagged after the healed cluster had been idle for ${(pollsPerUpdate * pollIntervalMs) / 1000} s (${lag})`,
   };
 }

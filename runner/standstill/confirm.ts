@@ -1,11 +1,12 @@
 import { getNodeKind, recoveryStepMs } from '../../core/cluster/world-traits.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
 import type { ObservedOutage } from '../findings/observation.ts';
 import type { MainPhase } from '../phases/main-phase.ts';
 import { RecoveryWait } from '../phases/outages/long-wait.ts';
 import { observeOutages } from '../phases/outages/report.ts';
 import type { StartedCluster } from '../phases/start-cluster.ts';
 import { type ResumeResult, resumeWorkload } from '../phases/resume.ts';
-import { addEvidence, listExchanges, standstillCause } from './report.ts';
+import { addEvidence, listExchanges } from './report.ts';
 import { type Standstill, getStandstillLimitMs } from './service-tracker.ts';
 import type { WatchContext } from './watch.ts';
 
@@ -54,7 +55,7 @@ export async function confirmStandstill(
   await workers.awaitLateResponses(AbortSignal.abort());
   const seconds = Math.round(measureMs(found) / 1000);
   const { op = 'operation', node, sinceNs } = found;
-  const cause = node === undefined ? standstillCause : 'a node stopped serving without a fault';
+  const cause = node === undefined ? signatures.clusterStandstill : signatures.nodeStandstill;
   const symptom = node === undefined ? `no ${op} succeeded` : `${node} answered no request`;
   const summary = `${cause}: from ${(sinceNs / 1e9).toFixed(1)} s on, ${symptom} for ${seconds} s`;
   const startNs = test.clock.nowNs() - measureMs(found) * 1e6;

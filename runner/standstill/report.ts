@@ -15,8 +15,7 @@ import type { OutageError } from '../clients/unused-keys.ts';
 import type { ClusterContext } from '../run-context.ts';
 import { listIncarnationSpans } from '../verdict/incarnation-spans.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
-
-export const standstillCause = 'the cluster stopped serving without a fault';
+import { signatures } from '../../core/verdict/signatures.ts';
 
 const maxSuccesses = 3;
 const maxResponses = 5;
@@ -143,8 +142,8 @@ export async function observeFailedSearch(
       isLasting: getNodeKind(test.plan) !== 'real',
       gaps: incarnations.flatMap(({ gaps = [] }) => gaps),
     },
-    cause: standstillCause,
-    summary: `${standstillCause}: while dtest looked for unused keys, no read succeeded for ${Math.round(durationMs / 1000)} s`,
+    cause: signatures.clusterStandstill,
+    summary: `${signatures.clusterStandstill}: while dtest looked for unused keys, no read succeeded for ${Math.round(durationMs / 1000)} s`,
   };
   const successes = reads.filter(({ outcome }) => outcome.phase === 'ok').map(describeSuccess);
   const startNs = test.clock.nowNs() - durationMs * 1e6;

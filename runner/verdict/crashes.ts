@@ -6,6 +6,7 @@ import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { StackFrame } from '../../core/simulation/stacks.ts';
 import type { Judgment, RunFinding } from '../../core/verdict/finding.ts';
 import { type FaultKinds, getEvidence } from '../../core/faults/fault-evidence.ts';
+import { signalDescriptions, signatures } from '../../core/verdict/signatures.ts';
 import { type FaultWindow, covers } from '../faults/fault-windows.ts';
 import {
   type UncaughtException,
@@ -326,15 +327,6 @@ function toFinding({ judgment, seen, ...crash }: JudgedCrash): RunFinding {
   };
 }
 
-const signalDescriptions: Readonly<Record<string, string>> = {
-  SIGSEGV: 'a segmentation fault',
-  SIGBUS: 'a bus error',
-  SIGFPE: 'an arithmetic error',
-  SIGILL: 'an illegal instruction',
-  SIGTRAP: 'a trap',
-  SIGABRT: 'an abort',
-};
-
 /** Returns a text that is the same for all crashes with one cause. */
 function classifyCrash(crash: Crash): string {
   const { cause, log, stack = [] } = crash;
@@ -345,14 +337,14 @@ function classifyCrash(crash: Crash): string {
     const hasMessage =
       hasException ||
       (isAbort(crash) && (reportsFailedAssertion(cause) || findFirstError([cause]) !== undefined));
-    if (!hasMessage) return `${signal} in ${crashing}`;
+    if (!hasMessage) return signatures.fatalSignal(signal, crashing);
   }
   const place = findThrowingFunction(log);
   // The last line before a signal is whatever the node happened to log.
   const hasLastWords = crash.signal === null && !isHardwareFault(crash);
   const isAnnounced = (hasLastWords || hasException) && cause !== '';
   const reason = isAnnounced ? classifyLogLine(cause) : describeCrashKind(crash);
-  return `a node crashed${place === undefined ? '' : ` in ${place}`}: ${reason}`;
+  return signatures.crash(reason, place);
 }
 
 /** Says how a node ended, as in `exited with code 1`. */

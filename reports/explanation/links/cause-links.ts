@@ -3,11 +3,12 @@
 // Campaigns tell bugs apart by this link, so it must be the same in most runs of one bug, whatever other
 // faults are active. Each rule therefore asks for a connection that chance seldom makes, and without one
 // there is no link. The story also shows weaker connections, which `links.ts` adds.
-import { isHandover, stalledQuorumCause } from '../../../core/faults/handover.ts';
+import { isHandover } from '../../../core/faults/handover.ts';
 import { getFaultAction } from '../../../core/faults/fault-action.ts';
 import { type FaultSpan, isActiveWithin } from '../../../core/faults/fault-spans.ts';
 import { type Operation, findRespondingNode } from '../../../core/history/history.ts';
 import type { CauseLink, FaultLink, FaultRelation } from '../../../core/verdict/cause.ts';
+import { signatures } from '../../../core/verdict/signatures.ts';
 import { isRead } from '../../evidence/accesses.ts';
 import { visitOperations } from '../../evidence/witness.ts';
 import { type Scene, findSymptom, getEndNs } from '../scene.ts';
@@ -134,7 +135,7 @@ function linkFailedStart(
 
 /** The cut of the last handover has lasted for the whole outage. */
 function linkStalledQuorum({ finding, scene }: Evidence): FaultLink | undefined {
-  if (finding?.cause !== stalledQuorumCause) return undefined;
+  if (finding?.cause !== signatures.stalledQuorum) return undefined;
   const span = scene.faults.findLast(({ name, variant = '' }) =>
     isHandover({ kind: name, variant }),
   );

@@ -15,6 +15,7 @@ import { type LongWait, type RunContext, getCircumstances } from '../../run-cont
 import { findLastFault, whileStopped } from './late-faults.ts';
 import { LivelockThrottle, countEvents } from './livelock-throttle.ts';
 import { getNodeKind } from '../../../core/cluster/world-traits.ts';
+import { signatures } from '../../../core/verdict/signatures.ts';
 import type { ObservedOutage } from '../../findings/observation.ts';
 
 /**
@@ -159,7 +160,7 @@ export class RecoveryWait implements LongWait, Disposable {
         this.outages.push({
           ...where,
           seen: { ...seen, wasNotRestarted: true },
-          cause: 'a node stopped serving after a disk error',
+          cause: signatures.stoppedAfterDiskError,
           summary: `the cluster did not recover by itself after a ${failedCall} on ${node.id}`,
         });
         continue;
@@ -167,7 +168,7 @@ export class RecoveryWait implements LongWait, Disposable {
       this.outages.push({
         ...where,
         seen,
-        cause: 'a node needed a restart after a disk error',
+        cause: signatures.restartAfterDiskError,
         summary: `the cluster had not recovered by itself, so dtest restarted ${node.id}`,
       });
       context.recoveryLimit?.discardCurrent();

@@ -6,6 +6,7 @@
 // itself needs, as for reading a thousand keys, therefore never counts against the cluster.
 import { getNodeKind } from '../../../core/cluster/world-traits.ts';
 import { isFaultEvent } from '../../../core/history/event.ts';
+import { signatures } from '../../../core/verdict/signatures.ts';
 import type { ObservedOutage } from '../../findings/observation.ts';
 import type { RecoveryLimit, RunContext, Shortfall } from '../../run-context.ts';
 
@@ -62,7 +63,7 @@ class MissingTime {
     const isLasting = getNodeKind(test.plan) !== 'real';
     this.exceeded.set(this.#faultIndex, {
       seen: { kind: 'outage', scope, isLasting, failedCall, hasExceededLimit: true },
-      cause: 'the cluster needed longer to recover than it declares',
+      cause: signatures.lateRecovery,
       summary: `the recovery took at least ${(this.#totalNs / 1e9).toFixed(1)} s, but \`recoveryTimeoutMs\` allows ${this.#limitMs / 1000} s (${what})`,
     });
   }

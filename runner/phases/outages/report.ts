@@ -8,6 +8,7 @@ import { sampleWithoutStandbys } from '../../standbys.ts';
 import { isViolation } from '../../verdict/crashes.ts';
 import { covers } from '../../faults/fault-windows.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
+import { signatures } from '../../../core/verdict/signatures.ts';
 import { mayLoseNodes } from '../readiness.ts';
 import { classifyReason } from '../../verdict/failure-kind.ts';
 import { type OutageEvidence, collectEvidence } from './evidence.ts';
@@ -29,8 +30,8 @@ export interface OutageReport extends Pick<
 }
 
 const causes = {
-  cluster: 'the cluster did not recover after all faults were healed',
-  node: 'a node did not recover after all faults were healed',
+  cluster: signatures.clusterNotRecovered,
+  node: signatures.nodeNotRecovered,
 };
 
 /** Lists the outages that have ended with dtest's help, and then the one that has not. */
@@ -87,7 +88,7 @@ async function examineOutage(
   };
   return {
     seen,
-    cause: deadlock === undefined ? cause : 'a node hangs at a lock that is never released',
+    cause: deadlock === undefined ? cause : signatures.deadlock,
     summary:
       deadlock === undefined ? summary + describeSlowLinks(context) : `${deadlock}; ${summary}`,
     ...(stacks.length > 0 && { log: stacks }),

@@ -21,6 +21,7 @@ import { isSettledByMajority } from '../../observer.ts';
 import type { RunContext } from '../../run-context.ts';
 import { readKeysOnEveryNode } from '../key-reads.ts';
 import { getRestartTimeoutMs } from '../../../core/cluster/world-traits.ts';
+import { signatures } from '../../../core/verdict/signatures.ts';
 import { mustKeepData } from '../stored-data.ts';
 import { waitForStep } from '../wait.ts';
 import { readAfterFailedCalls } from './after-failed-calls.ts';
@@ -115,7 +116,7 @@ async function readWithout(context: RunContext, node: Node): Promise<OutageRepor
     if (symptom === null) return undefined;
     const seconds = Math.round((context.longWait?.elapsedMs ?? 0) / 1000);
     return {
-      cause: 'the cluster did not recover from the loss of one node',
+      cause: signatures.lossOfOneNode,
       summary: `${seconds} s after ${node.id} alone was stopped, the other nodes ${symptom}`,
       isWaitOver: context.longWait?.isOver === true,
       isFailoverUnclear: failover === 'unclear',

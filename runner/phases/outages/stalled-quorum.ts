@@ -6,8 +6,8 @@
 // the two apart: if the same nodes serve after a restart, they were enough, and were only stuck.
 import { hasQuiescence } from '../../../core/cluster/cluster.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
-import { stalledQuorumCause } from '../../../core/faults/handover.ts';
 import type { QuorumCut } from '../../../core/faults/run-control.ts';
+import { signatures } from '../../../core/verdict/signatures.ts';
 import type { QuorumProgress } from '../../faults/quorum-progress.ts';
 import type { ObservedOutage } from '../../findings/observation.ts';
 import type { RunContext } from '../../run-context.ts';
@@ -48,7 +48,7 @@ async function waitForUpdate(
   const seconds = Math.round(longWait.elapsedMs / 1000);
   const outages = await observeOutages(context, {
     scope: 'cluster',
-    cause: stalledQuorumCause,
+    cause: signatures.stalledQuorum,
     summary: `with ${outside.join(' and ')} cut off, ${quorum.join(' and ')} were running and connected, but acknowledged no update for ${seconds} s (the last error on ${error})`,
   });
   return outages.at(-1);

@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import { signalDescriptions, signatures } from './signatures.ts';
+
+const texts = Object.entries(signatures).map(([name, each]) => [
+  name,
+  typeof each === 'string' ? each : each('A', 'B'),
+]);
+
+// Update this snapshot only to add an entry. Bug files of users contain these texts.
+it('signatures keep the text that bug files contain', () => {
+  expect({ ...Object.fromEntries(texts), ...signalDescriptions }).toMatchInlineSnapshot(`
+    {
+      "SIGABRT": "an abort",
+      "SIGBUS": "a bus error",
+      "SIGFPE": "an arithmetic error",
+      "SIGILL": "an illegal instruction",
+      "SIGSEGV": "a segmentation fault",
+      "SIGTRAP": "a trap",
+      "clusterNotRecovered": "the cluster did not recover after all faults were healed",
+      "clusterStandstill": "the cluster stopped serving without a fault",
+      "crash": "a node crashed in B: A",
+      "deadlock": "a node hangs at a lock that is never released",
+      "divergedReplicas": "replicas diverged: one applied index had two state hashes",
+      "failedAssertion": "an assertion failed: A",
+      "falseMismatch": "a cas failed although its key had the expected value",
+      "fatalSignal": "A in B",
+      "idleReplicaBehind": "a replica did not catch up while the healed cluster was idle",
+      "lateRecovery": "the cluster needed longer to recover than it declares",
+      "loggedFailure": "a node logged a A: B",
+      "lossOfOneNode": "the cluster did not recover from the loss of one node",
+      "nodeNotRecovered": "a node did not recover after all faults were healed",
+      "nodeStandstill": "a node stopped serving without a fault",
+      "replicaBehind": "a replica did not catch up after all faults were healed",
+      "restartAfterDiskError": "a node needed a restart after a disk error",
+      "stalledQuorum": "a healthy, connected majority did not serve",
+      "stoppedAfterDiskError": "a node stopped serving after a disk error",
+      "stoppedAfterRuntimeError": "a node stopped serving after a runtime error: A",
+      "twoLeaders": "two nodes reported that they lead the same term",
+    }
+  `);
+});
+
+it('no two signatures are equal', () => {
+  expect(new Set(texts.map(([, text]) => text)).size).toBe(texts.length);
+});

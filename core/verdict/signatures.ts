@@ -1,0 +1,44 @@
+// A signature names a kind of finding, whatever its nodes, values and times. Signatures are saved with
+// results, and projects commit them in their bug files, so an entry must never be reworded: a known bug
+// would be reported as new, and a regression test would stop recognizing its bug. Add entries instead.
+// The functions complete a signature with text of the user's program.
+
+export const signatures = {
+  // Wrong results that no checker reports.
+  twoLeaders: 'two nodes reported that they lead the same term',
+  divergedReplicas: 'replicas diverged: one applied index had two state hashes',
+  falseMismatch: 'a cas failed although its key had the expected value',
+
+  // Outages.
+  clusterStandstill: 'the cluster stopped serving without a fault',
+  nodeStandstill: 'a node stopped serving without a fault',
+  stalledQuorum: 'a healthy, connected majority did not serve',
+  clusterNotRecovered: 'the cluster did not recover after all faults were healed',
+  nodeNotRecovered: 'a node did not recover after all faults were healed',
+  lateRecovery: 'the cluster needed longer to recover than it declares',
+  lossOfOneNode: 'the cluster did not recover from the loss of one node',
+  replicaBehind: 'a replica did not catch up after all faults were healed',
+  idleReplicaBehind: 'a replica did not catch up while the healed cluster was idle',
+  stoppedAfterDiskError: 'a node stopped serving after a disk error',
+  restartAfterDiskError: 'a node needed a restart after a disk error',
+  deadlock: 'a node hangs at a lock that is never released',
+
+  // Failures of a process.
+  crash: (reason: string, place?: string): string =>
+    `a node crashed${place === undefined ? '' : ` in ${place}`}: ${reason}`,
+  fatalSignal: (signal: string, place: string): string => `${signal} in ${place}`,
+  failedAssertion: (message: string): string => `an assertion failed: ${message}`,
+  loggedFailure: (name: string, message: string): string => `a node logged a ${name}: ${message}`,
+  stoppedAfterRuntimeError: (message: string): string =>
+    `a node stopped serving after a runtime error: ${message}`,
+} as const;
+
+/** The first part of `signatures.fatalSignal`. */
+export const signalDescriptions: Readonly<Record<string, string>> = {
+  SIGSEGV: 'a segmentation fault',
+  SIGBUS: 'a bus error',
+  SIGFPE: 'an arithmetic error',
+  SIGILL: 'an illegal instruction',
+  SIGTRAP: 'a trap',
+  SIGABRT: 'an abort',
+};
