@@ -6,6 +6,7 @@ import { type RunContext, getCircumstances } from '../run-context.ts';
 import { minUptimeMs } from '../verdict/incarnation-spans.ts';
 import { type Crash, isViolation } from '../verdict/crashes.ts';
 import { classifyLogLine } from '../verdict/failure-kind.ts';
+import { getRecoveryPolicy } from '../recovery-policy.ts';
 
 const pollIntervalMs = 250;
 /**
@@ -69,8 +70,7 @@ export async function recoverWithRestarts(context: RunContext): Promise<string |
 async function isHopeless({ id }: Node, context: RunContext): Promise<boolean> {
   const { test, cluster, recorder } = context;
   if (await hasCrashed([id], context)) return true;
-  // A declared time to recover is never shortened.
-  if (test.system.traits?.recoveryTimeoutMs !== undefined) return false;
+  if (!getRecoveryPolicy(test).abandonsFailingNode) return false;
   const exits = await findExits(getCircumstances(context), cluster.nodes, recorder.nowNs);
   const failed = exits.filter((exit) => exit.node === id && exit.failedAfterHealing === true);
   const last = failed.at(-1);

@@ -11,7 +11,7 @@ import { getNodeKind } from '../../core/cluster/world-traits.ts';
 import { LogSamples } from '../standstill/log-onset.ts';
 import type { StartedCluster } from './start-cluster.ts';
 import { getStandstillLimitMs } from '../standstill/service-tracker.ts';
-import { defaultVirtualWaitMs } from './outages/long-wait.ts';
+import { defaultVirtualWaitMs } from '../recovery-policy.ts';
 import { observeFailedSearch } from '../standstill/report.ts';
 
 /** Clients that are ready to send the workload. */

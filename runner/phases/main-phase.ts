@@ -23,6 +23,7 @@ import { getRestartTimeoutMs, getNodeKind } from '../../core/cluster/world-trait
 import { addEchoReads, createRunControl } from './run-control.ts';
 import { hasQuiescence } from '../../core/cluster/cluster.ts';
 import { StandstillWatch, type WatchContext } from '../standstill/watch.ts';
+import { getRecoveryPolicy } from '../recovery-policy.ts';
 
 export interface MainPhase {
   /** When the main phase ended, in nanoseconds of the run's clock. */
@@ -163,19 +164,12 @@ async function moveClients(
 }
 
 /**
- * The background faults end this long after the main phase. If they went on, a correct system whose
- * links keep losing heartbeats could be blamed for an outage.
- */
-const calmAfterMs = 5000;
-
-/**
  * Stops the seed's background loss, reordering and stalls early in the recovery period. A protocol
  * guarantees progress only once messages arrive in time (Dwork, Lynch and Stockmeyer 1988).
  */
-function stabilizeNetwork({ test: { clock, system }, cluster }: RunContext): void {
-  // A declared time to recover assumes a healthy network from its start.
-  const delayMs = system.traits?.recoveryTimeoutMs === undefined ? calmAfterMs : 0;
-  if (hasQuiescence(cluster)) clock.after(delayMs, () => cluster.calm());
+function stabilizeNetwork({ test, cluster }: RunContext): void {
+  const { calmAfterMs } = getRecoveryPolicy(test);
+  if (hasQuiescence(cluster)) test.clock.after(calmAfterMs, () => cluster.calm());
 }
 
 /** Reports each operation to the trackers, which use it to time faults. */
@@ -209,7 +203,7 @@ function createTrackers({
       visibility: getVisibilityOptions(plan, workload, start),
       deadlineMs: Math.max(
         getRestartTimeoutMs(plan.world, system.traits),
-        system.traits?.recoveryTimeoutMs ?? 0,
+        getRecoveryPolicy(test).minProgressWaitMs,
       ),
     }),
     updates: new UpdatesInFlight({ clock, nowNs, reads }),

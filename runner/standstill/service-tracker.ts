@@ -16,6 +16,7 @@ import {
 } from '../../core/history/event.ts';
 import { isError } from '../../core/history/reason.ts';
 import type { Test } from '../test.ts';
+import { getRecoveryPolicy } from '../recovery-policy.ts';
 
 export interface Standstill {
   /** Present if only this kind of operation fails. */
@@ -53,12 +54,9 @@ const abandonedAfterMs = 3000;
  */
 export const minWholeShare = 0.8;
 
-/** Longer than an election or a collection of garbage, and short enough to wait for at a terminal. */
-const minLastingMs = 15_000;
-
 /** Returns for how long a standstill must last to be reported. */
-export function getStandstillLimitMs({ plan, system }: Pick<Test, 'plan' | 'system'>): number {
-  return Math.max(minLastingMs, 2 * plan.timeoutMs, system.traits?.recoveryTimeoutMs ?? 0);
+export function getStandstillLimitMs(test: Pick<Test, 'plan' | 'system'>): number {
+  return Math.max(getRecoveryPolicy(test).minStandstillMs, 2 * test.plan.timeoutMs);
 }
 
 export class ServiceTracker {

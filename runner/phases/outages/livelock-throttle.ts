@@ -8,6 +8,7 @@
 // a livelock, so the nodes first get a budget of work at full speed. The links are also fast again
 // as soon as an operation succeeds, and for one sample after each slow period.
 import type { RunContext } from '../../run-context.ts';
+import { getRecoveryPolicy } from '../../recovery-policy.ts';
 
 /** The throttle counts the events of the simulator in samples of this length. */
 const sampleMs = 200;
@@ -57,9 +58,9 @@ export class LivelockThrottle implements Disposable {
     const { ok, info } = context.recorder.counts;
     this.#context = context;
     this.#spareEvents = Math.max(catchUp.minEvents, catchUp.eventsPerOperation * (ok + info));
-    // A declared time to recover assumes the usual links.
-    const isDeclared = context.test.system.traits?.recoveryTimeoutMs !== undefined;
-    if (!isDeclared && context.cluster.network.setExtraDelay !== undefined) this.#takeSample();
+    const { throttlesLivelock } = getRecoveryPolicy(context.test);
+    if (throttlesLivelock && context.cluster.network.setExtraDelay !== undefined)
+      this.#takeSample();
   }
 
   [Symbol.dispose](): void {

@@ -17,15 +17,8 @@ import { LivelockThrottle, countEvents } from './livelock-throttle.ts';
 import { getNodeKind } from '../../../core/cluster/world-traits.ts';
 import { signatures } from '../../../core/verdict/signatures.ts';
 import type { ObservedOutage } from '../../findings/observation.ts';
+import { getRecoveryPolicy, oneBackOffWaitMs } from '../../recovery-policy.ts';
 
-/**
- * Five times the longest back-off of TCP and of gRPC, which is 120 s. With a shorter wait, a
- * correct program whose reconnects have backed off during a long partition would be called invalid.
- * A longer one costs CPU time in every run that has a real outage.
- */
-export const defaultVirtualWaitMs = 600_000;
-/** The shortest wait that outlasts one such back-off. */
-export const oneBackOffWaitMs = 130_000;
 /**
  * A cluster that has this many simulator events without load is hardly backing off, and is costly
  * to simulate. It gets a shorter wait, which still outlasts one back-off of 120 s. With a lower
@@ -46,7 +39,6 @@ const fastAttempt = { elections: 3, minMs: 3000 };
 const minPauseMs = 2000;
 const restartDowntimeMs = 200;
 
-/** A simulated program gets a long wait by default, and a real one only if its file asks for it. */
 export class RecoveryWait implements LongWait, Disposable {
   readonly outages: ObservedOutage[] = [];
   wasCutShort = false;
@@ -60,15 +52,12 @@ export class RecoveryWait implements LongWait, Disposable {
   #fastAttemptNs = -Infinity;
 
   constructor(context: RunContext, isViolated = (): Promise<boolean> => isRunViolated(context)) {
-    const { plan, system } = context.test;
     this.#context = context;
     this.#isViolated = isViolated;
     this.#startNs = context.recorder.nowNs();
     this.#startEvents = countEvents(context);
     this.#throttle = new LivelockThrottle(context);
-    this.#totalMs =
-      system.traits?.recoveryTimeoutMs ??
-      (getNodeKind(plan) === 'program' ? defaultVirtualWaitMs : 0);
+    this.#totalMs = getRecoveryPolicy(context.test).longWaitMs;
   }
 
   get elapsedMs(): number {
@@ -131,11 +120,11 @@ export class RecoveryWait implements LongWait, Disposable {
 
   /**
    * Slow links lower the rate of events, so a livelock also counts if they have held it back for
-   * half of the wait. A declared `recoveryTimeoutMs` is never shortened.
+   * half of the wait.
    */
   #isLivelock(): boolean {
     const { test, recorder } = this.#context;
-    if (test.system.traits?.recoveryTimeoutMs !== undefined) return false;
+    if (!getRecoveryPolicy(test).throttlesLivelock) return false;
     const waitedMs = (recorder.nowNs() - this.#startNs) / 1e6;
     const events = countEvents(this.#context) - this.#startEvents;
     this.#hasLivelock ||=

@@ -9,12 +9,13 @@ import { isFaultEvent } from '../../../core/history/event.ts';
 import { signatures } from '../../../core/verdict/signatures.ts';
 import type { ObservedOutage } from '../../findings/observation.ts';
 import type { RecoveryLimit, RunContext, Shortfall } from '../../run-context.ts';
+import { getRecoveryPolicy } from '../../recovery-policy.ts';
 
 type Context = Pick<RunContext, 'test' | 'cluster' | 'recorder'>;
 
 /** Returns undefined if the system declares no limit. */
 export function createRecoveryLimit(context: Context): RecoveryLimit | undefined {
-  const limitMs = context.test.system.traits?.recoveryTimeoutMs;
+  const { limitMs } = getRecoveryPolicy(context.test);
   if (limitMs === undefined) return undefined;
   // The outage of a single node may be excused, and must not hide that the whole cluster was late.
   const ofCluster = new MissingTime(context, limitMs);

@@ -28,7 +28,7 @@ import { readAfterFailedCalls } from './after-failed-calls.ts';
 import { collectEvidence, listCurrentGaps } from './evidence.ts';
 import { assessFailover } from './failover-evidence.ts';
 import { whileStopped } from './late-faults.ts';
-import { oneBackOffWaitMs } from './long-wait.ts';
+import { getRecoveryPolicy } from '../../recovery-policy.ts';
 import type { OutageReport } from './report.ts';
 import { sampleStates } from '../../leader-reports/idle-states.ts';
 import { demandUpdate } from './demand-update.ts';
@@ -161,8 +161,8 @@ async function survivesLaterStops(context: RunContext, node: Node): Promise<bool
 /** Waits through the long wait, which keeps a livelock cheap. */
 async function rest({ test, longWait }: RunContext): Promise<void> {
   if (longWait === undefined) return;
-  const restMs = test.system.traits?.recoveryTimeoutMs ?? oneBackOffWaitMs;
-  while (longWait.elapsedMs < restMs) if (!(await longWait.extend())) return;
+  const { backOffMs } = getRecoveryPolicy(test);
+  while (longWait.elapsedMs < backOffMs) if (!(await longWait.extend())) return;
 }
 
 /** A node may respond before it has caught up. The loss of the next one would then be a second fault. */
