@@ -91,8 +91,8 @@ describe('node logs', () => {
       log('n1', `0.000000 | [dtest] started\n${labeled}6.000000 | [dtest] started\n`);
       const seen = {
         kind: 'outage',
-        scope: 'node',
-        isLasting: false,
+        form: 'after-disk-error',
+        wasRestarted: true,
         failedCall: 'a sync failed',
       } as const;
       const outages = [{ seen, ...where, cause: 'a stall', summary: 'a stall' }];

@@ -29,7 +29,8 @@ const crash = observeExit().seen;
 const defect = observeExit({ code: 128 + 11 }).seen;
 const untimed = { ...crash, earliestNs: -Infinity, latestNs: Infinity };
 const goBusError = 'fatal error: fault\n[signal SIGBUS: bus error]\n\ngoroutine 1 [running]:';
-const outage = { kind: 'outage', scope: 'node', isLasting: true } as const;
+const outage = { kind: 'outage', form: 'after-healing', scope: 'node', wait: 'outlasted' } as const;
+const afterStop = { ...outage, form: 'after-stop', isFailoverUnclear: false } as const;
 
 it.each<[string, Observation, string, beginS: number, string]>([
   ['a crash', crash, 'disk:slow', 9, 'violation'],
@@ -77,10 +78,22 @@ it.each<[string, Observation, string, beginS: number, string]>([
     9,
     'doubt',
   ],
-  ['an outage in real time', { ...outage, isLasting: false }, 'kill', 1, 'doubt'],
+  ['an outage in real time', { ...outage, wait: 'inconclusive' }, 'kill', 1, 'doubt'],
   ['an outage', outage, 'wall-clock', 1, 'doubt'],
-  ['an outage that needed a failover', { ...outage, isFailoverUnclear: true }, 'kill', 1, 'doubt'],
-  ['an outage that did not recur', { ...outage, hasSurvivedLaterStop: true }, 'kill', 1, 'doubt'],
+  [
+    'an outage that needed a failover',
+    { ...afterStop, isFailoverUnclear: true },
+    'kill',
+    1,
+    'doubt',
+  ],
+  [
+    'an outage that did not recur',
+    { ...afterStop, hasSurvivedLaterStop: true },
+    'kill',
+    1,
+    'doubt',
+  ],
   ['a deadlock', { ...outage, isDeadlock: true }, 'wall-clock', 1, 'violation'],
   ['an outage of the whole cluster', { ...outage, scope: 'cluster' }, 'wipe', 1, 'doubt'],
 ])('judges %s (case %#)', (...[, seen, fault, beginS, status]) => {

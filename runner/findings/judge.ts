@@ -16,10 +16,15 @@ import { findExpectedExit } from './expected-exits.ts';
 import type {
   Circumstances,
   Divergence,
+  LateRecovery,
   Observation,
   Outage,
+  OutageAfterDiskError,
+  OutageOccasion,
+  OutageScope,
   ProcessFailure,
   TwoLeaders,
+  UnendedOutage,
 } from './observation.ts';
 
 const violation: Judgment = { status: 'violation' };
@@ -52,7 +57,7 @@ export function judge(seen: Observation, circumstances: Circumstances = noCircum
     case 'diverged-replicas':
       return excuseByLostData(seen, circumstances) ?? judgeDivergence(seen, circumstances);
     case 'outage':
-      return allowForGaps(seen, judgeOutage(seen, circumstances));
+      return judgeOutage(seen, circumstances);
     case 'possible-consequence':
       // dtest restarts a node after a crash, which a real machine might never have needed.
       return seen.latestNs < seen.crashNs ? violation : doubt('the crash may be the reason');
@@ -196,7 +201,7 @@ export function listNewGaps({
 }
 
 /** Turns a judgment other than an excuse into a doubt if the simulator may be to blame. */
-function allowForGaps(seen: ProcessFailure | Outage, judgment: Judgment): Judgment {
+function allowForGaps(seen: ProcessFailure | UnendedOutage, judgment: Judgment): Judgment {
   const gaps = listNewGaps(seen);
   return judgment.status === 'excused' || gaps.length === 0 ? judgment : doubt(blameGaps(gaps));
 }
@@ -244,49 +249,111 @@ function judgeDivergence(
   );
 }
 
-/**
- * Judges an outage after healing. It is a violation only if nothing explains it and it has
- * outlasted the whole wait in virtual time. On real processes, an overloaded machine looks the same
- * as a cluster that hangs, so `isLasting` is never set there.
- */
 function judgeOutage(seen: Outage, circumstances: Circumstances): Judgment {
-  if (seen.hasEndedWithUpdates === true)
-    return excuse('it caught up once clients wrote again, and some systems replicate only then');
-  const faults = listFaults(circumstances, seen.sinceNs ?? Infinity);
-  const failedCall = mustSurviveDisk(circumstances) ? undefined : seen.failedCall;
-  if (failedCall !== undefined && seen.hasExceededLimit !== true)
-    return seen.wasNotRestarted === true
-      ? doubt('if it needs a restart then, add kill to --nemesis')
-      : excuse(`${failedCall} in its process`);
-  const reason = findReasonToStayDown(faults, circumstances);
-  if (reason !== undefined)
-    return seen.scope === 'node' ? excuse(reason) : doubt(`${reason}, so this may be intended`);
+  switch (seen.form) {
+    case 'idle-lag':
+      return excuse('it caught up once clients wrote again, and some systems replicate only then');
+    case 'after-disk-error':
+      return judgeOutageAfterDiskError(seen, circumstances);
+    case 'late-recovery':
+      return judgeLateRecovery(seen, circumstances);
+    case 'standstill':
+    case 'after-healing':
+    case 'after-stop':
+    case 'after-handover':
+      return allowForGaps(seen, judgeUnendedOutage(seen, circumstances));
+  }
+}
+
+/** Returns the excuse that a node would have for staying down from now on. */
+export function findExcuseToStayDown(circumstances: Circumstances): string | undefined {
+  return findReasonToStayDown(listFaults(circumstances, Infinity), circumstances);
+}
+
+const doubtSlowMachine = doubt('only --world sim can rule out a slow machine as the reason');
+const doubtShortWait = doubt('if the system needs longer, set `recoveryTimeoutMs` in its file');
+
+function judgeOutageAfterDiskError(
+  { failedCall, wasRestarted }: OutageAfterDiskError,
+  circumstances: Circumstances,
+): Judgment {
+  if (mustSurviveDisk(circumstances)) {
+    const faults = listFaults(circumstances, Infinity);
+    return explainStayingDown('node', faults, circumstances) ?? doubtShortWait;
+  }
+  return wasRestarted
+    ? excuse(`${failedCall} in its process`)
+    : doubt('if it needs a restart then, add kill to --nemesis');
+}
+
+function judgeLateRecovery(seen: LateRecovery, circumstances: Circumstances): Judgment {
+  const faults = listFaults(circumstances, Infinity);
+  const explained = explainStayingDown(seen.scope, faults, circumstances);
+  if (explained !== undefined) return explained;
   // A cluster that recovers late needed no restart, so nothing shows that the call is the reason.
-  if (failedCall !== undefined)
+  if (seen.failedCall !== undefined && !mustSurviveDisk(circumstances))
     return doubt(
-      `${failedCall}, which may be the reason; raise \`recoveryTimeoutMs\`, or set \`mustSurvive: ['disk']\``,
+      `${seen.failedCall}, which may be the reason; raise \`recoveryTimeoutMs\`, or set \`mustSurvive: ['disk']\``,
     );
-  if (!seen.isLasting && (seen.hasExceededLimit === true || seen.precedesFaults === true))
-    return doubt('only --world sim can rule out a slow machine as the reason');
-  if (!seen.isLasting)
-    return doubt('if the system needs longer, set `recoveryTimeoutMs` in its file');
-  // A majority that does not serve even after a restart may no longer be one, by the system's own
-  // rules. But a bug that is stored on disk looks the same, so the cut is no excuse.
-  if (seen.mayNeedOtherNodes === true)
-    return doubt(
-      'if the system changes its own members, or has nodes that do not vote, use --nemesis all,-ambush:handover',
-    );
-  if (seen.isFailoverUnclear === true)
-    return doubt("if the system fails over, declare `leaderReports: { term: 'election' }`");
-  // The restart between the two stops may also have cured a bug, so the second one is no excuse.
-  if (seen.hasSurvivedLaterStop === true)
-    return doubt(
-      'it survived the same stop later; if a node votes only some time after its return, let `ready` wait for that',
-    );
-  // A timer may have been set while the clock was wrong.
+  if (!seen.isSimulated) return doubtSlowMachine;
+  return doubtClockJump(faults) ?? violation;
+}
+
+/**
+ * An outage is a violation only if nothing explains it and it has outlasted the whole wait in
+ * virtual time. On real processes, an overloaded machine looks the same as a cluster that hangs.
+ */
+function judgeUnendedOutage(seen: UnendedOutage, circumstances: Circumstances): Judgment {
+  const sinceNs = seen.form === 'after-healing' ? seen.sinceNs : undefined;
+  const faults = listFaults(circumstances, sinceNs ?? Infinity);
+  const explained = explainStayingDown(seen.scope, faults, circumstances);
+  if (explained !== undefined) return explained;
+  if (seen.wait !== 'outlasted')
+    return seen.form === 'standstill' ? doubtSlowMachine : doubtShortWait;
+  const ofClock = seen.isDeadlock === true ? undefined : doubtClockJump(faults);
+  return doubtDemand(seen) ?? ofClock ?? violation;
+}
+
+/** Returns a doubt if dtest may have asked for more than the system claims. */
+function doubtDemand(occasion: OutageOccasion): Judgment | undefined {
+  switch (occasion.form) {
+    case 'standstill':
+    case 'after-healing':
+      return undefined;
+    case 'after-handover':
+      // A majority that does not serve even after a restart may no longer be one, by the system's own
+      // rules. But a bug that is stored on disk looks the same, so the cut is no excuse.
+      if (occasion.hasServedAfterRestart) return undefined;
+      return doubt(
+        'if the system changes its own members, or has nodes that do not vote, use --nemesis all,-ambush:handover',
+      );
+    case 'after-stop':
+      if (occasion.isFailoverUnclear)
+        return doubt("if the system fails over, declare `leaderReports: { term: 'election' }`");
+      // The restart between the two stops may also have cured a bug, so the second one is no excuse.
+      if (occasion.hasSurvivedLaterStop !== true) return undefined;
+      return doubt(
+        'it survived the same stop later; if a node votes only some time after its return, let `ready` wait for that',
+      );
+  }
+}
+
+/** A timer may have been set while the clock was wrong. */
+function doubtClockJump(faults: readonly InjectedFault[]): Judgment | undefined {
   const jump = faults.find((fault) => fault.assumption !== undefined && isOfClock(fault));
-  if (jump === undefined || seen.isDeadlock === true) return violation;
+  if (jump === undefined) return undefined;
   return doubt(`${nameFault(jump)} may be the reason; set \`mustSurvive: ['${jump.fault}']\``);
+}
+
+/** A reason to stay down excuses a node, but not the whole cluster. */
+function explainStayingDown(
+  scope: OutageScope,
+  faults: readonly InjectedFault[],
+  circumstances: Circumstances,
+): Judgment | undefined {
+  const reason = findReasonToStayDown(faults, circumstances);
+  if (reason === undefined) return undefined;
+  return scope === 'node' ? excuse(reason) : doubt(`${reason}, so this may be intended`);
 }
 
 function findReasonToStayDown(

@@ -100,36 +100,80 @@ export interface Divergence extends Contradiction {
 }
 
 /** Before any fault, or after all were healed, the cluster or some of its nodes did not serve or catch up. */
-export interface Outage {
+export type Outage = UnendedOutage | LateRecovery | IdleLag | OutageAfterDiskError;
+
+/** `node` if the rest of the cluster served. */
+export type OutageScope = 'cluster' | 'node';
+
+/** An outage that was still there when dtest stopped waiting. */
+export type UnendedOutage = OutageOccasion & {
   readonly kind: 'outage';
-  /** `node` if the rest of the cluster served. */
-  readonly scope: 'cluster' | 'node';
-  /** Whether it outlasted the time that the cluster had, in virtual time, where no machine is slow. */
-  readonly isLasting: boolean;
-  /** When a node was first seen to be down although no fault was active, if it never came back. */
-  readonly sinceNs?: number | undefined;
-  /** The gaps of the simulator that the latest processes of the nodes have met. */
-  readonly gaps?: readonly Gap[];
-  /** Whether dtest had stopped one node, without knowing that the system is meant to serve then. */
-  readonly isFailoverUnclear?: boolean | undefined;
-  /** Whether the cluster served without that node when dtest stopped it again, after a rest. */
-  readonly hasSurvivedLaterStop?: boolean | undefined;
-  /** Whether a minority was still cut off, and nothing has shown that the other nodes are enough. */
-  readonly mayNeedOtherNodes?: boolean;
+  readonly scope: OutageScope;
+  /**
+   * - `outlasted`: it outlasted the time that the cluster had, in virtual time, where no machine is slow.
+   * - `inconclusive`: the nodes are real, or the wait or the failed attempts were too short to rule out chance.
+   * - `cut-short`: dtest gave up waiting, because the run was invalid already.
+   */
+  readonly wait: 'outlasted' | 'inconclusive' | 'cut-short';
   /** Whether threads wait for a lock that is never released. */
   readonly isDeadlock?: boolean;
+  /** The gaps of the simulator that the latest processes of the nodes have met. */
+  readonly gaps?: readonly Gap[];
+};
+
+/** When dtest waited in vain, with what is known only on that occasion. */
+export type OutageOccasion = Standstill | AfterHealing | AfterStop | AfterHandover;
+
+/** It began before any fault, so none was injected. */
+interface Standstill {
+  readonly form: 'standstill';
+}
+
+interface AfterHealing {
+  readonly form: 'after-healing';
+  /** When a node was first seen to be down although no fault was active, if it never came back. */
+  readonly sinceNs?: number;
+}
+
+/** The recovery check had stopped one node. */
+interface AfterStop {
+  readonly form: 'after-stop';
+  /** Whether it is unknown that the system is meant to serve then. */
+  readonly isFailoverUnclear: boolean;
+  /** Whether the cluster served without that node when dtest stopped it again, after a rest. */
+  readonly hasSurvivedLaterStop?: boolean;
+}
+
+/** A minority was still cut off. */
+interface AfterHandover {
+  readonly form: 'after-handover';
+  /** Whether the majority served once dtest had restarted it, which shows that it needs no other node. */
+  readonly hasServedAfterRestart: boolean;
+}
+
+/** An outage that has ended, but only after the time that the system declares. */
+export interface LateRecovery {
+  readonly kind: 'outage';
+  readonly form: 'late-recovery';
+  readonly scope: OutageScope;
+  readonly isSimulated: boolean;
   /** A call that a fault had made fail in a process that still runs. */
   readonly failedCall?: string | undefined;
-  /** Whether that process was left running, so that it is unknown what a restart would do. */
-  readonly wasNotRestarted?: boolean;
-  /** Whether it began before any fault, so that none was injected. */
-  readonly precedesFaults?: boolean;
-  /** Whether it has ended, but only after the time that the system declares. */
-  readonly hasExceededLimit?: boolean;
-  /** Whether dtest gave up waiting, because the run was invalid already. */
-  readonly wasCutShort?: boolean;
-  /** Whether it was the lag of an idle replica, which further updates have ended. */
-  readonly hasEndedWithUpdates?: boolean;
+}
+
+/** The lag of an idle replica, which further updates have ended. */
+interface IdleLag {
+  readonly kind: 'outage';
+  readonly form: 'idle-lag';
+}
+
+/** The cluster did not recover while a process ran in which a fault had made a call fail. */
+export interface OutageAfterDiskError {
+  readonly kind: 'outage';
+  readonly form: 'after-disk-error';
+  readonly failedCall: string;
+  /** False if the process was left running, so that it is unknown what a restart would do. */
+  readonly wasRestarted: boolean;
 }
 
 /** An outage that has yet to be judged, with what its finding will say. */
@@ -143,7 +187,7 @@ export function isAtStandstill({
 }: {
   readonly outages?: readonly ObservedOutage[] | undefined;
 }): boolean {
-  return outages.some(({ seen }) => seen.precedesFaults === true);
+  return outages.some(({ seen }) => seen.form === 'standstill');
 }
 
 /** A violation in a run in which a node crashed, possibly because of a gap in the simulator. */

@@ -136,7 +136,7 @@ export async function waitForAppliedTargets(
 
 function observeIdleLag(lag: string): ObservedOutage {
   return {
-    seen: { kind: 'outage', scope: 'node', isLasting: false, hasEndedWithUpdates: true },
+    seen: { kind: 'outage', form: 'idle-lag' },
     cause: signatures.idleReplicaBehind,
     summary: `a replica still lagged after the healed cluster had been idle for ${(pollsPerUpdate * pollIntervalMs) / 1000} s (${lag})`,
   };

@@ -6,7 +6,7 @@ import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { NodeStatus } from '../../core/cluster/node-status.ts';
 import { getRestartTimeoutMs } from '../../core/cluster/world-traits.ts';
 import { type Observer, isSettled, isSettledByMajority, observe } from '../observer.ts';
-import { judge } from '../findings/judge.ts';
+import { findExcuseToStayDown } from '../findings/judge.ts';
 import { type RunContext, getCircumstances } from '../run-context.ts';
 import {
   adviceOnStandbys,
@@ -126,8 +126,7 @@ export async function waitForReadiness(
 
 /** Whether a node would have an excuse for staying down, so that the phases go on without it. */
 export function mayLoseNodes(context: Pick<RunContext, 'test' | 'recorder' | 'start'>): boolean {
-  const seen = { kind: 'outage', scope: 'node', isLasting: false } as const;
-  return judge(seen, getCircumstances(context)).status === 'excused';
+  return findExcuseToStayDown(getCircumstances(context)) !== undefined;
 }
 
 /** How long the nodes are polled after each pause of a long wait. */

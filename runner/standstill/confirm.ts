@@ -63,6 +63,7 @@ export async function confirmStandstill(
   const isWaitOver = kind === 'protocol' ? !earlyStop.signal.aborted : longWait?.isOver === true;
   const report = {
     scope: node === undefined ? 'cluster' : 'node',
+    occasion: { form: 'standstill' },
     cause,
     summary,
     isWaitOver,

@@ -120,7 +120,6 @@ export async function addEvidence(
       : `${logged.node} then logged "${logged.message}" in line ${logged.line} of nodes/${logged.node}/node.log`;
   return {
     ...outage,
-    seen: { ...outage.seen, precedesFaults: true },
     summary: symptom === undefined ? outage.summary : `${outage.summary}; ${symptom}`,
     standstill: { ...exchanges, ...(logged && { logged }) },
   };
@@ -138,8 +137,9 @@ export async function observeFailedSearch(
   const outage: ObservedOutage = {
     seen: {
       kind: 'outage',
+      form: 'standstill',
       scope: 'cluster',
-      isLasting: getNodeKind(test.plan) !== 'real',
+      wait: getNodeKind(test.plan) === 'real' ? 'inconclusive' : 'outlasted',
       gaps: incarnations.flatMap(({ gaps = [] }) => gaps),
     },
     cause: signatures.clusterStandstill,

@@ -66,7 +66,7 @@ function judgeOutage(
   { seen, ...described }: ObservedOutage,
   circumstances: Circumstances,
 ): RunFinding {
-  if (seen.wasCutShort === true)
+  if ('wait' in seen && seen.wait === 'cut-short')
     return reportMissingEvidence(
       `${described.summary}; after a violation, dtest did not wait longer`,
     );
@@ -74,7 +74,12 @@ function judgeOutage(
 }
 
 function observeFailure(summary: string): ObservedOutage {
-  const seen = { kind: 'outage', scope: 'cluster', isLasting: true } as const;
+  const seen = {
+    kind: 'outage',
+    form: 'after-healing',
+    scope: 'cluster',
+    wait: 'outlasted',
+  } as const;
   return { seen, cause: `liveness: ${classifyReason(summary)}`, summary };
 }
 

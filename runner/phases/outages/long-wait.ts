@@ -85,7 +85,10 @@ export class RecoveryWait implements LongWait, Disposable {
     const isOver = this.isOver;
     const isTimeUp = this.#isTimeUp();
     if (isTimeUp) this.#fastAttemptNs = recorder.nowNs();
-    if (isOver || this.outages.some(({ seen }) => seen.wasNotRestarted === true)) return false;
+    const needsRestart = this.outages.some(
+      ({ seen }) => seen.form === 'after-disk-error' && !seen.wasRestarted,
+    );
+    if (isOver || needsRestart) return false;
     meter.say(`waiting up to ${this.#totalMs / 1000} s for the cluster to recover`);
     this.#throttle.isSuspended = isTimeUp;
     const pauseMs = this.#getPauseMs();
@@ -142,13 +145,18 @@ export class RecoveryWait implements LongWait, Disposable {
     for (const node of context.cluster.nodes) {
       const failedCall = node.getStart?.()?.failedCall;
       if (failedCall === undefined) continue;
-      const seen = { kind: 'outage', scope: 'node', isLasting: false, failedCall } as const;
+      const seen = {
+        kind: 'outage',
+        form: 'after-disk-error',
+        failedCall,
+        wasRestarted: true,
+      } as const;
       if (judge(seen, getCircumstances(context)).status !== 'excused') continue;
       const where = { node: node.id, atNs: context.recorder.nowNs() };
       if (!expectsRestarts(context)) {
         this.outages.push({
           ...where,
-          seen: { ...seen, wasNotRestarted: true },
+          seen: { ...seen, wasRestarted: false },
           cause: signatures.stoppedAfterDiskError,
           summary: `the cluster did not recover by itself after a ${failedCall} on ${node.id}`,
         });

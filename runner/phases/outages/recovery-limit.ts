@@ -61,9 +61,9 @@ class MissingTime {
     this.#countedUntilNs = toNs;
     if (this.#totalNs <= this.#limitMs * 1e6) return;
     const failedCall = cluster.nodes.map((node) => node.getStart?.()?.failedCall).find(Boolean);
-    const isLasting = getNodeKind(test.plan) !== 'real';
+    const isSimulated = getNodeKind(test.plan) !== 'real';
     this.exceeded.set(this.#faultIndex, {
-      seen: { kind: 'outage', scope, isLasting, failedCall, hasExceededLimit: true },
+      seen: { kind: 'outage', form: 'late-recovery', scope, isSimulated, failedCall },
       cause: signatures.lateRecovery,
       summary: `the recovery took at least ${(this.#totalNs / 1e9).toFixed(1)} s, but \`recoveryTimeoutMs\` allows ${this.#limitMs / 1000} s (${what})`,
     });

@@ -1,7 +1,7 @@
 // Collects the facts about the first outage of a run: whether it lasted for the whole wait, and
 // what the processes show about it (evidence.ts). `verdict/liveness.ts` has it judged.
 import { getNodeKind } from '../../../core/cluster/world-traits.ts';
-import type { Outage, ObservedOutage } from '../../findings/observation.ts';
+import type { ObservedOutage, OutageOccasion, OutageScope } from '../../findings/observation.ts';
 import { findExits } from '../../monitor.ts';
 import { type RunContext, getCircumstances } from '../../run-context.ts';
 import { sampleWithoutStandbys } from '../../standbys.ts';
@@ -14,10 +14,10 @@ import { classifyReason } from '../../verdict/failure-kind.ts';
 import { type OutageEvidence, collectEvidence } from './evidence.ts';
 
 /** How a healed cluster failed to serve. */
-export interface OutageReport extends Pick<
-  Outage,
-  'scope' | 'sinceNs' | 'isFailoverUnclear' | 'hasSurvivedLaterStop'
-> {
+export interface OutageReport {
+  readonly scope: OutageScope;
+  /** Default: after healing. */
+  readonly occasion?: OutageOccasion;
   readonly summary: string;
   /** Default: that of its scope. */
   readonly cause?: string;
@@ -34,6 +34,8 @@ const causes = {
   node: signatures.nodeNotRecovered,
 };
 
+const afterHealing = { form: 'after-healing' } as const;
+
 /** Lists the outages that have ended with dtest's help, and then the one that has not. */
 export async function observeOutages(
   context: RunContext,
@@ -44,13 +46,9 @@ export async function observeOutages(
   const outage = found ?? (await findMissingNodes(context));
   if (outage === undefined) return ended;
   if (longWait?.wasCutShort === true) {
-    const seen = {
-      kind: 'outage',
-      scope: outage.scope,
-      isLasting: false,
-      wasCutShort: true,
-    } as const;
-    return [...ended, { seen, cause: causes[outage.scope], summary: outage.summary }];
+    const { scope, occasion = afterHealing, summary } = outage;
+    const seen = { kind: 'outage', ...occasion, scope, wait: 'cut-short' } as const;
+    return [...ended, { seen, cause: causes[scope], summary }];
   }
   if (await isDownAfterCrash(context)) return ended;
   const { isWaitOver = longWait?.isOver === true, isPersistent = true } = outage;
@@ -63,7 +61,7 @@ export async function observeOutages(
 export function observeProtocolOutage(found: OutageReport | undefined): readonly ObservedOutage[] {
   if (found?.isPersistent !== true) return [];
   const { scope, summary } = found;
-  const seen = { kind: 'outage', scope, isLasting: true } as const;
+  const seen = { kind: 'outage', ...afterHealing, scope, wait: 'outlasted' } as const;
   return [{ seen, cause: `recovery: ${classifyReason(summary)}`, summary }];
 }
 
@@ -72,17 +70,14 @@ async function examineOutage(
   outage: OutageReport,
   isLasting: boolean,
 ): Promise<ObservedOutage> {
-  const { scope, sinceNs, isFailoverUnclear, hasSurvivedLaterStop } = outage;
-  const { summary, cause = causes[scope] } = outage;
+  const { scope, occasion = afterHealing, summary, cause = causes[scope] } = outage;
   const { stacks, deadlock, gaps } =
     outage.evidence ?? (await collectEvidence(context, { isLasting }));
-  const seen: Outage = {
+  const seen: ObservedOutage['seen'] = {
     kind: 'outage',
+    ...occasion,
     scope,
-    sinceNs,
-    isLasting,
-    isFailoverUnclear,
-    hasSurvivedLaterStop,
+    wait: isLasting ? 'outlasted' : 'inconclusive',
     isDeadlock: deadlock !== undefined,
     gaps,
   };
@@ -112,9 +107,10 @@ async function findMissingNodes(context: RunContext): Promise<OutageReport | und
   });
   const missing = Object.keys(statuses).filter((node) => statuses[node] === null);
   if (missing.length === 0) return undefined;
+  const sinceNs = Math.min(...missing.map((node) => findSilenceNs(node, context)));
   return {
     scope: 'node',
-    sinceNs: Math.min(...missing.map((node) => findSilenceNs(node, context))),
+    occasion: { ...afterHealing, sinceNs },
     summary: `${missing.join(', ')} did not respond at the end of the run`,
   };
 }

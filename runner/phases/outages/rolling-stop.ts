@@ -57,9 +57,7 @@ export async function readWithStoppedNodes(context: RunContext): Promise<OutageR
     if (node !== stopped[0]) await waitForRejoin(context);
     const outage = await readWithout(context, node);
     if (outage === undefined) continue;
-    return outage.isWaitOver === true
-      ? { ...outage, ...(await examineStop(context, node)) }
-      : outage;
+    return outage.isWaitOver === true ? examineStop(context, node, outage) : outage;
   }
   return undefined;
 }
@@ -119,7 +117,7 @@ async function readWithout(context: RunContext, node: Node): Promise<OutageRepor
       cause: signatures.lossOfOneNode,
       summary: `${seconds} s after ${node.id} alone was stopped, the other nodes ${symptom}`,
       isWaitOver: context.longWait?.isOver === true,
-      isFailoverUnclear: failover === 'unclear',
+      occasion: { form: 'after-stop', isFailoverUnclear: failover === 'unclear' } as const,
     };
   });
   if (outage !== undefined) return { ...outage, scope: 'cluster' };
@@ -131,13 +129,20 @@ async function readWithout(context: RunContext, node: Node): Promise<OutageRepor
 async function examineStop(
   context: RunContext,
   node: Node,
-): Promise<Pick<OutageReport, 'evidence' | 'hasSurvivedLaterStop'>> {
+  outage: OutageReport,
+): Promise<OutageReport> {
+  const { occasion } = outage;
+  if (occasion?.form !== 'after-stop') return outage;
   const evidence = await collectEvidence(context, { isLasting: true });
-  if (evidence.deadlock !== undefined) return { evidence };
+  if (evidence.deadlock !== undefined) return { ...outage, evidence };
   const hasSurvivedLaterStop = await survivesLaterStops(context, node);
   // A gap may also be the reason why a later stop has failed.
   const gaps = [...evidence.gaps, ...(await listCurrentGaps(context))];
-  return { evidence: { ...evidence, gaps }, hasSurvivedLaterStop };
+  return {
+    ...outage,
+    occasion: { ...occasion, hasSurvivedLaterStop },
+    evidence: { ...evidence, gaps },
+  };
 }
 
 /** Also stops the node that leads now, because the first stop may have failed for lack of an election. */

@@ -28,12 +28,15 @@ export async function findStalledQuorum(
   // Progress is due only while messages arrive in time.
   if (hasQuiescence(run.cluster)) run.cluster.calm();
   const outage = await waitForUpdate(run, cut);
-  if (outage?.seen.isLasting !== true) return undefined;
+  if (outage?.seen.form !== 'after-handover' || outage.seen.wait !== 'outlasted') return undefined;
   const isCured = !ended.aborted && (await servesAfterRestart(run, cut));
   if (ended.aborted) return undefined;
-  return isCured
-    ? { ...outage, summary: `${outage.summary}; they did once dtest had restarted them` }
-    : { ...outage, seen: { ...outage.seen, mayNeedOtherNodes: true } };
+  if (!isCured) return outage;
+  return {
+    ...outage,
+    seen: { ...outage.seen, hasServedAfterRestart: true },
+    summary: `${outage.summary}; they did once dtest had restarted them`,
+  };
 }
 
 async function waitForUpdate(
@@ -48,6 +51,7 @@ async function waitForUpdate(
   const seconds = Math.round(longWait.elapsedMs / 1000);
   const outages = await observeOutages(context, {
     scope: 'cluster',
+    occasion: { form: 'after-handover', hasServedAfterRestart: false },
     cause: signatures.stalledQuorum,
     summary: `with ${outside.join(' and ')} cut off, ${quorum.join(' and ')} were running and connected, but acknowledged no update for ${seconds} s (the last error on ${error})`,
   });
