@@ -1,3 +1,4 @@
+import type { Clock } from '../core/time/clock.ts';
 import type { FaultLoop } from './faults/fault-loop.ts';
 import type { Observer } from './observer.ts';
 import type { Recorder } from './recorder.ts';
@@ -20,7 +21,7 @@ const intervalMs = 500;
 
 /** Creates the reporter of a run's phase, operation counts and throughput. */
 export function createProgressMeter(
-  { clock, plan }: Test,
+  { clock, plan, world }: Test,
   { onProgress }: RunListener,
 ): ProgressMeter {
   if (onProgress === undefined) {
@@ -33,7 +34,7 @@ export function createProgressMeter(
   let message: string | undefined;
   let last = { timeNs: startNs, ok: 0 };
   let opsPerSecond = 0;
-  let ended = new AbortController();
+  let stopRepeating = (): void => undefined;
 
   const report = (): void => {
     const timeNs = clock.nowNs();
@@ -58,25 +59,30 @@ export function createProgressMeter(
     };
     onProgress(progress);
   };
-  const repeat = async (signal: AbortSignal): Promise<void> => {
-    while (!signal.aborted) {
-      report();
-      await clock.sleep(intervalMs, signal);
-    }
-  };
   return {
     enter(next, given) {
       phase = next;
       parts = given;
       message = undefined;
-      ended.abort();
-      ended = new AbortController();
-      void repeat(ended.signal);
+      stopRepeating();
+      // A timer would be an event of a simulation, whose run must not depend on who watches it.
+      stopRepeating = world.time?.observe?.(intervalMs, report) ?? repeatWithTimer(clock, report);
+      report();
     },
     say(text) {
       message = text;
       report();
     },
-    [Symbol.dispose]: () => ended.abort(),
+    [Symbol.dispose]: () => stopRepeating(),
   };
+}
+
+/** Returns a function that ends the repetition. */
+function repeatWithTimer(clock: Clock, act: () => void): () => void {
+  const repeat = (): void => {
+    cancel = clock.after(intervalMs, repeat);
+    act();
+  };
+  let cancel = clock.after(intervalMs, repeat);
+  return () => cancel();
 }

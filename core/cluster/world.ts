@@ -12,6 +12,11 @@ export interface VirtualTime {
   readonly clock: Clock;
   /** @internal Counts the events so far. */
   events?(): number;
+  /**
+   * @internal Calls an observer whenever the interval has passed, until the returned function is called.
+   * Unlike a timer, it is no event, so the run is the same without it.
+   */
+  observe?(intervalMs: number, observer: () => void): () => void;
   /** Advances time until the work is done. The work must await only timers of this clock. */
   run<Result>(work: () => Promise<Result>): Promise<Result>;
 }

@@ -19,6 +19,20 @@ describe('virtual time', () => {
     ]);
   });
 
+  it('calls an observer at its interval, without an event', async () => {
+    const time = createSimulation();
+    const seenMs: number[] = [];
+    const stop = time.observe(25, () => void seenMs.push(time.nowNs() / 1e6));
+    await time.run(async () => {
+      for (let step = 1; step <= 10; step++) {
+        await time.clock.sleep(10);
+        if (step === 7) stop();
+      }
+    });
+    expect(seenMs).toEqual([30, 60]);
+    expect(time.events()).toBe(10);
+  });
+
   it('does not advance until all promise chains have run', async () => {
     const time = createSimulation();
     const seen: number[] = [];

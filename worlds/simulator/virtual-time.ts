@@ -1,6 +1,7 @@
 import { withSleep } from '../../core/time/clock.ts';
 import type { VirtualTime } from '../../core/cluster/world.ts';
 import { createEventQueue } from './event-queue.ts';
+import { Observers } from './observers.ts';
 import type { Trace } from './trace.ts';
 
 /**
@@ -11,6 +12,7 @@ export interface Simulation extends VirtualTime {
   readonly nowNs: () => number;
   /** Returns the number of events processed so far. */
   readonly events: () => number;
+  observe(intervalMs: number, observer: () => void): () => void;
   /** An optional observer of everything that happens. */
   readonly trace: Trace | undefined;
   /** See `SimulationOptions`. */
@@ -61,6 +63,7 @@ export function createSimulation({
   const queue = createEventQueue();
   const ready = createActionQueue();
   const resources = new DisposableStack();
+  const observers = new Observers();
   let nowNs = 0;
   let events = 0;
   /** Whether promise callbacks may be pending. */
@@ -94,6 +97,8 @@ export function createSimulation({
     trace?.event(events, nowNs);
     event.act();
     ready.doAll();
+    // An observer may abort the run.
+    if (observers.callIfDue(nowNs)) hasPendingPromises = true;
     if (queue.size() > maxPendingEvents) {
       throw new Error(`expected at most ${maxPendingEvents} pending events, got ${queue.size()}`);
     }
@@ -103,6 +108,7 @@ export function createSimulation({
     clock: withSleep({ nowNs: () => nowNs, after: (delayMs, act) => timer(delayMs * 1e6, act) }),
     nowNs: () => nowNs,
     events: () => events,
+    observe: (intervalMs, act) => observers.add(nowNs, intervalMs * 1e6, act),
     trace,
     isUnoptimized,
     after,
