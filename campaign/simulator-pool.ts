@@ -22,6 +22,12 @@ const interruptionGraceMs = 1500;
 /** Heap limit per thread in megabytes. A run needs tens of megabytes. */
 const heapMb = 1024;
 
+/**
+ * Each run of a program loads its system file anew, and Node.js never frees a module. With more runs, a
+ * thread may run out of memory. With fewer, the compilation of dtest's own code begins to cost time.
+ */
+const maxProgramRunsPerThread = 500;
+
 export interface SimulationJob {
   /** A plan for the `sim` world. */
   readonly plan: Plan;
@@ -134,12 +140,14 @@ function describeTaskFailure(answer: TaskOutcome): string {
     : `expected another kind of response, got ${answer.kind}`;
 }
 
-/** Creates a handle for one worker thread, which is replaced if it dies or times out. */
+/** Creates a handle for one worker thread, which is replaced if it dies, times out or is old. */
 function createThread(): Thread {
   let worker: Worker | null = null;
+  let programRuns = 0;
   const end = async (): Promise<void> => {
     const own = worker;
     worker = null;
+    programRuns = 0;
     await own?.terminate();
   };
   return {
@@ -151,7 +159,8 @@ function createThread(): Thread {
         resourceLimits: { maxOldGenerationSizeMb: heapMb },
       });
       const answer = await runTask(worker, task, interrupted);
-      if (['died', 'overdue', 'abandoned'].includes(answer.kind)) await end();
+      const isOld = task.plan.hasOpaqueNodes === true && ++programRuns >= maxProgramRunsPerThread;
+      if (isOld || ['died', 'overdue', 'abandoned'].includes(answer.kind)) await end();
       return { answer, wallMs: performance.now() - startMs };
     },
   };

@@ -30,6 +30,7 @@ import { defaultEnvironment } from '../../worlds/simulator/environment.ts';
 import { createSimulatedWorld } from '../../worlds/simulator/world.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import type { Parts } from '../registry/parts.ts';
+import { renewParts } from '../registry/renew-parts.ts';
 import { createTest } from './create-test.ts';
 import { followSimulation } from './follow-simulation.ts';
 import {
@@ -163,7 +164,8 @@ async function measure(
   const { name, settings } = parts.system;
   discoverInSettings(settings, plan.settings);
   const world = createSimulatedWorld();
-  const test = createTest({ plan, parts, world, keep: false }, { runId: 'measured', workDir: '' });
+  const request = { plan, parts: await renewParts(plan, parts), world, keep: false };
+  const test = createTest(request, { runId: 'measured', workDir: '' });
   const directory = getMeasurementDirectory(plan);
   const logsPath = join(directory, 'nodes');
   onNote?.(`starting ${name} to measure it; logs in ${logsPath}`);

@@ -11,6 +11,7 @@ import { createSimulatedWorld } from '../../worlds/simulator/world.ts';
 import { addCauses } from './add-causes.ts';
 import { createTest } from './create-test.ts';
 import { type Parts, getNemeses, loadParts } from '../registry/parts.ts';
+import { renewParts } from '../registry/renew-parts.ts';
 import type { NodeLog } from '../../checkers/log-patterns.ts';
 import type { CoveredBlocks } from '../../core/simulation/code-coverage.ts';
 import { collectGoals } from '../../runner/logs/assertions.ts';
@@ -49,7 +50,7 @@ export async function simulate(
   plan: Plan,
   { parts, listener = {}, trace, isUnoptimized = false, onThrow }: SimulateOptions = {},
 ): Promise<SimulationResult> {
-  const found = parts ?? (await loadParts(plan));
+  const found = await renewParts(plan, parts ?? (await loadParts(plan)));
   const world = createSimulatedWorld({ trace, isUnoptimized }, onThrow);
   const { time, reached } = world;
   const test = createTest(

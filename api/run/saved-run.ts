@@ -32,6 +32,7 @@ import { addCauses } from '../plan/add-causes.ts';
 import { createChecker } from '../plan/checker-options.ts';
 import { describeMachine } from '../machine-facts.ts';
 import { type Parts, getNemeses, loadParts } from '../registry/parts.ts';
+import { renewParts } from '../registry/renew-parts.ts';
 import { findDebugMoment } from '../../reports/debug-command.ts';
 import { findCounterexample } from '../../reports/evidence/witness.ts';
 import type { WithStatusSamples, WithTimeline } from '../../reports/records.ts';
@@ -146,9 +147,10 @@ export async function recordRun(
   request: RunRequest,
   listener: RunListener,
 ): Promise<ExecutedRun & { readonly run: Run & WithStatusSamples }> {
-  const { parts, rerun } = request;
+  const { rerun } = request;
   // A replayed plan has the hash of the program that first ran it.
-  const plan = { ...request.plan, ...planProgram(parts.system, request.plan.world) };
+  const plan = { ...request.plan, ...planProgram(request.parts.system, request.plan.world) };
+  const parts = await renewParts(plan, request.parts);
   registerSecrets(plan, parts);
   const startedAt = new Date();
   const name = `${plan.workload}-${toFileName(plan.system)}`;
@@ -193,7 +195,9 @@ export async function recordRun(
   };
   const { execution, results: checked } = await evaluateDespiteError(
     (onRecorded) =>
-      executeIntoDirectory(directory, request, { ...listener, onRecorded }).catch(abort),
+      executeIntoDirectory(directory, { ...request, parts }, { ...listener, onRecorded }).catch(
+        abort,
+      ),
     evaluate,
   );
   const saved = describeTest();

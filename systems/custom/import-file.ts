@@ -1,11 +1,17 @@
 import { readFileSync } from 'node:fs';
-import { registerHooks } from 'node:module';
+import { type LoadFnOutput, registerHooks } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { entryUrl } from '../../core/entry-point.ts';
 import { isObject } from '../../core/json.ts';
 import type { System } from '../../core/system/system.ts';
 
 const dtestUrl = entryUrl('index.ts').href;
+
+/**
+ * The user's own ES modules by URL, as they were first loaded. `reimportFile` evaluates this text, so
+ * that an edit does not affect a running campaign.
+ */
+const ownModules = new Map<string, LoadFnOutput>();
 
 /**
  * Imports a user's TypeScript or JavaScript file and returns its default export. Within it, `import
@@ -22,17 +28,65 @@ export async function listScenarios({ file }: System): Promise<readonly string[]
 }
 
 /** Like `importFile`, but returns all exports. */
-export async function importModule(path: string): Promise<Readonly<Record<string, unknown>>> {
+export function importModule(path: string): Promise<Readonly<Record<string, unknown>>> {
+  return importInstance(path, undefined);
+}
+
+let instances = 0;
+let previousReimport: Promise<unknown> = Promise.resolve();
+
+/**
+ * Like `importFile`, but evaluates the file and the user's own ES modules that it imports again, so that
+ * their variables start afresh. Packages and CommonJS modules are shared with earlier imports.
+ */
+export async function reimportFile(path: string): Promise<unknown> {
+  // The hooks apply to the whole thread, so two imports at once would get the same instance.
+  const importing = previousReimport.then(() => importInstance(path, `instance-${++instances}`));
+  previousReimport = importing.catch(() => undefined);
+  return (await importing).default;
+}
+
+/**
+ * Node.js caches a module by its URL and its `type` attribute, so a new `instance` as the type evaluates
+ * it again. A query in the URL would do that too, but would show in stack traces, and so differ between
+ * two runs of a seed.
+ */
+async function importInstance(
+  path: string,
+  instance: string | undefined,
+): Promise<Record<string, unknown>> {
+  const fileUrl = pathToFileURL(path).href;
+  const ownUrls = new Set<string>();
   const hooks = registerHooks({
-    resolve: (specifier, context, next) =>
-      specifier === 'dtest' ? { url: dtestUrl, shortCircuit: true } : next(specifier, context),
-    load: (url, context, next) => next(url, { ...context, ...detectFormat(url) }),
+    resolve(specifier, context, next) {
+      if (specifier === 'dtest') return { url: dtestUrl, shortCircuit: true };
+      const resolved = next(specifier, context);
+      const { url } = resolved;
+      const isOwn =
+        specifier === fileUrl || (ownUrls.has(context.parentURL ?? '') && isOutsidePackages(url));
+      if (!isOwn) return resolved;
+      ownUrls.add(url);
+      if (instance === undefined || !ownModules.has(url)) return resolved;
+      return { ...resolved, importAttributes: { type: instance } };
+    },
+    load(url, context, next) {
+      const known = ownModules.get(url);
+      if (known !== undefined) return { ...known, shortCircuit: true };
+      const loaded = next(url, { ...context, ...detectFormat(url) });
+      if (ownUrls.has(url) && loaded.format?.startsWith('module') === true)
+        ownModules.set(url, loaded);
+      return loaded;
+    },
   });
   try {
-    return (await import(pathToFileURL(path).href)) as Record<string, unknown>;
+    return (await import(fileUrl)) as Record<string, unknown>;
   } finally {
     hooks.deregister();
   }
+}
+
+function isOutsidePackages(url: string): boolean {
+  return url.startsWith('file:') && !url.includes('/node_modules/') && url !== dtestUrl;
 }
 
 /**

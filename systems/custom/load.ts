@@ -10,8 +10,8 @@ import { type Origin, createCustomSystem } from './create-system.ts';
  * Loads the system that a file defines. Throws if the file cannot be imported or has no definition
  * as its default export.
  */
-export async function loadSystem(path: string): Promise<System> {
-  const exported = await importFile(path);
+export async function loadSystem(path: string, importDefault = importFile): Promise<System> {
+  const exported = await importDefault(path);
   if (!isDefinition(exported)) {
     throw new Error(
       'expected a default export made by defineSystem, such as export default defineSystem({ name, command, client })',
