@@ -11,6 +11,7 @@ const maxDifferences = 3;
 export function listInputDifferences(saved: JsonObject, replayed: JsonObject): string[] {
   const programs = compareHashes(saved.programFiles, replayed.programFiles);
   const others = compareHashes(saved.otherFiles, replayed.otherFiles);
+  const listings = compareHashes(saved.listedDirectories, replayed.listedDirectories);
   const launch = compareHashes(saved.launchInputs, replayed.launchInputs);
   const describeAdded = (path: string): string => `this replay read ${path}, but that run did not`;
   return [
@@ -18,6 +19,10 @@ export function listInputDifferences(saved: JsonObject, replayed: JsonObject): s
     ...programs.added.slice(0, 1).map(describeAdded),
     ...[...launch.changed, ...launch.added, ...launch.removed].map(
       (name) => `${nameInput(name)} was different in that run`,
+    ),
+    ...listings.changed.map(
+      (path) =>
+        `a file has been added to or removed from ${nameDirectory(path)}, which the program lists`,
     ),
     ...others.added.slice(0, 1).map(describeAdded),
     ...[...programs.removed, ...others.removed]
@@ -34,6 +39,10 @@ export function describeCommits(saved: JsonObject, replayed: JsonObject): string
   return [
     `that run was made at commit ${before.slice(0, 10)}, and this one at ${now.slice(0, 10)}`,
   ];
+}
+
+function nameDirectory(path: string): string {
+  return path === '.' ? 'the working directory' : `the directory ${path}`;
 }
 
 function nameInput(name: string): string {

@@ -195,6 +195,6 @@ export function planSection(run: Run): Markup {
 
 /** The hashes that only a replay compares can be thousands. */
 function listShownFacts({ facts }: Run): Run['facts'] {
-  const { otherFiles: _files, launchInputs: _inputs, ...shown } = facts;
+  const { otherFiles: _files, listedDirectories: _lists, launchInputs: _inputs, ...shown } = facts;
   return shown;
 }

@@ -72,7 +72,7 @@ export function createNativeGuest({
   return {
     install(files, installation) {
       if (installation.cwd !== undefined) cwdPath = realpathSync(installation.cwd);
-      showRealFiles(files, cwdPath);
+      showRealFiles(files, cwdPath, (path, names) => programFiles.addListing(path, names));
       installKernelFiles(files, () => running?.current);
       installSystemFiles(files, installation);
       linkHome(files, cwdPath);

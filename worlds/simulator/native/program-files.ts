@@ -1,4 +1,4 @@
-// What a seed depends on besides its plan: programs, libraries, the project's files, and the processor.
+// What a seed depends on besides its plan: programs, libraries, the project's files, the directories that are listed, and the processor.
 import { hash } from 'node:crypto';
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
@@ -22,6 +22,8 @@ export class ProgramFiles {
   readonly #paths = new Set<string>();
   /** In the order of their first use. */
   readonly #otherPaths = new Set<string>();
+  /** The hash of the names in each listed directory. */
+  readonly #listings = new Map<string, string>();
   #hasCode = false;
 
   constructor(cwd = '.') {
@@ -44,6 +46,12 @@ export class ProgramFiles {
     else if (this.#otherPaths.size < maxOtherFiles) this.#otherPaths.add(path);
   }
 
+  /** Python lists the directory of its script, so a file that nothing reads can change its run. */
+  addListing(directory: string, names: readonly string[]): void {
+    if (this.#listings.has(directory) || this.#listings.size >= maxOtherFiles) return;
+    this.#listings.set(directory, hash('sha256', names.join('/')).slice(0, shortHashLength));
+  }
+
   toFacts(): Record<string, Json> {
     if (!this.#hasCode) return {};
     const entries = [...this.#paths]
@@ -52,9 +60,13 @@ export class ProgramFiles {
     const others = [...this.#otherPaths.difference(this.#paths)].map(
       (path) => [this.#name(path), hashFile(path)?.slice(0, shortHashLength) ?? null] as const,
     );
+    const listings = [...this.#listings].map(
+      ([path, sha256]) => [path === this.cwd ? '.' : this.#name(path), sha256] as const,
+    );
     return {
       programFiles: Object.fromEntries(entries),
       otherFiles: Object.fromEntries(others),
+      listedDirectories: Object.fromEntries(listings),
       processorFeatures: readProcessorFeatures(),
     };
   }

@@ -26,7 +26,12 @@ const pythonLibraries = /\/(?:site-packages|dist-packages|lib\/python[\d.]*)\//;
 /** 2020-01-01, in seconds. */
 const fixedSourceTime = 1_577_836_800;
 
-export function showRealFiles(files: FileSystem, cwd: string): void {
+/** `onList` is called with each real directory that a program lists, and the names that it sees. */
+export function showRealFiles(
+  files: FileSystem,
+  cwd: string,
+  onList?: (directory: string, names: readonly string[]) => void,
+): void {
   // Whether Python finds a valid cache depends on what ran in the project before, and on when its files
   // were checked out. So the project's own modules have no cache and a fixed time. Other files keep
   // their times, because a build tool in a node's command relies on them.
@@ -38,13 +43,14 @@ export function showRealFiles(files: FileSystem, cwd: string): void {
     !(replaced.has(path) || replaced.has(dirname(path)) || hidden.has(path) || isOwnCache(path));
 
   const createSource = (directory: string): DirectorySource => ({
-    listNames: () =>
-      unlisted.has(directory) || !isReadable(directory)
-        ? []
-        : readdirSync(directory)
-            .filter((name) => !isOwnCache(join(directory, name)))
-            .sort()
-            .map(toName),
+    listNames() {
+      if (unlisted.has(directory) || !isReadable(directory)) return [];
+      const names = readdirSync(directory)
+        .filter((name) => !isOwnCache(join(directory, name)))
+        .sort();
+      onList?.(directory, names);
+      return names.map(toName);
+    },
     create(name) {
       const path = join(directory, fromName(name));
       try {
