@@ -23,6 +23,8 @@ export interface SavedLine {
   readonly combination: number;
   readonly seed: number;
   readonly path: string;
+  /** Set if this run differed from the first run of its seed, which is the one in `results.jsonl`. */
+  readonly hasDiffered?: true;
 }
 
 /** Creates `<store>/campaign/<timestamp>/` and writes the plan to it. */

@@ -45,7 +45,7 @@ export function restoreProgress(
   const tally = new Tally();
   const groups = createFailureGroups();
   const firsts = new Map<number, ResultLine>();
-  const paths = new Map([...saved].map((each) => [runKey(each), each.path]));
+  const savedRuns = new Map([...saved].map((each) => [runKey(each), each]));
   let wallMs = 0;
   for (const line of lines) {
     const { combination } = line;
@@ -55,8 +55,9 @@ export function restoreProgress(
     tally.add(gap === undefined ? line : { ...line, gap });
     groups.add(line);
     bugs.add(line);
-    const path = paths.get(runKey(line));
-    if (path !== undefined) {
+    const { path, hasDiffered } = savedRuns.get(runKey(line)) ?? {};
+    if (hasDiffered === true) tally.addUnrepeatedRun();
+    else if (path !== undefined) {
       groups.saved(line, path);
       bugs.markSaved(line, path);
     }
@@ -121,6 +122,7 @@ export async function assertReproducible(
 }
 
 /** Formats a run's outcome and counts, to compare two executions of the same seed. */
-export function formatFingerprint({ outcome, ok, fail, info, events }: Digest): string {
-  return `${outcome}, ${ok} ok, ${fail} fail, ${info} info, ${events} events`;
+export function formatFingerprint({ outcome, ok, fail, info, events, checksum }: Digest): string {
+  const counts = `${outcome}, ${ok} ok, ${fail} fail, ${info} info, ${events} events`;
+  return checksum === undefined ? counts : `${counts}, checksum ${checksum}`;
 }

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { worldTraits } from '../core/cluster/world-traits.ts';
 import type { Plan } from '../core/run/run.ts';
 import { openJournal } from '../results/journal.ts';
 import { type SavedLine, savedFile } from './campaign-directory.ts';
@@ -9,6 +10,7 @@ import type { Digest } from './digest.ts';
 import type { FailureGroups } from './failure-groups.ts';
 import type { ResultLine } from './result-line.ts';
 import type { RunPool } from './simulator-pool.ts';
+import type { Tally } from './tally.ts';
 import type { Confirmation, SaveResult } from './thread.ts';
 import { pointLatestAt } from '../results/latest.ts';
 
@@ -25,12 +27,13 @@ export interface SaverOptions {
   /** They include the runs from before a resume. */
   readonly groups: FailureGroups;
   readonly bugs: BugTally;
+  readonly tally: Tally;
   readonly pool: Pick<RunPool, 'save' | 'confirm'>;
   /** Once it has aborted, no further example of a bug is simulated for being smaller. */
   readonly interrupted?: AbortSignal | undefined;
 }
 
-/** Saves the first runs of each bug and any milder one, and one run of every other finding. */
+/** Saves the first runs of each bug and any milder one, and one run of every other finding that needs attention. */
 export interface FailureSaver extends AsyncDisposable {
   /** Repeats the failure of a simulated program. If failures are saved, that run is saved too. */
   confirm(plan: Plan, digest: Digest): Promise<Confirmation>;
@@ -51,7 +54,8 @@ const maxSaved = 200;
 
 /** Starts saving the first failing runs of each kind while a campaign continues. */
 export async function openFailureSaver(options: SaverOptions): Promise<FailureSaver> {
-  const { path, store, each, savesSmallest, planners, groups, bugs, pool, interrupted } = options;
+  const { path, store, each, savesSmallest, planners, groups, bugs, tally } = options;
+  const { pool, interrupted } = options;
   const journal = await openJournal<SavedLine>(join(path, savedFile), { append: true });
   const problems: string[] = [];
   const saving = new Set<Promise<void>>();
@@ -60,11 +64,17 @@ export async function openFailureSaver(options: SaverOptions): Promise<FailureSa
   const canSave = (): boolean => each > 0 && begun.size < maxSaved;
   const save = async (line: ResultLine, plan: Plan, known: KnownRun = {}): Promise<void> => {
     const { firstRun } = known;
-    const isOptional = line.outcome !== 'invalid' && line.outcome !== 'crashed';
+    const isOptional = !hasFailed(line);
     const saved = known.saved ?? (await pool.save(plan, { ...target, firstRun, isOptional }));
     problems.push(...listProblems(line, saved));
     if (saved.path === null) return;
     const { combination, seed } = line;
+    if (saved.secondRun !== undefined && !isRepeatedBy(line, saved.secondRun)) {
+      // The directory shows another run than the one that was counted, so it is no example of that.
+      journal.append({ combination, seed, path: saved.path, hasDiffered: true });
+      tally.addUnrepeatedRun();
+      return;
+    }
     journal.append({ combination, seed, path: saved.path });
     groups.saved(line, saved.path);
     bugs.markSaved(line, saved.path);
@@ -77,7 +87,7 @@ export async function openFailureSaver(options: SaverOptions): Promise<FailureSa
       const isWanted =
         bugs.chooseExample(line, each) ||
         (line.gap === 'incomplete-run' && groups.sizeOf(line) === 1) ||
-        groups.hasNewFinding(line);
+        (groups.hasNewFinding(line) && isWorthSaving(line, plan));
       if (!isWanted || !canSave()) return;
       begun.add(line);
       const one = save(line, plan, known);
@@ -111,6 +121,22 @@ export async function openFailureSaver(options: SaverOptions): Promise<FailureSa
   };
 }
 
+function hasFailed({ outcome }: Digest): boolean {
+  return outcome === 'invalid' || outcome === 'crashed';
+}
+
+/** A simulated run is saved by simulating it again. If it has passed, its command is enough. */
+function isWorthSaving(line: ResultLine, { world }: Plan): boolean {
+  return !worldTraits[world].isDeterministic || hasFailed(line) || line.gap !== undefined;
+}
+
+/** Whether a second run did the same as the first, and showed no failure that the first did not. */
+function isRepeatedBy(first: Digest, second: Digest): boolean {
+  const fields = ['checksum', 'events', 'ok', 'fail', 'info'] as const;
+  const isSameRun = fields.every((field) => first[field] === second[field]);
+  return isSameRun && (hasFailed(first) || !hasFailed(second));
+}
+
 function listUnsavedMildest({ mildest, saved }: BugGroup): ResultLine[] {
   const isSaved = saved.some(([{ line }]) => line === mildest.line);
   return isSaved || mildest.command !== undefined ? [] : [mildest.line];
@@ -127,9 +153,16 @@ function findLatest(bugs: BugTally): string | undefined {
 }
 
 /** Lists the problems of a save. The rerun of a failing seed must fail in the same way. */
-function listProblems({ outcome, seed, kind }: ResultLine, saved: SaveResult): readonly string[] {
+function listProblems(line: ResultLine, saved: SaveResult): readonly string[] {
+  const { outcome, seed, kind } = line;
+  const { secondRun } = saved;
   const problems = saved.problems.map((problem) => `seed ${seed}: ${problem}`);
-  if (outcome === 'invalid' && saved.path !== null && saved.failure !== kind) {
+  if (secondRun !== undefined && !isRepeatedBy(line, secondRun)) {
+    const reason = secondRun.reason === undefined ? '' : `: ${secondRun.reason}`;
+    problems.push(
+      `seed ${seed} was ${outcome}, but its second run differed, and was ${secondRun.outcome}${reason} (${String(saved.path)})`,
+    );
+  } else if (outcome === 'invalid' && saved.path !== null && saved.failure !== kind) {
     const again = saved.failure ?? 'no failure';
     problems.push(
       `seed ${seed} had a different result when it was rerun: ${again} (${saved.path})`,

@@ -85,6 +85,7 @@ export async function simulateSeeds(
     planners,
     groups,
     bugs,
+    tally,
     pool: archive,
     interrupted: progress.signal,
   });

@@ -76,6 +76,11 @@ export class Tally {
     this.events += line.events;
   }
 
+  /** Records that the second run of a counted seed has differed from the first. */
+  addUnrepeatedRun(): void {
+    this.gaps['unrepeated-failure']++;
+  }
+
   done(): number {
     return totalRuns(this.counts);
   }

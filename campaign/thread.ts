@@ -1,10 +1,10 @@
 import { parentPort } from 'node:worker_threads';
 import type { Json } from '../core/json.ts';
-import type { Plan } from '../core/run/run.ts';
+import type { Plan, Run } from '../core/run/run.ts';
 import { classifyFailure } from '../runner/verdict/failure-kind.ts';
 import { messageOf } from '../core/failure.ts';
 import { loadParts } from '../api/registry/parts.ts';
-import type { Digest } from './digest.ts';
+import { type Digest, createDigest } from './digest.ts';
 import type { FirstRun } from '../api/run/second-run.ts';
 import { repeatFailure, retractFailure, simulateToDigest } from './simulate-to-digest.ts';
 import { type Builds, adoptBuilds } from '../worlds/simulator/go/build.ts';
@@ -43,6 +43,8 @@ export interface SaveResult {
   /** The kind of failure in the rerun, if any. */
   readonly failure: string | null;
   readonly problems: readonly string[];
+  /** Present if the seed was simulated again, and that run has a verdict. */
+  readonly secondRun?: Digest;
 }
 
 export type TaskResponse =
@@ -80,17 +82,23 @@ async function saveRun(plan: Plan, { store, facts, firstRun }: SaveOptions): Pro
   const { BrokenOff, executeRun } = await import('../api/run/saved-run.ts');
   const { createSimulatedWorld } = await import('../worlds/simulator/world.ts');
   const { UnrepeatedFailure, prepareRerun } = await import('../api/run/second-run.ts');
+  const rerun = firstRun && prepareRerun(firstRun);
+  const world = createSimulatedWorld({ trace: rerun?.recorder });
+  const summarize = (run: Run): Digest => {
+    const { checksum } = run.facts;
+    const ended = { ...run, virtualNs: world.time.nowNs(), events: world.time.events() };
+    return { ...createDigest(ended, null), ...(typeof checksum === 'string' && { checksum }) };
+  };
   try {
     const parts = await loadParts(plan);
-    const rerun = firstRun && prepareRerun(firstRun);
-    const world = createSimulatedWorld({ trace: rerun?.recorder });
     const request = { plan, parts, world, store, keep: false, facts, rerun };
     const { run, directory, problems } = await executeRun(request, {});
     const failure = classifyFailure(run.results.verdict)?.signature ?? null;
-    return { kind: 'saved', path: directory.path, failure, problems };
+    return { kind: 'saved', path: directory.path, failure, problems, secondRun: summarize(run) };
   } catch (error) {
     if (!(error instanceof BrokenOff)) return { kind: 'unsaved', message: messageOf(error) };
-    const hasDiffered = error.cause instanceof UnrepeatedFailure;
-    return { kind: 'saved', path: error.path, failure: null, problems: [], hasDiffered };
+    const aborted = { kind: 'saved', path: error.path, failure: null, problems: [] } as const;
+    if (!(error.cause instanceof UnrepeatedFailure)) return aborted;
+    return { ...aborted, hasDiffered: true, secondRun: summarize(error.cause.getRun()) };
   }
 }

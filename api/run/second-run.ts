@@ -1,7 +1,8 @@
 // The failure of a simulated program counts only if a second run repeats it. That run also records
 // the timeline, which needs the first one to say what to keep.
 import { messageOf } from '../../core/failure.ts';
-import type { Plan, Run } from '../../core/run/run.ts';
+import type { Plan, Results, Run } from '../../core/run/run.ts';
+import { maskSecrets } from '../../core/secrets/mask.ts';
 import { type TimelineFocus, findFocus, needsTimeline } from '../../reports/messages/focus.ts';
 import { TimelineRecorder } from '../explain/timeline-recorder.ts';
 import { simulate } from '../plan/simulate.ts';
@@ -21,10 +22,29 @@ export interface FirstRun {
 export interface Rerun {
   readonly checksum: string;
   readonly recorder: TimelineRecorder;
+  /** The results of the run with that checksum, if they are known. */
+  readonly results?: Results;
 }
 
 /** A seed failed, and then ran differently. */
-export class UnrepeatedFailure extends Error {}
+export class UnrepeatedFailure extends Error {
+  /** The one of the two runs that was being saved. */
+  readonly #run: Run;
+
+  constructor(run: Run) {
+    super(
+      `seed ${run.plan.seed} failed, but a second run of it differed, so the failure does not count; ${causesOfDifferences}`,
+    );
+    this.#run = run;
+  }
+
+  getRun(): Run {
+    return this.#run;
+  }
+}
+
+const causesOfDifferences =
+  'the program or a function of its system file depends on something outside the simulator, such as Math.random(), Date.now() or a file that has changed meanwhile. Remove that, or use --world local';
 
 /** The recorder must be the trace of the second run. */
 export function prepareRerun({ checksum, focus, originNs }: FirstRun): Rerun {
@@ -55,10 +75,13 @@ export async function recordSecondRun(
   const rerun = saved.rerun ?? (await repeatRun(run, saved));
   if (rerun === undefined) return undefined;
   if (rerun.checksum !== saved.facts.checksum) {
-    if (run.results.valid !== 'invalid' && saved.rerun === undefined) return undefined;
-    throw new UnrepeatedFailure(
-      `seed ${saved.plan.seed} failed, but a second run of it differed, so the failure does not count; the program or a function of its system file depends on something outside the simulator, such as Math.random() or Date.now(). Remove that, or use --world local`,
+    if (run.results.valid === 'invalid' || saved.rerun !== undefined)
+      throw new UnrepeatedFailure(run);
+    const result = rerun.results === undefined ? '' : `, and was ${formatResults(rerun.results)}`;
+    problems.push(
+      `no timeline was recorded, because a second run of seed ${saved.plan.seed} differed${result}; ${causesOfDifferences}`,
     );
+    return undefined;
   }
   const { recorder } = rerun;
   problems.push(...(await createTimeline(run, () => recorder.finish())).problems);
@@ -74,6 +97,10 @@ async function repeatRun(run: Run, { plan, parts, facts }: SavedRun): Promise<Re
   if (typeof checksum !== 'string' || !needsTimeline(run.results)) return undefined;
   const originNs = typeof facts.originNs === 'number' ? facts.originNs : undefined;
   const { recorder } = prepareRerun({ checksum, focus: findFocus(run), originNs });
-  const { execution } = await simulate(plan, { parts, trace: recorder });
-  return { checksum: execution.facts.checksum as string, recorder };
+  const { execution, results } = await simulate(plan, { parts, trace: recorder });
+  return { checksum: execution.facts.checksum as string, recorder, results };
+}
+
+function formatResults({ valid, reason }: Results): string {
+  return `${valid.toUpperCase()} (${maskSecrets(reason)})`;
 }

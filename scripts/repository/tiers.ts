@@ -47,6 +47,7 @@ export const inGate: readonly string[] = [
     'api/run/life-cycle',
     'api/run/native',
     'api/run/recovery',
+    'api/run/same-run',
     'api/run/timeline',
     'cli/lost-evidence',
     'cli/released',
