@@ -54,6 +54,7 @@ export const inGate: readonly string[] = [
     'cli/secrets',
     'explore/evidence',
     'worlds/simulator/go/runtime',
+    'worlds/simulator/linux/disk/ended-writes',
     'worlds/simulator/linux/disk/real-file-systems',
     'worlds/simulator/native/guest',
   ]),

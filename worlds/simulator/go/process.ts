@@ -1,6 +1,6 @@
 import { UnsupportedUse } from '../../../core/simulation/unsupported-use.ts';
 import { AddressSpace } from '../linux/address-space.ts';
-import type { CallContext, CallResult, Wait } from '../linux/calls/context.ts';
+import type { CallContext, Wait } from '../linux/calls/context.ts';
 import { makeCall } from '../linux/calls/index.ts';
 import { getCallName } from '../linux/calls/numbers.ts';
 import { DescriptorTable } from '../linux/descriptor-table.ts';
@@ -49,8 +49,8 @@ export class GoProcess implements Program {
   #isHalted = false;
   /** One for each turn. The first turn has none, because the runtime cannot handle it yet. */
   readonly #signals: number[] = [0];
-  /** By thread, what completes its blocked call. */
-  readonly #continuations = new Map<number, () => CallResult>();
+  /** By thread, its blocked call, if that is continued and not made again. */
+  readonly #continuations = new Map<number, Wait>();
   readonly #resumedThreads: number[] = [];
   /** Where the guest looks up which stall points to report, and what is stored there. */
   readonly #watched = { address: 0, kind: 0 };
@@ -126,6 +126,7 @@ export class GoProcess implements Program {
     channel.hangUp();
     runtime.collect(readAll(channel));
     channel.close();
+    for (const { onProcessEnd } of this.#continuations.values()) onProcessEnd?.();
     this.#context.descriptors.closeAll();
     this.#context.addressSpace.clear();
   }
@@ -269,7 +270,7 @@ export class GoProcess implements Program {
     const continuation = this.#continuations.get(thread);
     if (continuation !== undefined) this.#continuations.delete(thread);
     this.#context.memory.call = request;
-    let result = continuation ? continuation() : makeCall(this.#context, name, args);
+    let result = continuation?.resume?.() ?? makeCall(this.#context, name, args);
     // A caller that cannot be blocked takes no time.
     while (typeof result !== 'number' && thread === 0)
       result = result.resume?.() ?? refuse(`a blocking ${name} in assembly`);
@@ -277,12 +278,13 @@ export class GoProcess implements Program {
     return result;
   }
 
-  #block(thread: number, { until, resume }: Wait): number {
+  #block(thread: number, wait: Wait): number {
+    const { until, resume } = wait;
     const wake = (): void => {
       this.#resumedThreads.push(thread);
       this.schedule();
     };
-    if (resume !== undefined) this.#continuations.set(thread, resume);
+    if (resume !== undefined) this.#continuations.set(thread, wait);
     if (typeof until === 'number') this.#options.time.quietly.after(1e6 * until, wake);
     else until.push(wake);
     return blocked;

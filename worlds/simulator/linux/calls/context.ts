@@ -53,6 +53,8 @@ export interface Wait {
   readonly until: number | (() => void)[];
   /** Completes the call. Default: it is made again. */
   readonly resume?: () => CallResult;
+  /** Called instead of `resume` if the process ends or replaces its program first. */
+  readonly onProcessEnd?: (() => void) | undefined;
 }
 
 /** A negative number is one of `errors`. */

@@ -1,11 +1,11 @@
 // The calls that change the content of a regular file, or make it durable.
 import { fileTypes, fromName, hasFlag, openFlags, pageBytes } from '../abi.ts';
 import type { Description } from '../descriptor-table.ts';
-import type { SyncOptions } from '../disk/disk.ts';
+import type { Sync, SyncOptions } from '../disk/disk.ts';
 import type { Range } from '../disk/unsynced-content.ts';
 import { errors, fail, refuse } from '../errors.ts';
 import type { Content } from '../files/content.ts';
-import { RegularFile } from '../files/inodes.ts';
+import { type Inode, RegularFile } from '../files/inodes.ts';
 import { OpenFile } from '../files/open-file.ts';
 import type { Arguments } from '../protocol.ts';
 import type { CallContext, CallResult, Calls, Wait } from './context.ts';
@@ -131,6 +131,7 @@ export function writeFile(
     length,
     result: syncFile(context, opened, {
       call: 'write to',
+      isPartOfWrite: true,
       range: [offset, offset + length],
       isDataOnly: !hasFlag(flags, fullSyncFlag),
       directWrite,
@@ -142,6 +143,11 @@ export function writeFile(
 interface SyncCall extends SyncOptions {
   /** Such as `fsync of`. */
   readonly call: string;
+  /**
+   * Whether a write has begun it. Linux completes both before a signal ends the process, so the next process
+   * cannot read the write without its being durable. A separate sync may as well not have begun.
+   */
+  readonly isPartOfWrite?: boolean;
   /** Gives the result after a success. Default: 0. */
   readonly next?: () => CallResult;
 }
@@ -150,7 +156,7 @@ interface SyncCall extends SyncOptions {
 export function syncFile(
   context: CallContext,
   opened: OpenFile,
-  { call, next, ...options }: SyncCall,
+  { call, next, isPartOfWrite = false, ...options }: SyncCall,
 ): Wait {
   const { files, rng, onEvent } = context;
   const { inode, knownFailures } = opened;
@@ -173,7 +179,32 @@ export function syncFile(
       onEvent({ kind: 'synced', name });
       return next?.() ?? 0;
     },
+    onProcessEnd: isPartOfWrite ? () => finishSync(context, inode, sync) : undefined,
   };
+}
+
+/** Completes the sync of a process that is ending, unless a power loss is the reason. No fault can wait for it. */
+function finishSync({ host, files: { disk } }: CallContext, inode: Inode, sync: Sync): void {
+  if (!host.hasPower) return;
+  disk.endSync(sync);
+  disk.record?.({ kind: 'sync', sync: { path: fromName(inode.getPath()), isComplete: true } });
+}
+
+/** Makes a direct write that was in flight when its process ended. */
+export function finishDirectWrite(
+  context: CallContext,
+  { target, flags }: Description,
+  bytes: Uint8Array,
+  offset: number,
+): void {
+  const { disk } = context.files;
+  const file = (target as OpenFile).getFile();
+  if (disk.isFullFor(file)) return;
+  const directWrite = disk.writeDirectly(file, offset, bytes);
+  if (!hasFlag(flags, openFlags.dataSync)) return;
+  const range = [offset, offset + bytes.length] as const;
+  const isDataOnly = !hasFlag(flags, fullSyncFlag);
+  finishSync(context, file, disk.beginSync(file, { range, isDataOnly, directWrite }));
 }
 
 function syncDescriptor(context: CallContext, fd: number, call: SyncCall): CallResult {

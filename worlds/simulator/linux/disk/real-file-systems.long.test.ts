@@ -58,6 +58,7 @@ async function crashImages(
 describe.each(['ext4', 'xfs'])('a crash of a real %s', (kind) => {
   const directory = createSuiteDirectory();
   const failingDirectory = createSuiteDirectory();
+  const killedDirectory = createSuiteDirectory();
   const isInKernel =
     isRoot && readFileSync(procPath('filesystems'), 'utf8').includes(`\t${kind}\n`);
 
@@ -95,6 +96,20 @@ describe.each(['ext4', 'xfs'])('a crash of a real %s', (kind) => {
         ({ steps, tree }) => !canModelLeave(store, [...steps, { call: 'syncfs' }], tree),
       );
       expect(refused).toHaveLength(lossy.length);
+    },
+    isInKernel,
+  );
+
+  itAsRoot(
+    'keeps all that can be read after a process was killed while it wrote with O_DSYNC',
+    async () => {
+      const sequences = Array.from({ length: 10 }, (_, length): Step[] => [
+        { call: 'create', path: 'a' },
+        { call: 'syncfs' },
+        { call: 'kill-writer', path: 'a', byte: 1, length },
+      ]);
+      for (const { reads, tree } of await crashImages(kind, killedDirectory, sequences))
+        expect(describeTree(tree)).toEqual(describeTree(new Map([['/a', reads[0]!]])));
     },
     isInKernel,
   );

@@ -121,7 +121,10 @@ function cancelTimer({ armedTimers }: Kernel, timer: Timer): void {
 
 function leaveImage(process: Process): void {
   const { parent, image } = process;
-  for (const call of process.pendingCalls.values()) forgetCall(process, call);
+  for (const call of process.pendingCalls.values()) {
+    call.sleep?.onProcessEnd?.();
+    forgetCall(process, call);
+  }
   process.results.clear();
   process.threads.clear();
   if (parent?.borrower === process) {

@@ -30,11 +30,12 @@ export function suspendCall(
   if ('on' in outcome) {
     sleep = outcome;
   } else {
-    const { until, resume } = outcome;
+    const { until, resume, onProcessEnd } = outcome;
     // A call that has already had an effect cannot be interrupted.
     sleep = {
       on: typeof until === 'number' ? [] : [until],
       resume,
+      onProcessEnd,
       interrupted: resume === undefined ? restartable : blocked,
     };
     if (typeof until === 'number') time.quietly.after(1e6 * until, call.wake);

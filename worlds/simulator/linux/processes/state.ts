@@ -12,7 +12,7 @@ import type { Executable, Loader, ProcessImage } from './loader.ts';
 export type Waiters = (() => void)[];
 
 /** A call that waits for any of several things. It is made again after each wake-up, and a signal interrupts it. */
-export interface Sleep {
+export interface Sleep extends Pick<Wait, 'onProcessEnd'> {
   readonly on: readonly Waiters[];
   /** Counts from the first attempt. Default: no timeout. */
   readonly timeoutNs?: number | undefined;

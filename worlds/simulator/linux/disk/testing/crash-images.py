@@ -11,6 +11,7 @@ import json
 import mmap
 import os
 import shutil
+import signal
 import struct
 import subprocess
 import sys
@@ -28,6 +29,7 @@ FINISH_WRITEBACK = 7
 LIST_EXTENTS = 0xC020660B
 PUNCH_HOLE = 3
 IMAGE_BYTES = 320 << 20
+MAX_APPENDS = 1000
 libc = ctypes.CDLL(None, use_errno=True)
 
 
@@ -63,6 +65,25 @@ def read(fd, offset, length):
     os.posix_fadvise(fd, 0, 0, os.POSIX_FADV_RANDOM)
     with mmap.mmap(-1, length) as aligned:
         return aligned[: os.preadv(fd, [aligned], offset)]
+
+
+def kill_writer(path, data, delay_ms):
+    """Kills a process that appends with O_DSYNC, and returns what the next one can read."""
+    child = os.fork()
+    if child == 0:
+        try:
+            fd = os.open(path, os.O_WRONLY | os.O_APPEND | os.O_DSYNC)
+            for _ in range(MAX_APPENDS):
+                os.write(fd, data)
+        finally:
+            os._exit(0)
+    while os.path.getsize(path) == 0:
+        time.sleep(0)
+    time.sleep(delay_ms / 1000)
+    os.kill(child, signal.SIGKILL)
+    os.waitpid(child, 0)
+    with open(path, "rb") as file:
+        return file.read()
 
 
 def list_extents(fd, max_count=16):
@@ -111,6 +132,8 @@ def run_call(call, path="", to="", offset=0, length=0, byte=0, sync="", waits=Fa
         use(path, flags, lambda fd: write_directly(fd, offset, data))
     elif call == "read":
         return use(path, os.O_DIRECT if isDirect else os.O_RDONLY, lambda fd: read(fd, offset, length))
+    elif call == "kill-writer":
+        return kill_writer(path, bytes([byte]) * 512, length)
     elif call == "drop":
         use(path, os.O_RDONLY, lambda fd: os.posix_fadvise(fd, offset, length, os.POSIX_FADV_DONTNEED))
     elif call == "store":

@@ -10,10 +10,10 @@ import { type MountedModel, mountModel } from './mount-model.ts';
 
 /**
  * One call of crash-images.py. `writeback` and `commit` provoke what the kernel may do at any time, so
- * they are not applied to the model.
+ * they are not applied to the model. Neither is `kill-writer`, whose `length` is its delay in milliseconds.
  */
 export interface Step {
-  readonly call: keyof typeof weights | 'syncfs' | 'read' | 'drop';
+  readonly call: keyof typeof weights | 'syncfs' | 'read' | 'drop' | 'kill-writer';
   readonly path?: string;
   readonly to?: string;
   readonly offset?: number;

@@ -5,7 +5,7 @@
 // that the seed chooses, with whatever the buffer holds then, and requests can overtake each other.
 import { encodeLongs, hasFlag, pageBytes, readLong } from '../../abi.ts';
 import { protections } from '../../address-space.ts';
-import type { Wait } from '../../calls/context.ts';
+import type { CallResult } from '../../calls/context.ts';
 import { makeCall } from '../../calls/index.ts';
 import { CallError, errors, fail, refuse } from '../../errors.ts';
 import type { Arguments } from '../../protocol.ts';
@@ -14,7 +14,6 @@ import {
   type Calls,
   type Outcome,
   type Process,
-  type Timer,
   type Waiters,
   wakeAll,
 } from '../state.ts';
@@ -35,7 +34,7 @@ interface AioContext {
 const contextsByImage = new WeakMap<ProcessImage, Map<number, AioContext>>();
 
 /** The result of a request, or how long it waits before its next step. */
-type Step = number | (Wait & Pick<Timer, 'onProcessEnd'>);
+type Step = CallResult;
 
 const commands = { read: 0, write: 1, sync: 2, dataSync: 3, poll: 5, readv: 7, writev: 8 } as const;
 /** The size of an `iocb`, and the offsets of its fields. */
@@ -106,10 +105,10 @@ function prepareRequest(process: Process, fields: Buffer): () => Step {
 /** Makes a direct transfer at some moment of the time that the device takes for it. */
 function sendToDevice(
   process: Process,
-  { isWrite, spans, offset = 0 }: FileTransfer,
-  { file, perform }: PreparedTransfer,
+  { isWrite, spans }: FileTransfer,
+  { file, perform, finish }: PreparedTransfer,
 ): Step {
-  const { memory, files, rng } = process;
+  const { memory, rng } = process;
   const durationMs = process.drawSyncMs() * rng.float();
   const delayMs = durationMs * rng.float();
   // The memory of a process that has been killed cannot be read.
@@ -129,8 +128,7 @@ function sendToDevice(
     },
     // Linux does not let a process end before the device has finished its requests.
     onProcessEnd() {
-      if (submitted !== undefined && !files.disk.isFullFor(file))
-        files.disk.writeDirectly(file, offset, submitted);
+      if (submitted !== undefined) finish?.(submitted);
       file.release();
     },
   };

@@ -2,6 +2,7 @@
 import { hasFlag, openFlags } from '../../abi.ts';
 import type { CallResult } from '../../calls/context.ts';
 import {
+  finishDirectWrite,
   fullSyncFlag,
   getOpen,
   isReadable,
@@ -35,6 +36,8 @@ export interface PreparedTransfer {
   readonly isDirect: boolean;
   /** Makes the transfer, with what the program's buffer holds then. */
   readonly perform: () => CallResult;
+  /** Makes a direct write of these bytes instead, because the process is ending. Absent for a read. */
+  readonly finish?: (bytes: Uint8Array) => void;
 }
 
 /** Throws the errors that Linux finds before a transfer begins. */
@@ -63,6 +66,7 @@ export function prepareTransfer(process: Process, transfer: FileTransfer): Prepa
     file,
     isDirect: isDirect && !hasFlag(flagged.flags, openFlags.append),
     perform: () => writeFile(process, flagged, memory.gather(spans), offset).result,
+    finish: (bytes) => finishDirectWrite(process, flagged, bytes, offset ?? 0),
   };
 }
 
