@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { forEachConcurrent } from '../core/concurrent/for-each-concurrent.ts';
 import type { Plan } from '../core/run/run.ts';
-import { classifyFailure } from '../runner/verdict/failure-kind.ts';
+import { classifyFailure } from '../diagnosis/failure-kind.ts';
 import { loadParts } from '../api/registry/parts.ts';
 import { BrokenOff, executeRun } from '../api/run/saved-run.ts';
 import { loadWorld } from '../api/worlds/worlds.ts';

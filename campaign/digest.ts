@@ -14,8 +14,8 @@ import {
   classifyFailure,
   classifyLogLine,
   classifyReason,
-} from '../runner/verdict/failure-kind.ts';
-import { createUnexplainedBug, isCheckedInFull } from '../runner/verdict/bugs.ts';
+} from '../diagnosis/failure-kind.ts';
+import { createUnexplainedBug, isCheckedInFull } from '../diagnosis/bugs/run-bugs.ts';
 import { type DigestBug, digestBugs } from './bugs/digest-bugs.ts';
 import { messageOf } from '../core/failure.ts';
 import { NotReady } from '../runner/phases/readiness.ts';

@@ -5,7 +5,7 @@ import { UnsupportedUse } from '../core/simulation/unsupported-use.ts';
 import { messageOf } from '../core/failure.ts';
 import { simulate } from '../api/plan/simulate.ts';
 import { verifyPlan } from '../api/run/verify.ts';
-import { findFocus, needsTimeline } from '../reports/messages/focus.ts';
+import { findFocus, needsTimeline } from '../diagnosis/focus.ts';
 import { formatDifference } from '../worlds/simulator/run-twice.ts';
 import {
   type Digest,

@@ -1,32 +1,17 @@
-import { Worker } from 'node:worker_threads';
-import { channel } from '../core/concurrent/channel.ts';
+import {
+  type ThreadEnding,
+  type ThreadReply,
+  createThreadPool,
+  getRunBudgetMs,
+} from '../api/threads/thread-pool.ts';
 import { forEachConcurrent } from '../core/concurrent/for-each-concurrent.ts';
 import { entryUrl } from '../core/entry-point.ts';
 import type { Plan } from '../core/run/run.ts';
 import { type Digest, createHarnessErrorDigest, createTimeoutDigest } from './digest.ts';
 import type { Confirmation, SaveOptions, SaveResult, Task, TaskResponse } from './thread.ts';
-import { watchTimeBudget } from './time-budget.ts';
-import { listBuilds } from '../worlds/simulator/go/build.ts';
-
-/** CPU time limit per run. A simulated minute normally takes less than a second. */
-const deadlineMs = 120_000;
-/** A program is slower, and its seed may wait twice for an outage to end. */
-const programDeadlineMs = 600_000;
 
 /** Saving repeats a run that may have come close to its limit, and also writes its reports. */
 const saveFactor = 3;
-
-/** After an interruption, a short run may still finish. A resumed campaign repeats the others. */
-const interruptionGraceMs = 1500;
-
-/** Heap limit per thread in megabytes. A run needs tens of megabytes. */
-const heapMb = 1024;
-
-/**
- * Each run of a program loads its system file anew, and Node.js never frees a module. With more runs, a
- * thread may run out of memory. With fewer, the compilation of dtest's own code begins to cost time.
- */
-const maxProgramRunsPerThread = 500;
 
 export interface SimulationJob {
   /** A plan for the `sim` world. */
@@ -70,18 +55,14 @@ export function createUnsaved(problem: string): SaveResult {
  * gives up its runs and its optional saves, which then have no result.
  */
 export function createSimulatorPool(workers: number, interrupted?: AbortSignal): RunPool {
-  const threads = Array.from({ length: workers }, () => createThread());
-  const idle = channel<Thread>(workers);
-  for (const each of threads) void idle.send(each);
-  const ask = async (task: Task): Promise<Reply> => {
+  const threads = createThreadPool<Task, TaskResponse>(entryUrl('campaign/thread.ts'), workers);
+  const ask = (task: Task): Promise<ThreadReply<TaskResponse>> => {
     const isOptional =
       task.kind === 'simulate' || (task.kind === 'save' && task.isOptional === true);
-    const own = (await idle.receive()) as Thread;
-    try {
-      return await own.ask(task, isOptional ? interrupted : undefined);
-    } finally {
-      void idle.send(own);
-    }
+    return threads.ask(task, {
+      budgetMs: getRunBudgetMs(task.plan) * (task.kind === 'simulate' ? 1 : saveFactor),
+      interrupted: isOptional ? interrupted : undefined,
+    });
   };
   return {
     simulateAll: (jobs, { signal, onResult }) =>
@@ -100,28 +81,11 @@ export function createSimulatorPool(workers: number, interrupted?: AbortSignal):
       if (answer.kind === 'abandoned') return { path: null, failure: null, problems: [] };
       return createUnsaved(`a run could not be saved: ${describeTaskFailure(answer)}`);
     },
-    async [Symbol.asyncDispose]() {
-      await Promise.all(threads.map((each) => each.end()));
-    },
+    [Symbol.asyncDispose]: () => threads[Symbol.asyncDispose](),
   };
 }
 
-/** The result of a task: the thread's response, or how the thread ended. */
-type TaskOutcome =
-  | TaskResponse
-  | { readonly kind: 'died'; readonly error: Error }
-  | { readonly kind: 'abandoned' }
-  | { readonly kind: 'overdue'; readonly budgetMs: number };
-
-interface Reply {
-  readonly answer: TaskOutcome;
-  readonly wallMs: number;
-}
-
-interface Thread {
-  ask(task: Task, interrupted: AbortSignal | undefined): Promise<Reply>;
-  end(): Promise<void>;
-}
+type TaskOutcome = TaskResponse | ThreadEnding;
 
 function toDigest(answer: TaskOutcome): Digest {
   if (answer.kind === 'simulated') return answer.digest;
@@ -138,64 +102,4 @@ function describeTaskFailure(answer: TaskOutcome): string {
   return answer.kind === 'died'
     ? answer.error.message
     : `expected another kind of response, got ${answer.kind}`;
-}
-
-/** Creates a handle for one worker thread, which is replaced if it dies, times out or is old. */
-function createThread(): Thread {
-  let worker: Worker | null = null;
-  let programRuns = 0;
-  const end = async (): Promise<void> => {
-    const own = worker;
-    worker = null;
-    programRuns = 0;
-    await own?.terminate();
-  };
-  return {
-    end,
-    async ask(task, interrupted) {
-      if (interrupted?.aborted === true) return { answer: { kind: 'abandoned' }, wallMs: 0 };
-      const startMs = performance.now();
-      worker ??= new Worker(entryUrl('campaign/thread.ts'), {
-        resourceLimits: { maxOldGenerationSizeMb: heapMb },
-      });
-      const answer = await runTask(worker, task, interrupted);
-      const isOld = task.plan.hasOpaqueNodes === true && ++programRuns >= maxProgramRunsPerThread;
-      if (isOld || ['died', 'overdue', 'abandoned'].includes(answer.kind)) await end();
-      return { answer, wallMs: performance.now() - startMs };
-    },
-  };
-}
-
-function runTask(
-  worker: Worker,
-  task: Task,
-  interrupted: AbortSignal | undefined,
-): Promise<TaskOutcome> {
-  return new Promise((resolve) => {
-    let graceTimer: NodeJS.Timeout | undefined;
-    const startGrace = (): void => {
-      graceTimer = setTimeout(() => settle({ kind: 'abandoned' }), interruptionGraceMs);
-    };
-    const settle = (outcome: TaskOutcome): void => {
-      cancelDeadline();
-      clearTimeout(graceTimer);
-      interrupted?.removeEventListener('abort', startGrace);
-      worker.off('message', settle).off('error', onError).off('exit', onExit);
-      resolve(outcome);
-    };
-    const onError = (error: Error): void => settle({ kind: 'died', error });
-    const onExit = (code: number): void =>
-      settle({
-        kind: 'died',
-        error: new Error(`the thread exited (code ${code}) before it responded`),
-      });
-    const runMs = task.plan.hasOpaqueNodes ? programDeadlineMs : deadlineMs;
-    const budgetMs = task.kind === 'simulate' ? runMs : saveFactor * runMs;
-    const cancelDeadline = watchTimeBudget(worker, budgetMs, () =>
-      settle({ kind: 'overdue', budgetMs }),
-    );
-    interrupted?.addEventListener('abort', startGrace);
-    worker.on('message', settle).on('error', onError).on('exit', onExit);
-    worker.postMessage({ ...task, builds: listBuilds() });
-  });
 }

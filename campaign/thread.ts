@@ -1,7 +1,7 @@
 import { parentPort } from 'node:worker_threads';
 import type { Json } from '../core/json.ts';
 import type { Plan, Run } from '../core/run/run.ts';
-import { classifyFailure } from '../runner/verdict/failure-kind.ts';
+import { classifyFailure } from '../diagnosis/failure-kind.ts';
 import { messageOf } from '../core/failure.ts';
 import { loadParts } from '../api/registry/parts.ts';
 import { type Digest, createDigest } from './digest.ts';

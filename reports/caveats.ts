@@ -5,7 +5,7 @@ import { shellQuote } from '../core/host/shell-quote.ts';
 import type { Verdict } from '../core/verdict/verdict.ts';
 import { worldTraits } from '../core/cluster/world-traits.ts';
 import { getExplanation } from './explanation/explain.ts';
-import { findCounterexample } from './evidence/witness.ts';
+import { findCounterexample } from '../diagnosis/evidence/witness.ts';
 
 /** Lists the ways in which a violation may come from the test's setup rather than from a bug. */
 export function listCaveats(run: Run): string[] {

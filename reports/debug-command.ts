@@ -4,13 +4,13 @@ import type { Run } from '../core/run/run.ts';
 import type { TimedEvent } from '../core/run/timeline.ts';
 import type { AnomalyName } from '../core/verdict/anomaly.ts';
 import { isLinked } from '../core/verdict/cause.ts';
-import { listCalledPaths } from './explanation/links/file-ranges.ts';
-import { isEnd, resolutionNs } from './explanation/links/incidents.ts';
+import { listCalledPaths } from '../diagnosis/links/file-ranges.ts';
+import { isEnd, resolutionNs } from '../diagnosis/links/incidents.ts';
 import { findLinks } from './explanation/links/links.ts';
-import type { Recording } from './explanation/links/recording.ts';
-import type { LinkedViolation } from './explanation/links/violations.ts';
-import { createScene, findSymptom, getEndNs } from './explanation/scene.ts';
-import { findFocus } from './messages/focus.ts';
+import type { Recording } from '../diagnosis/links/recording.ts';
+import type { LinkedViolation } from '../diagnosis/links/violations.ts';
+import { createScene, findSymptom, getEndNs } from '../diagnosis/scene.ts';
+import { findFocus } from '../diagnosis/focus.ts';
 
 /** A run that keeps the result of `findDebugMoment` after its timeline has been dropped. */
 interface WithDebugMoment {

@@ -1,6 +1,6 @@
 import type { Json } from '../core/json.ts';
 import type { ThresholdResult } from '../core/run/run.ts';
-import { clip } from './markup/visible.ts';
+import { clip } from '../core/visible-text.ts';
 
 /**
  * Formats a number with thousands separators. The locale is fixed, so that reports do not depend on

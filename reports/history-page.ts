@@ -3,7 +3,7 @@ import { buildRunCharts } from './charts/all.ts';
 import { renderExplanationSection } from './explanation/section.ts';
 import { plural } from './format.ts';
 import { type Markup, markup } from './markup/markup.ts';
-import { shorten } from './markup/visible.ts';
+import { shorten } from '../core/visible-text.ts';
 import { operationBlock } from './operations/block.ts';
 import { formatErrors } from './outcomes.ts';
 import { chartSection } from './page/chart-section.ts';

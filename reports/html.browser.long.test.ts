@@ -9,7 +9,7 @@ import { sampleRun } from './testing/sample-run.ts';
 import { lacksBrowser, overflow, shareBrowser } from './testing/shared-browser.ts';
 import { tracedRun } from './testing/traced-run.ts';
 import type { TimelineEvent } from '../core/run/timeline.ts';
-import { findFocus } from './messages/focus.ts';
+import { findFocus } from '../diagnosis/focus.ts';
 
 describe.skipIf(lacksBrowser)('report.html in a browser (skipped without Chromium)', () => {
   const { open } = shareBrowser();

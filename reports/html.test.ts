@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../core/history/event.ts';
 import { historyOf } from '../core/history/history.ts';
 import { buildRunCharts } from './charts/all.ts';
-import { revealHiddenCharacters } from './markup/visible.ts';
+import { revealHiddenCharacters } from '../core/visible-text.ts';
 import { hostileValues } from './testing/hostile.ts';
 import { hostileRun } from './testing/hostile-run.ts';
 import { invalidRun } from './testing/invalid-run.ts';

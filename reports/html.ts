@@ -2,7 +2,7 @@ import type { Reporter } from '../core/run/reporter.ts';
 import type { Run } from '../core/run/run.ts';
 import { buildRunCharts } from './charts/all.ts';
 import { renderExplanationSection } from './explanation/section.ts';
-import { shorten } from './markup/visible.ts';
+import { shorten } from '../core/visible-text.ts';
 import { buildMessageBlock } from './messages/block.ts';
 import { operationBlock } from './operations/block.ts';
 import { listDetails } from './overview.ts';

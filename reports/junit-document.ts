@@ -1,7 +1,7 @@
 import type { Json } from '../core/json.ts';
 import { plainText } from './format.ts';
 import { type Markup, markup } from './markup/markup.ts';
-import { clip, shorten } from './markup/visible.ts';
+import { clip, shorten } from '../core/visible-text.ts';
 import { type Outcome, getStatus } from '../core/verdict/exit-codes.ts';
 
 /** The results of one command as a JUnit test suite. */

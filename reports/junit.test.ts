@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Run } from '../core/run/run.ts';
 import { junit } from './junit.ts';
-import { revealHiddenCharacters } from './markup/visible.ts';
+import { revealHiddenCharacters } from '../core/visible-text.ts';
 import { hostileValues } from './testing/hostile.ts';
 import { hostileRun } from './testing/hostile-run.ts';
 import { invalidRun } from './testing/invalid-run.ts';

@@ -12,7 +12,7 @@ import {
   formatClassName,
   junitDocument,
 } from './junit-document.ts';
-import { shorten } from './markup/visible.ts';
+import { shorten } from '../core/visible-text.ts';
 import { listRunCommands } from './replay-command.ts';
 import { formatPeriods } from './summary.ts';
 import { formatGeography } from '../core/cluster/geography.ts';

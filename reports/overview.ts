@@ -2,7 +2,7 @@
 import { formatWorld } from '../core/cluster/cluster.ts';
 import type { Exercised, FaultEffect, IdleNode, Run, RunStats } from '../core/run/run.ts';
 import { count, duration, plural } from './format.ts';
-import { shorten } from './markup/visible.ts';
+import { shorten } from '../core/visible-text.ts';
 import { formatErrors, formatInDoubt } from './outcomes.ts';
 import { listPeriods } from './run-tables.ts';
 

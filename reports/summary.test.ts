@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { historyOf } from '../core/history/history.ts';
 import type { SimulatedEnvironment } from '../core/simulation/environment.ts';
 import { markdown } from './markdown.ts';
-import { revealHiddenCharacters } from './markup/visible.ts';
+import { revealHiddenCharacters } from '../core/visible-text.ts';
 import { formatSummary } from './summary.ts';
 import { hostileValues } from './testing/hostile.ts';
 import { hostileRun } from './testing/hostile-run.ts';

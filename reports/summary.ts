@@ -20,7 +20,7 @@ import { listWarnings } from './warnings.ts';
 import { formatRow, labelWidth, lineWidth, wrapIndented } from './wrap.ts';
 import { formatReplayCommand } from './replay-command.ts';
 import { formatDebugCommand } from './debug-command.ts';
-import { needsTimeline } from './messages/focus.ts';
+import { needsTimeline } from '../diagnosis/focus.ts';
 
 export interface SummaryOptions {
   /** Whether to use terminal colors. Default: false. */

@@ -1,7 +1,7 @@
 // A report defines each table once, with raw text. The renderers escape and shorten it.
 import { cell as escapeMarkdown, table as joinMarkdown } from './markup/markdown-text.ts';
 import { type Child, type Markup, markup } from './markup/markup.ts';
-import { clip, shorten } from './markup/visible.ts';
+import { clip, shorten } from '../core/visible-text.ts';
 import { renderMark } from './page/elements.ts';
 import { textTable } from './text-table.ts';
 import type { Tone } from './verdict-marks.ts';

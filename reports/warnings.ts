@@ -1,6 +1,6 @@
 import type { Run, RunWarning } from '../core/run/run.ts';
 import { plural } from './format.ts';
-import { clip } from './markup/visible.ts';
+import { clip } from '../core/visible-text.ts';
 import { formatFinding } from '../core/verdict/finding.ts';
 import { listOtherFindings, listOwnWarnings } from './findings.ts';
 import { describeStandstill, type StandstillNotice } from './standstill.ts';

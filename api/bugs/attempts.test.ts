@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Bug } from '../../core/verdict/bug.ts';
+import type { Bug } from '../../diagnosis/bugs/identity.ts';
 import type { RunOptions } from '../../index.ts';
-import { listBugs } from '../../runner/verdict/bugs.ts';
+import { listBugs } from '../../diagnosis/bugs/run-bugs.ts';
 import { createBudget } from '../budget.ts';
 import { createConfirmation, searchForBug } from '../replay/confirmation.ts';
 import { createRunRequest } from '../run/run.ts';

@@ -1,7 +1,7 @@
 // One more run in search of a particular bug.
 import { setImmediate } from 'node:timers/promises';
 import type { Plan, Results } from '../../core/run/run.ts';
-import type { Bug } from '../../core/verdict/bug.ts';
+import type { Bug } from '../../diagnosis/bugs/identity.ts';
 import {
   describeHidingBug,
   findHidingBug,
@@ -9,7 +9,7 @@ import {
   isRelated,
   listBugs,
   showsBug,
-} from '../../runner/verdict/bugs.ts';
+} from '../../diagnosis/bugs/run-bugs.ts';
 import { simulate } from '../plan/simulate.ts';
 import type { Parts } from '../registry/parts.ts';
 import type { BugFile } from './bug-file.ts';

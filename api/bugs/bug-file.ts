@@ -5,7 +5,7 @@ import { UsageError, blameInput, messageOf } from '../../core/failure.ts';
 import { type JsonObject, isObject } from '../../core/json.ts';
 import { assertKnown } from '../../core/options/nearest.ts';
 import type { Settings } from '../../core/options/settings.ts';
-import { type Bug, type BugIdentity, identityFields } from '../../core/verdict/bug.ts';
+import { type Bug, type BugIdentity, identityFields } from '../../diagnosis/bugs/identity.ts';
 import { writeJson } from '../../results/run-directory.ts';
 import { type MeasuredPlan, parseMeasuredPlan } from './measured-plan.ts';
 

@@ -5,7 +5,7 @@ import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { blameInput, throwUsageError } from '../../core/failure.ts';
 import { isObject } from '../../core/json.ts';
-import { type Bug, type BugIdentity, findIncluding } from '../../core/verdict/bug.ts';
+import { type Bug, type BugIdentity, findIncluding } from '../../diagnosis/bugs/identity.ts';
 import {
   jsonArtifact,
   planFile,

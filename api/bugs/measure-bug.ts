@@ -3,9 +3,14 @@ import { rm } from 'node:fs/promises';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { UsageError } from '../../core/failure.ts';
 import type { Plan, Results } from '../../core/run/run.ts';
-import { type Bug, findIncluding, formatIdentity } from '../../core/verdict/bug.ts';
+import { type Bug, findIncluding, formatIdentity } from '../../diagnosis/bugs/identity.ts';
 import { pointLatestAt } from '../../results/latest.ts';
-import { type RunBug, listBugs, listEarlierFaults, isRelated } from '../../runner/verdict/bugs.ts';
+import {
+  type RunBug,
+  listBugs,
+  listEarlierFaults,
+  isRelated,
+} from '../../diagnosis/bugs/run-bugs.ts';
 import { createBudget } from '../budget.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import type { Parts } from '../registry/parts.ts';

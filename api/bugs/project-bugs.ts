@@ -9,7 +9,12 @@ import { isObject } from '../../core/json.ts';
 import type { Settings } from '../../core/options/settings.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import type { System } from '../../core/system/system.ts';
-import { type Bug, findIncluding, formatIdentity, isSameBug } from '../../core/verdict/bug.ts';
+import {
+  type Bug,
+  findIncluding,
+  formatIdentity,
+  isSameBug,
+} from '../../diagnosis/bugs/identity.ts';
 import { isFile } from '../../results/kinds.ts';
 import { type BugFile, readBugFile } from './bug-file.ts';
 

@@ -5,7 +5,7 @@ import { UsageError } from '../../core/failure.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
 import { plural } from '../../reports/format.ts';
-import { type RunBug, listBugs } from '../../runner/verdict/bugs.ts';
+import { type RunBug, listBugs } from '../../diagnosis/bugs/run-bugs.ts';
 import { listRunArguments } from '../plan/command-line.ts';
 import type { SavedRun } from '../run/open-run.ts';
 import type { MeasuredPlan } from './measured-plan.ts';

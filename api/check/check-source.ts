@@ -5,7 +5,7 @@ import { isTimeout } from '../../checkers/work.ts';
 import type { CheckContext } from '../../core/verdict/checker.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { Cause } from '../../core/verdict/cause.ts';
-import { findCauses } from '../plan/causes.ts';
+import { findCauses } from '../../diagnosis/causes.ts';
 import type { Explanation } from '../../reports/explanation/explanation.ts';
 import { loadModel } from '../load-model.ts';
 import type { Completed } from '../../core/options/option.ts';

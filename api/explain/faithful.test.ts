@@ -17,7 +17,7 @@ import type { Verdict } from '../../core/verdict/verdict.ts';
 import { tries } from '../../core/testing/tries.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import { expectFaithful } from './testing/expect-faithful.ts';
-import { findCounterexample } from '../../reports/evidence/witness.ts';
+import { findCounterexample } from '../../diagnosis/evidence/witness.ts';
 
 /** The manual has a failing history for every checker. */
 const page = readFileSync(join(import.meta.dirname, '../../docs/appendix/verdicts.md'), 'utf8');

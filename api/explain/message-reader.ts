@@ -1,6 +1,6 @@
 import { type JsonObject, isObject } from '../../core/json.ts';
-import type { FollowedValue } from '../../reports/evidence/dependencies.ts';
-import type { Message } from '../../reports/explanation/trace.ts';
+import type { FollowedValue } from '../../diagnosis/evidence/dependencies.ts';
+import type { Message } from '../../diagnosis/trace.ts';
 import { describeMessage } from '../../reports/messages/collect.ts';
 import { encodeAppended, encodeValue, encodeKey } from '../../systems/json-bytes.ts';
 

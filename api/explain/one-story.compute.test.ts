@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Plan, Run } from '../../core/run/run.ts';
 import { tries } from '../../core/testing/tries.ts';
-import { findCounterexample } from '../../reports/evidence/witness.ts';
+import { findCounterexample } from '../../diagnosis/evidence/witness.ts';
 import { findEvidenceRegions } from '../../reports/operations/evidence-regions.ts';
 import { bundledSystems } from '../../systems/index.ts';
 import { workloads } from '../../workloads/index.ts';

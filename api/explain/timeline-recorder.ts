@@ -4,13 +4,13 @@ import { StringDecoder } from 'node:string_decoder';
 import { stripVTControlCharacters } from 'node:util';
 import type { Link } from '../../core/cluster/cluster.ts';
 import { type MachineEvent, type TimelineEvent, fileKinds } from '../../core/run/timeline.ts';
+import { createValuePattern } from '../../core/run/timeline.ts';
 import { type MessageCollector, describeMessage } from '../../reports/messages/collect.ts';
 import { formatEventFields } from '../../reports/messages/event-fields.ts';
 import { excerptText } from '../../reports/messages/excerpt.ts';
-import type { TimelineFocus } from '../../reports/messages/focus.ts';
+import type { TimelineFocus } from '../../diagnosis/focus.ts';
 import { Nearest } from '../../reports/messages/nearest.ts';
 import { type Excerpt, StreamExcerpts } from '../../reports/messages/stream-excerpts.ts';
-import { createValuePattern } from '../../reports/messages/timeline-log.ts';
 import { maxEventsPerSource, noteOmitted } from '../../reports/messages/timeline.ts';
 import type {
   FileCopy,

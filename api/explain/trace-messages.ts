@@ -8,7 +8,7 @@ import { createMessageCollector } from '../../reports/messages/collect.ts';
 import { findEvidenceRegions } from '../../reports/operations/evidence-regions.ts';
 import { simulate } from '../plan/simulate.ts';
 import type { TimelineEvent } from '../../core/run/timeline.ts';
-import { findFocus } from '../../reports/messages/focus.ts';
+import { findFocus } from '../../diagnosis/focus.ts';
 import { TimelineRecorder } from './timeline-recorder.ts';
 
 /** Messages are recorded only for the first violations, to keep the run's directory small. */

@@ -1,14 +1,14 @@
 import type { HistoryEvent } from '../../core/history/event.ts';
 import { findRespondingNode } from '../../core/history/history.ts';
 import type { StateSummary } from '../../core/protocol/state-summary.ts';
-import { type Scene, getEndNs } from '../../reports/explanation/scene.ts';
+import { type Scene, getEndNs } from '../../diagnosis/scene.ts';
 import {
   type Message,
   type RunTrace,
   type Turn,
   listChanges,
   rateChange,
-} from '../../reports/explanation/trace.ts';
+} from '../../diagnosis/trace.ts';
 import type { MachineObserver, Trace } from '../../worlds/simulator/trace.ts';
 import { createMessageReader } from './message-reader.ts';
 

@@ -3,7 +3,7 @@ import type { Plan, Results } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
 import type { Execution } from '../../runner/execution.ts';
 import { getNemeses } from '../registry/parts.ts';
-import { findCauses } from './causes.ts';
+import { findCauses } from '../../diagnosis/causes.ts';
 
 /** Adds the causes to the results of an invalid run. It uses only what is in memory. */
 export function addCauses(

@@ -1,4 +1,4 @@
-import type { Bug } from '../../core/protocol/bug.ts';
+import type { PlantedBugEntry } from '../../core/protocol/bug.ts';
 import type { Settings } from '../../core/options/settings.ts';
 import type { System } from '../../core/system/system.ts';
 import { systems } from '../../systems/index.ts';
@@ -6,12 +6,12 @@ import { UsageError } from '../../core/failure.ts';
 import { findNearest } from '../../core/options/nearest.ts';
 
 /** The planted bug that the settings enable, or null. */
-export function getPlantedBug(system: System, { bug }: Settings): Bug | null {
+export function getPlantedBug(system: System, { bug }: Settings): PlantedBugEntry | null {
   return system.bugs?.find(({ name }) => name === bug) ?? null;
 }
 
 /** Finds a planted bug by name. The first word may be omitted if the rest is unambiguous. */
-export function findBug(system: System, text: string): Bug {
+export function findBug(system: System, text: string): PlantedBugEntry {
   const bugs = system.bugs ?? [];
   const meant = bugs.filter(({ name }) => name === text || withoutFirstWord(name) === text);
   const [bug] = meant;

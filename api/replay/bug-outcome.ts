@@ -1,8 +1,8 @@
 // What the runs of a replay mean for the bug that it looked for, and which other bugs they met.
 import { messageOf } from '../../core/failure.ts';
-import { type Bug, formatIdentity } from '../../core/verdict/bug.ts';
+import { type Bug, formatIdentity } from '../../diagnosis/bugs/identity.ts';
 import { formatBugAddress } from '../../reports/replay-command.ts';
-import { isRelated, isUnexplained, listBugs } from '../../runner/verdict/bugs.ts';
+import { isRelated, isUnexplained, listBugs } from '../../diagnosis/bugs/run-bugs.ts';
 import { isOtherKnownBug, showsTarget } from '../bugs/attempts.ts';
 import { writeBugFile } from '../bugs/bug-file.ts';
 import { findRemembered, isKnown } from '../bugs/project-bugs.ts';

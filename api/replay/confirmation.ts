@@ -1,7 +1,7 @@
 // Decides how much it shows that a bug did not recur. After almost any change a seed gives another
 // run, so one pass proves nothing. Runs must pass until a bug with the recorded rate would have shown.
 import { isDeepStrictEqual } from 'node:util';
-import { findCommonestReason } from '../../runner/verdict/failure-kind.ts';
+import { findCommonestReason } from '../../diagnosis/failure-kind.ts';
 import { count, formatChance, plural } from '../../reports/format.ts';
 import { type Recurrence, computePValue } from '../../runner/verdict/rates.ts';
 import type { Plan, Results } from '../../core/run/run.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Results } from '../../core/run/run.ts';
 import type { Cause } from '../../core/verdict/cause.ts';
-import { listBugs, showsBug } from '../../runner/verdict/bugs.ts';
+import { listBugs, showsBug } from '../../diagnosis/bugs/run-bugs.ts';
 import { simulate } from '../plan/simulate.ts';
 import type { BugFile } from '../bugs/bug-file.ts';
 import { createRunRequest } from '../run/run.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { classifyFailure } from '../../runner/verdict/failure-kind.ts';
+import { classifyFailure } from '../../diagnosis/failure-kind.ts';
 import { smallPlan } from '../../campaign/testing/small-plan.ts';
 import { getBundledSystem } from '../registry/find-system.ts';
 import { formatRunCommand } from '../plan/command-line.ts';

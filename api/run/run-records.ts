@@ -14,7 +14,7 @@ import { type ExplainOptions, explainRun } from '../explain/explain-run.ts';
 import { type ProtocolRecording, recordProtocol } from '../explain/trace-messages.ts';
 import type { TimelineEvent } from '../../core/run/timeline.ts';
 import { readNodeLogs } from '../../histories/check/run-logs.ts';
-import { needsTimeline } from '../../reports/messages/focus.ts';
+import { needsTimeline } from '../../diagnosis/focus.ts';
 import { listSavedEvents } from '../../reports/messages/timeline.ts';
 import { createTimeline, readTimeline } from './timeline-file.ts';
 

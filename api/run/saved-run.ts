@@ -34,7 +34,7 @@ import { describeMachine } from '../machine-facts.ts';
 import { type Parts, getNemeses, loadParts } from '../registry/parts.ts';
 import { renewParts } from '../registry/renew-parts.ts';
 import { findDebugMoment } from '../../reports/debug-command.ts';
-import { findCounterexample } from '../../reports/evidence/witness.ts';
+import { findCounterexample } from '../../diagnosis/evidence/witness.ts';
 import type { WithStatusSamples, WithTimeline } from '../../reports/records.ts';
 import { renderReports } from './render-reports.ts';
 import { withRecords } from './run-records.ts';

@@ -3,7 +3,7 @@
 import { messageOf } from '../../core/failure.ts';
 import type { Plan, Results, Run } from '../../core/run/run.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
-import { type TimelineFocus, findFocus, needsTimeline } from '../../reports/messages/focus.ts';
+import { type TimelineFocus, findFocus, needsTimeline } from '../../diagnosis/focus.ts';
 import { TimelineRecorder } from '../explain/timeline-recorder.ts';
 import { simulate } from '../plan/simulate.ts';
 import type { Parts } from '../registry/parts.ts';

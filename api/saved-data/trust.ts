@@ -165,6 +165,7 @@ const exemptFields: ReadonlySet<string> = new Set([
   'thresholds',
   'expectedExits',
   'logViolations',
+  'watchedLines',
 ] satisfies (keyof Plan)[]);
 
 function listUntrustedValues(

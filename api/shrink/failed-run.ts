@@ -1,5 +1,5 @@
 import type { Plan, Results, Run } from '../../core/run/run.ts';
-import type { Bug } from '../../core/verdict/bug.ts';
+import type { Bug } from '../../diagnosis/bugs/identity.ts';
 import type { Necessity } from '../../runner/shrink/necessity.ts';
 import type { Progress } from '../../runner/test.ts';
 import type { Completed } from '../../core/options/option.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { isThorough } from '../../core/testing/tries.ts';
 import { historyOf } from '../../core/history/history.ts';
-import { listBugs } from '../../runner/verdict/bugs.ts';
+import { listBugs } from '../../diagnosis/bugs/run-bugs.ts';
 import { lock } from '../../workloads/lock.ts';
 import { createSearchPlanner } from '../../scripts/bugs/search.ts';
 import { simulate } from '../plan/simulate.ts';

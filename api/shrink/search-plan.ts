@@ -1,9 +1,9 @@
 import { operationsOf } from '../../core/history/history.ts';
-import type { Bug } from '../../core/verdict/bug.ts';
-import { listBugs, showsBug } from '../../runner/verdict/bugs.ts';
+import type { Bug } from '../../diagnosis/bugs/identity.ts';
+import { listBugs, showsBug } from '../../diagnosis/bugs/run-bugs.ts';
 import type { Plan, Results } from '../../core/run/run.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { createScene, getEndNs } from '../../reports/explanation/scene.ts';
+import { createScene, getEndNs } from '../../diagnosis/scene.ts';
 import type { Clue } from '../../runner/shrink/big-cuts.ts';
 import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
 import type { RecordedRun } from '../../runner/schedule/run-faults.ts';

@@ -1,4 +1,4 @@
-import { getFailureSignature } from '../../runner/verdict/failure-kind.ts';
+import { getFailureSignature } from '../../diagnosis/failure-kind.ts';
 import { UsageError } from '../../core/failure.ts';
 import { validateOptions } from '../options/accept.ts';
 import type { Given } from '../../core/options/option.ts';

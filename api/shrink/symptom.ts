@@ -1,8 +1,8 @@
 import { type History, type Operation, findRespondingNode } from '../../core/history/history.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { findCounterexample } from '../../reports/evidence/witness.ts';
-import { getFailureSignature } from '../../runner/verdict/failure-kind.ts';
+import { findCounterexample } from '../../diagnosis/evidence/witness.ts';
+import { getFailureSignature } from '../../diagnosis/failure-kind.ts';
 
 /** What a shrunk failure must have in common with the original, so that it has the same explanation. */
 export interface Symptom {

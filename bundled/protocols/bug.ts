@@ -1,10 +1,10 @@
-import type { Bug } from '../../core/protocol/bug.ts';
+import type { PlantedBugEntry } from '../../core/protocol/bug.ts';
 import type { Protocol } from '../../core/protocol/protocol.ts';
 import type { Consensus, ConsensusEffect, ConsensusInput, ConsensusOptions } from './consensus.ts';
 import type { ReplicaMessage, ReplicaState } from './replica/index.ts';
 
 /** A planted bug in a consensus protocol, implemented as a wrapper around the correct one. */
-export interface ConsensusBug<State, Message> extends Bug {
+export interface ConsensusBug<State, Message> extends PlantedBugEntry {
   readonly plant: (base: Consensus<State, Message>) => Consensus<State, Message>;
 }
 
@@ -41,7 +41,7 @@ export function mutateConsensus<State, Message>({
 }
 
 /** A planted bug in the replica layer, independent of the consensus protocol. */
-export interface ReplicaBug extends Bug {
+export interface ReplicaBug extends PlantedBugEntry {
   readonly plant: <Inner, Message>(
     consensus: Consensus<Inner, Message>,
   ) => Protocol<ReplicaState<Inner>, ReplicaMessage<Message>>;

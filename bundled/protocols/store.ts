@@ -1,4 +1,4 @@
-import type { Bug } from '../../core/protocol/bug.ts';
+import type { PlantedBugEntry } from '../../core/protocol/bug.ts';
 import type { Protocol } from '../../core/protocol/protocol.ts';
 import type { SettingSpec, Settings } from '../../core/options/settings.ts';
 
@@ -6,7 +6,7 @@ import type { SettingSpec, Settings } from '../../core/options/settings.ts';
 export type AnyProtocol = Protocol<unknown, unknown>;
 
 /** A bug planted in a store's protocol code. */
-export interface PlantedBug extends Bug {
+export interface PlantedBug extends PlantedBugEntry {
   readonly protocol: () => AnyProtocol;
 }
 

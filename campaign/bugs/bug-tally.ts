@@ -1,6 +1,11 @@
 // Counts the runs of each bug, and keeps the one that needs the mildest faults.
 import { findRemembered, formatScopedIdentity, isKnown } from '../../api/bugs/project-bugs.ts';
-import { type Bug, findIncluding, formatIdentity, isSameBug } from '../../core/verdict/bug.ts';
+import {
+  type Bug,
+  findIncluding,
+  formatIdentity,
+  isSameBug,
+} from '../../diagnosis/bugs/identity.ts';
 import { type Digest, listDigestBugs } from '../digest.ts';
 import { type ResultLine, countOperations } from '../result-line.ts';
 import type { DigestBug } from './digest-bugs.ts';

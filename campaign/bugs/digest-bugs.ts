@@ -1,8 +1,8 @@
 // The bugs of one run, in the form that a campaign keeps.
 import type { History } from '../../core/history/history.ts';
 import type { Results } from '../../core/run/run.ts';
-import type { Bug } from '../../core/verdict/bug.ts';
-import { listBugs, listEarlierFaults } from '../../runner/verdict/bugs.ts';
+import type { Bug } from '../../diagnosis/bugs/identity.ts';
+import { listBugs, listEarlierFaults } from '../../diagnosis/bugs/run-bugs.ts';
 
 export interface DigestBug extends Bug {
   /** The violation, with nodes, values and times. Absent if it has no cause. */

@@ -6,8 +6,8 @@ import { assertValuesTrusted, queueOrigin } from '../../api/saved-data/trust.ts'
 import { UsageError } from '../../core/failure.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import type { Plan } from '../../core/run/run.ts';
-import { describeHidingBug, findHidingBug } from '../../runner/verdict/bugs.ts';
-import { findCommonestReason } from '../../runner/verdict/failure-kind.ts';
+import { describeHidingBug, findHidingBug } from '../../diagnosis/bugs/run-bugs.ts';
+import { findCommonestReason } from '../../diagnosis/failure-kind.ts';
 import { type Digest, listDigestBugs } from '../digest.ts';
 import type { RunPool } from '../simulator-pool.ts';
 import type { Confirmation } from '../thread.ts';

@@ -3,7 +3,7 @@ import type { BugFile } from '../../api/bugs/bug-file.ts';
 import type { MeasuredPlan } from '../../api/bugs/measured-plan.ts';
 import { findRemembered, formatScopedIdentity } from '../../api/bugs/project-bugs.ts';
 import { isSamePlan } from '../../api/bugs/seed-plan.ts';
-import type { Bug } from '../../core/verdict/bug.ts';
+import type { Bug } from '../../diagnosis/bugs/identity.ts';
 import {
   type BugExample,
   type BugStatus,

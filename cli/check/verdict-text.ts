@@ -7,7 +7,7 @@ import { escapeLine } from '../../reports/markup/terminal.ts';
 import { formatEvidenceLines } from './evidence-lines.ts';
 import type { Linearization } from '../../core/verdict/evidence.ts';
 import { listLinearizations } from '../../reports/evidence/linearizations.ts';
-import { shorten } from '../../reports/markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import { standardInput } from '../../histories/check/history-source.ts';
 
 interface TextOptions {

@@ -1,7 +1,7 @@
 import { formats } from '../../histories/formats/index.ts';
 import { type CheckerEntry, checkers } from '../../checkers/index.ts';
 import { models } from '../../checkers/models/index.ts';
-import type { Bug } from '../../core/protocol/bug.ts';
+import type { PlantedBugEntry } from '../../core/protocol/bug.ts';
 import { formatDefault } from '../../core/options/settings.ts';
 import { formatWorld } from '../../core/cluster/cluster.ts';
 import { type Nemesis, listSupportingWorlds } from '../../core/faults/nemesis.ts';
@@ -112,7 +112,7 @@ function describeSystem(system: System): Entry {
 
 /** Lists every planted bug once, with the systems that support it. */
 function listBugs(): Entry[] {
-  const bugs = new Map<string, Bug>();
+  const bugs = new Map<string, PlantedBugEntry>();
   for (const system of Object.values(systems)) {
     for (const bug of system.bugs ?? []) bugs.set(bug.name, bug);
   }

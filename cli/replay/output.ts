@@ -1,6 +1,6 @@
 import type { ReplayResult } from '../../api/replay/replay.ts';
 import type { RunResult } from '../../api/run/run-result.ts';
-import { showsBug } from '../../runner/verdict/bugs.ts';
+import { showsBug } from '../../diagnosis/bugs/run-bugs.ts';
 import { wilsonInterval } from '../../runner/verdict/confidence.ts';
 import { plural } from '../../reports/format.ts';
 import { buildCases } from '../../reports/junit.ts';

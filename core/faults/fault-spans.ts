@@ -3,7 +3,8 @@
 import type { Link } from '../cluster/cluster.ts';
 import type { NodeId } from '../cluster/node-id.ts';
 import type { Tally } from '../cluster/real-node.ts';
-import type { FaultEvent } from '../history/event.ts';
+import { type FaultEvent, isFaultEvent } from '../history/event.ts';
+import type { History } from '../history/history.ts';
 import { type Json, isObject } from '../json.ts';
 import type { AmbushStep } from './ambush.ts';
 
@@ -63,6 +64,13 @@ export interface FaultReport {
 /** Lists all faults, in the order of their first events. */
 export function decodeFaults(events: Iterable<FaultEvent>): FaultSpan[] {
   return [...Map.groupBy(events, ({ faultId }) => faultId).values()].map(decodeFault);
+}
+
+/** Lists all faults of a history, without holding its operations in memory. */
+export function listFaultSpans(history: History): FaultSpan[] {
+  const events: FaultEvent[] = [];
+  for (const event of history.events()) if (isFaultEvent(event)) events.push(event);
+  return decodeFaults(events);
 }
 
 /** Lists the faults without those that could not be injected. */

@@ -4,7 +4,7 @@ import type { OpName } from '../history/event.ts';
  * A known bug that is planted into a copy of a system on purpose, to test whether dtest finds it.
  * The correct code does not contain it.
  */
-export interface Bug {
+export interface PlantedBugEntry {
   /** The value for `--bug`, such as `raft-stale-leader-read`. */
   readonly name: string;
   /** How it differs from the correct code, in one sentence. */

@@ -99,6 +99,8 @@ export interface Plan {
   readonly expectedExits?: readonly string[];
   /** The values of `--log-violation`; absent if there are none. */
   readonly logViolations?: readonly string[];
+  /** The log lines that bug files name. The results say which of them occurred, and the run is the same without them. */
+  readonly watchedLines?: readonly string[];
   /** Whether the run ends at the first violation. Default: false. */
   readonly failFast?: boolean;
   /** Whether the workload ends soon after a violation that nothing later can excuse. Default: false. */

@@ -102,3 +102,9 @@ export interface TimelineEvent extends EventFields {
   /** The data of the system under test: a log line, an operation, or an excerpt of bytes. */
   readonly output?: string | undefined;
 }
+
+/** Creates the pattern of a value in an event's output, where it must not be part of a longer word or number. */
+export function createValuePattern(value: string): RegExp {
+  const escaped = value.replaceAll(/[\\^$.*+?()[\]{}|/]/gu, String.raw`\$&`);
+  return new RegExp(String.raw`(?<=^|[^\w.×]|\\x[\da-f]{2}|\\[nrt])${escaped}(?!\w|\.\d)`, 'u');
+}

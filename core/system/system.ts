@@ -1,6 +1,6 @@
 import type { DeclaredCheckerOptions } from '../verdict/checker.ts';
 import type { BehaviorInvariant } from '../protocol/behavior-invariant.ts';
-import type { Bug } from '../protocol/bug.ts';
+import type { PlantedBugEntry } from '../protocol/bug.ts';
 import type { Clock } from '../time/clock.ts';
 import type { Address, Link, Node, WorldName } from '../cluster/cluster.ts';
 import type { Companion, Container } from './container.ts';
@@ -48,7 +48,7 @@ export interface System {
   /** The parts of its definition that dtest does not apply, one sentence each. */
   readonly warnings?: readonly string[];
   /** The bugs that the setting `bug` can plant. */
-  readonly bugs?: readonly Bug[];
+  readonly bugs?: readonly PlantedBugEntry[];
 }
 
 /** The client side of a system. */

@@ -4,7 +4,7 @@ import { subtract } from '../../core/collections/arrays.ts';
 import { tryParseExactJson } from '../../core/exact-json.ts';
 import { isPlainObject, mask, maskExternalText } from '../../core/secrets/mask.ts';
 import { isSecretName } from '../../core/secrets/positions.ts';
-import { shorten } from '../../reports/markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import { replaceGenerated } from '../placeholders.ts';
 import type { Row, Table } from '../snapshot/dialect.ts';
 import type { RowChange } from '../snapshot/sql.ts';

@@ -8,7 +8,7 @@ import { brief } from '../../checkers/testing/brief.ts';
 import type { OpEvent } from '../../core/history/event.ts';
 import { historyOf } from '../../core/history/history.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { listViolations } from '../../reports/evidence/violations.ts';
+import { listViolations } from '../../diagnosis/evidence/violations.ts';
 import { renderExplanationSection } from '../../reports/explanation/section.ts';
 import { checkFiles } from '../../cli/check/check-files.ts';
 import { checkFlagsFor, filesOf } from '../../cli/testing/check-flags-for.ts';

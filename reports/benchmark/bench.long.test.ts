@@ -2,7 +2,7 @@ import { describe, expect, it, beforeAll } from 'vitest';
 import { compareBenches } from '../../benchmark/compare/compare-benches.ts';
 import type { Bench } from '../../core/run/bench.ts';
 import type { Comparison } from '../comparison/comparison.ts';
-import { revealHiddenCharacters } from '../markup/visible.ts';
+import { revealHiddenCharacters } from '../../core/visible-text.ts';
 import { hostileValues } from '../testing/hostile.ts';
 import { sampleBench } from '../testing/sample-bench.ts';
 import { unescaped } from '../testing/tags.ts';

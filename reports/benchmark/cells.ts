@@ -4,7 +4,7 @@ import type { Bench, BenchCell, BenchRound, Load } from '../../core/run/bench.ts
 import { sameData } from '../../core/collections/same-data.ts';
 import { type MarkName, type Series, getLineMark } from '../charts/definition.ts';
 import { count, formatLatency, plural, rate } from '../format.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import { describeCell, describeDistance, describeMix, describeSubjectCell } from './cell-labels.ts';
 import { type Summary, summarizeRounds } from './summary.ts';
 import { type Latencies, mergeRoundLatencies } from './latencies.ts';

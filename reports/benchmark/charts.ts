@@ -2,7 +2,7 @@ import type { Bench } from '../../core/run/bench.ts';
 import { roundLatency, listValues, buildLatencyAxis, needsLogScale } from '../charts/axes.ts';
 import { listNines, buildPercentileChart, describeSeries } from '../charts/overlays.ts';
 import { type ChartDefinition, type Series, roundValue } from '../charts/definition.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import { rate } from '../format.ts';
 import {
   type Group,

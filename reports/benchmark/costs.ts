@@ -2,7 +2,7 @@
 import type { BenchRound } from '../../core/run/bench.ts';
 import { formatFactor } from '../comparison/format.ts';
 import { digits, joinWithAnd } from '../format.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import type { Table } from '../table.ts';
 import {
   type MeasuredCell,

@@ -4,7 +4,7 @@ import { formatGeography } from '../../core/cluster/geography.ts';
 import { buildLatencyAxis, buildRateAxis, listValues, needsLogScale } from '../charts/axes.ts';
 import { type ChartDefinition, type Series, roundValue } from '../charts/definition.ts';
 import { describeSeries } from '../charts/overlays.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import {
   type Dimension,
   type Group,

@@ -1,7 +1,7 @@
 import { countErrors } from '../../core/history/errors.ts';
 import { count, digits, duration, formatLatency } from '../format.ts';
 import { markup } from '../markup/markup.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import type { Table, Column, Cell } from '../table.ts';
 import { type MeasuredCell, formatMeanTime } from './cells.ts';
 import type { Summary } from './summary.ts';

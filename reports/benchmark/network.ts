@@ -1,5 +1,5 @@
 import { digits } from '../format.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import type { Table } from '../table.ts';
 import { type MeasuredCell, getRoundTripMs } from './cells.ts';
 import { findMedianMs } from './latencies.ts';

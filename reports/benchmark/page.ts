@@ -7,7 +7,7 @@ import { comparisonStyle } from '../comparison/style.ts';
 import { renderRanking } from '../comparison/tables.ts';
 import { count, plural, rate, formatStartTime } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
-import { clip, shorten } from '../markup/visible.ts';
+import { clip, shorten } from '../../core/visible-text.ts';
 import type { PageSection } from '../page/document.ts';
 import {
   renderSection,

@@ -1,7 +1,7 @@
 import type { Bench, GeneratorHealth, ObjectiveFound } from '../../core/run/bench.ts';
 import { count, digits, duration, rate } from '../format.ts';
 import type { Markup } from '../markup/markup.ts';
-import { clip } from '../markup/visible.ts';
+import { clip } from '../../core/visible-text.ts';
 import { renderSection, renderNote } from '../page/elements.ts';
 import { type Column, type Cell, renderHtmlTable } from '../table.ts';
 import { describeSearch } from './cell-labels.ts';

@@ -3,7 +3,7 @@ import { type ChartDefinition, type Series, roundTime, roundValue } from '../cha
 import { type FaultBand, type Band, assignLanes, createBand } from '../charts/fault-bands.ts';
 import { buildChartsOverTime } from '../charts/overlays.ts';
 import { formatWindowWidth } from '../charts/windows.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import {
   type Group,
   type MeasuredCell,

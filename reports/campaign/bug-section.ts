@@ -1,6 +1,6 @@
 import { plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
-import { clip } from '../markup/visible.ts';
+import { clip } from '../../core/visible-text.ts';
 import {
   renderCodeBlock,
   renderDetails,

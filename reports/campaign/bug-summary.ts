@@ -1,5 +1,5 @@
 import type { Settings } from '../../core/options/settings.ts';
-import type { Bug } from '../../core/verdict/bug.ts';
+import type { Bug } from '../../diagnosis/bugs/identity.ts';
 
 /**
  * What a campaign says about a bug. The first three fail it.

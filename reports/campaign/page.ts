@@ -1,5 +1,5 @@
 import { renderDocument } from '../page/document.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import type { CampaignSummary } from './campaign-summary.ts';
 import {
   type GroupContext,

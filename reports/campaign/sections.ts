@@ -12,7 +12,7 @@ import { type Column, renderHtmlTable } from '../table.ts';
 import { formatVerdictTitle } from '../verdict-marks.ts';
 import { count, digits, duration, plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
-import { clip } from '../markup/visible.ts';
+import { clip } from '../../core/visible-text.ts';
 import {
   type Bucket,
   type CampaignSummary,

@@ -1,7 +1,7 @@
 import { labelCoveragePoint } from '../../core/protocol/display-labels.ts';
 import { count, duration, formatRoughDuration, joinWithAnd, plural, rate } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import { type OverviewRow, describeFaults } from '../overview.ts';
 import { formatTextTable } from '../table.ts';
 import { formatHeadline } from '../headline.ts';

@@ -3,7 +3,7 @@ import { removeEchoReads } from '../../core/history/echo-reads.ts';
 import type { Periods, Plan, RunStats, TimeRange } from '../../core/run/run.ts';
 import { spanRanges } from '../../core/time/time-ranges.ts';
 import { count, duration, plural, rate } from '../format.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import type { ReportInput } from '../records.ts';
 import { listPeriods } from '../run-tables.ts';
 import {

@@ -1,7 +1,7 @@
 import { findMax, findMin } from '../../core/collections/arrays.ts';
 import type { FaultEvent } from '../../core/history/event.ts';
 import { type FaultSpan, decodeFaults, readFaultField } from '../../core/faults/fault-spans.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 
 /**
  * The timing of one fault in seconds: injection starts at `beginS`, the fault is active from

@@ -1,7 +1,7 @@
 import { type YAxis, floorMs, roundLatency, buildLatencyAxis } from './axes.ts';
 import { nonFaultKinds } from './fault-bands.ts';
 import { count } from '../format.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import { type ChartDefinition, type Series, outcomeLabels, roundTime } from './definition.ts';
 import { type Observations, columnAt, serviceTimeMs, outcomes } from './observations.ts';
 import { downsample } from './sampling.ts';

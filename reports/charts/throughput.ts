@@ -1,4 +1,4 @@
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import { buildRateAxis } from './axes.ts';
 import {
   type ChartDefinition,

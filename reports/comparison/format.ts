@@ -1,6 +1,6 @@
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { digits, formatLatency } from '../format.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import type { Column } from '../table.ts';
 import type { Mark } from '../verdict-marks.ts';
 import type { Change, ComparedMetric, Comparison, GateOutcome } from './comparison.ts';

@@ -1,7 +1,7 @@
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import type { Validity } from '../../core/verdict/verdict.ts';
 import { joinWithAnd, plural } from '../format.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import type { ComparedMetric, Comparison, MetricOutcome } from './comparison.ts';
 import {
   adviseOnLimit,

@@ -2,7 +2,7 @@ import { chartSection } from '../benchmark/chart-section.ts';
 import type { BenchCharts } from '../benchmark/charts.ts';
 import { formatStartTime } from '../format.ts';
 import { type Markup, markup, type Child } from '../markup/markup.ts';
-import { clip, shorten } from '../markup/visible.ts';
+import { clip, shorten } from '../../core/visible-text.ts';
 import type { PageSection } from '../page/document.ts';
 import { renderSection, renderList, renderValue, renderNote } from '../page/elements.ts';
 import { renderPage } from '../page/frame.ts';

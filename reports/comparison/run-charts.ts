@@ -27,7 +27,7 @@ import {
   divideIntoWindows,
   sortByWindow,
 } from '../charts/windows.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 
 /** A run to plot, with its label in the comparison. */
 export interface LabeledRun {

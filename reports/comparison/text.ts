@@ -1,6 +1,6 @@
 import { formatStartTime } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import { formatTextTable } from '../table.ts';
 import type { Comparison } from './comparison.ts';
 import { listOtherHeadlines } from './headlines.ts';

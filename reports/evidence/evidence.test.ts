@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { Json, JsonObject } from '../../core/json.ts';
 import { invalidRun, staleRead } from '../testing/invalid-run.ts';
 import { type Bar, type LaneItem, barHeight, layOut } from './layout.ts';
-import { type Violation, listViolations } from './violations.ts';
+import { type Violation, listViolations } from '../../diagnosis/evidence/violations.ts';
 
 function listIn(details: JsonObject): Violation[] {
   return listViolations({ checker: 'c', valid: 'invalid', summary: 's', details });

@@ -1,6 +1,6 @@
 import { formatInstant } from '../../core/time/format-instant.ts';
 import { type Markup, markup } from '../markup/markup.ts';
-import { clip, shorten } from '../markup/visible.ts';
+import { clip, shorten } from '../../core/visible-text.ts';
 import {
   type Bar,
   type LaneItem,

@@ -1,4 +1,4 @@
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 
 /** Something that a lane chart shows: an operation, a fault, a period of leadership or a node's step. */
 export interface LaneItem {

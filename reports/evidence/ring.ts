@@ -1,6 +1,6 @@
 import type { TransactionCycle } from '../../core/verdict/evidence.ts';
 import { type Markup, markup } from '../markup/markup.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 
 /** A longer cycle is easier to read as a list. */
 const maxTransactions = 16;

@@ -14,7 +14,7 @@ import { markdown } from '../markdown.ts';
 import { parseTimeline } from '../messages/timeline-log.ts';
 import { formatSummary } from '../summary.ts';
 import { sampleRun } from '../testing/sample-run.ts';
-import { findCounterexample } from './witness.ts';
+import { findCounterexample } from '../../diagnosis/evidence/witness.ts';
 
 const declarations = new Map(Object.entries(nemeses));
 const formatWitness = (run: Run): string =>

@@ -1,16 +1,16 @@
 import { type FaultSpan, describeFault } from '../../core/faults/fault-spans.ts';
 import { type Operation, findRespondingNode } from '../../core/history/history.ts';
 import { isObject } from '../../core/json.ts';
-import { isRead } from '../evidence/accesses.ts';
-import { filterItems, isFiniteNumber, isString } from '../evidence/json.ts';
-import { visitOperations } from '../evidence/witness.ts';
+import { isRead } from '../../diagnosis/evidence/accesses.ts';
+import { filterItems, isFiniteNumber, isString } from '../../diagnosis/evidence/json.ts';
+import { visitOperations } from '../../diagnosis/evidence/witness.ts';
 import { plural } from '../format.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import { type Candidate, decay, formatSeconds, weights } from './explanation.ts';
 import { getRestartNs, getSuccessor } from './links/fault-links.ts';
 import { type Links, countPassesWithout } from './links/links.ts';
-import { findRolesAt, isSoleLeader } from './roles.ts';
-import type { Scene } from './scene.ts';
+import { findRolesAt, isSoleLeader } from '../../diagnosis/roles.ts';
+import type { Scene } from '../../diagnosis/scene.ts';
 
 const maxAmbushSteps = 3;
 

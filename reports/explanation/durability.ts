@@ -2,10 +2,14 @@
 // and with which flags its file had been opened.
 import type { TimedEvent } from '../../core/run/timeline.ts';
 import { formatSeconds } from './explanation.ts';
-import { applyFileCall, getDamagedRange, overlapsRange } from './links/file-ranges.ts';
-import type { DamageEvent } from './links/incidents.ts';
-import type { Recording } from './links/recording.ts';
-import type { ValueTrail } from './links/value-trail.ts';
+import {
+  applyFileCall,
+  getDamagedRange,
+  overlapsRange,
+} from '../../diagnosis/links/file-ranges.ts';
+import type { DamageEvent } from '../../diagnosis/links/incidents.ts';
+import type { Recording } from '../../diagnosis/links/recording.ts';
+import type { ValueTrail } from '../../diagnosis/links/value-trail.ts';
 
 /** Returns no facts unless a power loss has destroyed a copy of the value. */
 export function describeDurability(

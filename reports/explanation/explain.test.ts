@@ -4,7 +4,7 @@ import { historyOf } from '../../core/history/history.ts';
 import type { Json } from '../../core/json.ts';
 import type { NodeStatus } from '../../core/cluster/node-status.ts';
 import { explain } from './explain.ts';
-import type { Records } from './scene.ts';
+import type { Records } from '../../diagnosis/scene.ts';
 import { formatExplanation } from './text.ts';
 
 function operate(node: string, op: string, value: Json, more: object = {}): object[] {

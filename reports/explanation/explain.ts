@@ -9,6 +9,7 @@ import {
   listWriterSteps,
 } from './cluster-steps.ts';
 import {
+  type Leadership,
   type Candidate,
   type ExplainedStep,
   type Explanation,
@@ -19,8 +20,8 @@ import { listCrashSteps, listLogSteps } from './log-steps.ts';
 import { listNotes } from './notes.ts';
 import { listForeignWriteSteps } from './oddities.ts';
 import { listAftermathSteps, listStallSteps, listOperationSteps } from './operation-steps.ts';
-import { findRolesAt, listLeaders } from './roles.ts';
-import { type Records, type Scene, createScene, isLocated } from './scene.ts';
+import { type RoleChange, findRolesAt } from '../../diagnosis/roles.ts';
+import { type Records, type Scene, createScene, isLocated } from '../../diagnosis/scene.ts';
 import { findLastStates, listTraceSteps } from './trace-steps.ts';
 import { findLinks } from './links/links.ts';
 import { listEarlierEvidence, listMachineSteps, listStackSteps } from './machine-steps.ts';
@@ -174,4 +175,17 @@ function chooseSteps(candidates: readonly Candidate[], isTimed: boolean): Explai
       const time = step.timeNs === Infinity ? { timeNs: lastNs, when: '' } : { when };
       return { ...step, ...time, who, rank: chosen.indexOf(candidate) };
     });
+}
+
+/** Lists the last periods of leadership that overlap the steps. */
+function listLeaders(
+  changes: readonly RoleChange[],
+  steps: readonly { readonly timeNs: number }[],
+): Leadership[] {
+  const times = steps.map(({ timeNs }) => timeNs);
+  return changes
+    .filter(({ leads, timeNs }) => leads !== undefined && timeNs <= Math.max(...times))
+    .slice(-maxSteps)
+    .map(({ node, role, timeNs, endNs }) => ({ node, role, fromNs: timeNs, toNs: endNs }))
+    .filter(({ toNs }) => toNs === null || toNs > Math.min(...times));
 }

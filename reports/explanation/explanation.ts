@@ -1,5 +1,6 @@
 import type { RawExchange } from '../../core/history/event.ts';
 import type { StateSummary } from '../../core/protocol/state-summary.ts';
+import type { TimedEvent } from '../../core/run/timeline.ts';
 
 /** The contents of `explanation.json`: the events that led to the witness of an invalid verdict. */
 export interface Explanation {
@@ -111,4 +112,9 @@ const maxNamedNodes = 6;
 export function formatNodes(nodes: readonly string[]): string {
   const hidden = nodes.length - maxNamedNodes;
   return `${nodes.slice(0, maxNamedNodes).join(', ')}${hidden > 0 ? ` and ${hidden} more` : ''}`;
+}
+
+/** Describes the end of a process. The timeline notes the moment of an ambush as `(it …)`, which reads like a cause. */
+export function describeEnd({ text }: TimedEvent): string {
+  return text.replace(' (it ', ' (right after it ');
 }

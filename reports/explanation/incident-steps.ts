@@ -2,14 +2,21 @@
 import type { TimedEvent } from '../../core/run/timeline.ts';
 import { describeFailedCall } from '../../core/simulation/failed-call.ts';
 import { describeDamage } from '../../core/simulation/file-damage.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import { describeDurability } from './durability.ts';
-import { type Candidate, decay, formatNodes, formatSeconds, weights } from './explanation.ts';
-import { listCalledPaths } from './links/file-ranges.ts';
+import {
+  type Candidate,
+  decay,
+  describeEnd,
+  formatNodes,
+  formatSeconds,
+  weights,
+} from './explanation.ts';
+import { listCalledPaths } from '../../diagnosis/links/file-ranges.ts';
 import type { IncidentLink } from './links/incident-links.ts';
-import { type DamageEvent, type Incident, describeEnd, resolutionNs } from './links/incidents.ts';
+import { type DamageEvent, type Incident, resolutionNs } from '../../diagnosis/links/incidents.ts';
 import type { Links } from './links/links.ts';
-import type { Recording } from './links/recording.ts';
+import type { Recording } from '../../diagnosis/links/recording.ts';
 
 const maxDetails = 4;
 const maxLostLength = 120;

@@ -1,11 +1,11 @@
 import type { Thrown } from '../../core/cluster/cluster.ts';
 import { type JsonObject, isObject } from '../../core/json.ts';
-import { filterItems, isString, listOf, objectOf } from '../evidence/json.ts';
-import { dropColors, shorten } from '../markup/visible.ts';
+import { filterItems, isString, listOf, objectOf } from '../../diagnosis/evidence/json.ts';
+import { dropColors, shorten } from '../../core/visible-text.ts';
 import { type Candidate, decay, weights } from './explanation.ts';
 import type { Links } from './links/links.ts';
-import type { Recording } from './links/recording.ts';
-import type { Scene } from './scene.ts';
+import type { Recording } from '../../diagnosis/links/recording.ts';
+import type { Scene } from '../../diagnosis/scene.ts';
 import { dropLabel, readLogTime } from './log-times.ts';
 
 const maxStackLines = 12;

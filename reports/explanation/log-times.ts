@@ -1,4 +1,4 @@
-import type { Records } from './scene.ts';
+import type { Records } from '../../diagnosis/scene.ts';
 
 /** The virtual time with which dtest labels each line of a simulated program. */
 const label = /^(-?\d+\.\d+) \| /u;

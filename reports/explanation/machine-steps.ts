@@ -1,13 +1,13 @@
 // The steps that a recording of simulated programs adds: the linked incidents of their machines, what
 // became of a lost value, and what a process did last.
 import type { TimedEvent } from '../../core/run/timeline.ts';
-import { dropColors, shorten } from '../markup/visible.ts';
+import { dropColors, shorten } from '../../core/visible-text.ts';
 import { type Candidate, formatNodes, formatSeconds, weights } from './explanation.ts';
 import { listIncidentSteps } from './incident-steps.ts';
 import type { Links } from './links/links.ts';
-import type { Recording } from './links/recording.ts';
-import type { LinkedViolation } from './links/violations.ts';
-import { type Scene, isStall } from './scene.ts';
+import type { Recording } from '../../diagnosis/links/recording.ts';
+import type { LinkedViolation } from '../../diagnosis/links/violations.ts';
+import { type Scene, isStall } from '../../diagnosis/scene.ts';
 
 const maxLogLines = 8;
 

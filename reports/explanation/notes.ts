@@ -1,17 +1,17 @@
 import { describeFault } from '../../core/faults/fault-spans.ts';
 import { labelInvariant } from '../../core/protocol/display-labels.ts';
 import { describeLink, isLinked } from '../../core/verdict/cause.ts';
-import type { Member } from '../evidence/dependencies.ts';
-import { filterItems, isFiniteNumber, isString } from '../evidence/json.ts';
+import type { Member } from '../../diagnosis/evidence/dependencies.ts';
+import { filterItems, isFiniteNumber, isString } from '../../diagnosis/evidence/json.ts';
 import { jsonText, plural } from '../format.ts';
-import { shorten } from '../markup/visible.ts';
-import { type ExplainedStep, formatNodes, formatSeconds } from './explanation.ts';
-import { describeEnd, resolutionNs } from './links/incidents.ts';
+import { shorten } from '../../core/visible-text.ts';
+import { type ExplainedStep, describeEnd, formatNodes, formatSeconds } from './explanation.ts';
+import { resolutionNs } from '../../diagnosis/links/incidents.ts';
 import type { Links } from './links/links.ts';
 import { mayExitByDesign } from './log-steps.ts';
-import type { LinkedViolation } from './links/violations.ts';
+import type { LinkedViolation } from '../../diagnosis/links/violations.ts';
 import { describeOddResponse } from './oddities.ts';
-import { type Scene, isLocated } from './scene.ts';
+import { type Scene, isLocated } from '../../diagnosis/scene.ts';
 
 const maxOtherViolations = 3;
 

@@ -1,14 +1,14 @@
 // The plain facts about a wrong result that a person would notice in the history, and no checker looks for.
 import type { Operation } from '../../core/history/history.ts';
-import { type Access, isRead, listResults, listWrites } from '../evidence/accesses.ts';
-import { readRaw } from '../evidence/guards.ts';
-import { isList } from '../evidence/json.ts';
-import { createLabel, visitOperations } from '../evidence/witness.ts';
+import { type Access, isRead, listResults, listWrites } from '../../diagnosis/evidence/accesses.ts';
+import { readRaw } from '../../diagnosis/evidence/guards.ts';
+import { isList } from '../../diagnosis/evidence/json.ts';
+import { createLabel, visitOperations } from '../../diagnosis/evidence/witness.ts';
 import { count } from '../format.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import { type Candidate, formatSeconds, weights } from './explanation.ts';
 import { describeOperation } from './operation-steps.ts';
-import { type Scene, findSymptom, getEndNs } from './scene.ts';
+import { type Scene, findSymptom, getEndNs } from '../../diagnosis/scene.ts';
 
 /** The write of a value that the wrong result has, if that is its only write and went to another key. */
 export function listForeignWriteSteps(scene: Scene): Candidate[] {

@@ -1,17 +1,17 @@
 import { type Operation, findRespondingNode } from '../../core/history/history.ts';
 import { isObject } from '../../core/json.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
-import { countOccurrences, isRead, listResults } from '../evidence/accesses.ts';
-import { isEssential } from '../evidence/dependencies.ts';
-import { readRaw } from '../evidence/guards.ts';
-import { isFiniteNumber, isList } from '../evidence/json.ts';
-import { createLabel, visitOperations } from '../evidence/witness.ts';
+import { countOccurrences, isRead, listResults } from '../../diagnosis/evidence/accesses.ts';
+import { isEssential } from '../../diagnosis/evidence/dependencies.ts';
+import { readRaw } from '../../diagnosis/evidence/guards.ts';
+import { isFiniteNumber, isList } from '../../diagnosis/evidence/json.ts';
+import { createLabel, visitOperations } from '../../diagnosis/evidence/witness.ts';
 import { count, duration } from '../format.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import { describeFaultsOnNode } from './cluster-steps.ts';
 import { type Candidate, decay, formatNodes, formatSeconds, weights } from './explanation.ts';
-import { findRolesAt, isSoleLeader, notServing, serving, silent } from './roles.ts';
-import { type Scene, getEndNs, isStall } from './scene.ts';
+import { findRolesAt, isSoleLeader, notServing, serving, silent } from '../../diagnosis/roles.ts';
+import { type Scene, getEndNs, isStall } from '../../diagnosis/scene.ts';
 import { describeHandling } from './trace-steps.ts';
 
 /** A step for each operation of the witness. */

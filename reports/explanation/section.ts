@@ -2,15 +2,15 @@ import { labelInvariant } from '../../core/protocol/display-labels.ts';
 import type { LaneItem } from '../evidence/layout.ts';
 import { drawCycle } from '../evidence/ring.ts';
 import { drawLaneChart } from '../evidence/lane-chart.ts';
-import { type Violation, listViolations } from '../evidence/violations.ts';
-import { findCounterexample } from '../evidence/witness.ts';
+import { type Violation, listViolations } from '../../diagnosis/evidence/violations.ts';
+import { findCounterexample } from '../../diagnosis/evidence/witness.ts';
 import { plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
-import { clip } from '../markup/visible.ts';
+import { clip } from '../../core/visible-text.ts';
 import { renderList, renderCodeBlock, renderCommand, renderDetails } from '../page/elements.ts';
 import { getExplanation } from './explain.ts';
 import type { ExplainedStep, Explanation } from './explanation.ts';
-import type { Records } from './scene.ts';
+import type { Records } from '../../diagnosis/scene.ts';
 import { listQuotedLines } from './text.ts';
 
 /** Renders the steps that led to the violation, as a picture and as a list. Null if there is nothing to show. */

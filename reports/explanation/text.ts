@@ -1,5 +1,5 @@
 import { cell } from '../markup/markdown-text.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import { wrapIndented } from '../wrap.ts';
 import type { ExplainedStep, Explanation } from './explanation.ts';
 

@@ -1,10 +1,10 @@
 import { type Operation, findRespondingNode } from '../../core/history/history.ts';
 import type { StateSummary } from '../../core/protocol/state-summary.ts';
 import { duration } from '../format.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import { type Candidate, decay, formatNodes, formatSeconds, weights } from './explanation.ts';
-import { readLeads, serving, unsettled } from './roles.ts';
-import { type Scene, getEndNs, isStall } from './scene.ts';
+import { readLeads, serving, unsettled } from '../../diagnosis/roles.ts';
+import { type Scene, getEndNs, isStall } from '../../diagnosis/scene.ts';
 import {
   type Change,
   type Focus,
@@ -12,7 +12,7 @@ import {
   type Turn,
   formatChange,
   rateChange,
-} from './trace.ts';
+} from '../../diagnosis/trace.ts';
 
 /** The steps of the nodes that are in the causal past of the violation and touched what it is about. */
 export function listTraceSteps(scene: Scene): Candidate[] {

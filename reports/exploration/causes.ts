@@ -1,6 +1,6 @@
 // Groups the findings of a list of requests by their cause, since one bug shows in many pairs.
 import { markup } from '../markup/markup.ts';
-import { clip } from '../markup/visible.ts';
+import { clip } from '../../core/visible-text.ts';
 import type { Table } from '../table.ts';
 import type { Failure, ScenarioResult } from './exploration.ts';
 import { findConflictingPair } from './trace-table.ts';

@@ -1,6 +1,6 @@
 // What all outputs show of a list of requests: the grid of pairs, and the rows of a finding.
 import { oneLine } from '../markup/one-line.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import type { Column, Table } from '../table.ts';
 import type { Mark } from '../verdict-marks.ts';
 import type { Comparison, RequestFinding } from './exploration.ts';

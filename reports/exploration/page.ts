@@ -1,6 +1,6 @@
 import { count, duration, plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
-import { clip } from '../markup/visible.ts';
+import { clip } from '../../core/visible-text.ts';
 import type { PageSection } from '../page/document.ts';
 import { renderTiles, renderCommand, renderNote, renderDetails } from '../page/elements.ts';
 import { renderPage } from '../page/frame.ts';

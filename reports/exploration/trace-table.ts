@@ -1,7 +1,7 @@
 // The statements of a case, as the terminal and the HTML report show them.
 import { isConflicting } from '../../core/system/statement.ts';
 import { plural } from '../format.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import type { Cell, Column, Table } from '../table.ts';
 import type { Step } from './exploration.ts';
 

@@ -1,5 +1,5 @@
 import { findMax } from '../../core/collections/arrays.ts';
-import { clip, revealHiddenCharacters } from './visible.ts';
+import { clip, revealHiddenCharacters } from '../../core/visible-text.ts';
 
 /** Joins cells, which must be escaped, into a Markdown table. Empty if there are no rows. */
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {

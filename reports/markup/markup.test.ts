@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { hostileValues } from '../testing/hostile.ts';
 import { unescaped } from '../testing/tags.ts';
 import { escapeText, inlineJson, markup } from './markup.ts';
-import { clip, shorten, revealHiddenCharacters } from './visible.ts';
+import { clip, shorten, revealHiddenCharacters } from '../../core/visible-text.ts';
 
 describe('markup', () => {
   it.each(hostileValues)('escapes %j between tags and in attributes', (value) => {

@@ -1,4 +1,4 @@
-import { revealHiddenCharacters } from './visible.ts';
+import { revealHiddenCharacters } from '../../core/visible-text.ts';
 
 /** A string that is already safe markup. Only `markup` and `trusted` create it. */
 export interface Markup {

@@ -1,7 +1,7 @@
 // Everything that dtest prints passes through this module, because histories, responses and file names
 // may contain text that a terminal or a CI runner would execute.
 import { maskSecrets } from '../../core/secrets/mask.ts';
-import { revealHiddenCharacters } from './visible.ts';
+import { revealHiddenCharacters } from '../../core/visible-text.ts';
 
 /** The sequences that dtest itself uses: reset, and bold with a foreground color. */
 const colorSequence = /(\u001b\[(?:0|1;3[1-7])m)/;

@@ -1,18 +1,19 @@
 import type { Run } from '../../core/run/run.ts';
 import type { TimelineEvent } from '../../core/run/timeline.ts';
+import { createValuePattern } from '../../core/run/timeline.ts';
 import { base64 } from '../base64.ts';
 import { getChartData } from '../charts/chart-data.ts';
 import type { FaultBand } from '../charts/fault-bands.ts';
 import { getExplanation } from '../explanation/explain.ts';
 import { count } from '../format.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import { findEvidenceRegions } from '../operations/evidence-regions.ts';
 import { hasMessages, hasTimeline } from '../records.ts';
-import { findFocus } from './focus.ts';
+import { findFocus } from '../../diagnosis/focus.ts';
 import { Nearest } from './nearest.ts';
-import { createValuePattern, formatTimelineEvent } from './timeline-log.ts';
+import { formatTimelineEvent } from './timeline-log.ts';
 import { buildTimeline, listSavedEvents } from './timeline.ts';
-import { findCounterexample } from '../evidence/witness.ts';
+import { findCounterexample } from '../../diagnosis/evidence/witness.ts';
 import { maxSteps } from '../explanation/explanation.ts';
 
 /** The timeline of a failed run, as embedded in the page. */

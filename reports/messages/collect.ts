@@ -1,7 +1,7 @@
 import type { Link } from '../../core/cluster/cluster.ts';
 import { isObject } from '../../core/json.ts';
 import { formatBriefly, formatFields } from '../../core/protocol/state-summary.ts';
-import { clip } from '../markup/visible.ts';
+import { clip } from '../../core/visible-text.ts';
 import type { EvidenceRegion } from '../operations/evidence-regions.ts';
 import type { MessageRecord, RecordedMessage, MessageWindow, NodeNote } from './message-record.ts';
 

@@ -1,6 +1,6 @@
 // Turns the data of a system under test into one line of text.
 import { maskExternalText, maskRawData } from '../../core/secrets/mask.ts';
-import { clip, revealHiddenCharacters } from '../markup/visible.ts';
+import { clip, revealHiddenCharacters } from '../../core/visible-text.ts';
 
 const maxTextLength = 1000;
 const headLength = 360;

@@ -69,9 +69,3 @@ export function parseTimelineEvent(line: string): TimelineEvent | undefined {
     ...parseEventFields(kind, text),
   };
 }
-
-/** Creates the pattern of a value in an event's output, where it must not be part of a longer word or number. */
-export function createValuePattern(value: string): RegExp {
-  const escaped = value.replaceAll(/[\\^$.*+?()[\]{}|/]/gu, String.raw`\$&`);
-  return new RegExp(String.raw`(?<=^|[^\w.×]|\\x[\da-f]{2}|\\[nrt])${escaped}(?!\w|\.\d)`, 'u');
-}

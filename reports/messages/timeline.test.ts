@@ -1,12 +1,12 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { rngOf } from '../../core/math/rng.ts';
+import { createValuePattern } from '../../core/run/timeline.ts';
 import { addSecret, forgetSecrets } from '../../core/secrets/mask.ts';
 import { invalidRun } from '../testing/invalid-run.ts';
 import { excerptBytes, excerptText } from './excerpt.ts';
 import { Nearest } from './nearest.ts';
 import { StreamExcerpts } from './stream-excerpts.ts';
 import {
-  createValuePattern,
   formatTimeline,
   formatTimelineEvent,
   parseTimeline,

@@ -4,14 +4,14 @@ import { describeFault } from '../../core/faults/fault-spans.ts';
 import type { NodeStatus } from '../../core/cluster/node-status.ts';
 import type { Run } from '../../core/run/run.ts';
 import type { TimelineEvent } from '../../core/run/timeline.ts';
-import { findCounterexample } from '../evidence/witness.ts';
+import { findCounterexample } from '../../diagnosis/evidence/witness.ts';
 import { readLogTime } from '../explanation/log-times.ts';
-import { describeRole } from '../explanation/roles.ts';
-import type { Records } from '../explanation/scene.ts';
+import { describeRole } from '../../diagnosis/roles.ts';
+import type { Records } from '../../diagnosis/scene.ts';
 import { count } from '../format.ts';
 import { hasMessages, hasStatusSamples } from '../records.ts';
 import { excerptText } from './excerpt.ts';
-import { findFocus } from './focus.ts';
+import { findFocus } from '../../diagnosis/focus.ts';
 import type { MessageRecord } from './message-record.ts';
 import { Nearest } from './nearest.ts';
 

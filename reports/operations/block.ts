@@ -4,7 +4,7 @@ import { type FaultBand, assignLanes, mergeCrowdedBands } from '../charts/fault-
 import { columnAt, open as neverCompleted, outcomeOf } from '../charts/observations.ts';
 import { type ChartData, describeOperationCount, getAllOperations } from '../charts/chart-data.ts';
 import { count } from '../format.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import type { ReportInput } from '../records.ts';
 import { type OperationSelection, selectOperations } from './choose.ts';
 import { inferConcurrency } from './clients.ts';

@@ -7,8 +7,8 @@ import type {
 } from '../../core/verdict/evidence.ts';
 import type { InvariantViolation } from '../../core/protocol/invariant.ts';
 import { sameData } from '../../core/collections/same-data.ts';
-import { type Violation, listViolations } from '../evidence/violations.ts';
-import { type Counterexample, findCounterexample } from '../evidence/witness.ts';
+import { type Violation, listViolations } from '../../diagnosis/evidence/violations.ts';
+import { type Counterexample, findCounterexample } from '../../diagnosis/evidence/witness.ts';
 import type { ReportInput } from '../records.ts';
 
 /** A time range of the run that a piece of evidence covers, and the operations involved. */

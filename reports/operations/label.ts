@@ -1,6 +1,6 @@
 import type { OpEvent } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 
 const maxLabelLength = 40;
 

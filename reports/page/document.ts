@@ -1,6 +1,6 @@
 import { base64 } from '../base64.ts';
 import { type Markup, markup, trusted } from '../markup/markup.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import { style } from './style.ts';
 
 /** A section with its navigation link. It is omitted if it has no content. */

@@ -1,9 +1,9 @@
 // Small pieces of HTML that several pages use.
 import { type Json, type JsonObject, isObject } from '../../core/json.ts';
-import { isList } from '../evidence/json.ts';
+import { isList } from '../../diagnosis/evidence/json.ts';
 import { plainText } from '../format.ts';
 import { type Child, type Markup, markup } from '../markup/markup.ts';
-import { clip } from '../markup/visible.ts';
+import { clip } from '../../core/visible-text.ts';
 import type { Mark, Tone } from '../verdict-marks.ts';
 
 /** Renders a titled section that the navigation can link to. */

@@ -5,7 +5,7 @@ import { listLinearizations } from '../evidence/linearizations.ts';
 import { drawLaneChart } from '../evidence/lane-chart.ts';
 import { count, plural } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 
 const maxKeys = 12;
 const maxOperations = 100;

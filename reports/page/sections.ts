@@ -5,7 +5,7 @@ import type { Verdict } from '../../core/verdict/verdict.ts';
 import { listCaveats } from '../caveats.ts';
 import { formatStartTime } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
-import { clip } from '../markup/visible.ts';
+import { clip } from '../../core/visible-text.ts';
 import { explainMetricRows } from '../outcomes.ts';
 import { type OverviewRow, listOverview } from '../overview.ts';
 import type { ReportInput } from '../records.ts';

@@ -8,7 +8,7 @@ import {
 } from '../charts/definition.ts';
 import { type ChartData, describeFaultBands } from '../charts/chart-data.ts';
 import { count } from '../format.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 
 /** A period in which a node reported the same role. */
 export interface RoleSpan {

@@ -5,7 +5,7 @@ import { waitForRecovery } from '../phases/readiness.ts';
 import { type RunContext, getCircumstances } from '../run-context.ts';
 import { minUptimeMs } from '../verdict/incarnation-spans.ts';
 import { type Crash, isViolation } from '../verdict/crashes.ts';
-import { classifyLogLine } from '../verdict/failure-kind.ts';
+import { classifyLogLine } from '../../diagnosis/failure-kind.ts';
 import { getRecoveryPolicy } from '../recovery-policy.ts';
 
 const pollIntervalMs = 250;

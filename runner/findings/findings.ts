@@ -2,7 +2,7 @@ import { type Judgment, type RunFinding, formatFinding } from '../../core/verdic
 import type { JsonObject } from '../../core/json.ts';
 import { signatures } from '../../core/verdict/signatures.ts';
 import type { Validity, Verdict } from '../../core/verdict/verdict.ts';
-import { classifyFailure, classifyReason } from '../verdict/failure-kind.ts';
+import { classifyFailure, classifyReason } from '../../diagnosis/failure-kind.ts';
 import { judge } from './judge.ts';
 
 /** The verdict of a check that has had its own observations judged. */

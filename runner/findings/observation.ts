@@ -11,7 +11,10 @@ import type { FindingDescription } from '../../core/verdict/finding.ts';
 
 /** Where the user declares what is expected of the system. */
 export interface Declarations {
-  readonly plan: Pick<Plan, 'settings' | 'expectedExits' | 'logViolations' | 'hasOpaqueNodes'>;
+  readonly plan: Pick<
+    Plan,
+    'settings' | 'expectedExits' | 'logViolations' | 'watchedLines' | 'hasOpaqueNodes'
+  >;
   readonly system: Pick<System, 'traits' | 'constraints'>;
 }
 

@@ -21,7 +21,7 @@ import {
 import { judge } from '../findings/judge.ts';
 import type { Circumstances, Declarations, ObservedOutage } from '../findings/observation.ts';
 import { type JudgedCrash, isViolation } from '../verdict/crashes.ts';
-import { classifyLogLine } from '../verdict/failure-kind.ts';
+import { classifyLogLine } from '../../diagnosis/failure-kind.ts';
 import { parseAssertion } from './assertions.ts';
 import { namesDiskError, reportsDefect, reportsRuntimeError } from './defects.ts';
 import {

@@ -20,6 +20,7 @@ export class LogExcerpt {
   hasOverflowed = false;
   readonly #declared: readonly LogPattern[];
   readonly #expectedTexts: readonly string[];
+  readonly #watchedLines: readonly string[];
   readonly #maxLength: number;
   readonly #kept: string[] = [];
   readonly #lengthByKind = new Map<string, number>();
@@ -34,6 +35,7 @@ export class LogExcerpt {
   constructor(declarations: Declarations, maxLength = 1 << 20) {
     this.#declared = listDeclaredPatterns(declarations);
     this.#expectedTexts = listExpectedExits(declarations).filter(isLogText);
+    this.#watchedLines = declarations.plan.watchedLines ?? [];
     this.#maxLength = maxLength;
   }
 
@@ -94,6 +96,7 @@ export class LogExcerpt {
     if (isProcessNote(labeled) || (parseAssertion(line) ?? 'passed') !== 'passed')
       this.#keep('crash', at);
     if (parseGoal(line) !== undefined) this.#keep('goal', at);
+    for (const text of this.#watchedLines) if (line.includes(text)) this.#keep(`bug ${text}`, at);
     const name = findLogPattern(line, commonPatterns)?.name;
     if (name !== undefined && !this.#isExpected(line)) {
       this.#keep(fatalReport.test(line) ? 'crash' : name, at);

@@ -3,7 +3,7 @@
 import { commonPatterns, findLogPattern } from '../../checkers/log-patterns.ts';
 import { hasErrorLevel } from '../../core/cluster/log-line.ts';
 import { findFirstError } from '../../core/cluster/log-summary.ts';
-import { classifyLogLine } from '../verdict/failure-kind.ts';
+import { classifyLogLine } from '../../diagnosis/failure-kind.ts';
 import { readLabelNs, removeTimeLabel } from './line-times.ts';
 import { maxExcerptLines, maxReportLines, normalizeLine } from './uncaught-exceptions.ts';
 

@@ -37,11 +37,36 @@ export function findThrowingFunction(report: readonly string[]): string | undefi
  * crashed, its function is named too, because one caller can reach many bugs there.
  */
 export function findCrashingFunction(stack: readonly StackFrame[]): string | undefined {
+  return nameCrashPlace(stack, nameFunctionOrLambda);
+}
+
+/** Returns the name that bug files of 0.4.0 have. It told neither lambdas apart, nor functions that begin with `__`. */
+export function findFormerCrashingFunction(stack: readonly StackFrame[]): string | undefined {
+  const frames = stack.filter(({ name }) => !name.startsWith('__'));
+  return nameCrashPlace(frames, nameFunction);
+}
+
+function nameCrashPlace(
+  stack: readonly StackFrame[],
+  name: (frame: StackFrame, callers: readonly StackFrame[]) => string,
+): string | undefined {
   const frames = stack.filter(({ origin }) => origin !== 'runtime');
-  const [first] = frames;
-  const own = frames.find(({ origin }) => origin === 'own') ?? first;
-  if (first === undefined || own === undefined) return undefined;
-  return own === first ? nameFunction(own) : `${nameFunction(own)}, at ${nameFunction(first)}`;
+  const ownAt = frames.findIndex(({ origin }) => origin === 'own');
+  const [first, ...names] = frames.map((frame, at) => name(frame, frames.slice(at + 1)));
+  return ownAt <= 0 ? first : `${names[ownAt - 1]}, at ${first}`;
+}
+
+/**
+ * With GCC, every lambda can be called just `operator()`. Its caller tells it from others. If only the
+ * runtime has called it, as for a new thread, its line must do, although an edit may move that.
+ */
+function nameFunctionOrLambda(frame: StackFrame, callers: readonly StackFrame[]): string {
+  const isLambda = ({ name }: StackFrame): boolean => name.startsWith('operator()');
+  if (!isLambda(frame)) return nameFunction(frame);
+  const caller = callers.find((each) => !isLambda(each));
+  return caller === undefined
+    ? `the lambda at ${frame.location.split('/').at(-1)}`
+    : `a lambda called by ${nameFunction(caller)}`;
 }
 
 /** Leaves out what changes with an unrelated edit: parameters, Rust's hash, and the suffix of a compiler's clone. */

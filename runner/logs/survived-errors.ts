@@ -8,7 +8,7 @@ import type { RunFinding } from '../../core/verdict/finding.ts';
 import { signatures } from '../../core/verdict/signatures.ts';
 import { judge } from '../findings/judge.ts';
 import type { Circumstances, ObservedOutage } from '../findings/observation.ts';
-import { classifyLogLine } from '../verdict/failure-kind.ts';
+import { classifyLogLine } from '../../diagnosis/failure-kind.ts';
 import { type LineOrigin, describeOrigin } from './line-times.ts';
 
 export interface SurvivedError {

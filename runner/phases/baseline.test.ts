@@ -7,7 +7,7 @@ import {
   runScript,
   createStore,
 } from '../testing/scripted-cluster.ts';
-import { classifyReason } from '../verdict/failure-kind.ts';
+import { classifyReason } from '../../diagnosis/failure-kind.ts';
 import { defaultEnvironment } from '../../worlds/simulator/environment.ts';
 
 const unclear = { phase: 'fail', reason: 'unclear', error: 'no field "value"' } as const;

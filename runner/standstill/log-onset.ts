@@ -12,7 +12,7 @@ import type { Clock } from '../../core/time/clock.ts';
 import type { LogOnset } from '../../core/verdict/finding.ts';
 import { identifyLine, removeTimeLabel } from '../logs/line-times.ts';
 import { findUncaughtExceptions } from '../logs/uncaught-exceptions.ts';
-import { classifyLogLine } from '../verdict/failure-kind.ts';
+import { classifyLogLine } from '../../diagnosis/failure-kind.ts';
 
 /** The characters that a sample keeps of each log. Routine lines recur well within that. */
 const maxSampleLength = 1 << 17;

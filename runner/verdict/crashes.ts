@@ -31,8 +31,12 @@ import {
 } from '../logs/last-words.ts';
 import { type LineOrigin, describeOrigin } from '../logs/line-times.ts';
 import { type IncarnationSpan, hasStarted } from './incarnation-spans.ts';
-import { classifyLogLine } from './failure-kind.ts';
-import { findCrashingFunction, findThrowingFunction } from '../logs/stacks.ts';
+import { classifyLogLine } from '../../diagnosis/failure-kind.ts';
+import {
+  findCrashingFunction,
+  findFormerCrashingFunction,
+  findThrowingFunction,
+} from '../logs/stacks.ts';
 
 /** A node's process ended without being killed, or its log shows an uncaught exception. */
 export interface Crash {
@@ -318,7 +322,7 @@ function toFinding({ judgment, seen, ...crash }: JudgedCrash): RunFinding {
   return {
     kind: 'crash',
     node,
-    cause: classifyCrash(crash),
+    ...classifyCrash(crash),
     summary: `${describeEnd(crash, judgment)}${cause === '' ? '' : `: ${cause}`}`,
     ...(Number.isFinite(seen.latestNs) && { atNs: seen.latestNs }),
     log,
@@ -327,24 +331,34 @@ function toFinding({ judgment, seen, ...crash }: JudgedCrash): RunFinding {
   };
 }
 
-/** Returns a text that is the same for all crashes with one cause. */
-function classifyCrash(crash: Crash): string {
+type CrashSignature = Pick<RunFinding, 'cause' | 'formerCause' | 'isUnnamed' | 'unreadSignal'>;
+
+/** Returns what is the same for all crashes with one cause. */
+function classifyCrash(crash: Crash): CrashSignature {
   const { cause, log, stack = [] } = crash;
   const hasException = findUncaughtExceptions(log.join('\n')).length > 0;
-  const crashing = findCrashingFunction(stack);
-  const signal = signalDescriptions[findSignal(crash) ?? ''];
-  if (crashing !== undefined && signal !== undefined) {
-    const hasMessage =
-      hasException ||
-      (isAbort(crash) && (reportsFailedAssertion(cause) || findFirstError([cause]) !== undefined));
-    if (!hasMessage) return signatures.fatalSignal(signal, crashing);
-  }
+  const hasMessage =
+    hasException ||
+    (isAbort(crash) && (reportsFailedAssertion(cause) || findFirstError([cause]) !== undefined));
+  const signal = hasMessage ? undefined : signalDescriptions[findSignal(crash) ?? ''];
   const place = findThrowingFunction(log);
   // The last line before a signal is whatever the node happened to log.
   const hasLastWords = crash.signal === null && !isHardwareFault(crash);
   const isAnnounced = (hasLastWords || hasException) && cause !== '';
   const reason = isAnnounced ? classifyLogLine(cause) : describeCrashKind(crash);
-  return signatures.crash(reason, place);
+  const byLog = signatures.crash(reason, place);
+  const crashing = findCrashingFunction(stack);
+  if (signal === undefined || crashing === undefined) {
+    return {
+      cause: byLog,
+      ...(!isAnnounced && place === undefined && { isUnnamed: true }),
+      ...(signal !== undefined && stack.length === 0 && { unreadSignal: signal }),
+    };
+  }
+  const byStack = signatures.fatalSignal(signal, crashing);
+  const former = findFormerCrashingFunction(stack);
+  const formerCause = former === undefined ? byLog : signatures.fatalSignal(signal, former);
+  return { cause: byStack, ...(formerCause !== byStack && { formerCause }) };
 }
 
 /** Says how a node ended, as in `exited with code 1`. */

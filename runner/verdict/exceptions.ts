@@ -3,7 +3,7 @@ import type { Execution } from '../execution.ts';
 import { type JudgedVerdict, summarizeFindings } from '../findings/findings.ts';
 import { judge } from '../findings/judge.ts';
 import type { Circumstances } from '../findings/observation.ts';
-import { classifyException } from './failure-kind.ts';
+import { classifyException } from '../../diagnosis/failure-kind.ts';
 
 export const exceptionsChecker = 'exceptions';
 

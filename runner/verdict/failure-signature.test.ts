@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { JsonObject } from '../../core/json.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
-import { getFailureSignature } from './failure-kind.ts';
+import { getFailureSignature } from '../../diagnosis/failure-kind.ts';
 
 const verdict = (checker: string, summary: string, details: JsonObject = {}): Verdict => {
   const part: Verdict = { checker, valid: 'invalid', summary, details };

@@ -18,7 +18,7 @@ import {
   type ObservedOutage,
   isAtStandstill,
 } from '../findings/observation.ts';
-import { classifyReason } from './failure-kind.ts';
+import { classifyReason } from '../../diagnosis/failure-kind.ts';
 import type { RunFinding } from '../../core/verdict/finding.ts';
 
 /**

@@ -17,7 +17,7 @@ import {
 } from '../findings/findings.ts';
 import { judge, listNewGaps } from '../findings/judge.ts';
 import type { JudgedCrash } from './crashes.ts';
-import { getFailureSignature } from './failure-kind.ts';
+import { getFailureSignature } from '../../diagnosis/failure-kind.ts';
 
 export function wasRefused({ facts }: Execution): boolean {
   return getSimulatorLimits(facts).simulatorRefusal !== undefined;

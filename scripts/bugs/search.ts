@@ -1,8 +1,8 @@
-import type { Bug } from '../../core/protocol/bug.ts';
+import type { PlantedBugEntry } from '../../core/protocol/bug.ts';
 import { labelInvariant } from '../../core/protocol/display-labels.ts';
 import type { Plan, Results } from '../../core/run/run.ts';
 import { nemeses } from '../../nemesis/index.ts';
-import { classifyFailure } from '../../runner/verdict/failure-kind.ts';
+import { classifyFailure } from '../../diagnosis/failure-kind.ts';
 import { bundledSystems } from '../../systems/index.ts';
 import { parseArguments } from '../../api/options/arguments.ts';
 import { runOptions } from '../../api/plan/options.ts';
@@ -111,7 +111,7 @@ export function withDefaultArguments(search: BugSearch): BugSearch {
   return { ...search, words: commandLine.split(' ') };
 }
 
-export function findBug({ system, bug }: BugSearch): Bug | null {
+export function findBug({ system, bug }: BugSearch): PlantedBugEntry | null {
   return getBundledSystem(system).bugs?.find(({ name }) => name === bug) ?? null;
 }
 

@@ -1,4 +1,4 @@
-import { type Bug, splitArguments } from '../../core/protocol/bug.ts';
+import { type PlantedBugEntry, splitArguments } from '../../core/protocol/bug.ts';
 import type { Clock } from '../../core/time/clock.ts';
 import type { Op, Outcome } from '../../core/history/event.ts';
 import type { Client } from '../../core/system/system.ts';
@@ -10,7 +10,7 @@ import { splitTransactions } from './split-transactions.ts';
 type Connect = typeof createRespClient;
 
 /** A planted client bug, implemented as a wrapper around the correct client. */
-export interface ClientBug extends Bug {
+export interface ClientBug extends PlantedBugEntry {
   readonly plant: (connect: Connect) => Connect;
 }
 

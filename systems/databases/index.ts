@@ -1,4 +1,4 @@
-import type { Bug } from '../../core/protocol/bug.ts';
+import type { PlantedBugEntry } from '../../core/protocol/bug.ts';
 import type { System } from '../../core/system/system.ts';
 import { bugSetting } from '../bug-setting.ts';
 import { withLocks } from '../locks/with-locks.ts';
@@ -42,7 +42,7 @@ const definitions = [
 ];
 
 /** Planted client bugs, for testing dtest itself. */
-const bugsBySystem: Readonly<Record<string, readonly Bug[]>> = {
+const bugsBySystem: Readonly<Record<string, readonly PlantedBugEntry[]>> = {
   redlock: redlockBugs,
   zookeeper: zookeeperBugs,
 };
@@ -98,7 +98,7 @@ function createSystem(definition: (typeof definitions)[number]): System {
   return withLocks(withBugs(ready, bugsBySystem[system.name]));
 }
 
-function withBugs(system: System, bugs: readonly Bug[] = []): System {
+function withBugs(system: System, bugs: readonly PlantedBugEntry[] = []): System {
   if (bugs.length === 0) return system;
   return { ...system, bugs, settings: [...system.settings, bugSetting(bugs)] };
 }

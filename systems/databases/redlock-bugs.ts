@@ -1,6 +1,6 @@
-import { type Bug, splitArguments } from '../../core/protocol/bug.ts';
+import { type PlantedBugEntry, splitArguments } from '../../core/protocol/bug.ts';
 
-export const redlockBugs: readonly Bug[] = [
+export const redlockBugs: readonly PlantedBugEntry[] = [
   {
     name: 'redlock-release-any',
     summary: 'A release deletes the lock even if another client now holds it.',

@@ -1,8 +1,8 @@
-import { type Bug, splitArguments } from '../../core/protocol/bug.ts';
+import { type PlantedBugEntry, splitArguments } from '../../core/protocol/bug.ts';
 import { type LockRules, lockRules } from './lock-client.ts';
 
 /** A planted bug in the lock protocol. */
-export interface LockBug extends Bug {
+export interface LockBug extends PlantedBugEntry {
   readonly rules: LockRules;
 }
 

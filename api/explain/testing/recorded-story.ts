@@ -15,12 +15,12 @@ import type { Verdict } from '../../../core/verdict/verdict.ts';
 import { nemeses } from '../../../nemesis/index.ts';
 import { findDebugMoment } from '../../../reports/debug-command.ts';
 import { explain } from '../../../reports/explanation/explain.ts';
-import { listTimedEvents } from '../../../reports/explanation/links/incidents.ts';
-import type { Records } from '../../../reports/explanation/scene.ts';
+import { listTimedEvents } from '../../../diagnosis/links/incidents.ts';
+import type { Records } from '../../../diagnosis/scene.ts';
 import { formatExplanation } from '../../../reports/explanation/text.ts';
 import { parseTimeline } from '../../../reports/messages/timeline-log.ts';
 import { listFindings, summarizeFindings } from '../../../runner/findings/findings.ts';
-import { findCauses } from '../../plan/causes.ts';
+import { findCauses } from '../../../diagnosis/causes.ts';
 
 const declarations = new Map(
   Object.entries({ ...nemeses, custom: { requires: { hasManagedHooks: true } } }),

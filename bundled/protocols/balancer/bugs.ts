@@ -1,10 +1,10 @@
-import { type Bug, splitArguments } from '../../../core/protocol/bug.ts';
+import { type PlantedBugEntry, splitArguments } from '../../../core/protocol/bug.ts';
 import type { Balancer } from './balancer.ts';
 import { healthy } from './health.ts';
 import type { BalancerState } from './state.ts';
 
 /** A planted bug that wraps the correct balancer. */
-export interface BalancerBug extends Bug {
+export interface BalancerBug extends PlantedBugEntry {
   readonly plant: (base: Balancer) => Balancer;
 }
 

@@ -13,7 +13,7 @@ import {
 } from '../../../benchmark/compare/command/compare.ts';
 import { openSources } from '../../../benchmark/compare/command/sources.ts';
 import { renderComparisonPage } from '../../../reports/comparison/page.ts';
-import { shorten } from '../../../reports/markup/visible.ts';
+import { shorten } from '../../../core/visible-text.ts';
 import { moduleText } from '../../../reports/package-files.ts';
 import { joinModules } from '../../../reports/page/join-modules.ts';
 import { repairLatest } from '../../../results/latest.ts';

@@ -14,7 +14,7 @@ import { historyFile } from '../../../results/run-directory.ts';
 import { progressFile, progressStaleMs } from '../../../results/progress-file.ts';
 import { isUnfoundedVerdict } from '../../../results/saved-results.ts';
 import { type Related, findCampaign, listSavedRuns } from './related.ts';
-import { filterItems } from '../../../reports/evidence/json.ts';
+import { filterItems } from '../../../diagnosis/evidence/json.ts';
 import { type ResultKind, detectKind, resultKinds } from '../../../results/kinds.ts';
 
 /** The summary of a result directory, for the list. Its strings are untrusted and truncated. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { count, plural, rate, formatRoughDuration } from '../../../reports/format.ts';
-import { shorten } from '../../../reports/markup/visible.ts';
+import { shorten } from '../../../core/visible-text.ts';
 import type { CampaignProgressFile, WorkerStats } from '../../../results/campaign-progress.ts';
 import { progressFile } from '../../../results/progress-file.ts';
 import { readJson } from '../../../results/run-directory.ts';

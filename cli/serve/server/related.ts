@@ -1,5 +1,5 @@
 import { type JsonObject, isObject } from '../../../core/json.ts';
-import { filterItems } from '../../../reports/evidence/json.ts';
+import { filterItems } from '../../../diagnosis/evidence/json.ts';
 import { type EntryId, formatEntryId, parseEntryId } from './paths.ts';
 
 /** A link from an entry to a related saved result. */

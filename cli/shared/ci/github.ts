@@ -1,6 +1,6 @@
 import { appendFile, stat } from 'node:fs/promises';
 import { messageOf } from '../../../core/message-of.ts';
-import { clip, revealHiddenCharacters } from '../../../reports/markup/visible.ts';
+import { clip, revealHiddenCharacters } from '../../../core/visible-text.ts';
 
 /** A GitHub Actions annotation. */
 export interface Notice {

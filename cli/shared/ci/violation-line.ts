@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { splitLines } from '../../../histories/formats/lines.ts';
 import { type Json, isObject } from '../../../core/json.ts';
 import type { Verdict } from '../../../core/verdict/verdict.ts';
-import { filterItems } from '../../../reports/evidence/json.ts';
+import { filterItems } from '../../../diagnosis/evidence/json.ts';
 import { textChunks } from '../../../results/lines.ts';
 
 interface Invocation {

@@ -3,10 +3,10 @@ import { getFaultAction } from '../../../core/faults/fault-action.ts';
 import { type FaultSpan, isActiveWithin } from '../../../core/faults/fault-spans.ts';
 import { type Operation, findRespondingNode } from '../../../core/history/history.ts';
 import type { TimedEvent } from '../../../core/run/timeline.ts';
-import { isEssential } from '../../evidence/dependencies.ts';
-import { isString } from '../../evidence/json.ts';
-import { type Scene, getEndNs } from '../scene.ts';
-import type { Evidence } from './evidence.ts';
+import { isEssential } from '../../../diagnosis/evidence/dependencies.ts';
+import { isString } from '../../../diagnosis/evidence/json.ts';
+import { type Scene, getEndNs } from '../../../diagnosis/scene.ts';
+import type { Evidence } from '../../../diagnosis/links/evidence.ts';
 
 /** When healing restarted the fault's targets; undefined if the fault did not keep them down until then. */
 export function getRestartNs(span: FaultSpan, { nemeses }: Scene): number | undefined {

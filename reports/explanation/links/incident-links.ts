@@ -2,13 +2,22 @@
 import { findRespondingNode } from '../../../core/history/history.ts';
 import { type CauseLink, isLinked } from '../../../core/verdict/cause.ts';
 import { formatSeconds } from '../explanation.ts';
-import { getEndNs } from '../scene.ts';
-import type { Evidence } from './evidence.ts';
-import { type DamageEvent, type Incident, hasFailedOn, resolutionNs } from './incidents.ts';
-import type { Process, Recording } from './recording.ts';
-import { findFirstFailedStart, listEarlierProcesses, listInheritedDamage } from './starts.ts';
-import type { Loss } from './value-trail.ts';
-import type { LinkedViolation } from './violations.ts';
+import { getEndNs } from '../../../diagnosis/scene.ts';
+import type { Evidence } from '../../../diagnosis/links/evidence.ts';
+import {
+  type DamageEvent,
+  type Incident,
+  hasFailedOn,
+  resolutionNs,
+} from '../../../diagnosis/links/incidents.ts';
+import type { Process, Recording } from '../../../diagnosis/links/recording.ts';
+import {
+  findFirstFailedStart,
+  listEarlierProcesses,
+  listInheritedDamage,
+} from '../../../diagnosis/links/starts.ts';
+import type { Loss } from '../../../diagnosis/links/value-trail.ts';
+import type { LinkedViolation } from '../../../diagnosis/links/violations.ts';
 
 export interface IncidentLink {
   readonly incident: Incident;

@@ -7,10 +7,10 @@
 // answered. A link is a reason to look, and not a proof; `dtest shrink` tests which faults are needed.
 import { getFaultAction } from '../../../core/faults/fault-action.ts';
 import type { FaultSpan } from '../../../core/faults/fault-spans.ts';
-import { type BugIdentity, identifyCause, includesBug } from '../../../core/verdict/bug.ts';
+import { type BugIdentity, identifyCause, includesBug } from '../../../diagnosis/bugs/identity.ts';
 import { describeLink, isLinked, listLinkedFaults } from '../../../core/verdict/cause.ts';
 import { isObject } from '../../../core/json.ts';
-import type { Scene } from '../scene.ts';
+import type { Scene } from '../../../diagnosis/scene.ts';
 import { linkFaults } from './fault-links.ts';
 import {
   type IncidentLink,
@@ -20,9 +20,9 @@ import {
   linkLoss,
   linkPeriod,
 } from './incident-links.ts';
-import type { Incident } from './incidents.ts';
-import { Recording } from './recording.ts';
-import { type LinkedViolation, listLinkedViolations } from './violations.ts';
+import type { Incident } from '../../../diagnosis/links/incidents.ts';
+import { Recording } from '../../../diagnosis/links/recording.ts';
+import { type LinkedViolation, listLinkedViolations } from '../../../diagnosis/links/violations.ts';
 
 export interface Links {
   /** The violation with which the story begins. */

@@ -1,6 +1,7 @@
 import { type TimelineEvent, fileKinds } from '../../../core/run/timeline.ts';
+import { createValuePattern } from '../../../core/run/timeline.ts';
 import type { MessageBlock } from '../../messages/block.ts';
-import { createValuePattern, formatTimelineEvent } from '../../messages/timeline-log.ts';
+import { formatTimelineEvent } from '../../messages/timeline-log.ts';
 import type { Item, Scene, SceneSource } from './scene.ts';
 
 /** An empty field matches every event. */

@@ -10,7 +10,7 @@ import { covers } from '../../faults/fault-windows.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { signatures } from '../../../core/verdict/signatures.ts';
 import { mayLoseNodes } from '../readiness.ts';
-import { classifyReason } from '../../verdict/failure-kind.ts';
+import { classifyReason } from '../../../diagnosis/failure-kind.ts';
 import { type OutageEvidence, collectEvidence } from './evidence.ts';
 
 /** How a healed cluster failed to serve. */

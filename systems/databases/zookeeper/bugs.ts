@@ -1,8 +1,8 @@
-import { type Bug, splitArguments } from '../../../core/protocol/bug.ts';
+import { type PlantedBugEntry, splitArguments } from '../../../core/protocol/bug.ts';
 
 const reproArgs = splitArguments('lock --nemesis none --time 8s');
 
-export const zookeeperBugs: readonly Bug[] = [
+export const zookeeperBugs: readonly PlantedBugEntry[] = [
   {
     name: 'zookeeper-lock-name-order',
     summary: 'Waiters are ordered by node name instead of by sequence number.',

@@ -1,4 +1,4 @@
-import { type Bug, splitArguments } from '../../../../core/protocol/bug.ts';
+import { type PlantedBugEntry, splitArguments } from '../../../../core/protocol/bug.ts';
 import { withoutHandover } from '../../dht/bugs.ts';
 import { createDht } from '../../dht/distribute.ts';
 import type { PlantedBug } from '../../store.ts';
@@ -64,7 +64,7 @@ export const chordBugs: readonly PlantedBug[] = [
 function overlayBug({
   plant,
   ...bug
-}: Bug & { readonly plant: (base: Chord) => Chord }): PlantedBug {
+}: PlantedBugEntry & { readonly plant: (base: Chord) => Chord }): PlantedBug {
   return { ...bug, protocol: () => createDht(plant(chord)) };
 }
 

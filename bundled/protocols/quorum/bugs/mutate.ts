@@ -1,11 +1,11 @@
-import type { Bug } from '../../../../core/protocol/bug.ts';
+import type { PlantedBugEntry } from '../../../../core/protocol/bug.ts';
 import type { Input } from '../../../../core/protocol/protocol.ts';
 import type { QuorumMessage, BatchItem } from '../messages.ts';
 import type { Quorum } from '../quorum.ts';
 import type { QuorumEffect, QuorumState } from '../state.ts';
 
 /** A planted bug that wraps the correct quorum register. */
-export interface QuorumBug extends Bug {
+export interface QuorumBug extends PlantedBugEntry {
   readonly plant: (base: Quorum) => Quorum;
 }
 

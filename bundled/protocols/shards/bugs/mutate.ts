@@ -1,4 +1,4 @@
-import type { Bug } from '../../../../core/protocol/bug.ts';
+import type { PlantedBugEntry } from '../../../../core/protocol/bug.ts';
 import type { Reply, Value } from '../../../../core/protocol/protocol.ts';
 import type { StateMachine } from '../../kv/index.ts';
 import { type Groups, createGroups } from '../groups.ts';
@@ -9,7 +9,7 @@ import { type Shards, createShardedStore } from '../shards.ts';
 import type { ShardsState } from '../state.ts';
 
 /** A planted bug that wraps the correct two-phase commit. */
-export interface ShardsBug extends Bug {
+export interface ShardsBug extends PlantedBugEntry {
   readonly plant: () => Shards;
 }
 

@@ -1,11 +1,11 @@
-import type { Bug } from '../../../../core/protocol/bug.ts';
+import type { PlantedBugEntry } from '../../../../core/protocol/bug.ts';
 import type { Disk } from '../disk.ts';
 import type { OpenedWal, WalOptions } from '../wal.ts';
 
 export type OpenWal = (options: WalOptions) => Promise<OpenedWal>;
 
 /** A planted bug in the write-ahead log, implemented as a wrapper around the correct one. */
-export interface WalBug extends Bug {
+export interface WalBug extends PlantedBugEntry {
   readonly plant: (open: OpenWal) => OpenWal;
 }
 

@@ -1,6 +1,6 @@
 import { digits } from '../../../../reports/format.ts';
 import { type Markup, markup } from '../../../../reports/markup/markup.ts';
-import { clip, shorten } from '../../../../reports/markup/visible.ts';
+import { clip, shorten } from '../../../../core/visible-text.ts';
 import { renderNote } from '../../../../reports/page/elements.ts';
 import { type Column, renderHtmlTable } from '../../../../reports/table.ts';
 import { type CellTable, buildCellTable } from '../bench-metrics.ts';

@@ -1,7 +1,7 @@
 import { formatWorld } from '../../../../core/cluster/cluster.ts';
 import { digits, duration } from '../../../../reports/format.ts';
 import { type Markup, markup } from '../../../../reports/markup/markup.ts';
-import { shorten } from '../../../../reports/markup/visible.ts';
+import { shorten } from '../../../../core/visible-text.ts';
 import { type Column, type Cell, renderHtmlTable } from '../../../../reports/table.ts';
 import type { Entry } from '../entry.ts';
 import { type Filter, type Page, listFilterValues } from '../filter.ts';

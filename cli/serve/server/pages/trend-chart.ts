@@ -1,6 +1,6 @@
 import { formatStartTime } from '../../../../reports/format.ts';
 import { type Markup, markup } from '../../../../reports/markup/markup.ts';
-import { shorten } from '../../../../reports/markup/visible.ts';
+import { shorten } from '../../../../core/visible-text.ts';
 import { formatMetricValue } from '../bench-metrics.ts';
 import type { Entry } from '../entry.ts';
 import { formatEntryId } from '../paths.ts';

@@ -1,5 +1,5 @@
 import { type Markup, markup } from '../../../../reports/markup/markup.ts';
-import { shorten } from '../../../../reports/markup/visible.ts';
+import { shorten } from '../../../../core/visible-text.ts';
 import { type Column, renderHtmlTable } from '../../../../reports/table.ts';
 import { describeMetric, formatMetricValue } from '../bench-metrics.ts';
 import type { Entry } from '../entry.ts';

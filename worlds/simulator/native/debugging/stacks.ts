@@ -21,7 +21,7 @@ const settings = [
 const frameLine = /^#\d+ +(0x[\da-f]+) in (.+) \((?:\.\.\.)?\)(?: at (.+))?$/gm;
 /** The standard libraries of C, C++ and Rust. */
 const runtimePaths = /\/lib(?:c|pthread|stdc\+\+|c\+\+)[.-][^/]*$|^\/(?:rustc|usr\/include)\//;
-const runtimeNames = /^(?:<?(?:std|core|alloc)::|__|_start$)/;
+const runtimeNames = /^(?:<?(?:std|core|alloc)::|_start$)/;
 const lockNames = /pthread_(?:mutex|rwlock)_\w*lock|::(?:lock|read|write)_contended/;
 
 /** Interpreters and virtual machines. Their frames do not say where the program in their language is. */
@@ -113,7 +113,10 @@ function parseFrames(trace: string, image: Image, project: string): StackFrame[]
       const code = image.findCode(Number(address));
       if (code === undefined) return [];
       const location = source ?? code.place;
-      if (runtimeNames.test(name) || runtimePaths.test(code.place) || runtimePaths.test(location))
+      // C reserves such names for its runtime, but some programs use them too. Those have a source file.
+      const isOfRuntime =
+        runtimeNames.test(name) || (name.startsWith('__') && source === undefined);
+      if (isOfRuntime || runtimePaths.test(code.place) || runtimePaths.test(location))
         return { name, location, origin: 'runtime' };
       return location.startsWith(`${project}/`)
         ? { name, location: location.slice(project.length + 1), origin: 'own' }

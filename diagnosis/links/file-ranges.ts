@@ -1,6 +1,6 @@
 // Follows ranges of bytes through the calls of a program on its files.
-import type { FileRange, TimelineEvent } from '../../../core/run/timeline.ts';
-import type { FileDamage } from '../../../core/simulation/file-damage.ts';
+import type { FileRange, TimelineEvent } from '../../core/run/timeline.ts';
+import type { FileDamage } from '../../core/simulation/file-damage.ts';
 
 export function overlapsRange(one: FileRange, other: FileRange): boolean {
   return one.path === other.path && one.from < other.to && other.from < one.to;

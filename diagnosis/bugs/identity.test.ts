@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { findIncluding, identifyCause, includesBug, isSameBug } from './bug.ts';
-import type { CauseLink, CauseViolation } from './cause.ts';
+import { findIncluding, identifyCause, includesBug, isSameBug } from './identity.ts';
+import type { CauseLink, CauseViolation } from '../../core/verdict/cause.ts';
 
 const seen = { summary: 'key 3 on n2', atNs: 5, node: 'n2' };
 const anomaly = (name: string): CauseViolation => ({

@@ -1,16 +1,16 @@
-import { findMin } from '../../core/collections/arrays.ts';
-import { type History, type Operation, findRespondingNode } from '../../core/history/history.ts';
-import type { FaultDeclarations } from '../../core/faults/fault-action.ts';
-import type { StatusSample } from '../../core/faults/nemesis.ts';
-import { type Json, isObject } from '../../core/json.ts';
-import type { Plan, Results } from '../../core/run/run.ts';
-import { listKeys } from '../evidence/accesses.ts';
-import { type Member, isEssential } from '../evidence/dependencies.ts';
-import { parseName } from '../evidence/json.ts';
-import { type Counterexample, findCounterexample } from '../evidence/witness.ts';
+import { findMin } from '../core/collections/arrays.ts';
+import { type History, type Operation, findRespondingNode } from '../core/history/history.ts';
+import type { FaultDeclarations } from '../core/faults/fault-action.ts';
+import type { StatusSample } from '../core/faults/nemesis.ts';
+import { type Json, isObject } from '../core/json.ts';
+import type { Plan, Results } from '../core/run/run.ts';
+import { listKeys } from './evidence/accesses.ts';
+import { type Member, isEssential } from './evidence/dependencies.ts';
+import { parseName } from './evidence/json.ts';
+import { type Counterexample, findCounterexample } from './evidence/witness.ts';
 import { type RoleChange, listRoleChanges } from './roles.ts';
 import type { Focus, RunTrace } from './trace.ts';
-import type { TimelineEvent } from '../../core/run/timeline.ts';
+import type { TimelineEvent } from '../core/run/timeline.ts';
 
 /** Everything that is known about a failed run. Only the history and the verdict are required. */
 export interface Records {

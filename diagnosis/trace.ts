@@ -1,4 +1,4 @@
-import type { StateSummary } from '../../core/protocol/state-summary.ts';
+import type { StateSummary } from '../core/protocol/state-summary.ts';
 
 /** The steps of a simulation's nodes up to a violation. Times are on the run's clock. */
 export interface RunTrace {

@@ -1,14 +1,14 @@
 // Lists the violations of a run. The verdict quotes one of them, but that is often a late symptom:
 // replicas may report different states for half a minute before a client reads a wrong value.
-import type { StatusSample } from '../../../core/faults/nemesis.ts';
-import { findRespondingNode } from '../../../core/history/history.ts';
-import type { RunFinding } from '../../../core/verdict/finding.ts';
-import type { Verdict } from '../../../core/verdict/verdict.ts';
-import { isObject } from '../../../core/json.ts';
-import { filterItems, isFiniteNumber, isString } from '../../evidence/json.ts';
-import { listViolations, selectViolation } from '../../evidence/violations.ts';
-import { listInvalidParts, resolveViolation } from '../../evidence/witness.ts';
-import { findFocus } from '../../messages/focus.ts';
+import type { StatusSample } from '../../core/faults/nemesis.ts';
+import { findRespondingNode } from '../../core/history/history.ts';
+import type { RunFinding } from '../../core/verdict/finding.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
+import { isObject } from '../../core/json.ts';
+import { filterItems, isFiniteNumber, isString } from '../evidence/json.ts';
+import { listViolations, selectViolation } from '../evidence/violations.ts';
+import { listInvalidParts, resolveViolation } from '../evidence/witness.ts';
+import { findFocus } from '../focus.ts';
 import { type Scene, findSymptom, isStall, locateDamage } from '../scene.ts';
 
 /** Something that is known to be wrong. */

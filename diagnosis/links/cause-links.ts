@@ -3,14 +3,14 @@
 // Campaigns tell bugs apart by this link, so it must be the same in most runs of one bug, whatever other
 // faults are active. Each rule therefore asks for a connection that chance seldom makes, and without one
 // there is no link. The story also shows weaker connections, which `links.ts` adds.
-import { isHandover } from '../../../core/faults/handover.ts';
-import { getFaultAction } from '../../../core/faults/fault-action.ts';
-import { type FaultSpan, isActiveWithin } from '../../../core/faults/fault-spans.ts';
-import { type Operation, findRespondingNode } from '../../../core/history/history.ts';
-import type { CauseLink, FaultLink, FaultRelation } from '../../../core/verdict/cause.ts';
-import { signatures } from '../../../core/verdict/signatures.ts';
-import { isRead } from '../../evidence/accesses.ts';
-import { visitOperations } from '../../evidence/witness.ts';
+import { isHandover } from '../../core/faults/handover.ts';
+import { getFaultAction } from '../../core/faults/fault-action.ts';
+import { type FaultSpan, isActiveWithin } from '../../core/faults/fault-spans.ts';
+import { type Operation, findRespondingNode } from '../../core/history/history.ts';
+import type { CauseLink, FaultLink, FaultRelation } from '../../core/verdict/cause.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
+import { isRead } from '../evidence/accesses.ts';
+import { visitOperations } from '../evidence/witness.ts';
 import { type Scene, findSymptom, getEndNs } from '../scene.ts';
 import { type Disruption, listDisruptions } from './disruptions.ts';
 import type { Evidence } from './evidence.ts';

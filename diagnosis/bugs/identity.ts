@@ -2,7 +2,12 @@
 // causes have the same identity. The identity keeps the parts of a cause that stay the same between
 // the seeds of one bug. Where that is in doubt it keeps the part, because a bug that is listed twice
 // is a nuisance, while one that hides behind a known bug lets a gate pass.
-import { type Cause, type CauseLink, type CauseViolation, describeCause } from './cause.ts';
+import {
+  type Cause,
+  type CauseLink,
+  type CauseViolation,
+  describeCause,
+} from '../../core/verdict/cause.ts';
 
 /** What all failures of one bug have in common. Projects commit it, so its values must never be reworded. */
 export interface BugIdentity {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { JsonObject } from '../../core/json.ts';
-import type { Verdict } from '../../core/verdict/verdict.ts';
+import type { JsonObject } from '../core/json.ts';
+import type { Verdict } from '../core/verdict/verdict.ts';
 import { classifyFailure, classifyLogLine, classifyReason } from './failure-kind.ts';
 
 const invalid = (checker: string, summary: string, details?: JsonObject): Verdict => ({

@@ -1,14 +1,14 @@
 // Links a violation to the damage or the failed call that led to it.
-import type { FaultSpan } from '../../../core/faults/fault-spans.ts';
-import { findRespondingNode } from '../../../core/history/history.ts';
-import type { TimedEvent } from '../../../core/run/timeline.ts';
-import { toPathPattern } from '../../../core/simulation/path-pattern.ts';
+import type { FaultSpan } from '../../core/faults/fault-spans.ts';
+import { findRespondingNode } from '../../core/history/history.ts';
+import type { TimedEvent } from '../../core/run/timeline.ts';
+import { toPathPattern } from '../../core/simulation/path-pattern.ts';
 import type {
   CauseLink,
   DamageLink,
   FailedCallLink,
   LinkedFault,
-} from '../../../core/verdict/cause.ts';
+} from '../../core/verdict/cause.ts';
 import { getEndNs } from '../scene.ts';
 import {
   type DamageEvent,

@@ -1,15 +1,12 @@
 import {
   missedWrite,
   unwrittenViolations,
-} from '../../checkers/linearizability/explain/contradiction.ts';
-import { type Cause, type CauseViolation, describeCause } from '../../core/verdict/cause.ts';
-import { Recording } from '../../reports/explanation/links/recording.ts';
-import {
-  type LinkedViolation,
-  listLinkedViolations,
-} from '../../reports/explanation/links/violations.ts';
-import { type Records, type Scene, createScene } from '../../reports/explanation/scene.ts';
-import { getFailureSignature } from '../../runner/verdict/failure-kind.ts';
+} from '../checkers/linearizability/explain/contradiction.ts';
+import { type Cause, type CauseViolation, describeCause } from '../core/verdict/cause.ts';
+import { Recording } from './links/recording.ts';
+import { type LinkedViolation, listLinkedViolations } from './links/violations.ts';
+import { type Records, type Scene, createScene } from './scene.ts';
+import { getFailureSignature } from './failure-kind.ts';
 
 /**
  * Lists one cause for each distinct violation, the earliest first. Returns undefined unless the verdict

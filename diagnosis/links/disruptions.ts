@@ -1,7 +1,7 @@
 // The periods in which a fault kept a node down, paused or cut off.
-import { getFaultAction } from '../../../core/faults/fault-action.ts';
-import type { FaultSpan } from '../../../core/faults/fault-spans.ts';
-import type { TimedEvent } from '../../../core/run/timeline.ts';
+import { getFaultAction } from '../../core/faults/fault-action.ts';
+import type { FaultSpan } from '../../core/faults/fault-spans.ts';
+import type { TimedEvent } from '../../core/run/timeline.ts';
 import type { Scene } from '../scene.ts';
 import type { Recording } from './recording.ts';
 

@@ -1,9 +1,9 @@
 // The events of simulated machines, with the questions that the search for links asks of them.
-import { type FaultAction, getFaultAction } from '../../../core/faults/fault-action.ts';
-import { type FaultSpan, isActiveWithin } from '../../../core/faults/fault-spans.ts';
-import { findRespondingNode } from '../../../core/history/history.ts';
-import type { TimedEvent } from '../../../core/run/timeline.ts';
-import { visitOperations } from '../../evidence/witness.ts';
+import { type FaultAction, getFaultAction } from '../../core/faults/fault-action.ts';
+import { type FaultSpan, isActiveWithin } from '../../core/faults/fault-spans.ts';
+import { findRespondingNode } from '../../core/history/history.ts';
+import type { TimedEvent } from '../../core/run/timeline.ts';
+import { visitOperations } from '../evidence/witness.ts';
 import { type Scene, getEndNs } from '../scene.ts';
 import {
   type FailedCallEvent,

@@ -1,6 +1,6 @@
-import type { Results } from '../../core/run/run.ts';
-import { findCounterexample, visitOperations } from '../evidence/witness.ts';
-import type { ReportInput } from '../records.ts';
+import type { History } from '../core/history/history.ts';
+import type { Results } from '../core/run/run.ts';
+import { findCounterexample, visitOperations } from './evidence/witness.ts';
 
 /** Whether a run has a timeline: it failed, or something in it looked wrong without an excuse. */
 export function needsTimeline({ valid, findings = [] }: Results): boolean {
@@ -20,9 +20,10 @@ export interface TimelineFocus {
   readonly values: readonly string[];
 }
 
-export function findFocus(
-  run: Pick<ReportInput, 'history'> & { readonly results: Pick<Results, 'verdict'> },
-): TimelineFocus {
+export function findFocus(run: {
+  readonly history: History;
+  readonly results: Pick<Results, 'verdict'>;
+}): TimelineFocus {
   const { witness, followed = [] } = findCounterexample(run) ?? {};
   const values = followed.map(({ value }) =>
     typeof value === 'string' ? value : JSON.stringify(value),

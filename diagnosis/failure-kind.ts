@@ -1,13 +1,13 @@
-import type { Anomaly } from '../../checkers/transactions/anomaly.ts';
-import { type Level, findRuledOutLevels } from '../../checkers/transactions/levels.ts';
-import type { LinearizabilityFailure, TransactionCycle } from '../../core/verdict/evidence.ts';
-import { findFirstCountedKind, omitGuarantees } from '../../core/verdict/old-verdicts.ts';
-import type { InvariantViolation } from '../../core/protocol/invariant.ts';
-import { type JsonObject, isObject } from '../../core/json.ts';
-import { type Verdict, findDecidingPart } from '../../core/verdict/verdict.ts';
-import type { Results } from '../../core/run/run.ts';
-import { dropTimestamp } from '../../core/cluster/log-line.ts';
-import { tryParseExactJson } from '../../core/exact-json.ts';
+import type { Anomaly } from '../checkers/transactions/anomaly.ts';
+import { type Level, findRuledOutLevels } from '../checkers/transactions/levels.ts';
+import type { LinearizabilityFailure, TransactionCycle } from '../core/verdict/evidence.ts';
+import { findFirstCountedKind, omitGuarantees } from '../core/verdict/old-verdicts.ts';
+import type { InvariantViolation } from '../core/protocol/invariant.ts';
+import { type JsonObject, isObject } from '../core/json.ts';
+import { type Verdict, findDecidingPart } from '../core/verdict/verdict.ts';
+import type { Results } from '../core/run/run.ts';
+import { dropTimestamp } from '../core/cluster/log-line.ts';
+import { tryParseExactJson } from '../core/exact-json.ts';
 
 /** What all failures of one kind have in common, regardless of values, nodes and times. */
 export interface FailureKind {

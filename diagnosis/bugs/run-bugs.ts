@@ -1,10 +1,10 @@
+import { listFaultSpans } from '../../core/faults/fault-spans.ts';
 import type { History } from '../../core/history/history.ts';
 import { labelFailureKind } from '../../core/protocol/display-labels.ts';
 import type { Results } from '../../core/run/run.ts';
-import { type Bug, findIncluding, identifyCause, includesBug } from '../../core/verdict/bug.ts';
+import { type Bug, findIncluding, identifyCause, includesBug } from './identity.ts';
 import type { Cause } from '../../core/verdict/cause.ts';
-import { listFaultWindows } from '../faults/fault-windows.ts';
-import { classifyReason, getFailureSignature, hasFailure } from './failure-kind.ts';
+import { classifyReason, getFailureSignature, hasFailure } from '../failure-kind.ts';
 
 type Judged = Pick<Results, 'valid' | 'reason' | 'verdict' | 'findings' | 'causes'>;
 
@@ -88,9 +88,9 @@ export function isUnexplained({ identity }: Bug): boolean {
 /** Lists the faults that had begun before a bug showed, as `--nemesis` names them, such as `power:all`. */
 export function listEarlierFaults(history: History, { cause }: RunBug): string[] {
   const atNs = cause?.violation.atNs ?? Infinity;
-  return listFaultWindows(history)
-    .filter(({ beginNs, isCheck }) => beginNs <= atNs && isCheck !== true)
-    .map(({ fault, variant }) => (variant === undefined ? fault : `${fault}:${variant}`));
+  return listFaultSpans(history)
+    .filter(({ begin, isCheck }) => begin.timeNs <= atNs && !isCheck)
+    .map(({ name, variant }) => (variant === undefined ? name : `${name}:${variant}`));
 }
 
 function listSignatures({ verdict, reason, findings = [] }: Judged): string[] {

@@ -1,6 +1,6 @@
-import type { TimedEvent, TimelineEvent } from '../../../core/run/timeline.ts';
-import type { FailedCall } from '../../../core/simulation/failed-call.ts';
-import type { FileDamage } from '../../../core/simulation/file-damage.ts';
+import type { TimedEvent, TimelineEvent } from '../../core/run/timeline.ts';
+import type { FailedCall } from '../../core/simulation/failed-call.ts';
+import type { FileDamage } from '../../core/simulation/file-damage.ts';
 
 export type DamageEvent = TimedEvent & { readonly damage: FileDamage };
 export type FailedCallEvent = TimedEvent & { readonly failedCall: FailedCall };
@@ -61,11 +61,6 @@ export function listIncidents(events: readonly TimedEvent[]): Incident[] {
     else incident.end = event;
   }
   return incidents;
-}
-
-/** Describes the end of a process. The timeline notes the moment of an ambush as `(it …)`, which reads like a cause. */
-export function describeEnd({ text }: TimedEvent): string {
-  return text.replace(' (it ', ' (right after it ');
 }
 
 /** Whether one of an incident's failed calls was on one of these files. */

@@ -2,11 +2,11 @@
 //
 // A value is found where it is text. If no file has it as text, as in a binary or compressed format,
 // the bytes that a node wrote while the operation was in progress stand for it.
-import type { Operation } from '../../../core/history/history.ts';
-import type { FileRange, TimedEvent } from '../../../core/run/timeline.ts';
-import { countOccurrences } from '../../evidence/accesses.ts';
-import type { FollowedValue } from '../../evidence/dependencies.ts';
-import { createValuePattern } from '../../messages/timeline-log.ts';
+import type { Operation } from '../../core/history/history.ts';
+import type { FileRange, TimedEvent } from '../../core/run/timeline.ts';
+import { createValuePattern } from '../../core/run/timeline.ts';
+import { countOccurrences } from '../evidence/accesses.ts';
+import type { FollowedValue } from '../evidence/dependencies.ts';
 import { type Scene, findSymptom, getEndNs } from '../scene.ts';
 import { applyFileCall, getDamagedRange, overlapsRange } from './file-ranges.ts';
 import { type DamageEvent, isDamage } from './incidents.ts';

@@ -1,8 +1,7 @@
-import type { StatusSample } from '../../core/faults/nemesis.ts';
-import type { NodeStatus } from '../../core/cluster/node-status.ts';
-import type { RoleInfo } from '../../core/protocol/protocol.ts';
-import { shorten } from '../markup/visible.ts';
-import { type Leadership, maxSteps } from './explanation.ts';
+import type { StatusSample } from '../core/faults/nemesis.ts';
+import type { NodeStatus } from '../core/cluster/node-status.ts';
+import type { RoleInfo } from '../core/protocol/protocol.ts';
+import { shorten } from '../core/visible-text.ts';
 import type { RunTrace } from './trace.ts';
 
 /** A node took a role, such as `leader in term 4`. */
@@ -105,17 +104,4 @@ export function findRolesAt(
 /** Whether a role is that of the leader of the whole cluster. */
 export function isSoleLeader({ leads }: RoleChange): boolean {
   return leads === 'cluster';
-}
-
-/** Lists the last periods of leadership that overlap the steps. */
-export function listLeaders(
-  changes: readonly RoleChange[],
-  steps: readonly { readonly timeNs: number }[],
-): Leadership[] {
-  const times = steps.map(({ timeNs }) => timeNs);
-  return changes
-    .filter(({ leads, timeNs }) => leads !== undefined && timeNs <= Math.max(...times))
-    .slice(-maxSteps)
-    .map(({ node, role, timeNs, endNs }) => ({ node, role, fromNs: timeNs, toNs: endNs }))
-    .filter(({ toNs }) => toNs === null || toNs > Math.min(...times));
 }

@@ -6,7 +6,7 @@ import { type Json, isObject } from '../../core/json.ts';
 import { type Cause, listLinkedFaults } from '../../core/verdict/cause.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import type { Witness, WitnessOperation } from '../../core/verdict/witness.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import { isRead, isSameValue, listKeys } from './accesses.ts';
 import {
   type FollowedValue,

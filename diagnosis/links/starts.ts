@@ -1,5 +1,5 @@
 // What a process has inherited from the earlier ones of its node.
-import type { FileRange } from '../../../core/run/timeline.ts';
+import type { FileRange } from '../../core/run/timeline.ts';
 import { applyFileCall, getDamagedRange, overlapsRange } from './file-ranges.ts';
 import { type DamageEvent, isDamage } from './incidents.ts';
 import type { Process, Recording } from './recording.ts';

@@ -1,4 +1,4 @@
-import type { CauseLink } from '../../../core/verdict/cause.ts';
+import type { CauseLink } from '../../core/verdict/cause.ts';
 import type { Scene } from '../scene.ts';
 import { findCauseLink } from './cause-links.ts';
 import { type Evidence, listEvidence } from './evidence.ts';

@@ -1,0 +1,137 @@
+// Worker threads for simulations. A simulation never yields, and a user's code may loop or exhaust its
+// memory, so each task has a limit, and a thread that exceeds it is replaced.
+import { Worker } from 'node:worker_threads';
+import { channel } from '../../core/concurrent/channel.ts';
+import type { Plan } from '../../core/run/run.ts';
+import { listBuilds } from '../../worlds/simulator/go/build.ts';
+import { watchTimeBudget } from './time-budget.ts';
+
+interface PlanTask {
+  readonly plan: Plan;
+}
+
+/** How a task ended without a response. */
+export type ThreadEnding =
+  | { readonly kind: 'died'; readonly error: Error }
+  | { readonly kind: 'abandoned' }
+  | { readonly kind: 'overdue'; readonly budgetMs: number };
+
+export interface ThreadReply<Response> {
+  readonly answer: Response | ThreadEnding;
+  readonly wallMs: number;
+}
+
+interface TaskLimits {
+  /** The CPU time that the task may take. */
+  readonly budgetMs: number;
+  /** Soon after it has aborted, the task is abandoned. */
+  readonly interrupted: AbortSignal | undefined;
+}
+
+/** Threads that each handle one task at a time. A thread gets the task with `builds`, and posts one response. */
+export interface ThreadPool<Task, Response> extends AsyncDisposable {
+  ask(task: Task, limits: TaskLimits): Promise<ThreadReply<Response>>;
+}
+
+/** CPU time limit per run. A simulated minute normally takes less than a second. */
+const deadlineMs = 120_000;
+/** A program is slower, and its seed may wait twice for an outage to end. */
+const programDeadlineMs = 600_000;
+
+/** After an interruption, a short run may still finish. A resumed campaign repeats the others. */
+const interruptionGraceMs = 1500;
+
+/** Heap limit per thread in megabytes. A run needs tens of megabytes. */
+const heapMb = 1024;
+
+/**
+ * Each run of a program loads its system file anew, and Node.js never frees a module. With more runs, a
+ * thread may run out of memory. With fewer, the compilation of dtest's own code begins to cost time.
+ */
+const maxProgramRunsPerThread = 500;
+
+/** Returns the CPU time after which the simulation of a plan is taken to hang. */
+export function getRunBudgetMs({ hasOpaqueNodes }: Plan): number {
+  return hasOpaqueNodes ? programDeadlineMs : deadlineMs;
+}
+
+/** Creates a pool whose threads start when they get their first task. */
+export function createThreadPool<Task extends PlanTask, Response extends { readonly kind: string }>(
+  entry: URL,
+  size: number,
+): ThreadPool<Task, Response> {
+  const threads = Array.from({ length: size }, () => createThread<Task, Response>(entry));
+  const idle = channel<ThreadPool<Task, Response>>(size);
+  for (const each of threads) void idle.send(each);
+  return {
+    async ask(task, limits) {
+      const own = (await idle.receive()) as ThreadPool<Task, Response>;
+      try {
+        return await own.ask(task, limits);
+      } finally {
+        void idle.send(own);
+      }
+    },
+    async [Symbol.asyncDispose]() {
+      await Promise.all(threads.map((each) => each[Symbol.asyncDispose]()));
+    },
+  };
+}
+
+/** Creates a handle for one worker thread, which is replaced if it dies, times out or is old. */
+function createThread<Task extends PlanTask, Response extends { readonly kind: string }>(
+  entry: URL,
+): ThreadPool<Task, Response> {
+  let worker: Worker | null = null;
+  let programRuns = 0;
+  const end = async (): Promise<void> => {
+    const own = worker;
+    worker = null;
+    programRuns = 0;
+    await own?.terminate();
+  };
+  return {
+    async ask(task, limits) {
+      if (limits.interrupted?.aborted === true) return { answer: { kind: 'abandoned' }, wallMs: 0 };
+      const startMs = performance.now();
+      worker ??= new Worker(entry, { resourceLimits: { maxOldGenerationSizeMb: heapMb } });
+      const answer = await runTask<Response>(worker, task, limits);
+      const isOld = task.plan.hasOpaqueNodes === true && ++programRuns >= maxProgramRunsPerThread;
+      if (isOld || ['died', 'overdue', 'abandoned'].includes(answer.kind)) await end();
+      return { answer, wallMs: performance.now() - startMs };
+    },
+    [Symbol.asyncDispose]: end,
+  };
+}
+
+function runTask<Response>(
+  worker: Worker,
+  task: object,
+  { budgetMs, interrupted }: TaskLimits,
+): Promise<Response | ThreadEnding> {
+  return new Promise((resolve) => {
+    let graceTimer: NodeJS.Timeout | undefined;
+    const startGrace = (): void => {
+      graceTimer = setTimeout(() => settle({ kind: 'abandoned' }), interruptionGraceMs);
+    };
+    const settle = (outcome: Response | ThreadEnding): void => {
+      cancelDeadline();
+      clearTimeout(graceTimer);
+      interrupted?.removeEventListener('abort', startGrace);
+      worker.off('message', settle).off('error', onError).off('exit', onExit);
+      resolve(outcome);
+    };
+    const onError = (error: Error): void => settle({ kind: 'died', error });
+    const onExit = (code: number): void =>
+      settle({
+        kind: 'died',
+        error: new Error(`the thread exited (code ${code}) before it responded`),
+      });
+    const cancelDeadline = watchTimeBudget(worker, budgetMs, () =>
+      settle({ kind: 'overdue', budgetMs }),
+    );
+    interrupted?.addEventListener('abort', startGrace);
+    worker.on('message', settle).on('error', onError).on('exit', onExit);
+    worker.postMessage({ ...task, builds: listBuilds() });
+  });
+}
