@@ -20,6 +20,7 @@ import { requireNumber } from './models/value.ts';
 import { guarantees } from './sessions/guarantees.ts';
 import { sessions } from './sessions.ts';
 import { type MonotonicOptions, monotonic } from './monotonic.ts';
+import { type ScanOptions, scans } from './scans/scans.ts';
 import { sequential } from './sequential.ts';
 import { type SetFullOptions, setFull } from './set-full.ts';
 import { allowStaleReads } from './stale-reads.ts';
@@ -42,6 +43,7 @@ export interface CheckerOptions
     QueueOptions,
     MonotonicOptions,
     LockOptions,
+    ScanOptions,
     LogPatternsOptions,
     ConvergenceOptions,
     ListAppendOptions,
@@ -108,6 +110,7 @@ const entries: readonly CheckerEntry[] = [
   entry('n log n', monotonic),
   entry('n log n', lock),
   entry('n log n', () => watch),
+  entry('that of `linearizable`', scans),
   entry('n log n', convergence),
   entry('that of `linearizable`', ({ init = null, settleMs = defaultSettleMs } = {}) => ({
     ...allowStaleReads(linearizable(resolveModel('cas-register', init), {}), { init, settleMs }),

@@ -40,6 +40,7 @@ const guarantees: Readonly<Record<string, (options: CheckerOptions) => Guarantee
     }),
   }),
   'unordered-queue': ({ delivery = 'exactly-once' }) => ({ name: `${delivery} delivery` }),
+  scans: ({ scans }) => (scans === 'atomic' ? { name: 'atomic scans' } : {}),
   lock: ({ fencing }) => ({
     name: `mutual exclusion ${fencing === 'none' ? 'without' : 'with'} fencing tokens`,
   }),

@@ -10,6 +10,7 @@ import { lease } from './lease.ts';
 import { lock } from './lock.ts';
 import { longFork } from './long-fork.ts';
 import { maelstromWorkloads } from './maelstrom/index.ts';
+import { kvScan, kvTxn } from './ordered-maps.ts';
 import { placement } from './placement.ts';
 import { monotonic } from './monotonic.ts';
 import { queue } from './queue.ts';
@@ -43,5 +44,7 @@ export const workloads: Readonly<Record<string, Workload>> = {
   lease,
   watch,
   [kvCas.name]: kvCas,
+  [kvScan.name]: kvScan,
+  [kvTxn.name]: kvTxn,
   leader,
 };

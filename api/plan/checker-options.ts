@@ -63,6 +63,7 @@ export const runCheckerOptions = {
     campaign: 'none',
     format: (plan) => plan.checkerOptions?.reentrant === true,
   },
+  scans: describeRunFlag('scans'),
   realTime: describeRunFlag('real-time'),
   growth: describeRunFlag('growth'),
   reading: describeRunFlag('reading'),
@@ -97,7 +98,10 @@ export function planCheckerOptions(
   plan: WorkloadOptions & Pick<Plan, 'settings' | 'world'>,
 ): Pick<Plan, 'checkerOptions'> {
   const { settings } = plan;
-  const declared = system.traits?.checkerOptions?.({ workload: workload.name, settings }) ?? {};
+  const stated = system.traits?.checkerOptions?.({ workload: workload.name, settings }) ?? {};
+  // The default workload has no scans, and must still run on a system that describes them.
+  const { scans: _, ...withoutScans } = stated;
+  const declared = workload.operations.includes('scan') ? stated : withoutScans;
   const fromSystem = blameInput(`\`checkerOptions\` of the system ${system.name}`, () =>
     parseChoices(workload, validateOptions(runCheckerOptions, declared)),
   );

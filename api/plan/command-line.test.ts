@@ -54,6 +54,7 @@ const samples: Record<string, Sample> = {
   lease: ['none', 'lock'],
   fencing: ['none', 'lock'],
   reentrant: [null, 'lock'],
+  scans: ['atomic', 'any'],
   realTime: ['allow', 'monotonic'],
   growth: ['strict', 'monotonic'],
   reading: ['get', 'monotonic'],

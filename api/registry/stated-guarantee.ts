@@ -50,7 +50,7 @@ function stateEvidence(verdict: Verdict, evidence: FinalEvidence): Verdict {
 /** These flags say how to check, not what. */
 const methodFlags = ['algorithm', 'settle'];
 /** These flags select among the guarantees that have a name. */
-const selectingFlags = ['stale-reads', 'delivery', 'fencing'];
+const selectingFlags = ['stale-reads', 'delivery', 'fencing', 'scans'];
 
 function describeGuarantee(workload: Workload, options: WorkloadOptions): string {
   const name = workload.guarantee?.(options).name;

@@ -6,6 +6,8 @@ import { withLeaderOperation } from '../../systems/custom/leader-operation.ts';
 import { withPrefixedLogs } from '../../systems/custom/log-keys.ts';
 import { lockOperations } from '../../systems/locks/lock-client.ts';
 import { withPlainLocks } from '../../systems/locks/with-locks.ts';
+import { withOrderedMaps } from '../../systems/ordered-maps.ts';
+import { kvScan, kvTxn } from '../../workloads/ordered-maps.ts';
 
 /**
  * Whether a system supports all operations of a workload, directly or through operations that dtest
@@ -39,6 +41,7 @@ const derivedLockOperations: readonly string[] = lockOperations;
  */
 export function adaptToWorkload({ name, operations }: Workload, system: System): System {
   if (name === 'kafka' && system.existing !== undefined) return withPrefixedLogs(system);
+  if (name === kvScan.name || name === kvTxn.name) return withOrderedMaps(system);
   const { reportsLeader = false, operations: offered } = system.driver;
   if (reportsLeader && operations.includes('leader') && !offered.includes('leader')) {
     return withLeaderOperation(system);

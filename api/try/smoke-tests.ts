@@ -103,7 +103,9 @@ export function toCheckExchanges(exchanges: readonly SentExchange[]): readonly E
 
 function planOptions(trial: Trial, workload: Workload): WorkloadOptions {
   const system = withApplicableOptions(adaptToWorkload(workload, trial.system), workload);
-  const options = { ...load, settings: trial.settings, world: trial.cluster.world };
+  const { settings, cluster } = trial;
+  const clientOperations = system.driver.operations;
+  const options = { ...load, settings, world: cluster.world, clientOperations };
   return { ...options, ...planCheckerOptions({ workload, system }, defaultRunOptions, options) };
 }
 

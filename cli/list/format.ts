@@ -2,6 +2,7 @@ import { formatWorld } from '../../core/cluster/cluster.ts';
 import { faultAliases, faultGroups } from '../../nemesis/catalog.ts';
 import { terminalWidth, textTable } from '../../reports/text-table.ts';
 import { wrapIndented } from '../../reports/wrap.ts';
+import { workloads } from '../../workloads/index.ts';
 import type { Catalog, Entry } from './catalog.ts';
 
 const overviewMargin = 13;
@@ -16,7 +17,7 @@ export function formatOverview(catalog: Catalog): string {
   };
   return [
     names('systems'),
-    names('workloads'),
+    row('workloads', formatWorkloads(catalog.workloads ?? [])),
     row('faults', `(aliases: ${Object.keys(faultAliases).join(', ')})`),
     ...Object.entries(faultGroups).map(([group, faults]) => row(`  ${group}`, faults.join(', '))),
     names('worlds'),
@@ -28,6 +29,13 @@ export function formatOverview(catalog: Catalog): string {
     row('findings', `${catalog.findings?.length ?? 0} reproducible anomalies of real databases`),
     'Table of one kind: dtest list systems. Details of one entry: dtest list raft.',
   ].join('\n');
+}
+
+/** Only programs that speak Maelstrom's protocol can run its workloads, so those are only counted. */
+function formatWorkloads(entries: readonly Entry[]): string {
+  const general = entries.filter(({ name }) => workloads[name]?.dialect !== 'maelstrom');
+  const names = general.map(({ name }) => name).join(', ');
+  return `${names}, and ${entries.length - general.length} for Maelstrom programs`;
 }
 
 /** Formats the entries of one kind as a table. */

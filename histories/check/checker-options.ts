@@ -184,6 +184,14 @@ export const checkerOptions: Readonly<Record<string, CheckerOption>> = {
     values: ['true', 'false'],
     means: 'true or false',
   },
+  scans: {
+    checkers: ['scans'],
+    option: 'scans',
+    description:
+      'Whether a scan shows each key at some moment of the scan (per-key), or all keys at one moment (atomic). Default: per-key.',
+    values: ['per-key', 'atomic'],
+    weaker: ['per-key'],
+  },
   reading: {
     checkers: ['monotonic'],
     option: 'reading',

@@ -91,7 +91,7 @@ async function runSmokeBaseline(
   options: SmokeOptions,
   { signal, onUnready }: ReadinessListener,
 ): Promise<Baseline> {
-  const smokeTest = getSmokeTest(workload, plan);
+  const smokeTest = getSmokeTest(workload, { ...plan, clientOperations: system.driver.operations });
   await using session = openSmokeSession({
     ...options,
     signal,

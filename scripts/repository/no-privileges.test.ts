@@ -130,6 +130,11 @@ const exceptions: readonly Exception[] = [
       'They are not parts: the runner applies them to any workload, for the baseline and for replays.',
   },
   {
+    files: ['workloads/ordered-maps.ts', 'workloads/ordered-map-smoke-tests.ts'],
+    imports: ['core/history/entries.ts', 'OpName'],
+    reason: 'It only names the operations of the checker `scans`, which the manual describes.',
+  },
+  {
     files: ['workloads/dht.ts'],
     imports: ['checkers/dht.ts'],
     reason: 'Its checker needs the size of the cluster, so it cannot be selected by name.',

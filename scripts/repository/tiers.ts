@@ -124,6 +124,7 @@ export const beyondGate: readonly string[] = [
     'api/saved-data/saved-paths',
     'api/try/calibrate',
     'api/try/json-store',
+    'api/try/ordered-store',
     'api/try/try-system',
     'api/worlds/clean-existing',
     'api/worlds/leftovers',

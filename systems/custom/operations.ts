@@ -1,3 +1,4 @@
+import type { EntryStep } from '../../core/history/entries.ts';
 import type { Json } from '../../core/json.ts';
 import type { Peer, SetupTarget, Target } from './peer.ts';
 
@@ -47,6 +48,15 @@ export interface Operations<Connection = undefined> {
   increment?: Operation<{ readonly key: string }, Connection>;
   /** Removes the key. */
   delete?: Operation<{ readonly key: string }, Connection>;
+  /** Returns the keys of a range in ascending order, each as `[key, value]`. */
+  scan?: Operation<KeyRange, Connection>;
+  /** Removes the keys of a range. */
+  deleteRange?: Operation<KeyRange, Connection>;
+  /**
+   * Performs the steps (`["r" | "w" | "d", key, value]`) in one transaction, and returns them with the
+   * value that each read has found, or `null`.
+   */
+  txnWithDeletes?: Operation<{ readonly value: readonly EntryStep[] }, Connection>;
   /**
    * Begins a transaction, awaits `steps()`, and commits. The steps call this client's `read`,
    * `write` and `append` on the same connection. No rollback is needed if a step fails, because
@@ -102,6 +112,16 @@ export interface Operations<Connection = undefined> {
 /** A client that also has the operations of `kafka` or of a custom workload. */
 export type CustomOperations<Connection> = Operations<Connection> &
   Readonly<Record<string, Operation<{ readonly key: string; readonly value: Json }, Connection>>>;
+
+interface KeyRange {
+  /** For a custom workload with an operation of the same name. */
+  readonly key: string;
+  readonly value: Json;
+  /** The first key of the range. */
+  readonly from: string;
+  /** The end of the range. It is never a key, so the store may include or exclude it. */
+  readonly to: string;
+}
 
 interface HeldLock {
   readonly key: string;

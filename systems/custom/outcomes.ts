@@ -15,6 +15,7 @@ const withoutResult = new Set([
   'add',
   'enqueue',
   'delete',
+  'delete-range',
   'release',
   'guarded-write',
 ]);

@@ -26,7 +26,7 @@ import {
   rejectedOutcome,
   formatError,
 } from '../outcomes.ts';
-import { getKey } from './client-call.ts';
+import { getKey, isRangeOperation } from './client-call.ts';
 
 /** What a status means according to the specification of its protocol. */
 export type StatusMeaning =
@@ -273,6 +273,7 @@ function findContradiction(exchange: Classification, value: Json): string | null
 /** Throws if the body lacks a value that the operation needs. */
 function readValue({ op, request, response, json }: Classification): Json {
   const text = response.text.trim();
+  const isScan = op.op === 'scan' && isRangeOperation(op);
   if (request.pattern !== undefined) {
     const match = request.pattern.exec(text);
     if (match === null) throw new Error(`expected text that matches ${String(request.pattern)}`);
@@ -283,16 +284,25 @@ function readValue({ op, request, response, json }: Classification): Json {
     if (text === '') return null;
     // Identifiers such as UUIDs are often sent as plain text.
     if (json === undefined && op.op === 'generate' && /^(?=.*\d)[\w.:-]+$/.test(text)) return text;
-    if (json === undefined && op.op !== 'generate' && !queries.has(op.op)) return null;
+    if (json === undefined && op.op !== 'generate' && !queries.has(op.op) && !isScan) return null;
   }
   try {
-    return extractValues(json, request, getKey(op))[0] ?? null;
+    const [first = null, second = null] = extractValues(json, request, getKey(op));
+    return isScan && request.answers.length > 1 ? pairUp(first, second) : first;
   } catch (error) {
     const condition = lookups.has(op.op) && !isNotLeaderText(text) ? 'an `absent`' : 'a `fail`';
     throw new Error(
       `${formatError(error)}; check the request's \`->\`, or add ${condition} condition`,
     );
   }
+}
+
+/** Combines the keys and the values of a scan, for a request such as `-> rows.*.id, rows.*.data`. */
+function pairUp(keys: Json, values: Json): Json {
+  if (keys === null && values === null) return [];
+  if (!Array.isArray(keys) || !Array.isArray(values) || keys.length !== values.length)
+    throw new Error('expected a list of keys, and a list with as many values');
+  return (keys as readonly Json[]).map((key, at) => [key, values[at] as Json]);
 }
 
 /** `false` is a refusal for a conditional operation, and for a write whose `->` points at it. */

@@ -1,12 +1,14 @@
 import type { Op, OpName } from '../../../core/history/event.ts';
-import type { Json } from '../../../core/json.ts';
+import { type Json, isObject } from '../../../core/json.ts';
 
 /** The user-facing names of operations that workloads name differently. */
 const names: Readonly<Record<OpName, string>> = {
   'add-and-get': 'increment',
+  'delete-range': 'deleteRange',
   'delete-watched': 'deleteWatched',
   'guarded-write': 'guardedWrite',
   'renew-lease': 'renewLease',
+  'txn-with-deletes': 'txnWithDeletes',
 };
 const opNames = new Map(Object.entries(names).map(([op, name]) => [name, op]));
 
@@ -35,6 +37,12 @@ export function getKey({ key = 'default' }: Op): string {
   return String(key);
 }
 
+/** Whether an operation has the bounds of a range. A custom workload may have another `scan`. */
+export function isRangeOperation({ op, value }: Op): boolean {
+  const hasBounds = isObject(value) && typeof value.from === 'string' && 'to' in value;
+  return hasBounds && (op === 'scan' || op === 'delete-range');
+}
+
 /** Converts an operation to the name and arguments that a user-defined client receives. */
 export function toClientCall(operation: Op): ClientCall {
   const { op, value } = operation;
@@ -44,6 +52,8 @@ export function toClientCall(operation: Op): ClientCall {
     const [from = null, to = null] = value as readonly Json[];
     return { name, variables: { ...common, from, to } };
   }
+  if (isRangeOperation(operation))
+    return { name, variables: { ...common, value, ...(value as Readonly<Record<string, Json>>) } };
   if (op === 'release') return { name, variables: { ...common, token: value } };
   if (op === 'acquire' || op === 'guarded-write' || op === 'renew-lease') {
     return { name, variables: { ...common, ...(value as Readonly<Record<string, Json>>) } };

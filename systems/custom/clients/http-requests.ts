@@ -279,9 +279,13 @@ export function extractValues(
   });
 }
 
-function valueAt(whole: Json | undefined, path: readonly string[]): Json | undefined {
-  let value: unknown = whole;
-  for (const name of path)
-    value = (value as Readonly<Record<string, unknown>> | null | undefined)?.[name];
-  return value as Json | undefined;
+/** `*` stands for each element of a list, which may be null if it is empty. */
+function valueAt(whole: Json | undefined, [name, ...rest]: readonly string[]): Json | undefined {
+  if (name === undefined) return whole;
+  if (name === '*' && whole === null) return [];
+  if (name === '*' && Array.isArray(whole)) {
+    const values = (whole as readonly Json[]).map((each) => valueAt(each, rest));
+    return values.every((value) => value !== undefined) ? values : undefined;
+  }
+  return valueAt((whole as Readonly<Record<string, Json>> | null | undefined)?.[name], rest);
 }

@@ -257,7 +257,7 @@ function isNil({ typed }: TextResponse): boolean {
  */
 function countsUpdate({ typed }: TextResponse, op: Op): boolean {
   if (typed?.kind !== 'integer' || isConditional(op)) return false;
-  const isIdempotent = op.op === 'delete' || op.op === 'add';
+  const isIdempotent = ['delete', 'delete-range', 'add'].includes(op.op);
   return typed.value >= (isIdempotent ? 0 : 1);
 }
 

@@ -10,6 +10,7 @@ type Member = Pick<Target, 'url' | 'signal'>;
  * false.
  */
 export interface KeyValue {
+  readonly key: string;
   readonly value?: string;
   readonly create_revision: string;
   readonly mod_revision: string;
@@ -20,6 +21,7 @@ export interface GatewayResponse {
   readonly header: { readonly revision: string };
   readonly kvs?: readonly KeyValue[];
   readonly succeeded?: boolean;
+  readonly responses?: readonly { readonly response_range?: Pick<GatewayResponse, 'kvs'> }[];
   readonly deleted?: string;
   readonly ID?: string;
   readonly error?: unknown;

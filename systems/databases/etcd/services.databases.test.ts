@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
 import { isInstalled } from '../../../core/testing/programs.ts';
+import { type EntryStep, allEntries } from '../../../core/history/entries.ts';
 import type { Json } from '../../../core/json.ts';
 import { eventually } from '../../../core/testing/eventually.ts';
 import { systems } from '../../index.ts';
+import { withOrderedMaps } from '../../ordered-maps.ts';
 import { foreignCluster } from '../../testing/local-cluster.ts';
 
 const isMissing = !isInstalled('etcd');
@@ -59,4 +61,29 @@ it.skipIf(isMissing)('etcd serves transactions, watches and locks', async () => 
   const token = await ask('acquire', { leaseMs });
   expect(await ask('guarded-write', { token })).toEqual({ token });
   expect(await ask('guarded-write', { token: first })).toBe('fail');
+});
+
+it.skipIf(isMissing)('etcd scans and deletes ranges, and deletes within transactions', async () => {
+  await using cluster = await foreignCluster(withOrderedMaps(etcd), 1);
+  await using client = await cluster.client(await cluster.leader());
+  const ask = async (op: string, value: Json, key = 1): Promise<Json> => {
+    const outcome = await client.invoke({ op, key, value });
+    return outcome.phase === 'ok' ? JSON.stringify(outcome.value) : outcome.error;
+  };
+
+  for (const key of [1, 10]) {
+    for (const name of ['d', 'a', 'c', 'b']) await ask('put-entry', [name, key], key);
+  }
+  await ask('delete-range', { first: 'b', last: 'c' });
+  expect(await ask('scan', allEntries)).toBe('[["a",1],["d",1]]');
+  expect(await ask('scan', { first: 'b', last: 'c' }, 10)).toBe('[["b",10],["c",10]]');
+
+  const steps = '[["r","a",1],["w","a",2],["r","a",2],["d","a",null],["r","a",null],["w","e",3]]';
+  const request = (JSON.parse(steps) as EntryStep[]).map(([action, name, value]) => [
+    action,
+    name,
+    action === 'w' ? value : null,
+  ]);
+  expect(await ask('txn-with-deletes', request)).toBe(steps);
+  expect(await ask('scan', allEntries)).toBe('[["d",1],["e",3]]');
 });

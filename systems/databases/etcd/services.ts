@@ -6,6 +6,7 @@ import { createFunctionClient } from '../../custom/clients/function-client.ts';
 import { toPeer } from '../../custom/nodes.ts';
 import type { Operations } from '../../custom/operations.ts';
 import { locks } from './locks.ts';
+import { ranges } from './ranges.ts';
 import { transactions } from './transactions.ts';
 import { watches } from './watches.ts';
 
@@ -51,13 +52,18 @@ interface Service {
 const baseServices: readonly Service[] = [
   { names: ['txn', 'open-accounts', 'transfer', 'read-accounts'], operations: transactions },
   { names: ['generate', 'change', 'delete-watched', 'watch'], operations: watches },
+  { names: ['scan', 'delete-range', 'txn-with-deletes'], operations: ranges },
 ];
 const lockService: Service = { names: lockOperations, operations: locks };
 
-/** Adds etcd's features beyond single keys: transactions, revisions, watches, leases and locks. */
+/** Adds etcd's features beyond single keys: ranges, transactions, revisions, watches, leases and locks. */
 export function withServices(system: System): System {
   return {
     ...system,
+    traits: {
+      ...system.traits,
+      checkerOptions: ({ workload }) => (workload === 'kv-scan' ? { scans: 'atomic' } : {}),
+    },
     driver: {
       ...system.driver,
       operations: [...system.driver.operations, ...baseServices.flatMap(({ names }) => names)],
