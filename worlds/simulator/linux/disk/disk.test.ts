@@ -131,6 +131,22 @@ function overwriteDirectly({ create, sync, disk }: MountedModel) {
   return file;
 }
 
+/** Overwrites `/file` directly, and then makes a synchronous write to another file. */
+function writeOther(flags: 'O_DSYNC' | 'O_DIRECT | O_DSYNC' | 'O_DIRECT | O_SYNC', offset: number) {
+  return (mounted: MountedModel): void => {
+    const { disk, at, sync } = mounted;
+    overwriteDirectly(mounted);
+    const other = at('other').inode as RegularFile;
+    const options = { range: [offset, offset + 1], isDataOnly: flags.endsWith('DSYNC') } as const;
+    if (flags === 'O_DSYNC') {
+      disk.write(other, offset, Buffer.from('+'));
+      sync(other, options);
+    } else {
+      sync(other, { ...options, directWrite: disk.writeDirectly(other, offset, Buffer.from('+')) });
+    }
+  };
+}
+
 function syncLog(offset: number | undefined, isDataOnly: boolean, afterMs = 50) {
   return (mounted: MountedModel): void => {
     const log = replaceFile(mounted);
@@ -244,6 +260,20 @@ it.each<[string, (mounted: MountedModel) => void, (string | undefined)[], (strin
     const { all, onExt4 } = listOutcomes('posix', act);
     expect(all).toEqual(new Set([...linux, ...posixOnly]));
     expect(onExt4).toEqual(new Set(linux));
+  },
+);
+
+it.each([
+  ['overwrite', 'O_DIRECT | O_DSYNC', ['o', 'n']],
+  ['overwrite', 'O_DIRECT | O_SYNC', ['n']],
+  ['overwrite', 'O_DSYNC', ['n']],
+  ['append', 'O_DIRECT | O_DSYNC', ['n']],
+] as const)(
+  'after an %s of another file with %s, a direct overwrite can be %j',
+  (kind, flags, left) => {
+    const act = writeOther(flags, kind === 'append' ? 1 : 0);
+    expect(listOutcomes('ext4', act).all).toEqual(new Set(left));
+    expect(listOutcomes('posix', act).all).toEqual(new Set(['o', 'n']));
   },
 );
 

@@ -286,6 +286,7 @@ export class Disk {
   }
 
   endSync(sync: Sync): void {
+    const flushesDevice = !this.#isForcedUnitAccess(sync);
     this.#journal.sync(sync);
     for (const file of this.#listFiles(sync.scope)) {
       const unsynced = this.#contents.get(file);
@@ -295,7 +296,7 @@ export class Disk {
       if (unsynced.isEmpty()) this.#contents.delete(file);
     }
     // XFS flushes the device for a directory only if it writes the journal.
-    if (this.#isOrdered && sync.scope instanceof RegularFile)
+    if (this.#isOrdered && flushesDevice && sync.scope instanceof RegularFile)
       this.#flushDevice(sync.sequence, false);
   }
 
@@ -383,6 +384,20 @@ export class Disk {
     if (lostPages.length === 0) return;
     const loss = { oldSize: file.content.size, lostPages, needsPosix: false };
     for (const damage of describeContentDamage(file, loss)) this.onDamage?.(damage);
+  }
+
+  /**
+   * Whether a sync belongs to a direct write with `O_DSYNC` that needs no metadata. Linux sends such a write
+   * with FUA if the device has it, and then flushes nothing (`iomap_dio_bio_iter`).
+   */
+  #isForcedUnitAccess({ scope, directWrite, isDataOnly }: Sync): boolean {
+    return (
+      directWrite !== undefined &&
+      isDataOnly &&
+      scope instanceof RegularFile &&
+      this.#contents.get(scope)?.changesMetadata() !== true &&
+      !this.#journal.entries.some(({ file }) => file === scope)
+    );
   }
 
   /** A device has one cache, so a flush for any file saves the direct writes of all. */

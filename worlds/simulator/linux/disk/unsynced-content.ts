@@ -94,6 +94,14 @@ export class UnsyncedContent {
     );
   }
 
+  /** Whether the file has a size or a block that is not durable. */
+  changesMetadata(): boolean {
+    return (
+      this.#sizes.length > 0 ||
+      [...this.#pages.values()].some((changes) => changes.some(({ kind }) => kind !== 'overwrite'))
+    );
+  }
+
   write(offset: number, bytes: Uint8Array): void {
     const content = this.#content;
     const end = offset + bytes.length;
