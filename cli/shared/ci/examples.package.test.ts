@@ -66,6 +66,8 @@ it.each(readdirSync(join(examples, 'github')))(
       expect(run === undefined).not.toBe(uses === undefined);
       // Workflow expressions must not be interpolated into scripts, where they would be executed.
       expect(run ?? '').not.toContain('${{');
+      // A canceled job signals only the shell.
+      expect(run ?? '').not.toMatch(/(?<!exec )node_modules\/\.bin\/dtest (?!merge)/u);
     }
   },
 );

@@ -28,13 +28,17 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
+      # GDB names the function of a native crash. Without it, a known crash counts as a new bug.
+      - name: Install GDB
+        run: sudo apt-get update -qq && sudo apt-get install -y -qq gdb
+      # A canceled job signals only the step's own process, so `exec` lets dtest save its results.
       - name: Run the regression tests and a few seeds
         run: |
-          node_modules/.bin/dtest campaign --systems "$SYSTEMS" ${WORKLOADS:+--workloads "$WORKLOADS"} \
+          exec node_modules/.bin/dtest campaign --systems "$SYSTEMS" ${WORKLOADS:+--workloads "$WORKLOADS"} \
             --nemesis "$NEMESIS" --seeds "$SEEDS" --fail-fast --save 1 \
             --junit junit.xml --markdown summary.md --quiet
-      - name: Keep the failing runs
-        if: failure()
+      - name: Keep the results of a failed or canceled campaign
+        if: failure() || cancelled()
         uses: actions/upload-artifact@v7
         with:
           name: dtest-campaign

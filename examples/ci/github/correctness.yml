@@ -32,9 +32,10 @@ jobs:
       # Ubuntu 24.04 restricts them. Local nodes need them for fixed ports, and most for partitions.
       - name: Allow user namespaces
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      # A canceled job signals only the step's own process, so `exec` lets dtest save its results.
       - name: Run under faults
         run: |
-          node_modules/.bin/dtest run ${WORKLOAD:+"$WORKLOAD"} --system "$SYSTEM" --world "$WORLD" --time "$TIME" \
+          exec node_modules/.bin/dtest run ${WORKLOAD:+"$WORKLOAD"} --system "$SYSTEM" --world "$WORLD" --time "$TIME" \
             --nemesis "$NEMESIS" --threshold 'errors<50%' \
             --junit junit.xml --markdown summary.md --quiet
       - name: Keep the report and the history

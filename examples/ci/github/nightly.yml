@@ -39,11 +39,15 @@ jobs:
       # Ubuntu 24.04 restricts them. Local nodes need them for fixed ports, and most for partitions.
       - name: Allow user namespaces
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      # GDB names the function of a native crash. Without it, a known crash counts as a new bug.
+      - name: Install GDB
+        run: sudo apt-get update -qq && sudo apt-get install -y -qq gdb
+      # A canceled job signals only the step's own process, so `exec` lets dtest save its results.
       - name: Run a part of the seeds
         run: |
           # Each night continues after the seeds of the night before.
           first=$((${GITHUB_RUN_NUMBER:-0} * SEED_COUNT + 1))
-          node_modules/.bin/dtest campaign --systems "$SYSTEMS" --world "$WORLD" ${WORKLOADS:+--workloads "$WORKLOADS"} \
+          exec node_modules/.bin/dtest campaign --systems "$SYSTEMS" --world "$WORLD" ${WORKLOADS:+--workloads "$WORKLOADS"} \
             --nemesis "$NEMESIS" --seeds "$first..$((first + SEED_COUNT - 1))" --shard "$SHARD" \
             --save 1 --time-limit "$TIME_LIMIT" --store "parts/${SHARD%/*}" --quiet
       - name: Keep what it found

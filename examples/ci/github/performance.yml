@@ -41,12 +41,13 @@ jobs:
         run: |
           git worktree add --force base HEAD^
           if [ -e "base/$SYSTEM_FILE" ]; then (cd base && npm ci); fi
+      # A canceled job signals only the step's own process, so `exec` lets dtest save its results.
       - name: Benchmark both versions
         run: |
           # The pull request that adds the system file has no baseline.
           baseline=()
           if [ -e "base/$SYSTEM_FILE" ]; then baseline=("base/$SYSTEM_FILE" --fail-on "$FAIL_ON"); fi
-          node_modules/.bin/dtest bench "${baseline[@]}" --system "./$SYSTEM_FILE" --world "$WORLD" --keys 100 \
+          exec node_modules/.bin/dtest bench "${baseline[@]}" --system "./$SYSTEM_FILE" --world "$WORLD" --keys 100 \
             --concurrency "$CLIENTS" --time "$TIME" --budget "$BUDGET" --junit junit.xml --markdown summary.md --quiet
       - name: Comment
         if: always() && hashFiles('summary.md') != ''
@@ -54,7 +55,17 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           NUMBER: ${{ github.event.number }}
         run: |
-          gh pr comment "$NUMBER" --body-file summary.md --edit-last --create-if-none ||
+          # All workflows comment as one user, so a mark tells this comment from the others.
+          export MARK='<!-- dtest bench -->'
+          issues="repos/$GITHUB_REPOSITORY/issues"
+          comment() {
+            ids=$(gh api "$issues/$NUMBER/comments" --paginate \
+              --jq '.[] | select(.user.login == "github-actions[bot]" and (.body | startswith(env.MARK))) | .id') || return
+            id=$(echo "$ids" | tail -n 1)
+            if [ -n "$id" ]; then target=(--method PATCH "$issues/comments/$id"); else target=("$issues/$NUMBER/comments"); fi
+            { echo "$MARK"; echo; cat summary.md; } | gh api "${target[@]}" --field body=@- --silent
+          }
+          comment ||
             echo "::notice title=dtest::No comment, because the token of a fork may not write. The job's summary has the result."
       - name: Keep the report
         if: always()

@@ -23,8 +23,9 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
+      # A canceled job signals only the step's own process, so `exec` lets dtest save its results.
       - name: Explore
-        run: node_modules/.bin/dtest explore "$FILE" --junit junit.xml --quiet
+        run: exec node_modules/.bin/dtest explore "$FILE" --junit junit.xml --quiet
       - name: Keep the report
         if: always()
         uses: actions/upload-artifact@v7

@@ -28,9 +28,14 @@ workflow:
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
 
 .dtest:
+  timeout: 30m
+  variables:
+    # GitLab uploads nothing after a job's own timeout, so the script must end before that.
+    RUNNER_SCRIPT_TIMEOUT: 25m
   before_script:
-    # For network namespaces, which also need a privileged runner. Local nodes need them for fixed ports, and most for partitions.
-    - apt-get update -qq && apt-get install -y -qq iproute2 iptables
+    # iproute2 and iptables are for network namespaces, which also need a privileged runner. Local nodes need them for fixed ports, and most for partitions.
+    # GDB names the function of a native crash. Without it, a known crash counts as a new bug.
+    - apt-get update -qq && apt-get install -y -qq iproute2 iptables gdb
     - npm ci
   artifacts:
     when: always
@@ -47,8 +52,10 @@ correctness:
 campaign:
   extends: .dtest
   parallel: 4
-  # Longer than TIME_LIMIT, so that the campaign can save its results.
+  # Both are longer than TIME_LIMIT, so that the campaign can save its results.
   timeout: 90m
+  variables:
+    RUNNER_SCRIPT_TIMEOUT: 85m
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   script:
