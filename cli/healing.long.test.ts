@@ -9,6 +9,7 @@ import {
   startStagingCluster,
 } from '../worlds/existing/testing/staging-cluster.ts';
 import { bin } from './testing/installation.ts';
+import { openTerminal } from './testing/terminal.ts';
 
 const system = './staging.system.mts';
 const schedule = [{ fault: 'partition', nodes: ['n1'], at: '0s', for: '1s' }];
@@ -32,10 +33,9 @@ const events = {
   },
   SIGINT: (child: ChildProcess) => signal(child, 'SIGINT'),
   SIGTERM: (child: ChildProcess) => signal(child, 'SIGTERM'),
-  // npx forwards the SIGINT that the terminal has already sent to the whole process group.
-  'two SIGINTs': async (child: ChildProcess) => {
+  'SIGINT and SIGTERM': async (child: ChildProcess) => {
     await signal(child, 'SIGINT');
-    await signal(child, 'SIGINT', /healing the cluster/);
+    await signal(child, 'SIGTERM', /healing the cluster/);
   },
 };
 
@@ -54,12 +54,17 @@ async function runCommand(
   event: keyof typeof events,
   { staging, cwd }: { readonly staging: StagingCluster; readonly cwd: string },
 ): Promise<{ readonly didCut: boolean; readonly output: string }> {
-  const env = { ...process.env, TMPDIR: cwd };
-  const child = spawn(process.execPath, [bin, ...commands[command]], { cwd, env });
+  using terminal = openTerminal();
+  const env = { ...process.env, ...terminal.options.env, TMPDIR: cwd };
+  const child = spawn(process.execPath, [bin, ...commands[command]], {
+    cwd,
+    env,
+    stdio: [terminal.options.stdin, 'pipe', 'pipe'],
+  });
   let output = '';
   let didCut = false;
-  child.stdout.on('data', (chunk) => (output += String(chunk)));
-  child.stderr.on('data', (chunk) => (output += String(chunk)));
+  child.stdout?.on('data', (chunk) => (output += String(chunk)));
+  child.stderr?.on('data', (chunk) => (output += String(chunk)));
   staging.onHook = async (hook) => {
     if (!['cut', 'drain'].includes(hook) || didCut) return;
     didCut = true;
@@ -78,7 +83,7 @@ it.concurrent.for([
   ['try', 'an uncaught exception'],
   ['run', 'a hook that throws'],
   ['run', 'SIGTERM'],
-  ['run', 'two SIGINTs'],
+  ['run', 'SIGINT and SIGTERM'],
   ['replay', 'SIGINT'],
   ['bench', 'a hook that throws'],
   ['bench', 'SIGINT'],

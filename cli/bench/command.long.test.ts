@@ -128,7 +128,7 @@ it('a benchmark that can measure nothing stops with the reason', async () => {
   expect((await savedBench()).failures).toHaveLength(5);
 });
 
-it('Ctrl-C keeps what was measured, and leaves no process behind', async () => {
+it('SIGINT keeps what was measured, and leaves no process behind', async () => {
   const args = ['raft', '--world', 'local', '--concurrency', '2', '--keys', '10'];
   const child = start([...args, '--time', '1s', '--rounds', '20']);
   await new Promise<void>((resolve) => {

@@ -14,6 +14,7 @@ import { readResults } from '../../campaign/testing/small-campaign.ts';
 import { smallRunArgs } from '../../campaign/testing/small-plan.ts';
 import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
 import { inProcess } from '../testing/in-process.ts';
+import { openTerminal } from '../testing/terminal.ts';
 import { skipReports } from '../../reports/testing/skip-reports.ts';
 
 const bin = join(import.meta.dirname, '../../bin/dtest.js');
@@ -93,7 +94,9 @@ describe('dtest campaign', () => {
 
   it('stops cleanly on Ctrl-C, and resumes', async () => {
     const args = [...small, '--nemesis', 'kill', '--seeds', '1..12'];
+    using terminal = openTerminal();
     const child = execa(process.execPath, [bin, 'campaign', ...args], {
+      ...terminal.options,
       cwd: directory,
       reject: false,
     });

@@ -1,3 +1,4 @@
+import { isatty } from 'node:tty';
 import { exitAfterHealing } from '../../api/exit-after-healing.ts';
 import { Termination } from '../../core/concurrent/termination.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
@@ -5,10 +6,27 @@ import { exitCodes } from '../../core/verdict/exit-codes.ts';
 /** The conventional exit code after SIGINT. */
 const interruptedCode = 130;
 
-/** CI systems send SIGKILL about 10 s after SIGTERM. The last reports and the exit take some of that. */
+/** CI systems send SIGKILL about 10 s after their first signal. The last reports and the exit take some of that. */
 const terminationDeadlineMs = 7000;
 
-const terminationSignals = ['SIGTERM', 'SIGHUP'] as const;
+/**
+ * npm passes on the SIGINT that the terminal has already sent to the whole group. With a shorter time, a busy
+ * machine would make that copy count. With a longer one, an impatient user would have to press a third time.
+ */
+const repeatedInterruptMs = 1000;
+
+/**
+ * Whether a user can press Ctrl-C. Otherwise SIGINT comes from a program, as when GitHub cancels a job. Some
+ * CI systems give their jobs a terminal, and say what they are in the variable `CI`.
+ */
+function hasUser(): boolean {
+  const isCi = !['', '0', 'false'].includes(process.env.CI ?? '');
+  return !isCi && [0, 1, 2].some((fd) => isatty(fd));
+}
+
+function listTerminationSignals(): readonly NodeJS.Signals[] {
+  return hasUser() ? ['SIGTERM', 'SIGHUP'] : ['SIGTERM', 'SIGHUP', 'SIGINT'];
+}
 
 type SignalHandler = Disposable & { readonly signal: AbortSignal };
 
@@ -16,9 +34,9 @@ type SignalHandler = Disposable & { readonly signal: AbortSignal };
 let sharedTermination: AbortSignal | undefined;
 
 /**
- * Handles SIGTERM and SIGHUP until it is disposed of, by aborting its signal with a `Termination`.
- * If the command has not ended by the deadline after SIGTERM, the process exits with the code that
- * `giveUp` resolves with. It first heals any existing cluster; the watchdog removes other clusters.
+ * Handles SIGTERM, SIGHUP and a SIGINT that no user has sent, until it is disposed of, by aborting its signal
+ * with a `Termination`. If the command has not ended by the deadline after SIGTERM or SIGINT, the process exits
+ * with the code that `giveUp` resolves with. It first heals any existing cluster; the watchdog removes other clusters.
  */
 export function watchTermination(
   giveUp: () => Promise<number> = () => Promise.resolve(exitCodes.unknown),
@@ -27,12 +45,13 @@ export function watchTermination(
     return { signal: sharedTermination, [Symbol.dispose]: () => undefined };
   }
   const controller = new AbortController();
+  const terminationSignals = listTerminationSignals();
   let deadline: NodeJS.Timeout | undefined;
   const exit = async (): Promise<void> =>
     exitAfterHealing(await giveUp().catch(() => exitCodes.error));
   // A repeated signal changes nothing: `timeout` and npx pass on one that the whole group also gets.
   const terminate = (name: NodeJS.Signals): void => {
-    if (name === 'SIGTERM') deadline ??= setTimeout(() => void exit(), terminationDeadlineMs);
+    if (name !== 'SIGHUP') deadline ??= setTimeout(() => void exit(), terminationDeadlineMs);
     controller.abort(new Termination(name));
   };
   for (const name of terminationSignals) process.on(name, terminate);
@@ -54,10 +73,16 @@ export function watchTermination(
  */
 export function interruptible(onInterrupt: () => void): SignalHandler {
   const termination = watchTermination();
+  if (!hasUser()) return termination;
+  const terminationSignals = listTerminationSignals();
   const interruption = new AbortController();
   const signal = AbortSignal.any([termination.signal, interruption.signal]);
   const exit = (): void => exitAfterHealing(interruptedCode, { force: true });
+  let isRepeated = false;
   const interrupt = (): void => {
+    if (isRepeated) return;
+    isRepeated = true;
+    ignoreRepeatedInterrupts(() => (isRepeated = false));
     if (signal.aborted) {
       exit();
       return;
@@ -75,4 +100,16 @@ export function interruptible(onInterrupt: () => void): SignalHandler {
       termination[Symbol.dispose]();
     },
   };
+}
+
+/** Keeps a copy of a SIGINT from killing the process, even if the first one has ended the work by then. */
+function ignoreRepeatedInterrupts(onEnd: () => void): void {
+  const ignore = (): void => undefined;
+  const end = (): void => {
+    process.off('SIGINT', ignore);
+    onEnd();
+  };
+  process.on('SIGINT', ignore);
+  // If the thread was busy for the whole time, the copy is still pending. Node.js delivers it before an immediate.
+  setTimeout(() => setImmediate(end), repeatedInterruptMs).unref();
 }

@@ -6,6 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import type { Results } from '../../core/run/run.ts';
 import { eventually } from '../../core/testing/eventually.ts';
 import { bin } from './installation.ts';
+import { type TerminalOptions, openTerminal } from './terminal.ts';
 
 interface RunJson extends Results {
   readonly path: string;
@@ -61,7 +62,8 @@ export function acceptance(
 
     it('ends early, in order and with a verdict on Ctrl-C', async () => {
       const { directory, dtest } = createWorkspace(home, world);
-      const child = dtest(`run -w ${world} ${longCalm}`);
+      using terminal = openTerminal();
+      const child = dtest(`run -w ${world} ${longCalm}`, terminal.options);
       await waitUntilRunning(child.stderr);
       await waitForSuccesses(join(directory, 'store/latest/history.jsonl'));
       child.kill('SIGINT');
@@ -87,6 +89,17 @@ export function acceptance(
 
     // The other cases do not depend on the world, so they run only in the cheapest one.
     if (world !== 'local') return;
+
+    it('is unknown, and is saved, if its job is canceled with SIGINT', async () => {
+      const { directory, dtest } = createWorkspace(home, world);
+      const child = dtest(`run -w ${world} ${longCalm}`);
+      await waitUntilRunning(child.stderr);
+      await waitForSuccesses(join(directory, 'store/latest/history.jsonl'));
+      child.kill('SIGINT');
+      const { exitCode, stdout } = await child;
+      expect([exitCode, stdout]).toEqual([2, expect.stringContaining('cut short by SIGINT')]);
+      expect(existsSync(join(directory, 'store/latest/results.json'))).toBe(true);
+    });
 
     it.each(['append', 'set', 'counter'])(
       '%s is right while nodes are killed',
@@ -138,8 +151,13 @@ export function acceptance(
 /** Creates a directory for one test, and functions that run `dtest` in it. */
 function createWorkspace(home: string, world: string, env: Record<string, string> = {}) {
   const directory = mkdtempSync(join(home, 'test-'));
-  const dtest = (line: string) =>
-    execa(process.execPath, [bin, ...line.split(' ')], { cwd: directory, env, reject: false });
+  const dtest = (line: string, terminal?: TerminalOptions) =>
+    execa(process.execPath, [bin, ...line.split(' ')], {
+      ...terminal,
+      cwd: directory,
+      env: { ...env, ...terminal?.env },
+      reject: false,
+    });
   const run = async (flags: string) => {
     const { exitCode, stdout, stderr } = await dtest(`run -w ${world} --json ${flags}`);
     expect(stdout, stderr).not.toBe('');

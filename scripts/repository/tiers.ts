@@ -52,6 +52,7 @@ export const inGate: readonly string[] = [
     'cli/lost-evidence',
     'cli/released',
     'cli/secrets',
+    'cli/shared/interrupt',
     'explore/evidence',
     'worlds/simulator/go/runtime',
     'worlds/simulator/linux/disk/ended-writes',
