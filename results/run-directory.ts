@@ -27,9 +27,11 @@ export const explanationFile = 'explanation.json';
 /** Creates a unique run directory, and points `<store>/latest` at it. */
 export async function createRunDirectory(
   store: string,
-  name: string,
+  given: string,
   startedAt: Date,
 ): Promise<RunDirectory> {
+  // The commands that list results look only one level deep, and a system may be named `@acme/store`.
+  const name = given.replaceAll(/[/\\]/g, '-');
   // The name may come from a queue's worker.
   resolveInside(store, name);
   const { path, timestamp } = await createTimestampedDirectory(join(store, name), startedAt);

@@ -140,7 +140,7 @@ async function measureAll(
     generator,
     pinner: createPinner(pinning),
     directory: path,
-    name,
+    name: directory.name,
     command: formatBenchCommand(options, request),
     progress,
     onNote,
