@@ -41,3 +41,15 @@ it('reports no rate if none meets the objective', () => {
 it('stops after the maximum number of tries and keeps the best rate', () => {
   expect(search(Infinity, 1, 3)).toEqual({ best: 4, tried: [1, 2, 4] });
 });
+
+it('never tries a rate that gives too few operations', () => {
+  const options = { firstRate: 5, minRate: 70, precision: 0.05, maxTries: 16 };
+  const choose = (...missed: number[]) =>
+    chooseNextRate(new Map(missed.map((rate) => [rate, false])), options);
+  expect([choose(), choose(200), choose(200, 100), choose(200, 100, 70)]).toEqual([
+    70,
+    100,
+    70,
+    null,
+  ]);
+});

@@ -10,6 +10,8 @@ import type { BenchContext, BenchState } from './bench-state.ts';
 /** Maximum number of rates to try per objective. Doubling and bisection usually need about 12. */
 export const maxTries = 16;
 const precision = 0.05;
+/** Random arrivals and a long warm-up can leave a round with fewer operations than its rate and time promise. */
+const spareOperationsFactor = 2;
 
 /**
  * Searches for the highest request rate at which each compared system meets the objective, and
@@ -21,7 +23,8 @@ export async function searchAll(
   state: BenchState,
 ): Promise<void> {
   const { firstRate, clients, arrivals, threshold } = objective;
-  const { world, keys } = context.request;
+  const { world, keys, timeMs } = context.request;
+  const minRate = Math.ceil((spareOperationsFactor * threshold.minOperations) / (timeMs / 1000));
   for (const parameters of listCellParameters(context.request)) {
     // A search that cannot be measured is dropped. That differs from finding no rate.
     const searches = new Set(
@@ -33,7 +36,7 @@ export async function searchAll(
     );
     for (let turn = 0; turn < maxTries; turn++) {
       for (const search of searches) {
-        const rate = chooseNextRate(search.outcomes, { firstRate, precision, maxTries });
+        const rate = chooseNextRate(search.outcomes, { firstRate, minRate, precision, maxTries });
         if (rate === null) continue;
         const load = { kind: 'open', clients, rate, arrivals } as const;
         const cell = createCell(search.subject, { ...parameters, world, keys, load, fault: null });

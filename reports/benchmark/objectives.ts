@@ -28,7 +28,11 @@ export function describeObjective(
   const rates = plural(new Set(tried.map((each) => each.rate)).size, 'rate');
   const why =
     missed?.why === undefined ? '' : `; at ${count(missed.rate)}/s ${oneLine(missed.why, 200)}`;
-  return { sentence: `${where} meets ${text} ${found} (${rates} tried${why})` };
+  const advice =
+    rate === null && missed !== undefined && missed.rate > 1
+      ? `; rates below ${count(missed.rate)}/s need a longer --time`
+      : '';
+  return { sentence: `${where} meets ${text} ${found} (${rates} tried${why}${advice})` };
 }
 
 /** Returns whether dtest itself limited every round of the search at this rate. */

@@ -8,8 +8,8 @@ import { checkThreshold, parseThreshold } from './thresholds.ts';
 
 const latencyMs = { p50: 2, p90: 5, p99: 20, p999: 80, max: 120, mean: 3 };
 const stats: RunStats = {
-  durationMs: 1000,
-  counts: { ok: 95, fail: 3, info: 2 },
+  durationMs: 100_000,
+  counts: { ok: 9500, fail: 300, info: 200 },
   unissued: 0,
   byOp: {},
   throughput: 95,
@@ -95,7 +95,7 @@ describe('thresholds', () => {
   });
 
   it('a failed cas without a recorded reason is not an error', () => {
-    const cas = { ok: 1, fail: 3, info: 0, latencyMs };
+    const cas = { ok: 1, fail: 300, info: 0, latencyMs };
     const some = { ...stats, byOp: { cas } };
     expect(checkThreshold(parseThreshold('errors<=2%'), some)).toMatchObject({
       measured: 2,
@@ -104,15 +104,29 @@ describe('thresholds', () => {
   });
 
   it('no latency threshold is met by an open loop that left operations unsent', () => {
-    const late = { ...stats, unissued: 100 };
+    const late = { ...stats, unissued: 10_000 };
     expect(checkThreshold(parseThreshold('p99<50ms'), late)).toEqual({
       text: 'p99<50ms',
       measured: 20,
       met: false,
-      why: '100 operations were due and never sent, so latencies are worse than measured',
+      why: '10000 operations were due and never sent, so latencies are worse than measured',
     });
     expect(checkThreshold(parseThreshold('throughput>90'), late).met).toBe(true);
     expect(checkThreshold(parseThreshold('errors<50%'), late).met).toBe(false);
+  });
+
+  it.each([
+    ['p90<1s', 10],
+    ['p99<1s', 100],
+    ['p99.9<1s', 1000],
+  ])('%s needs %i successes', (text, needed) => {
+    const check = (ok: number) =>
+      checkThreshold(parseThreshold(text), { ...stats, counts: { ok, fail: 0, info: 0 } });
+    expect(check(needed).met).toBe(true);
+    expect(check(needed - 1)).toMatchObject({
+      met: false,
+      why: expect.stringContaining(`at least ${needed} successful operations`) as string,
+    });
   });
 
   it('nothing is met by a run without a single success', () => {

@@ -9,6 +9,8 @@ export interface Threshold {
   readonly measure: (stats: RunStats) => number;
   /** Present if the metric is a latency. */
   readonly latency: LatencyFigure | undefined;
+  /** The number of successes that it needs in order to be met. */
+  readonly minOperations: number;
   readonly operator: keyof typeof comparisons;
   readonly limit: number;
 }
@@ -21,6 +23,13 @@ const latencyFigures = new Map<string, LatencyFigure>([
   ['max', 'max'],
   ['mean', 'mean'],
 ]);
+
+/** With fewer operations, a percentile is just the maximum, and says nothing about the rarer slow ones. */
+const minOperationsByFigure: Readonly<Partial<Record<LatencyFigure, number>>> = {
+  p90: 10,
+  p99: 100,
+  p999: 1000,
+};
 
 const metrics: Readonly<Record<string, (stats: RunStats) => number>> = {
   ...Object.fromEntries(
@@ -70,7 +79,8 @@ export function parseThreshold(text: string): Threshold {
   const operator = match[2] as Threshold['operator'];
   const latency = latencyFigures.get(name);
   const limit = Number(match[3]) * unit;
-  const threshold = { text: text.trim(), measure, latency, operator, limit };
+  const minOperations = (latency && minOperationsByFigure[latency]) ?? 1;
+  const threshold = { text: text.trim(), measure, latency, minOperations, operator, limit };
   assertMeaningful(name, threshold);
   return threshold;
 }
@@ -102,11 +112,11 @@ function assertMeaningful(name: string, { text, operator, limit }: Threshold): v
 
 /**
  * Compares a run's measured metric with a performance threshold. The threshold is missed regardless
- * of the value if no operation succeeded or, for a latency, if it is only a lower bound or unsent
- * operations make it unreliable.
+ * of the value if no operation succeeded or, for a latency, if it is only a lower bound, or if unsent or
+ * too few operations make it unreliable.
  */
 export function checkThreshold(
-  { text, measure, latency, operator, limit }: Threshold,
+  { text, measure, latency, minOperations, operator, limit }: Threshold,
   stats: RunStats,
 ): ThresholdResult {
   const measured = measure(stats);
@@ -117,7 +127,15 @@ export function checkThreshold(
   }
   const why = latency === undefined ? null : unsent(stats);
   if (why !== null) return { text, measured, met: false, why };
-  return { text, measured, met: comparisons[operator](measured, limit) };
+  const met = comparisons[operator](measured, limit);
+  const { ok } = stats.counts;
+  if (!met || ok >= minOperations) return { text, measured, met };
+  return {
+    text,
+    measured,
+    met: false,
+    why: `this percentile needs at least ${minOperations} successful operations, but there were ${ok}; raise --time or --rate`,
+  };
 }
 
 /** An operation that was never sent has no latency, and would have had the worst. */

@@ -44,7 +44,7 @@ describe('output matches the published schemas', () => {
     chmodSync(join(directory, write('programs/redis-server', '#!/bin/sh\nexit 3\n')), 0o755);
     vi.stubEnv('PATH', [join(directory, 'programs'), process.env.PATH].join(delimiter));
     onTestFinished(() => void vi.unstubAllEnvs());
-    const { path } = await json(`bench null redis --slo p99<0.001us --rate 2 ${measured}`);
+    const { path } = await json(`bench null redis --slo p50<0.001us --rate 4 ${measured}`);
     const saved = JSON.parse(read(path, 'bench.json')) as Bench;
     expectFits('bench.json', saved);
     expect(saved.objectives).toMatchObject([{ subject: 'null', rate: null, tried: { length: 4 } }]);
