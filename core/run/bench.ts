@@ -127,6 +127,11 @@ export interface BenchRound {
    * least the timeout. Absent if there are none, and from older benchmarks.
    */
   readonly timeouts?: Readonly<Record<string, string>>;
+  /**
+   * Like `timeouts`, of those that were reported before the client's own timeout, as with the status 504.
+   * They count only for the figures that they raise. Absent if there are none, and from older benchmarks.
+   */
+  readonly earlyTimeouts?: Readonly<Record<string, string>>;
   /** Windows of equal length, including the warm-up. */
   readonly windows: readonly BenchWindow[];
   readonly windowMs: number;
@@ -174,7 +179,7 @@ export interface RoundNetwork {
 /** The part of a round's results that belongs to the clients of one region. */
 export interface ClientRegion extends Pick<
   BenchRound,
-  'counts' | 'latencies' | 'lateLatencies' | 'timeouts'
+  'counts' | 'latencies' | 'lateLatencies' | 'timeouts' | 'earlyTimeouts'
 > {
   readonly region: string;
 }

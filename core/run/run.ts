@@ -269,7 +269,7 @@ export interface OpStats {
   readonly withTimeouts?: TimesWithTimeouts;
 }
 
-/** The times of the operations that succeeded or timed out. A timeout counts as at least the timeout. */
+/** The times of the operations that succeeded or timed out. A timeout counts as the time that its client waited. */
 export interface TimesWithTimeouts {
   readonly latencyMs: LatencyStats;
   /** Absent in a closed loop. */

@@ -24,7 +24,7 @@ const highestUs = 3600e6;
 /** The part of a round, or of one of its regions, that has its latencies. */
 export type RoundLatencies = Pick<
   BenchRound,
-  'counts' | 'reasons' | 'latencies' | 'lateLatencies' | 'timeouts'
+  'counts' | 'reasons' | 'latencies' | 'lateLatencies' | 'timeouts' | 'earlyTimeouts'
 >;
 
 export interface DecodeOptions {
@@ -45,24 +45,36 @@ export function decodeLatencies(
     );
   // Each histogram covers only its own maximum; the merged one must cover them all.
   const all = createHistogram();
+  const early: Histogram[] = [];
   let shortestTimeoutUs = Infinity;
   for (const round of rounds) {
     const successes = decode(round.latencies);
     const timeouts =
-      round.timeouts === undefined
+      (round.timeouts ?? round.earlyTimeouts) === undefined
         ? estimateTimeouts(round, successes, timeoutMs)
         : decode(round.timeouts);
     for (const each of [...successes, ...decode(round.lateLatencies), ...timeouts]) all.add(each);
+    early.push(...decode(round.earlyTimeouts));
     for (const each of timeouts)
       shortestTimeoutUs = Math.min(shortestTimeoutUs, each.getValueAtPercentile(0));
   }
+  // An early timeout counts only for the figures that it raises.
+  const variants = early.length === 0 ? [all] : [all, mergeHistograms([all, ...early])];
+  const takeLargestMs = (getUs: (histogram: Histogram) => number): number =>
+    Math.max(...variants.map(getUs)) / 1000;
   return {
     count: all.totalCount,
-    meanMs: computeMean(all as JsHistogram) / 1000,
-    maxMs: all.maxValue / 1000,
+    meanMs: takeLargestMs((each) => computeMean(each as JsHistogram)),
+    maxMs: takeLargestMs(({ maxValue }) => maxValue),
     lowerBoundFromMs: shortestTimeoutUs / 1000,
-    percentileMs: (percentile) => getPercentile(all, percentile) / 1000,
+    percentileMs: (percentile) => takeLargestMs((each) => getPercentile(each, percentile)),
   };
+}
+
+function mergeHistograms(histograms: readonly Histogram[]): Histogram {
+  const merged = createHistogram();
+  for (const each of histograms) merged.add(each);
+  return merged;
 }
 
 function createHistogram(): Histogram {

@@ -1,3 +1,4 @@
+import { getTimedOutMs } from '../../core/run/latency.ts';
 import { formatWorld } from '../../core/cluster/cluster.ts';
 import { removeEchoReads } from '../../core/history/echo-reads.ts';
 import type { Periods, Plan, RunStats, TimeRange } from '../../core/run/run.ts';
@@ -67,9 +68,10 @@ export function hasLatency({ seen }: ChartData, at: number): boolean {
   return seen.outcome[at] === ok || seen.timedOut[at] === 1;
 }
 
-/** Returns an operation's service time, in which a timeout counts as at least the timeout. */
+/** Returns an operation's service time, in which a request without a response counts as at least the timeout. */
 export function getCountedServiceMs({ seen, timeoutMs }: ChartData, at: number): number {
-  return Math.max(serviceTimeMs(seen, at), seen.timedOut[at] === 1 ? timeoutMs : 0);
+  const waitedMs = serviceTimeMs(seen, at);
+  return seen.timedOut[at] === 1 ? getTimedOutMs(waitedMs, timeoutMs) : waitedMs;
 }
 
 function gather(run: ReportInput): ChartData {

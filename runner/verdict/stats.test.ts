@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent, OpEvent } from '../../core/history/event.ts';
 import { historyOf } from '../../core/history/history.ts';
+import { getTimes } from '../../core/run/latency.ts';
 import { computeRunStats } from './stats.ts';
 
 let index = 0;
@@ -19,6 +20,25 @@ describe('the metrics of a run', () => {
     const stats = computeRunStats(historyOf(events), 1e9);
     expect(stats.latencyMs.max).toBeCloseTo(90, 0);
     expect(stats.throughput).toBe(1);
+  });
+
+  it.each([
+    ['an immediate response that reports a timeout is not slow', 5, 1, 40, undefined],
+    ['many such responses do not hide the slow successes', 900, 1, 40, undefined],
+    ['a late response that reports a timeout takes its time', 5, 800, 800, undefined],
+    ['a request without a response takes at least the timeout', 5, 1999, 2000, 2000],
+  ])('show that %s', (_, timeouts, waitedMs, p99, lowerBoundFrom) => {
+    const durationsMs = [...Array<number>(95).fill(10), ...Array<number>(5).fill(40)];
+    const events = [
+      ...durationsMs.flatMap((ms) => [op(0, 'invoke', 0), op(0, 'ok', ms)]),
+      ...Array.from({ length: timeouts }, () => [
+        op(0, 'invoke', 0),
+        op(0, 'info', waitedMs, { reason: 'timeout' }),
+      ]).flat(),
+    ];
+    const { latencyMs } = getTimes(computeRunStats(historyOf(events), 1e10, 0, 2000));
+    expect(latencyMs.p99 / p99).toBeCloseTo(1, 2);
+    expect(latencyMs.lowerBoundFrom).toBe(lowerBoundFrom);
   });
 
   it('count a late response as the timeout that its client saw', () => {

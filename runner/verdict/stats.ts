@@ -2,6 +2,7 @@ import { reasonCounts } from '../../core/history/errors.ts';
 import { type OpEvent, isFaultEvent, withoutLateResponse } from '../../core/history/event.ts';
 import type { History } from '../../core/history/history.ts';
 import { type Reason, isError, reasonOf } from '../../core/history/reason.ts';
+import { getTimedOutMs, isEarlyTimeout } from '../../core/run/latency.ts';
 import type {
   LatencyStats,
   OpStats,
@@ -21,9 +22,10 @@ interface Tally {
   /** Absent in a closed loop, where it equals the latency. */
   readonly serviceTime: Latencies | undefined;
   readonly timeouts: Timeout[];
+  readonly earlyTimeouts: Timeout[];
 }
 
-/** The least that an operation without a response has taken. */
+/** The times of an operation that timed out. Without a response, they are the least that it has taken. */
 interface Timeout {
   readonly latencyNs: number;
   readonly serviceTimeNs: number;
@@ -37,6 +39,7 @@ const newTally = (isOpenLoop: boolean): Tally => ({
   latency: createLatencies(),
   serviceTime: isOpenLoop ? createLatencies() : undefined,
   timeouts: [],
+  earlyTimeouts: [],
 });
 
 /**
@@ -144,11 +147,11 @@ class Meter {
   readonly #all: Tally;
   readonly #byOp = new Map<string, Tally>();
   readonly #delay: Latencies | undefined;
-  readonly #timeoutNs: number;
+  readonly #timeoutMs: number;
 
   constructor(ranges: readonly TimeRange[], isOpenLoop: boolean, timeoutMs: number) {
     this.ranges = ranges;
-    this.#timeoutNs = timeoutMs * 1e6;
+    this.#timeoutMs = timeoutMs;
     this.#all = newTally(isOpenLoop);
     this.#delay = isOpenLoop ? createLatencies() : undefined;
   }
@@ -160,10 +163,11 @@ class Meter {
     this.#delay?.record(invoke.timeNs - (invoke.dueNs ?? invoke.timeNs));
     for (const tally of [this.#all, own]) count(tally, invoke, complete);
     if (complete === undefined || complete.phase === 'ok' || complete.reason !== 'timeout') return;
-    // A server or a shared connection may report a timeout before the client's own has passed.
-    const serviceTimeNs = Math.max(this.#timeoutNs, complete.timeNs - invoke.timeNs);
+    const waitedMs = (complete.timeNs - invoke.timeNs) / 1e6;
+    const kind = isEarlyTimeout(waitedMs, this.#timeoutMs) ? 'earlyTimeouts' : 'timeouts';
+    const serviceTimeNs = Math.round(1e6 * getTimedOutMs(waitedMs, this.#timeoutMs));
     const latencyNs = serviceTimeNs + invoke.timeNs - (invoke.dueNs ?? invoke.timeNs);
-    for (const tally of [this.#all, own]) tally.timeouts.push({ latencyNs, serviceTimeNs });
+    for (const tally of [this.#all, own]) tally[kind].push({ latencyNs, serviceTimeNs });
   }
 
   addGap(fromMs: number, toMs: number): void {
@@ -223,19 +227,22 @@ function statsOf(tally: Tally): OpStats {
 type Times = Pick<OpStats, 'latencyMs' | 'serviceTimeMs' | 'withTimeouts'>;
 
 /** Adds the timeouts to the tally's histograms, so it must be called only once. */
-function timesOf({ latency, serviceTime, timeouts }: Tally): Times {
+function timesOf({ latency, serviceTime, timeouts, earlyTimeouts }: Tally): Times {
   const times = {
     latencyMs: latency.stats(),
     ...(serviceTime && { serviceTimeMs: serviceTime.stats() }),
   };
-  if (timeouts.length === 0) return times;
+  if (timeouts.length + earlyTimeouts.length === 0) return times;
   const include = (histogram: Latencies, field: keyof Timeout): LatencyStats => {
     let shortestNs = Infinity;
     for (const timeout of timeouts) {
       histogram.record(timeout[field]);
       shortestNs = Math.min(shortestNs, timeout[field]);
     }
-    const stats = histogram.stats();
+    const withoutEarly = histogram.stats();
+    for (const timeout of earlyTimeouts) histogram.record(timeout[field]);
+    const stats = takeLarger(withoutEarly, histogram.stats());
+    if (timeouts.length === 0) return stats;
     // The histogram has whole microseconds, and a largest value.
     return { ...stats, lowerBoundFrom: Math.min(stats.max, Math.floor(shortestNs / 1000) / 1000) };
   };
@@ -244,6 +251,17 @@ function timesOf({ latency, serviceTime, timeouts }: Tally): Times {
     ...(serviceTime && { serviceTimeMs: include(serviceTime, 'serviceTimeNs') }),
   };
   return { ...times, withTimeouts };
+}
+
+function takeLarger(one: LatencyStats, other: LatencyStats): LatencyStats {
+  return {
+    p50: Math.max(one.p50, other.p50),
+    p90: Math.max(one.p90, other.p90),
+    p99: Math.max(one.p99, other.p99),
+    p999: Math.max(one.p999, other.p999),
+    max: Math.max(one.max, other.max),
+    mean: Math.max(one.mean, other.mean),
+  };
 }
 
 function byName(a: readonly [string, unknown], b: readonly [string, unknown]): number {

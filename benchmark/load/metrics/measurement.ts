@@ -1,5 +1,6 @@
 import { type Reasons, reasonCounts } from '../../../core/history/errors.ts';
 import type { Reason } from '../../../core/history/reason.ts';
+import { getTimedOutMs, isEarlyTimeout } from '../../../core/run/latency.ts';
 import {
   type Columns,
   isCounted,
@@ -21,6 +22,8 @@ export interface Measurement {
   readonly lateLatencies: Readonly<Record<string, Latencies>>;
   /** The least latencies of the operations that timed out, including those in flight at the end. */
   readonly timeouts: Readonly<Record<string, Latencies>>;
+  /** The latencies of the timeouts that were reported before the client's own. */
+  readonly earlyTimeouts: Readonly<Record<string, Latencies>>;
   /** `latencies` of all operation types. */
   readonly all: Latencies;
   /** The most frequent error and its count, or `null` if there were no errors. */
@@ -39,12 +42,16 @@ export function isTimeout(columns: Columns, at: number): boolean {
   return !isOk(columns, at) && reasonAt(columns, at) === 'timeout';
 }
 
-/** Returns the latency of a completed operation from its due time. A timeout counts as at least the timeout. */
+function getWaitedMs(columns: Columns, at: number): number {
+  return ((columns.endNs[at] ?? 0) - (columns.callNs[at] ?? 0)) / 1e6;
+}
+
+/** Returns the latency of a completed operation from its due time. One without a response took at least the timeout. */
 export function getLatencyNs(columns: Columns, at: number, timeoutMs: number): number {
-  const earliestNs = isTimeout(columns, at)
-    ? (columns.callNs[at] ?? 0) + timeoutMs * 1e6
-    : -Infinity;
-  return Math.max(columns.endNs[at] ?? 0, earliestNs) - (columns.dueNs[at] ?? 0);
+  const endNs = isTimeout(columns, at)
+    ? (columns.callNs[at] ?? 0) + 1e6 * getTimedOutMs(getWaitedMs(columns, at), timeoutMs)
+    : (columns.endNs[at] ?? 0);
+  return endNs - (columns.dueNs[at] ?? 0);
 }
 
 /**
@@ -62,6 +69,7 @@ export function measurePeriod(
   const byName = new Map<string, Latencies>();
   const late = new Map<string, Latencies>();
   const timeouts = new Map<string, Latencies>();
+  const earlyTimeouts = new Map<string, Latencies>();
   const record = (histograms: Map<string, Latencies>, at: number): void => {
     const name = nameAt(columns, at);
     let histogram = histograms.get(name);
@@ -74,7 +82,8 @@ export function measurePeriod(
     if (!isCounted(columns, at) || includesProcess?.(columns.process[at] ?? 0) === false) continue;
     const endNs = columns.endNs[at] ?? Infinity;
     if (endNs < fromNs) continue;
-    if (isTimeout(columns, at)) record(timeouts, at);
+    if (isTimeout(columns, at))
+      record(isEarlyTimeout(getWaitedMs(columns, at), timeoutMs) ? earlyTimeouts : timeouts, at);
     if (endNs >= untilNs && endNs !== Infinity) {
       if (isOk(columns, at) && (columns.dueNs[at] ?? 0) < untilNs) record(late, at);
       continue;
@@ -99,6 +108,7 @@ export function measurePeriod(
     latencies: Object.fromEntries(byName),
     lateLatencies: Object.fromEntries(late),
     timeouts: Object.fromEntries(timeouts),
+    earlyTimeouts: Object.fromEntries(earlyTimeouts),
     commonestError:
       commonest === undefined
         ? null
@@ -111,12 +121,14 @@ export function encodeLatencies({
   latencies,
   lateLatencies,
   timeouts,
-}: Measurement): Pick<BenchRound, 'latencies' | 'lateLatencies' | 'timeouts'> {
+  earlyTimeouts,
+}: Measurement): Pick<BenchRound, 'latencies' | 'lateLatencies' | 'timeouts' | 'earlyTimeouts'> {
   const encode = (all: Measurement['latencies']): Record<string, string> =>
     Object.fromEntries(Object.entries(all).map(([name, each]) => [name, each.encoded()]));
   return {
     latencies: encode(latencies),
     ...(Object.keys(lateLatencies).length > 0 && { lateLatencies: encode(lateLatencies) }),
     ...(Object.keys(timeouts).length > 0 && { timeouts: encode(timeouts) }),
+    ...(Object.keys(earlyTimeouts).length > 0 && { earlyTimeouts: encode(earlyTimeouts) }),
   };
 }

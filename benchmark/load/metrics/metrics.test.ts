@@ -8,7 +8,7 @@ import { decodeJournals } from '../../../results/op-log/decoder.ts';
 import { createJournalEncoder } from '../../../results/op-log/encoder.ts';
 import { summarizeHealth } from './generator-health.ts';
 import { createLatencies } from './latencies.ts';
-import { measurePeriod } from './measurement.ts';
+import { encodeLatencies, measurePeriod } from './measurement.ts';
 import { listSuccessTimes, buildWindows } from './windows.ts';
 
 interface Happened {
@@ -161,4 +161,24 @@ describe('the generator', () => {
     );
     expect(summarizeHealth([thread(0.2, 1.1)], { ...about, isOpen: false }).limitedBy).toBeNull();
   });
+});
+
+it.each([
+  ['an immediate response that reports a timeout is not slow', 5, 1, 40, false],
+  ['many such responses do not hide the slow successes', 900, 1, 40, false],
+  ['a late response that reports a timeout takes its time', 5, 800, 800, false],
+  ['a request without a response takes at least the timeout', 5, 1999, 2000, true],
+])('a saved round shows that %s', (_, timeouts, ended, p99Ms, isLowerBound) => {
+  const columns = columnsOf([
+    ...Array<Happened>(95).fill({ due: 0, ended: 10 }),
+    ...Array<Happened>(5).fill({ due: 0, ended: 40 }),
+    ...Array<Happened>(timeouts).fill({ due: 0, ended, reason: 'timeout' }),
+  ]);
+  const measured = measurePeriod(columns, 0, 1e10, { timeoutMs: 2000 });
+  const { counts, reasons } = measured;
+  const latencies = decodeLatencies([{ counts, reasons, ...encodeLatencies(measured) }]);
+  expect(latencies.percentileMs(99) / p99Ms).toBeCloseTo(1, 2);
+  expect(latencies.lowerBoundFromMs < Infinity).toBe(isLowerBound);
+  const [window] = buildWindows(columns, { fromNs: 0, windowMs: 5000, count: 1, timeoutMs: 2000 });
+  expect(window?.p99WithTimeoutsMs).toBe(p99Ms);
 });

@@ -37,14 +37,18 @@ export function buildWindows(
   const timeouts = sortLatencies(isTimeout);
   return sortLatencies(isOk).map((sorted, window) => {
     const timedOut = timeouts[window] ?? [];
+    const p99Ms = quantile(sorted, 0.99);
     return {
       atMs: window * windowMs,
       ok: sorted.length,
       errors: errors[window] ?? 0,
       p50Ms: quantile(sorted, 0.5),
-      p99Ms: quantile(sorted, 0.99),
+      p99Ms,
       ...(timedOut.length > 0 && {
-        p99WithTimeoutsMs: quantile(Float64Array.from([...sorted, ...timedOut]).sort(), 0.99),
+        p99WithTimeoutsMs: Math.max(
+          p99Ms,
+          quantile(Float64Array.from([...sorted, ...timedOut]).sort(), 0.99),
+        ),
       }),
     };
   });
