@@ -1,4 +1,4 @@
-// Two runs of a seed are the same run, whoever watches them and whatever ran before.
+// Two runs of a seed are the same run, with any listeners and after any other runs.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';

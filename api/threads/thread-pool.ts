@@ -45,7 +45,7 @@ const interruptionGraceMs = 1500;
 const heapMb = 1024;
 
 /**
- * Each run of a program loads its system file anew, and Node.js never frees a module. With more runs, a
+ * Each run of a program loads its system file again, and Node.js never frees a module. With more runs, a
  * thread may run out of memory. With fewer, the compilation of dtest's own code begins to cost time.
  */
 const maxProgramRunsPerThread = 500;

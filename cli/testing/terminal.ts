@@ -1,3 +1,4 @@
+// cspell:words ptmx
 import { closeSync, openSync } from 'node:fs';
 
 /** The options of a subprocess whose user can press Ctrl-C. Its output still goes to pipes. */

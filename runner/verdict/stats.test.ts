@@ -23,11 +23,11 @@ describe('the metrics of a run', () => {
   });
 
   it.each([
-    ['an immediate response that reports a timeout is not slow', 5, 1, 40, undefined],
-    ['many such responses do not hide the slow successes', 900, 1, 40, undefined],
-    ['a late response that reports a timeout takes its time', 5, 800, 800, undefined],
-    ['a request without a response takes at least the timeout', 5, 1999, 2000, 2000],
-  ])('show that %s', (_, timeouts, waitedMs, p99, lowerBoundFrom) => {
+    ['an immediate response that reports a timeout is not slow', [5, 1], 40, undefined],
+    ['many such responses do not hide the slow successes', [900, 1], 40, undefined],
+    ['a late response that reports a timeout takes its time', [5, 800], 800, undefined],
+    ['a request without a response takes at least the timeout', [5, 1999], 2000, 2000],
+  ] as const)('show that %s', (_, [timeouts, waitedMs], p99, lowerBoundFrom) => {
     const durationsMs = [...Array<number>(95).fill(10), ...Array<number>(5).fill(40)];
     const events = [
       ...durationsMs.flatMap((ms) => [op(0, 'invoke', 0), op(0, 'ok', ms)]),

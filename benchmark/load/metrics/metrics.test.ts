@@ -164,11 +164,11 @@ describe('the generator', () => {
 });
 
 it.each([
-  ['an immediate response that reports a timeout is not slow', 5, 1, 40, false],
-  ['many such responses do not hide the slow successes', 900, 1, 40, false],
-  ['a late response that reports a timeout takes its time', 5, 800, 800, false],
-  ['a request without a response takes at least the timeout', 5, 1999, 2000, true],
-])('a saved round shows that %s', (_, timeouts, ended, p99Ms, isLowerBound) => {
+  ['an immediate response that reports a timeout is not slow', [5, 1], 40, false],
+  ['many such responses do not hide the slow successes', [900, 1], 40, false],
+  ['a late response that reports a timeout takes its time', [5, 800], 800, false],
+  ['a request without a response takes at least the timeout', [5, 1999], 2000, true],
+] as const)('a saved round shows that %s', (_, [timeouts, ended], p99Ms, isLowerBound) => {
   const columns = columnsOf([
     ...Array<Happened>(95).fill({ due: 0, ended: 10 }),
     ...Array<Happened>(5).fill({ due: 0, ended: 40 }),

@@ -60,7 +60,7 @@ jobs:
           issues="repos/$GITHUB_REPOSITORY/issues"
           comment() {
             ids=$(gh api "$issues/$NUMBER/comments" --paginate \
-              --jq '.[] | select(.user.login == "github-actions[bot]" and (.body | startswith(env.MARK))) | .id') || return
+              --jq '.[] | select(.user.login == "github-actions[bot]" and (.body | contains(env.MARK))) | .id') || return
             id=$(echo "$ids" | tail -n 1)
             if [ -n "$id" ]; then target=(--method PATCH "$issues/comments/$id"); else target=("$issues/$NUMBER/comments"); fi
             { echo "$MARK"; echo; cat summary.md; } | gh api "${target[@]}" --field body=@- --silent
