@@ -1,3 +1,4 @@
+import { Worker } from 'node:worker_threads';
 import {
   type ThreadEnding,
   type ThreadReply,
@@ -55,7 +56,10 @@ export function createUnsaved(problem: string): SaveResult {
  * gives up its runs and its optional saves, which then have no result.
  */
 export function createSimulatorPool(workers: number, interrupted?: AbortSignal): RunPool {
-  const threads = createThreadPool<Task, TaskResponse>(entryUrl('campaign/thread.ts'), workers);
+  const threads = createThreadPool<Task, TaskResponse>(
+    (options) => new Worker(entryUrl('campaign/thread.ts'), options),
+    workers,
+  );
   const ask = (task: Task): Promise<ThreadReply<TaskResponse>> => {
     const isOptional =
       task.kind === 'simulate' || (task.kind === 'save' && task.isOptional === true);

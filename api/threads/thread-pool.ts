@@ -1,10 +1,13 @@
 // Worker threads for simulations. A simulation never yields, and a user's code may loop or exhaust its
 // memory, so each task has a limit, and a thread that exceeds it is replaced.
-import { Worker } from 'node:worker_threads';
+import type { Worker, WorkerOptions } from 'node:worker_threads';
 import { channel } from '../../core/concurrent/channel.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { listBuilds } from '../../worlds/simulator/go/build.ts';
 import { watchTimeBudget } from './time-budget.ts';
+
+/** The build finds the module of a thread only where `entryUrl` is the argument of `new Worker`. */
+type StartWorker = (options: WorkerOptions) => Worker;
 
 interface PlanTask {
   readonly plan: Plan;
@@ -57,10 +60,10 @@ export function getRunBudgetMs({ hasOpaqueNodes }: Plan): number {
 
 /** Creates a pool whose threads start when they get their first task. */
 export function createThreadPool<Task extends PlanTask, Response extends { readonly kind: string }>(
-  entry: URL,
+  startWorker: StartWorker,
   size: number,
 ): ThreadPool<Task, Response> {
-  const threads = Array.from({ length: size }, () => createThread<Task, Response>(entry));
+  const threads = Array.from({ length: size }, () => createThread<Task, Response>(startWorker));
   const idle = channel<ThreadPool<Task, Response>>(size);
   for (const each of threads) void idle.send(each);
   return {
@@ -80,7 +83,7 @@ export function createThreadPool<Task extends PlanTask, Response extends { reado
 
 /** Creates a handle for one worker thread, which is replaced if it dies, times out or is old. */
 function createThread<Task extends PlanTask, Response extends { readonly kind: string }>(
-  entry: URL,
+  startWorker: StartWorker,
 ): ThreadPool<Task, Response> {
   let worker: Worker | null = null;
   let programRuns = 0;
@@ -94,7 +97,7 @@ function createThread<Task extends PlanTask, Response extends { readonly kind: s
     async ask(task, limits) {
       if (limits.interrupted?.aborted === true) return { answer: { kind: 'abandoned' }, wallMs: 0 };
       const startMs = performance.now();
-      worker ??= new Worker(entry, { resourceLimits: { maxOldGenerationSizeMb: heapMb } });
+      worker ??= startWorker({ resourceLimits: { maxOldGenerationSizeMb: heapMb } });
       const answer = await runTask<Response>(worker, task, limits);
       const isOld = task.plan.hasOpaqueNodes === true && ++programRuns >= maxProgramRunsPerThread;
       if (isOld || ['died', 'overdue', 'abandoned'].includes(answer.kind)) await end();
