@@ -113,6 +113,14 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     expect(valid).toBe('unknown');
   });
 
+  it('is invalid if its leader has given up a follower, although a restart of the leader would end that', async () => {
+    const system = getSystem("recoveryTimeoutMs: 35_000, leaderReports: { term: 'election' }");
+    const nemesis = [{ fault: 'power', leader: 'n1', nodes: ['n2'], at: '1s', for: '500ms' }];
+    const { valid, reason } = await runWith('drops-follower', { system, nemesis });
+    expect(reason).toMatch(/alone was stopped.*a follower gets no entries/);
+    expect(valid).toBe('invalid');
+  });
+
   it('is invalid if the loss of a node causes a deadlock, although a restart would end it', async () => {
     const system = getSystem("recoveryTimeoutMs: 35_000, leaderReports: { term: 'election' }");
     const { valid, reason } = await runWith('failover-deadlock', { system, nemesis: 'disk:slow' });

@@ -92,6 +92,7 @@ describe('node logs', () => {
       const seen = {
         kind: 'outage',
         form: 'after-disk-error',
+        responses: 'errors',
         wasRestarted: true,
         failedCall: 'a sync failed',
       } as const;

@@ -53,7 +53,7 @@ const forever = 1e6;
 describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a program', () => {
   beforeAll(async () => {
     const source = join(import.meta.dirname, 'testing', 'recovering-store.c');
-    await execa('cc', ['-O0', '-Wall', '-Werror', source, '-o', executable]);
+    await execa('cc', ['-O0', '-g', '-Wall', '-Werror', source, '-o', executable]);
   });
 
   it.each<[string, number, number | undefined, string, RegExp]>([
@@ -162,6 +162,50 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a progr
         { status: 'excused', cause: 'a node needed a restart after a disk error' },
       ]);
       expect(valid).toBe('valid');
+    });
+  });
+
+  describe('that does not refuse writes after a failed sync', () => {
+    const kill = { fault: 'kill', at: '500ms', for: '200ms' };
+    const failedSync = { fault: 'disk:sync-error', at: '2s', for: '800ms' };
+    const options = { nemesis: [kill, failedSync] };
+
+    it.each([
+      [
+        'ignores-writes',
+        'unknown',
+        /EIO on n1, the cluster did not recover, and its requests hung/,
+      ],
+      ['leaks-lock', 'invalid', /^n1 hangs at a lock in .*; after a fsync/],
+      ['exits-later', 'unknown', /shorter than its index.*last message does not name that error/],
+    ])('and %s is %s', async (symptom, valid, reason) => {
+      const run = await simulateCase({ symptom, seconds: forever, trigger: forever, options });
+      expect([run.valid, run.reason]).toEqual([valid, expect.stringMatching(reason)]);
+      expect(run.findings).toHaveLength(1);
+    });
+
+    it('is excused if it exits at once, although it says nothing', async () => {
+      const { valid, findings } = await simulateCase({ symptom: 'none', seconds: 0, options });
+      expect([valid, findings]).toMatchObject(['valid', [{ kind: 'crash', status: 'excused' }]]);
+    });
+
+    it('has no finding if its requests hang only for minutes', async () => {
+      const given = { symptom: 'ignores-writes', seconds: 200, trigger: forever, options };
+      const { valid, findings } = await simulateCase(given);
+      expect([valid, findings]).toEqual(['valid', undefined]);
+    });
+
+    it('is invalid if its requests hang and it must survive that fault', async () => {
+      const fields = { mustSurvive: ['disk'] };
+      const given = { symptom: 'ignores-writes', seconds: forever, trigger: forever, fields };
+      expect((await simulateCase({ ...given, options })).valid).toBe('invalid');
+    });
+
+    it('is not restarted if the run has no kill', async () => {
+      const given = { symptom: 'ignores-writes', seconds: forever, trigger: forever };
+      const { valid, log } = await simulateCase({ ...given, options: { nemesis: [failedSync] } });
+      expect(valid).toBe('unknown');
+      expect(log).not.toContain('[dtest] killed');
     });
   });
 

@@ -12,6 +12,7 @@ export class IncarnationStart {
   /** The latest system call that an injected fault made fail, such as `write failed with ENOSPC`. Only the simulator knows it. */
   failedCall?: string;
   readonly #nowMs: () => number;
+  #firstFailedCallMs: number | undefined;
 
   constructor(kind: StartKind, nowMs = (): number => performance.now()) {
     this.#nowMs = nowMs;
@@ -21,6 +22,16 @@ export class IncarnationStart {
   /** The time since its first response, or 0 before. */
   get uptimeMs(): number {
     return this.respondedMs === undefined ? 0 : this.#nowMs() - this.respondedMs;
+  }
+
+  /** The time since a fault first made one of its calls fail, or 0 before. */
+  get firstFailedCallAgoMs(): number {
+    return this.#firstFailedCallMs === undefined ? 0 : this.#nowMs() - this.#firstFailedCallMs;
+  }
+
+  recordFailedCall(description: string): void {
+    this.failedCall = description;
+    this.#firstFailedCallMs ??= this.#nowMs();
   }
 
   recordResponse(): void {

@@ -11,6 +11,11 @@ export interface NodeExit {
   readonly log: string;
   /** A call of this process that a fault had made fail. Only the simulator sees calls. */
   readonly failedCall?: string | undefined;
+  /**
+   * What it did between that call and its end, if anything: it only changed or synced files
+   * (`cleanup`), or it answered a client or a peer and went on running (`service`).
+   */
+  readonly workAfterFailedCall?: 'cleanup' | 'service' | undefined;
   /** The stack of the thread that crashed, innermost call first. Only the simulator reads it. */
   readonly stack?: readonly StackFrame[] | undefined;
 }

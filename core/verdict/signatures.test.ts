@@ -25,6 +25,7 @@ it('signatures keep the text that bug files contain', () => {
       "falseMismatch": "a cas failed although its key had the expected value",
       "fatalSignal": "A in B",
       "idleReplicaBehind": "a replica did not catch up while the healed cluster was idle",
+      "isolatedLeaderKept": "the cluster replaces a killed leader, but not one that is cut off",
       "lateRecovery": "the cluster needed longer to recover than it declares",
       "loggedFailure": "a node logged a A: B",
       "lossOfOneNode": "the cluster did not recover from the loss of one node",
@@ -35,6 +36,7 @@ it('signatures keep the text that bug files contain', () => {
       "stalledQuorum": "a healthy, connected majority did not serve",
       "stoppedAfterDiskError": "a node stopped serving after a disk error",
       "stoppedAfterRuntimeError": "a node stopped serving after a runtime error: A",
+      "stuckAfterDiskError": "the cluster was stuck after a disk error that no node reported",
       "twoLeaders": "two nodes reported that they lead the same term",
     }
   `);

@@ -21,6 +21,8 @@ export const signatures = {
   idleReplicaBehind: 'a replica did not catch up while the healed cluster was idle',
   stoppedAfterDiskError: 'a node stopped serving after a disk error',
   restartAfterDiskError: 'a node needed a restart after a disk error',
+  stuckAfterDiskError: 'the cluster was stuck after a disk error that no node reported',
+  isolatedLeaderKept: 'the cluster replaces a killed leader, but not one that is cut off',
   deadlock: 'a node hangs at a lock that is never released',
 
   // Failures of a process.

@@ -35,6 +35,8 @@ const afterStop = { ...outage, form: 'after-stop', isFailoverUnclear: false } as
 it.each<[string, Observation, string, beginS: number, string]>([
   ['a crash', crash, 'disk:slow', 9, 'violation'],
   ['a crash', crash, 'disk:full', 9, 'excused'],
+  ['a silent exit long after the fault', crash, 'disk:full', 4, 'doubt'],
+  ['such an exit with the error', observeExit({ log: 'EIO' }).seen, 'disk:full', 4, 'excused'],
   ['a crash of a later process', crash, 'disk:full', 1, 'doubt'],
   ['a crash of a later process', crash, 'limit:memory', 1, 'violation'],
   ['a crash', crash, 'wall-clock', 9, 'doubt'],

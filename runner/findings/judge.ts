@@ -15,6 +15,7 @@ import { findSignal, reportsBusError } from '../logs/defects.ts';
 import { findExpectedExit } from './expected-exits.ts';
 import type {
   Circumstances,
+  Declarations,
   Divergence,
   LateRecovery,
   Observation,
@@ -83,7 +84,7 @@ export function isRoutine(seen: ProcessFailure): boolean {
  *
  * A defect, such as a null dereference, gets fewer explanations than a deliberate exit. A failed
  * sync explains why a program gives up, but a defect after it is a bug in the handling of that
- * error. An abort may be either, so a failed call excuses it only if its report names the error.
+ * error. Nor does a failed call explain every exit: see `hasGivenUpOnCall`.
  */
 function judgeProcessFailure(seen: ProcessFailure, circumstances: Circumstances): Judgment {
   const expected = findExpectedExit(seen, circumstances);
@@ -141,7 +142,9 @@ function explainByFault(
   if (isTearing && fault.targets.includes(seen.node) && seen.latestNs <= activeNs)
     return excuse(`${nameFault(fault)} ended it in the middle of a write`);
   if (!mayFailCalls) return undefined;
-  if (ranUnderFault && isOfDisk && !mayAnswerDiskError(seen))
+  // dtest cannot see the calls of a real process, so any exit during the fault may have followed one.
+  const mayBeImmediate = seen.manner === 'exit' && seen.latestNs <= fault.endNs;
+  if (ranUnderFault && isOfDisk && seen.namesDiskError !== true && !mayBeImmediate)
     return doubtUnnamedError(`it ran under ${nameFault(fault)}`);
   if (ranUnderFault) return excuse(`it ran under ${nameFault(fault)}`);
   // A real file system may go on failing calls after the fault, and dtest cannot see them.
@@ -157,7 +160,8 @@ function explainByProcess(
   const failedCall = mustSurviveDisk(circumstances) ? undefined : seen.failedCall;
   if (failedCall !== undefined) {
     const event = `${failedCall} in this process`;
-    return mayAnswerDiskError(seen) ? excuse(event) : doubtUnnamedError(event);
+    if (hasGivenUpOnCall(seen)) return excuse(event);
+    if (seen.manner !== 'exit' || startObstacle === undefined) return doubtUnnamedError(event);
   }
   if (startObstacle === undefined) return undefined;
   return hasPanickedInService === true
@@ -167,18 +171,24 @@ function explainByProcess(
     : excuse(startObstacle);
 }
 
-/** No defect ends in a plain exit code, so an exit need not say why. */
-function mayAnswerDiskError({ manner, namesDiskError }: ProcessFailure): boolean {
-  return manner === 'exit' || namesDiskError === true;
+/**
+ * Whether an end answers a failed call, and not a state that the handling of that call has damaged.
+ * Unless its last message names the error, it must come before further work. An orderly exit may
+ * clean up first. An abort may also be a failed check, so it needs the error in the lines before it.
+ */
+function hasGivenUpOnCall(seen: ProcessFailure): boolean {
+  if (seen.namesDiskError === true) return true;
+  if (seen.manner === 'exit') return seen.workAfterFailedCall !== 'service';
+  return seen.followsDiskError === true && seen.workAfterFailedCall === undefined;
 }
 
 function doubtUnnamedError(event: string): Judgment {
   return doubt(
-    `${event}, but the report does not name that error, so this may be a bug in its handling; ${advise({ fault: 'disk' })}`,
+    `${event}, but its last message does not name that error, so this may be a bug in its handling; ${advise({ fault: 'disk' })}`,
   );
 }
 
-function mustSurviveDisk({ system }: Circumstances): boolean {
+export function mustSurviveDisk({ system }: Declarations): boolean {
   return system.traits?.mustSurvive?.includes('disk') === true;
 }
 
@@ -201,7 +211,10 @@ export function listNewGaps({
 }
 
 /** Turns a judgment other than an excuse into a doubt if the simulator may be to blame. */
-function allowForGaps(seen: ProcessFailure | UnendedOutage, judgment: Judgment): Judgment {
+function allowForGaps(
+  seen: ProcessFailure | UnendedOutage | OutageAfterDiskError,
+  judgment: Judgment,
+): Judgment {
   const gaps = listNewGaps(seen);
   return judgment.status === 'excused' || gaps.length === 0 ? judgment : doubt(blameGaps(gaps));
 }
@@ -254,7 +267,7 @@ function judgeOutage(seen: Outage, circumstances: Circumstances): Judgment {
     case 'idle-lag':
       return excuse('it caught up once clients wrote again, and some systems replicate only then');
     case 'after-disk-error':
-      return judgeOutageAfterDiskError(seen, circumstances);
+      return allowForGaps(seen, judgeOutageAfterDiskError(seen, circumstances));
     case 'late-recovery':
       return judgeLateRecovery(seen, circumstances);
     case 'standstill':
@@ -271,19 +284,23 @@ export function findExcuseToStayDown(circumstances: Circumstances): string | und
 }
 
 const doubtSlowMachine = doubt('only --world sim can rule out a slow machine as the reason');
-const doubtShortWait = doubt('if the system needs longer, set `recoveryTimeoutMs` in its file');
 
+/** Only a process that answers with errors has shown that it stopped on purpose. */
 function judgeOutageAfterDiskError(
-  { failedCall, wasRestarted }: OutageAfterDiskError,
+  { failedCall, responses, wasRestarted, isDeadlock }: OutageAfterDiskError,
   circumstances: Circumstances,
 ): Judgment {
-  if (mustSurviveDisk(circumstances)) {
-    const faults = listFaults(circumstances, Infinity);
-    return explainStayingDown('node', faults, circumstances) ?? doubtShortWait;
-  }
-  return wasRestarted
-    ? excuse(`${failedCall} in its process`)
-    : doubt('if it needs a restart then, add kill to --nemesis');
+  const hasGivenUp = responses === 'errors' && !mustSurviveDisk(circumstances);
+  if (hasGivenUp)
+    return wasRestarted
+      ? excuse(`${failedCall} in its process`)
+      : doubt('if it needs a restart then, add kill to --nemesis');
+  const reason = findExcuseToStayDown(circumstances);
+  if (reason !== undefined) return excuse(reason);
+  if (isDeadlock === true) return violation;
+  return doubt(
+    "if it stops on purpose, let it exit or answer with an error; `mustSurvive: ['disk']` makes this a violation",
+  );
 }
 
 function judgeLateRecovery(seen: LateRecovery, circumstances: Circumstances): Judgment {
@@ -309,7 +326,9 @@ function judgeUnendedOutage(seen: UnendedOutage, circumstances: Circumstances): 
   const explained = explainStayingDown(seen.scope, faults, circumstances);
   if (explained !== undefined) return explained;
   if (seen.wait !== 'outlasted')
-    return seen.form === 'standstill' ? doubtSlowMachine : doubtShortWait;
+    return seen.form === 'standstill'
+      ? doubtSlowMachine
+      : doubt('if the system needs longer, set `recoveryTimeoutMs` in its file');
   const ofClock = seen.isDeadlock === true ? undefined : doubtClockJump(faults);
   return doubtDemand(seen) ?? ofClock ?? violation;
 }

@@ -8,6 +8,7 @@ import type { System } from '../../core/system/system.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import type { Gap } from '../verdict/incarnation-spans.ts';
 import type { FindingDescription } from '../../core/verdict/finding.ts';
+import type { NodeExit } from '../../core/cluster/incarnation.ts';
 
 /** Where the user declares what is expected of the system. */
 export interface Declarations {
@@ -59,8 +60,10 @@ export interface ProcessFailure extends Occurrence {
    * - `exit`: an exit code, or a signal from outside.
    */
   readonly manner: 'defect' | 'abort' | 'exit';
-  /** Whether its report, or a cause in it, names an error of the disk, such as EIO. */
+  /** Whether its last message, or a cause in it, names an error of the disk, such as EIO. */
   readonly namesDiskError?: boolean;
+  /** Whether a line just before names such an error, and may be the beginning of that message. */
+  readonly followsDiskError?: boolean;
   /** Whether dtest had asked the process to stop. */
   readonly wasStopping?: boolean | undefined;
   /** Whether it was a child of the node's process. */
@@ -69,6 +72,8 @@ export interface ProcessFailure extends Occurrence {
   readonly startNs?: number | undefined;
   /** An earlier call of this process that a fault had made fail. Only the simulator sees calls. */
   readonly failedCall?: string | undefined;
+  /** What the process did between that call and its end, if anything. */
+  readonly workAfterFailedCall?: NodeExit['workAfterFailedCall'];
   /** The gaps of the simulator that this process had met. */
   readonly gaps?: readonly Gap[] | undefined;
   /** What was in the way, if the process failed at its start, as a clause. */
@@ -109,7 +114,9 @@ export type Outage = UnendedOutage | LateRecovery | IdleLag | OutageAfterDiskErr
 export type OutageScope = 'cluster' | 'node';
 
 /** An outage that was still there when dtest stopped waiting. */
-export type UnendedOutage = OutageOccasion & {
+export type UnendedOutage = OutageOccasion & Unended;
+
+interface Unended extends ProcessEvidence {
   readonly kind: 'outage';
   readonly scope: OutageScope;
   /**
@@ -118,11 +125,15 @@ export type UnendedOutage = OutageOccasion & {
    * - `cut-short`: dtest gave up waiting, because the run was invalid already.
    */
   readonly wait: 'outlasted' | 'inconclusive' | 'cut-short';
+}
+
+/** What the running processes show about an outage. */
+interface ProcessEvidence {
   /** Whether threads wait for a lock that is never released. */
   readonly isDeadlock?: boolean;
   /** The gaps of the simulator that the latest processes of the nodes have met. */
   readonly gaps?: readonly Gap[];
-};
+}
 
 /** When dtest waited in vain, with what is known only on that occasion. */
 export type OutageOccasion = Standstill | AfterHealing | AfterStop | AfterHandover;
@@ -171,13 +182,21 @@ interface IdleLag {
 }
 
 /** The cluster did not recover while a process ran in which a fault had made a call fail. */
-export interface OutageAfterDiskError {
+export interface OutageAfterDiskError extends ProcessEvidence {
   readonly kind: 'outage';
   readonly form: 'after-disk-error';
   readonly failedCall: string;
+  readonly responses: ResponsesAfterDiskError;
   /** False if the process was left running, so that it is unknown what a restart would do. */
   readonly wasRestarted: boolean;
 }
+
+/**
+ * - `errors`: the process refuses requests at once, with an error that is new.
+ * - `hangs`: some kind of request gets no response, or only a late error.
+ * - `as-usual`: it responds as before the failed call.
+ */
+export type ResponsesAfterDiskError = 'errors' | 'hangs' | 'as-usual';
 
 /** An outage that has yet to be judged, with what its finding will say. */
 export interface ObservedOutage extends Omit<FindingDescription, 'kind'> {

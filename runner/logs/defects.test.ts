@@ -1,5 +1,6 @@
 // cspell:ignore SEGV ABRT
 import { expect, it } from 'vitest';
+import type { NodeExit } from '../../core/cluster/incarnation.ts';
 import type { StackFrame } from '../../core/simulation/stacks.ts';
 import { judge } from '../findings/judge.ts';
 import { observeExit } from '../testing/crashes.ts';
@@ -121,6 +122,28 @@ it.each<[status: string, what: string, log: string, code?: number]>([
 ])('after a failed call, the status is %s for %s', (...[status, , log, code = 1]) => {
   const { seen } = observeExit({ code, log, failedCall: 'fsync of /data/wal failed with EIO' });
   expect(judge(seen).status).toBe(status);
+});
+
+const handled = 'cannot append: No space left on device';
+
+it.each<
+  [status: string, what: string, NodeExit['workAfterFailedCall'], log: string, code?: number]
+>([
+  ['excused', 'a silent exit after a rollback', 'cleanup', ''],
+  ['doubt', 'a silent exit after further requests', 'service', ''],
+  ['excused', 'a late exit that names the error', 'service', `serving\n${handled}`],
+  ['excused', 'a late exit with indented causes', 'service', `Caused by:\n    ${handled}`],
+  ['excused', 'a late shutdown', 'service', `[ERROR] ${handled}\n[INFO] closing\n[INFO] closed`],
+  ['doubt', 'a late exit for another reason', 'service', `${handled}\nthe index is too long`],
+  ['doubt', 'an exit before a notice', 'service', `[ERROR] bad index\n[INFO] ${handled}`],
+  ['doubt', 'an abort after a rollback', 'cleanup', `${handled}\nthe index is too long`, aborted],
+  ['doubt', 'a fatal check at once', undefined, `[WARN] ${handled}\n[FATAL] bad index`, aborted],
+  ['excused', 'a late fatal error', 'service', `[FATAL] ${handled}\nRegisters:\nrip 4`, aborted],
+])('the status is %s for %s', (...[status, , workAfterFailedCall, log, code = 1]) => {
+  const failedCall = 'write to /data/wal failed with ENOSPC';
+  expect(judge(observeExit({ code, log, failedCall, workAfterFailedCall }).seen).status).toBe(
+    status,
+  );
 });
 
 it.each([

@@ -42,10 +42,32 @@ export function reportsFailedAssertion(line: string): boolean {
   return findLogPattern(line, commonPatterns)?.name === 'failed assertion';
 }
 
-/** Returns the report of an abort. A failed assertion begins a new one, whatever preceded it. */
-export function listLastReport(log: string): readonly string[] {
-  const lastWords = listLastWords(log);
-  return lastWords.slice(Math.max(0, lastWords.findLastIndex(reportsFailedAssertion)));
+/** The end of a log without an uncaught exception. */
+export interface LastReport {
+  /** The last message, with the lines that belong to it. */
+  readonly message: readonly string[];
+  /** The lines just before. Without levels, dtest cannot tell where a message of several lines begins. */
+  readonly context: readonly string[];
+}
+
+/**
+ * A failed assertion or a fatal error is a report of its own, whatever preceded it. Otherwise the last
+ * message is the last line that is neither indented nor logged below the level of an error, as the
+ * steps of a shutdown are.
+ */
+export function readLastReport(log: string): LastReport {
+  const lines = listLastWords(log);
+  const assertionAt = lines.findLastIndex(reportsFailedAssertion);
+  const fatalAt = lines.findIndex((line) => hasErrorLevel(line, 'fatal') === true);
+  const reportAt = assertionAt >= 0 ? assertionAt : fatalAt;
+  if (reportAt >= 0) return { message: lines.slice(reportAt), context: [] };
+  const isHeading = (line: string): boolean => !/^\s/.test(line) && hasErrorLevel(line) !== false;
+  const headingAt = lines.findLastIndex(isHeading);
+  const at = headingAt >= 0 ? headingAt : Math.max(0, lines.length - 1);
+  const message = lines
+    .slice(at)
+    .filter((line, index) => index === 0 || hasErrorLevel(line) !== false);
+  return { message, context: lines.slice(0, at) };
 }
 
 /** Returns the error that best explains the end of a process. During a failed start, any line may be that. */

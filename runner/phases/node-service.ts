@@ -27,7 +27,7 @@ interface Failures {
 }
 
 /** A slower error is more likely the node's own timeout than a redirection. */
-const maxPromptNs = 1e9;
+export const maxPromptNs = 1e9;
 
 /** Tracks whether the nodes that served clients in the main phase do so after the last fault. */
 export class NodeService {

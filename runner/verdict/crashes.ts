@@ -26,7 +26,7 @@ import {
 import {
   findFatalError,
   isOwnLine,
-  listLastReport,
+  readLastReport,
   reportsFailedAssertion,
 } from '../logs/last-words.ts';
 import { type LineOrigin, describeOrigin } from '../logs/line-times.ts';
@@ -92,7 +92,7 @@ export function observeExits(incarnation: IncarnationSpan): ObservedCrash[] {
 
 function observeEnding(incarnation: IncarnationSpan, { exit, ...ending }: Ending): ObservedCrash {
   const { node, startNs, respondedNs, gaps } = incarnation;
-  const { code, signal, failedCall, stack = [] } = exit;
+  const { code, signal, failedCall, workAfterFailedCall, stack = [] } = exit;
   const lines = splitLog(exit.log).filter((line) => line !== '');
   const own = lines.filter(isOwnLine);
   // After a stop, any exit code may be orderly, and an exception in the log may be an old one that a
@@ -107,10 +107,8 @@ function observeEnding(incarnation: IncarnationSpan, { exit, ...ending }: Ending
   const report = exception === undefined ? [ownLine] : listReportLines(exception, own);
   const log = exception?.lines ?? lines.slice(-maxExcerptLines);
   const crash = { node, ...ending, code, signal, cause, log, ...(stack.length > 0 && { stack }) };
-  const isExplained =
-    exception === undefined
-      ? listLastReport(exit.log).some(namesDiskError)
-      : exception.namesDiskError || namesDiskError(findAnnouncement(exception, own) ?? '');
+  const diskError = findDiskError(exit.log, exception, own);
+  const isExplained = diskError.namesDiskError || diskError.followsDiskError;
   const manner = isOrderly ? 'exit' : classifyEnd(exit, { exception, report, isExplained });
   const lacksPort = failedToBind(crash, incarnation);
   const seen: ProcessFailure = {
@@ -122,11 +120,12 @@ function observeEnding(incarnation: IncarnationSpan, { exit, ...ending }: Ending
     signal,
     lines: [cause, ...log],
     manner,
-    namesDiskError: isExplained,
+    ...diskError,
     wasStopping: ending.wasStopping,
     isChild: ending.isChild,
     startNs,
     failedCall,
+    workAfterFailedCall,
     gaps,
     startObstacle: lacksPort ? portInUse : undefined,
     hasPanickedInService:
@@ -135,6 +134,23 @@ function observeEnding(incarnation: IncarnationSpan, { exit, ...ending }: Ending
       (isAbort(exit) || findThrowingFunction(log) !== undefined),
   };
   return { ...crash, seen, report: omitOtherDefects(report, seen) };
+}
+
+/** Says where the end of a log names an error of the disk. */
+function findDiskError(
+  log: string,
+  exception: UncaughtException | undefined,
+  lines: readonly string[],
+): Record<'namesDiskError' | 'followsDiskError', boolean> {
+  if (exception !== undefined) {
+    const isAnnounced = namesDiskError(findAnnouncement(exception, lines) ?? '');
+    return { namesDiskError: exception.namesDiskError || isAnnounced, followsDiskError: false };
+  }
+  const { message, context } = readLastReport(log);
+  return {
+    namesDiskError: message.some(namesDiskError),
+    followsDiskError: context.some(namesDiskError),
+  };
 }
 
 /** The report of a defect is a finding of its own, also if it is next to that of a deliberate exit. */

@@ -3,10 +3,13 @@
 //
 // The symptom lasts SECONDS. If TRIGGER is 0, it begins with each restart. Otherwise it begins once,
 // after that many writes, or reads for the symptom hangs-after-reads. The symptom backs-off is an
-// exception: it refuses writes after each failed sync.
+// exception: it refuses writes after each failed sync. So are these, with which the store is not correct:
+// ignores-writes answers no write after a failed sync, leaks-lock waits for its own lock at the next
+// one, and exits-later reports the failure to its client and exits at the next write.
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,6 +25,7 @@ static struct record {
 static int count, old_count, read_count, journal, trigger;
 static const char *symptom;
 static long duration_ms, until_ms;
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 
 static long read_clock_ms(void) {
   struct timespec now;
@@ -39,11 +43,20 @@ static void put(int client, struct record record) {
     dprintf(client, "ERR no slot\n");
     return;
   }
+  if (shows("ignores-writes")) return;
+  if (shows("exits-later")) {
+    fputs("the journal is shorter than its index\n", stderr);
+    exit(1);
+  }
+  pthread_mutex_lock(&lock);
   if (count == MAX_RECORDS || write(journal, &record, sizeof record) < 0) exit(1);
   records[count++] = record;
-  if (fsync(journal) < 0) {
-    if (strcmp(symptom, "backs-off") != 0) exit(1);
-    until_ms = read_clock_ms() + duration_ms;
+  int has_failed = fsync(journal) < 0;
+  if (has_failed) until_ms = read_clock_ms() + duration_ms;
+  if (!has_failed || !shows("leaks-lock")) pthread_mutex_unlock(&lock);
+  if (has_failed) {
+    if (trigger == 0) exit(1);
+    if (shows("exits-later")) dprintf(client, "ERR not saved\n");
     return;
   }
   if (count == trigger) until_ms = read_clock_ms() + duration_ms;

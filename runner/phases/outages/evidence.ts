@@ -1,5 +1,6 @@
 // Collects what the running processes show about an outage: their stacks, whether threads hang at a
 // lock, and which gaps of the simulator they have met. A restart destroys all of it.
+import type { Node } from '../../../core/cluster/cluster.ts';
 import type { ThreadStack } from '../../../core/simulation/stacks.ts';
 import { listLockWaits, summarizeStacks } from '../../logs/stacks.ts';
 import type { RunContext } from '../../run-context.ts';
@@ -23,13 +24,19 @@ const maxPlaces = 3;
 
 type Dumps = ReadonlyMap<string, readonly ThreadStack[]>;
 
-/** Only a lasting outage is worth the wait for a second dump, which can show a deadlock. */
+interface EvidenceOptions {
+  /** Only a lasting outage is worth the wait for a second dump, which can show a deadlock. */
+  readonly isLasting: boolean;
+  /** The nodes whose stacks are read. Default: all. */
+  readonly nodes?: readonly Node[];
+}
+
 export async function collectEvidence(
   context: RunContext,
-  { isLasting }: { readonly isLasting: boolean },
+  { isLasting, nodes = context.cluster.nodes }: EvidenceOptions,
 ): Promise<OutageEvidence> {
-  const dumps = await dumpStacks(context);
-  const deadlock = isLasting ? await findDeadlock(context, dumps) : undefined;
+  const dumps = await dumpStacks(nodes);
+  const deadlock = isLasting ? await findDeadlock(context, nodes, dumps) : undefined;
   return { stacks: summarizeStacks(dumps), deadlock, gaps: await listCurrentGaps(context) };
 }
 
@@ -40,18 +47,20 @@ export async function listCurrentGaps({ cluster, recorder }: RunContext): Promis
   return [...latest.values()].flatMap(({ gaps = [] }) => gaps);
 }
 
-async function dumpStacks({ cluster }: RunContext): Promise<Dumps> {
-  const dumps = cluster.nodes.map(
-    async (node) => [node.id, (await node.dumpStacks?.()) ?? []] as const,
-  );
+async function dumpStacks(nodes: readonly Node[]): Promise<Dumps> {
+  const dumps = nodes.map(async (node) => [node.id, (await node.dumpStacks?.()) ?? []] as const);
   return new Map(await Promise.all(dumps));
 }
 
-async function findDeadlock(context: RunContext, earlier: Dumps): Promise<string | undefined> {
+async function findDeadlock(
+  context: RunContext,
+  nodes: readonly Node[],
+  earlier: Dumps,
+): Promise<string | undefined> {
   if (![...earlier.values()].flat().some(({ waitsForLock }) => waitsForLock)) return undefined;
   context.observer.restFor(dumpIntervalMs);
   await context.test.clock.sleep(dumpIntervalMs);
-  for (const [id, later] of await dumpStacks(context)) {
+  for (const [id, later] of await dumpStacks(nodes)) {
     const places = listLockWaits(earlier.get(id) ?? [], later);
     if (places.length > 0)
       return `${id} hangs at a lock in ${places.slice(0, maxPlaces).join(', and in ')}`;

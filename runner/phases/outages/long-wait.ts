@@ -8,16 +8,15 @@
 // The wait ends early in two cases, both to save CPU time: the run has a violation already, or the
 // nodes are in a livelock. If dtest has slowed the links meanwhile (livelock-throttle.ts), the last
 // attempt is made on fast ones, so that dtest's own delay is not mistaken for an outage.
-import { restartsNodes } from '../../../core/faults/nemesis.ts';
-import { judge } from '../../findings/judge.ts';
 import { isRunViolated } from '../../live-check.ts';
-import { type LongWait, type RunContext, getCircumstances } from '../../run-context.ts';
-import { findLastFault, whileStopped } from './late-faults.ts';
+import type { LongWait, RunContext } from '../../run-context.ts';
+import { restartFailedProcesses } from './failed-processes.ts';
+import { findLastFault } from './late-faults.ts';
 import { LivelockThrottle, countEvents } from './livelock-throttle.ts';
 import { getNodeKind } from '../../../core/cluster/world-traits.ts';
-import { signatures } from '../../../core/verdict/signatures.ts';
 import type { ObservedOutage } from '../../findings/observation.ts';
 import { getRecoveryPolicy, oneBackOffWaitMs } from '../../recovery-policy.ts';
+import { signatures } from '../../../core/verdict/signatures.ts';
 
 /**
  * A cluster that has this many simulator events without load is hardly backing off, and is costly
@@ -37,7 +36,6 @@ const fastAttempt = { elections: 3, minMs: 3000 };
  * outage costs few attempts.
  */
 const minPauseMs = 2000;
-const restartDowntimeMs = 200;
 
 export class RecoveryWait implements LongWait, Disposable {
   readonly outages: ObservedOutage[] = [];
@@ -50,6 +48,8 @@ export class RecoveryWait implements LongWait, Disposable {
   readonly #throttle: LivelockThrottle;
   #hasLivelock = false;
   #fastAttemptNs = -Infinity;
+  /** The outages for which dtest last restarted processes, and the ID of the last of those restarts. */
+  #restarts: { readonly outages: readonly ObservedOutage[]; readonly faultId: number } | undefined;
 
   constructor(context: RunContext, isViolated = (): Promise<boolean> => isRunViolated(context)) {
     this.#context = context;
@@ -65,7 +65,7 @@ export class RecoveryWait implements LongWait, Disposable {
   }
 
   get isOver(): boolean {
-    return this.#isTimeUp() && !this.#needsFastAttempt();
+    return this.#isTimeUp() && !this.#needsFastAttempt() && !this.#lacksRestart();
   }
 
   get slowLinksMs(): number {
@@ -80,15 +80,12 @@ export class RecoveryWait implements LongWait, Disposable {
     // The wait could only add an outage to the violation, at the price of most of the run's CPU time.
     if (getNodeKind(test.plan) === 'program' && !this.isOver)
       this.wasCutShort ||= await this.#isViolated();
-    if (this.wasCutShort) return false;
+    if (this.wasCutShort || this.#lacksRestart()) return false;
     await this.#restartFailedProcesses();
     const isOver = this.isOver;
     const isTimeUp = this.#isTimeUp();
     if (isTimeUp) this.#fastAttemptNs = recorder.nowNs();
-    const needsRestart = this.outages.some(
-      ({ seen }) => seen.form === 'after-disk-error' && !seen.wasRestarted,
-    );
-    if (isOver || needsRestart) return false;
+    if (isOver || this.#lacksRestart()) return false;
     meter.say(`waiting up to ${this.#totalMs / 1000} s for the cluster to recover`);
     this.#throttle.isSuspended = isTimeUp;
     const pauseMs = this.#getPauseMs();
@@ -99,6 +96,28 @@ export class RecoveryWait implements LongWait, Disposable {
 
   [Symbol.dispose](): void {
     this.#throttle[Symbol.dispose]();
+  }
+
+  async #restartFailedProcesses(): Promise<void> {
+    const context = this.#context;
+    const isWaitOver = this.isOver;
+    const outages = await restartFailedProcesses(context, { isWaitOver });
+    this.outages.push(...outages);
+    if (outages.length > 0) this.#restarts = { outages, faultId: findLastFault(context).maxId };
+    else if (isWaitOver && this.#restarts?.faultId === findLastFault(context).maxId)
+      this.#withdrawDoubts(this.#restarts.outages);
+  }
+
+  /** The outage has outlasted the restart too. It is reported as lasting, and need not be a doubt as well. */
+  #withdrawDoubts(outages: readonly ObservedOutage[]): void {
+    for (const outage of outages.filter(({ cause }) => cause === signatures.stuckAfterDiskError))
+      this.outages.splice(this.outages.indexOf(outage), 1);
+    this.#restarts = undefined;
+  }
+
+  /** Whether a process may need a restart that it cannot get, so that no wait could show a lasting outage. */
+  #lacksRestart(): boolean {
+    return this.outages.some(({ seen }) => seen.form === 'after-disk-error' && !seen.wasRestarted);
   }
 
   #isTimeUp(): boolean {
@@ -134,52 +153,4 @@ export class RecoveryWait implements LongWait, Disposable {
       events > livelock.minEventsPerMs * waitedMs || this.#throttle.throttledMs > waitedMs / 2;
     return this.#hasLivelock;
   }
-
-  /**
-   * Restarts each process in which a fault has made a call fail. After a failed write or sync, a
-   * careful program stops serving until it is restarted, so waiting would only blame it for that
-   * care.
-   */
-  async #restartFailedProcesses(): Promise<void> {
-    const context = this.#context;
-    for (const node of context.cluster.nodes) {
-      const failedCall = node.getStart?.()?.failedCall;
-      if (failedCall === undefined) continue;
-      const seen = {
-        kind: 'outage',
-        form: 'after-disk-error',
-        failedCall,
-        wasRestarted: true,
-      } as const;
-      if (judge(seen, getCircumstances(context)).status !== 'excused') continue;
-      const where = { node: node.id, atNs: context.recorder.nowNs() };
-      if (!expectsRestarts(context)) {
-        this.outages.push({
-          ...where,
-          seen: { ...seen, wasRestarted: false },
-          cause: signatures.stoppedAfterDiskError,
-          summary: `the cluster did not recover by itself after a ${failedCall} on ${node.id}`,
-        });
-        continue;
-      }
-      this.outages.push({
-        ...where,
-        seen,
-        cause: signatures.restartAfterDiskError,
-        summary: `the cluster had not recovered by itself, so dtest restarted ${node.id}`,
-      });
-      context.recoveryLimit?.discardCurrent();
-      const wait = (): Promise<void> => context.test.clock.sleep(restartDowntimeMs);
-      await whileStopped(context, { node, why: 'after a disk error' }, wait);
-    }
-  }
-}
-
-/**
- * Whether the run shows that the program is meant to start on its old data: it reports a leader, or
- * some fault of the run restarts nodes. Otherwise a restart by dtest could cause a failure of its
- * own.
- */
-function expectsRestarts({ test: { system, nemeses } }: RunContext): boolean {
-  return system.driver.reportsLeader === true || [...nemeses.values()].some(restartsNodes);
 }

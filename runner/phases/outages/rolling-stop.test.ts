@@ -12,15 +12,15 @@ function countStops(leaders: string[], damaged?: string): Record<string, number>
   return counts;
 }
 
-it('stops only the leader in most seeds, and every node in the others', () => {
+it('stops only the leader in most seeds, and every node in the others, with the leader last', () => {
   const counts = countStops(['n2']);
-  expect(Object.keys(counts).sort()).toEqual(['n1,n2,n3', 'n2']);
-  expect(counts['n1,n2,n3']).toBeGreaterThan(30);
-  expect(counts['n1,n2,n3']).toBeLessThan(70);
+  expect(Object.keys(counts).sort()).toEqual(['n1,n3,n2', 'n2']);
+  expect(counts['n1,n3,n2']).toBeGreaterThan(30);
+  expect(counts['n1,n3,n2']).toBeLessThan(70);
 });
 
 it('stops every node after a storage fault', () => {
-  expect(countStops(['n2'], 'n3')).toEqual({ 'n1,n2,n3': 200 });
+  expect(countStops(['n2'], 'n3')).toEqual({ 'n1,n3,n2': 200 });
 });
 
 it('stops each node in some seeds if none leads', () => {

@@ -12,6 +12,10 @@
 // Nor may a stop come too soon. Consul, for example, removes a node that was cut off, and lets it
 // vote again only some time after its return. A stop that ends in an outage is therefore repeated
 // once the whole cluster has had that time.
+//
+// An experiment must not cure what it examines. A leader may wrongly remember that it cannot reach a
+// follower, and forgets that when it restarts. So the leader is stopped last, and a stop that has
+// failed is repeated before any other node is restarted.
 import type { Node } from '../../../core/cluster/cluster.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { rngOf } from '../../../core/math/rng.ts';
@@ -74,8 +78,9 @@ export function chooseStops<Stoppable extends Pick<Node, 'id' | 'hasMetStorageFa
   const rng = rngOf(seed, 'stops');
   const isThorough =
     rng.float() < thoroughFraction || nodes.some((node) => node.hasMetStorageFault === true);
-  if (isThorough || nodes.length === 0) return nodes;
   const leading = nodes.filter(({ id }) => leaders.includes(id));
+  if (isThorough || nodes.length === 0)
+    return [...nodes.filter((node) => !leading.includes(node)), ...leading];
   return leading.length > 0 ? leading : [rng.pick(nodes)];
 }
 
@@ -145,7 +150,7 @@ async function examineStop(
   };
 }
 
-/** Also stops the node that leads now, because the first stop may have failed for lack of an election. */
+/** Repeats the stop. It then also stops the node that leads now, because the first stop may have failed for lack of an election. */
 async function survivesLaterStops(context: RunContext, node: Node): Promise<boolean> {
   const { observer, earlyStop } = context;
   // The first stop has shown how long the outage lasts, so the usual deadlines are enough.
@@ -155,12 +160,14 @@ async function survivesLaterStops(context: RunContext, node: Node): Promise<bool
   if ((await recoverWithRestarts(context)) !== null) return false;
   await rest(context);
   await observer.look();
-  const stoppable = await listStoppableNodes(context);
-  const leader = stoppable.find(({ id }) => observer.leaders().includes(id)) ?? node;
-  if (!(await survives(leader))) return false;
-  if (leader === node) return true;
+  const hasLed = observer.leaders().includes(node.id);
+  if (!(await survives(node))) return false;
+  if (hasLed) return true;
   await rest(context);
-  return survives(node);
+  await observer.look();
+  const stoppable = await listStoppableNodes(context);
+  const leader = stoppable.find(({ id }) => observer.leaders().includes(id));
+  return leader === undefined || survives(leader);
 }
 
 /** Waits through the long wait, which keeps a livelock cheap. */

@@ -1,6 +1,8 @@
 // The record of a machine's processes, from which the verdict learns of crashes and gaps.
 import type { Incarnation, NodeExit } from '../../../core/cluster/incarnation.ts';
 import { IncarnationStart, getNextStartKind } from '../../../core/cluster/incarnation-start.ts';
+import { WorkAfterFailedCall } from './failed-calls.ts';
+import type { NodeEvent } from './node-event.ts';
 import type { NodeLog } from './node-log.ts';
 
 export interface ProcessEnd extends Pick<NodeExit, 'stack'> {
@@ -29,6 +31,7 @@ export class IncarnationState {
   readonly #startedMs: number;
   readonly #logStart: number;
   readonly #childCrashes: ChildCrash[] = [];
+  readonly #work = new WorkAfterFailedCall();
   #endedMs: number | undefined;
 
   constructor(start: IncarnationStart, log: NodeLog, nowMs: () => number) {
@@ -41,6 +44,15 @@ export class IncarnationState {
 
   recordGap(what: string): void {
     if (!this.gapsMs.has(what)) this.gapsMs.set(what, this.#nowMs());
+  }
+
+  recordFailedCall(description: string): void {
+    this.start.recordFailedCall(description);
+    this.#work.recordFailure(description);
+  }
+
+  recordEvent(event: NodeEvent): void {
+    this.#work.recordEvent(event, this.#nowMs());
   }
 
   /** Keeps every crash, since only the verdict can tell a defect from the routine aborts before it. */
@@ -58,8 +70,10 @@ export class IncarnationState {
   recordEnd(end?: ProcessEnd): void {
     const { failedCall } = this.start;
     this.#endedMs = this.#nowMs();
-    if (end !== undefined)
-      this.exit = { ...end, signal: null, log: this.#log.getTail(this.#logStart), failedCall };
+    if (end === undefined) return;
+    const log = this.#log.getTail(this.#logStart);
+    const workAfterFailedCall = this.#work.describe(this.#endedMs);
+    this.exit = { ...end, signal: null, log, failedCall, workAfterFailedCall };
   }
 
   describe(): Incarnation {

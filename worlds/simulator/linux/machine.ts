@@ -147,7 +147,7 @@ export class LinuxMachine
     this.#process = guest.start({
       time,
       launcher,
-      machine: this.#createContext(start, rng),
+      machine: this.#createContext(incarnation, rng),
       ...prepareStart(start.kind, this.#storage.files),
       clock: this.#clock,
       bootMs: sampleMs(bootMs, rng),
@@ -400,6 +400,7 @@ export class LinuxMachine
         kind: 'sync',
         sync: { path: event.name, isComplete: event.kind === 'synced' },
       });
+    this.#incarnations.getLatest()?.recordEvent(event);
     onEvent(this, event);
     if (this.#failing === undefined) return;
     const { moment, share } = this.#failing;
@@ -412,7 +413,8 @@ export class LinuxMachine
       this.crash({ why: describeEvent(event), losesPower: true });
   }
 
-  #createContext(start: IncarnationStart, rng: Rng): MachineContext {
+  #createContext(incarnation: IncarnationState, rng: Rng): MachineContext {
+    const { start } = incarnation;
     const { time, host, conditions } = this.#options;
     const { slowParts } = this;
     const drawStallMs = createStalls(time, conditions.goroutines, rng.split('stalls'));
@@ -436,7 +438,7 @@ export class LinuxMachine
         // A full disk can fail thousands of calls, which would bury the program's own lines.
         if (start.failedCall === undefined) this.#log.note(`injected error: ${description}`);
         this.record({ kind: 'machine', failedCall });
-        start.failedCall = description;
+        incarnation.recordFailedCall(description);
         this.hasMetStorageFault = true;
         this.#storage.tally.failedCalls++;
         if (failedCall.error === 'EIO') this.#killAfterFailedSync(start, rng);

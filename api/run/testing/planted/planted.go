@@ -40,6 +40,10 @@ func plant(r *Raft, id int, directory string) http.Handler {
 	if defect == "late-voters" {
 		go watchVoters(r, &lacksVoters)
 	}
+	var hasDroppedPeer atomic.Bool
+	if defect == "drops-follower" {
+		go watchFollower(r, &hasDroppedPeer)
+	}
 	var writes sync.Mutex
 	started := time.Now()
 	var since time.Time
@@ -61,6 +65,10 @@ func plant(r *Raft, id int, directory string) http.Handler {
 		}
 		if defect == "writes-need-all" && request.Method == http.MethodPut && isPeerDown(r) {
 			http.Error(w, "a replica is missing", http.StatusServiceUnavailable)
+			return
+		}
+		if request.Method == http.MethodPut && hasDroppedPeer.Load() && isPeerDown(r) {
+			http.Error(w, "a follower gets no entries", http.StatusServiceUnavailable)
 			return
 		}
 		if request.Method == http.MethodPut && lacksVoters.Load() {
@@ -126,6 +134,20 @@ func watchVoters(r *Raft, lacksVoters *atomic.Bool) {
 			canSpareNode = time.Since(lastGap) > 20*time.Second
 		}
 		lacksVoters.Store(isDown && !canSpareNode)
+	}
+}
+
+// watchFollower makes a leader give up a follower that was down, until that leader restarts.
+func watchFollower(r *Raft, hasDroppedPeer *atomic.Bool) {
+	hasLedAll, hasLostPeer := false, false
+	for range time.Tick(100 * time.Millisecond) {
+		isDown := isPeerDown(r)
+		leader, _, _, _ := r.Status()
+		hasLedAll = leader == r.self && (hasLedAll || !isDown)
+		hasLostPeer = hasLedAll && (hasLostPeer || isDown)
+		if hasLostPeer && !isDown {
+			hasDroppedPeer.Store(true)
+		}
 	}
 }
 
