@@ -120,7 +120,8 @@ async function loadCombination({ workload, words }: Combination, system?: string
 
 function bindPlanner(combination: Combination, parts: Parts): Planner {
   const { words, parents = [], date } = combination;
-  const { electionMs, hasUnusedKeys, hasCostlyStarts, hasNoDataFiles } = combination;
+  const { electionMs, measuredFailover, hasUnusedKeys, hasCostlyStarts, hasNoDataFiles } =
+    combination;
   const options = parseArguments(runOptions, words);
   const world = isWorldName(options.world) ? options.world : 'sim';
   const planFor = (seed: number): Plan =>
@@ -129,6 +130,7 @@ function bindPlanner(combination: Combination, parts: Parts): Planner {
       date: options.date ?? date,
       seed,
       electionMs,
+      measuredFailover,
       hasUnusedKeys,
       hasCostlyStarts,
       hasNoDataFiles,
@@ -154,6 +156,7 @@ async function createMeasuredPlanner(
   const measured = {
     ...combination,
     ...(electionMs !== undefined && { electionMs }),
+    ...(measurement.measuredFailover && { measuredFailover: measurement.measuredFailover }),
     ...(hasUnusedKeys && { hasUnusedKeys }),
     ...(hasCostlyStarts === true && { hasCostlyStarts }),
     ...(hasNoDataFiles && { hasNoDataFiles }),

@@ -6,7 +6,7 @@ import type { Results } from '../core/run/run.ts';
 import { formatFinding } from '../core/verdict/finding.ts';
 import { listOtherFindings, listOwnWarnings } from '../reports/findings.ts';
 import type { FindingGroup, Outcome } from '../reports/campaign/campaign-summary.ts';
-import { createNodeNamer } from '../reports/node-names.ts';
+import { createNodeNamer, nameNodesInData } from '../reports/node-names.ts';
 import { listFaultWindows } from '../runner/faults/fault-windows.ts';
 import { exceptionsChecker } from '../runner/verdict/exceptions.ts';
 import {
@@ -22,6 +22,7 @@ import { NotReady } from '../runner/phases/readiness.ts';
 import type { FirstRun } from '../api/run/second-run.ts';
 import type { CoveredBlocks } from '../core/simulation/code-coverage.ts';
 import type { CallKindCoverage } from '../core/simulation/storage-calls.ts';
+import type { LongestRecovery, Waiver } from '../core/verdict/waiver.ts';
 
 /** Why a run that may have failed has no verdict. */
 export type Gap = 'unrepeated-failure' | 'hang' | 'harness-error' | 'incomplete-run';
@@ -60,6 +61,9 @@ export interface Digest {
   readonly toViolation?: number;
   /** By fault: how many were injected, and how many of those had an effect (`bit`). */
   readonly faults: Readonly<Record<string, { readonly injected: number; readonly bit: number }>>;
+  /** See `Exercised`. Both are absent in older results. */
+  readonly longestRecovery?: LongestRecovery;
+  readonly waived?: readonly Waiver[];
   readonly virtualMs: number;
   /** Number of simulator events. Together with the counts, it fingerprints the execution. */
   readonly events: number;
@@ -101,14 +105,18 @@ export interface CompletedRun {
 export function createDigest(ended: CompletedRun, threw: string | null): Digest {
   const { results, virtualNs, events, history, reached } = ended;
   const { counts } = results.stats;
-  const nameNodes = createNodeNamer(ended.plan ?? { nodes: 0 });
+  const topology = ended.plan ?? { nodes: 0 };
+  const nameNodes = createNodeNamer(topology);
   const faults = results.faults.map(({ fault, injected, bit }) => [fault, { injected, bit }]);
   const otherFindings = listRemarks(ended, nameNodes);
+  const { longestRecovery, waived } = results.exercised ?? {};
   const metrics = {
     ...(otherFindings.length > 0 && { otherFindings }),
     ...counts,
     mismatch: countMismatches(results.stats),
     faults: Object.fromEntries(faults) as Digest['faults'],
+    ...(longestRecovery && { longestRecovery: nameNodesInData(longestRecovery, topology) }),
+    ...(waived && { waived }),
     virtualMs: Math.round(virtualNs / 1e6),
     events,
     ...(reached === undefined ? {} : { reached }),

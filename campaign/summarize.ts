@@ -101,6 +101,7 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
     })),
     landmarks: listCoveragePoints(planners, tally),
     ...(storageCalls.length > 0 && { storageCalls }),
+    ...tally.recoveries.summarize(facts.combinations.map(({ system }) => system)),
     operations: tally.operations,
     operationsPerRun: listBuckets(tally.operationsPerRun),
     bitesPerRun: listBuckets(tally.effectiveFaultsPerRun),

@@ -9,6 +9,7 @@ import { type CallKindTotal, addCallKind } from './storage-calls.ts';
 import { type ResultLine, countEffectiveFaults, countOperations } from './result-line.ts';
 import type { CoveredBlocks } from '../core/simulation/code-coverage.ts';
 import { listBlocks } from '../worlds/simulator/go/block-set.ts';
+import { RecoveryTally } from './recovery-tally.ts';
 
 /** The statistics of one combination's runs. */
 class CombinationTally {
@@ -44,6 +45,7 @@ export class Tally {
   readonly goals = new Map<string, boolean>();
   /** See `sparedFiles` in a run's digest. Only the first list is kept. */
   sparedFiles: readonly string[] | undefined;
+  readonly recoveries = new RecoveryTally();
   readonly #combinations: CombinationTally[] = [];
   virtualMs = 0;
   events = 0;
@@ -69,6 +71,7 @@ export class Tally {
     for (const [goal, hasHeld] of Object.entries(line.goals ?? {}))
       if (this.goals.get(goal) !== true) this.goals.set(goal, hasHeld);
     this.sparedFiles ??= line.sparedFiles;
+    this.recoveries.add(line);
     addFaults(this.faults, line);
     addToHistogram(this.operationsPerRun, countOperations(line));
     addToHistogram(this.effectiveFaultsPerRun, countEffectiveFaults(line));

@@ -5,6 +5,7 @@ import { count, duration, plural } from './format.ts';
 import { shorten } from '../core/visible-text.ts';
 import { formatErrors, formatInDoubt } from './outcomes.ts';
 import { listPeriods } from './run-tables.ts';
+import { describeRecovery, describeWaiver } from './waivers.ts';
 
 /** A label and its text. */
 export type OverviewRow = readonly [label: string, text: string];
@@ -21,8 +22,10 @@ export function listOverview(run: Run): OverviewRow[] {
     ['tested', describeTest(run)],
     ['faults', describeFaults(faults)],
     ['exercised', exercised && describeEvents(exercised)],
+    ['recovered', exercised?.longestRecovery && describeRecovery(exercised.longestRecovery)],
     ['idle', exercised && describeIdleNodes(exercised.idleNodes).join('; ')],
     ['not tried', exercised && shorten(exercised.notTried.join('; '), 1500)],
+    ...(exercised?.waived ?? []).map((waiver) => ['waived', describeWaiver(waiver)] as const),
     ['unclear', describeUnclearOutcome(run)],
     ['overhead', exercised && describeOverhead(run)],
     ['overload', describeOverload(stats)],

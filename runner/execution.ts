@@ -29,6 +29,7 @@ import type { Measurements, Recording } from './phases/recording.ts';
 import { checkLeaderReports } from './leader-reports/check.ts';
 import { getNodeKind } from '../core/cluster/world-traits.ts';
 import type { ObservedOutage } from './findings/observation.ts';
+import type { LongestRecovery, Waiver } from '../core/verdict/waiver.ts';
 
 /** Everything that a test recorded, before it is checked. */
 export interface Execution extends Measurements {
@@ -55,6 +56,9 @@ export interface Execution extends Measurements {
   readonly splitBrain?: Verdict | undefined;
   /** How the healed cluster, or a part of it, did not serve or catch up. */
   readonly outages?: readonly ObservedOutage[] | undefined;
+  readonly longestRecovery?: LongestRecovery | undefined;
+  /** The demands that the checks did not make. */
+  readonly waived?: readonly Waiver[];
   /** The assumptions of the system that the faults violated. */
   readonly outside: readonly string[];
   /** The roles that were declared or presumed to consist of a primary and standbys. */
@@ -84,7 +88,7 @@ interface PhaseResults {
 
 /** Combines the results of all phases. */
 export function collectExecution(
-  { test, cluster, start, recorder, observer, earlyStop, firstKey }: Recording,
+  { test, cluster, start, recorder, observer, earlyStop, firstKey, waivers }: Recording,
   { main, aftermath, catchUp, measurements, finalChecks }: PhaseResults,
 ): Execution {
   const lostControl = earlyStop.explainLostControl();
@@ -115,6 +119,8 @@ export function collectExecution(
     settling: aftermath.settling,
     splitBrain: aftermath.splitBrain,
     outages: [main.stalledQuorum ?? [], aftermath.outages ?? []].flat(),
+    longestRecovery: aftermath.longestRecovery,
+    waived: waivers.list(),
     kubeletRestarts: cluster.listKubeletRestarts?.().length,
     outside: listViolatedAssumptions(test),
     standbyRoles: observeStandbyRoles({ cluster, observer, traits: test.system.traits }),

@@ -1,6 +1,9 @@
 // Experiments on a simulated program without clients, whose results decide the timing of its runs.
 import type { NodeId } from '../core/cluster/node-id.ts';
-import type { Node } from '../core/cluster/cluster.ts';
+import type { Link, Node } from '../core/cluster/cluster.ts';
+import type { StatusSample } from '../core/faults/nemesis.ts';
+import type { MeasuredFailover } from '../core/run/run.ts';
+import { countMinority, listRoles } from '../core/system/roles.ts';
 import { type Observer, findLeader, isSettled, observe } from './observer.ts';
 import type { ClusterContext } from './run-context.ts';
 import { splitByShard } from './shards.ts';
@@ -15,45 +18,77 @@ interface Experiment extends ClusterContext {
   readonly observer: Observer;
 }
 
-/** Returns the median time from the isolation of a leader to its successor, or undefined if none was seen. */
-export async function measureElections(context: ClusterContext): Promise<number | undefined> {
+/** At most one of the fields is present. */
+export interface Elections {
+  /** The median time from the isolation of a leader to its successor. */
+  readonly electionMs?: number;
+  readonly measuredFailover?: MeasuredFailover;
+}
+
+/** Isolates one leader after another. If the first is not replaced, tries whether a killed one is. */
+export async function measureElections(context: ClusterContext): Promise<Elections> {
   await using observer = createObserver(context);
+  const { cluster } = context;
+  const experiment = { ...context, observer };
   const timesMs: number[] = [];
   context.meter.say('measuring elections');
   while (timesMs.length < elections) {
-    const timeMs = await timeElection({ ...context, observer });
+    const leader = await waitForSettledLeader(experiment);
+    if (leader === undefined) break;
+    await cluster.network.apply({ cut: listLinksOf(leader, cluster.nodes) });
+    const timeMs = await timeSuccession(experiment, leader);
+    await cluster.network.apply({ cut: [] });
+    if (timeMs === undefined && timesMs.length === 0)
+      return { measuredFailover: { outcome: await killLeader(experiment) } };
     if (timeMs === undefined) break;
     timesMs.push(timeMs);
   }
   const medianMs = timesMs.sort((one, other) => one - other)[timesMs.length >> 1];
-  return medianMs && Number(medianMs.toPrecision(2));
+  return medianMs === undefined ? {} : { electionMs: Number(medianMs.toPrecision(2)) };
 }
 
-/** Returns undefined if the cluster does not settle or elect in time. */
-async function timeElection(experiment: Experiment): Promise<number | undefined> {
-  const { cluster, observer } = experiment;
-  const findFirstLeader = async (except = ''): Promise<NodeId | undefined> => {
-    const [shard] = splitByShard(await observer.look()).values();
-    return shard && findLeader({ ...shard, statuses: { ...shard.statuses, [except]: null } });
-  };
+/** A node of a pair cannot tell a cut from a crash of its peer, and rightly takes over only after the crash. */
+async function killLeader(experiment: Experiment): Promise<'only-if-killed' | 'none'> {
+  const { test, cluster, observer } = experiment;
+  // The nodes may still be waiting for connections that the isolation has stalled.
+  const leader = (await waitForSettledLeader(experiment)) ?? findFirstLeader(await observer.look());
+  const node = cluster.nodes.find(({ id }) => id === leader);
+  const role = listRoles(test.plan).find(({ nodes }) => nodes.includes(leader ?? ''));
+  if (node === undefined || role === undefined || countMinority(role) === 0) return 'none';
+  await node.kill();
+  const timeMs = await timeSuccession(experiment, node.id);
+  await node.start();
+  return timeMs === undefined ? 'none' : 'only-if-killed';
+}
+
+/** Resolves with undefined if the cluster does not settle in time. */
+async function waitForSettledLeader(experiment: Experiment): Promise<NodeId | undefined> {
+  const { observer } = experiment;
   const settledMs = await timeUntil(experiment, async () => isSettled(await observer.look()));
-  const leader = await findFirstLeader();
-  if (settledMs === undefined || leader === undefined) return undefined;
-  const cut = cluster.nodes.flatMap(({ id }) =>
-    id === leader
-      ? []
-      : [
-          { from: leader, to: id },
-          { from: id, to: leader },
-        ],
-  );
-  await cluster.network.apply({ cut });
-  const timeMs = await timeUntil(
+  const leader = findFirstLeader(await observer.look());
+  return settledMs === undefined ? undefined : leader;
+}
+
+function timeSuccession(experiment: Experiment, leader: NodeId): Promise<number | undefined> {
+  return timeUntil(
     experiment,
-    async () => (await findFirstLeader(leader)) !== undefined,
+    async () => findFirstLeader(await experiment.observer.look(), leader) !== undefined,
   );
-  await cluster.network.apply({ cut: [] });
-  return timeMs;
+}
+
+function findFirstLeader(sample: StatusSample, except = ''): NodeId | undefined {
+  const [shard] = splitByShard(sample).values();
+  return shard && findLeader({ ...shard, statuses: { ...shard.statuses, [except]: null } });
+}
+
+/** Lists the links that isolate a node, in both directions. */
+export function listLinksOf(node: NodeId, nodes: readonly Node[]): Link[] {
+  return nodes
+    .filter(({ id }) => id !== node)
+    .flatMap(({ id }) => [
+      { from: node, to: id },
+      { from: id, to: node },
+    ]);
 }
 
 /** Returns the node whose start has cost the most, if that was much. Unlike CPU time, requests repeat exactly. */

@@ -13,6 +13,8 @@ import { onSingleObject } from '../workloads/single-object.ts';
 import { listFaultWindows } from './faults/fault-windows.ts';
 import type { LogSampler } from './logs/sampler.ts';
 import type { Circumstances, ObservedOutage } from './findings/observation.ts';
+import type { LongestRecovery } from '../core/verdict/waiver.ts';
+import type { Waivers } from './waivers.ts';
 
 /** What exists once the nodes have been started. */
 export interface ClusterContext {
@@ -41,12 +43,14 @@ export interface RunContext extends ClusterContext {
   readonly workers: Workers;
   /** Whether a user-defined system is known to answer a read of a key that was never written. */
   readonly readsAbsentKeys: boolean;
+  /** The demands that the checks have not made. */
+  readonly waivers: Waivers;
   /** Absent in the simulator, whose logs have the time of each line. */
   readonly logSampler?: LogSampler | undefined;
   /** Present in the phases that follow the healing of all faults. */
   readonly longWait?: LongWait | undefined;
-  /** Present in those phases if the system declares `recoveryTimeoutMs`. */
-  readonly recoveryLimit?: RecoveryLimit | undefined;
+  /** Present in those phases, except while the system does not claim to serve. */
+  readonly recoveryTimer?: RecoveryTimer | undefined;
 }
 
 /** Something that a healed cluster lacks. */
@@ -57,12 +61,13 @@ export interface Shortfall {
   readonly what: string;
 }
 
-/** Compares the time that a cluster needs to recover with the time that it declares. */
-export interface RecoveryLimit {
+/** Measures the time that a cluster needs to recover, and compares it with the time that it declares. */
+export interface RecoveryTimer {
   /** Records that something was missing throughout a period of the run's clock. */
   add(shortfall: Shortfall, fromNs: number, toNs: number): void;
   /** Discards the time since the last fault, because another finding reports that outage. */
   discardCurrent(): void;
+  getLongest(): LongestRecovery;
   /**
    * Lists the recoveries that took too long. `lastingScope` is the scope of an outage that has not
    * ended, which is reported by itself and therefore left out here.
@@ -83,9 +88,9 @@ export interface LongWait {
   readonly outages: ObservedOutage[];
   /**
    * Called by a phase whose own deadline has passed. Pauses for a growing time, and resolves with
-   * whether the phase should try once more.
+   * whether the phase should try once more. `hasRecovered` is a cheap look that can end the pause early.
    */
-  extend(): Promise<boolean>;
+  extend(hasRecovered?: () => Promise<boolean>): Promise<boolean>;
 }
 
 /** Returns the workload's generators, restricted to one key if the client ignores keys. */

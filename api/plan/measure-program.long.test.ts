@@ -71,6 +71,7 @@ describe.skipIf(isUnsupported)('the measurement of a program', () => {
     const { plan, notes } = await createPlan(createProject(leader, { turnSeconds: 20 }).flags);
     expect(notes).toMatch(/warning: store needs about (?:1[7-9]|2[0-2]) s to replace/);
     expect(plan.electionMs).toBe(10_000);
+    expect(plan.measuredFailover).toMatchObject({ outcome: 'slow' });
   });
 
   it.each([

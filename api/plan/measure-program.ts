@@ -106,7 +106,7 @@ function adoptTimeScale(
   const { electionMs } = found;
   if (electionMs === undefined) {
     onNote?.(
-      `${name} did not replace a leader within ${maxWaitMs / 1000} s, so faults have default durations`,
+      `${name} did not replace an isolated leader within ${maxWaitMs / 1000} s, so faults have default durations`,
     );
     return found;
   }
@@ -116,7 +116,8 @@ function adoptTimeScale(
   }
   const warning = `${name} needs about ${electionMs / 1000} s to replace an isolated leader, which may be a bug. Faults are timed as for ${maxElectionMs / 1000} s, so many end before a failover; shorten its timeouts, or raise --nemesis-interval and --time`;
   onNote?.(`warning: ${warning}`);
-  return { ...found, electionMs: maxElectionMs, warning };
+  const measuredFailover = { outcome: 'slow', afterMs: electionMs } as const;
+  return { ...found, electionMs: maxElectionMs, measuredFailover, warning };
 }
 
 /** Leaves out everything that a seed or a flag of the load may have chosen. */
@@ -200,7 +201,7 @@ async function experiment(
   const { cluster, earlyStop } = started;
   if ('notReady' in ready) throw new Error(describeFailedStart(ready, cluster));
   const costlyNode = wanted.starts ? findCostlyStart(cluster.nodes) : undefined;
-  const electionMs = wanted.elections ? await measureElections(ready) : undefined;
+  const elections = wanted.elections ? await measureElections(ready) : {};
   const hasNoDataFiles = !(await storesData(cluster));
   // It comes last, so that the other results are the same without it.
   const hasCostlyStarts = costlyNode !== undefined && (await isRestartCostly(ready, costlyNode));
@@ -209,7 +210,7 @@ async function experiment(
   // Only a program with elections is measured by every command, which must all give one plan.
   const hasUnusedKeys = wanted.elections && ready.readsAbsentKeys && ready.firstKey === 0;
   return {
-    electionMs,
+    ...elections,
     ...(hasUnusedKeys && { hasUnusedKeys }),
     ...(hasNoDataFiles && { hasNoDataFiles }),
     ...(wanted.starts && { hasCostlyStarts }),

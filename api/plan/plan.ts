@@ -210,9 +210,9 @@ function planLoad(
 
 function planSimulation(
   { launch }: System,
-  { seed, electionMs, hasUnusedKeys, date }: Choices & Pick<Plan, 'seed'>,
+  { seed, electionMs, measuredFailover, hasUnusedKeys, date }: Choices & Pick<Plan, 'seed'>,
   mode: Mode,
-): Pick<Plan, 'mode' | 'conditions' | 'electionMs' | 'hasUnusedKeys'> {
+): Pick<Plan, 'mode' | 'conditions' | 'electionMs' | 'measuredFailover' | 'hasUnusedKeys'> {
   const drawn = randomEnvironment(seed);
   const conditions = {
     ...drawn,
@@ -226,6 +226,7 @@ function planSimulation(
     mode,
     conditions: mode === 'liveness' ? steadyEnvironment(conditions) : conditions,
     ...(electionMs !== undefined && { electionMs }),
+    ...(measuredFailover && { measuredFailover }),
     ...(hasUnusedKeys && { hasUnusedKeys }),
   };
 }

@@ -1,9 +1,12 @@
+import type { MeasuredFailover } from '../../core/run/run.ts';
 import type { CodeCoverage } from '../../core/simulation/code-coverage.ts';
 
 /** What the plans of a simulated program depend on. */
 export interface ProgramProfile {
   /** The median time from the isolation of a leader to its successor. Absent if none was seen. */
   readonly electionMs?: number | undefined;
+  /** See `Plan.measuredFailover`. */
+  readonly measuredFailover?: MeasuredFailover | undefined;
   /** See `Plan.hasUnusedKeys`. */
   readonly hasUnusedKeys?: true | undefined;
   /** Whether a restart costs far more than what a run does otherwise. Absent if that was not measured. */

@@ -33,6 +33,7 @@ export function moveToWorld(plan: Plan, world: WorldName, system: System, drop: 
     hasOpaqueNodes: _,
     hasUnusedKeys: _keys,
     electionMs: _election,
+    measuredFailover: _failover,
     programSha256: _program,
     ...rest
   } = plan;
@@ -64,6 +65,7 @@ export function moveToSystem(repetition: Repetition, system: System): Repetition
     hasOpaqueNodes: _opaque,
     hasUnusedKeys: _keys,
     electionMs: _election,
+    measuredFailover: _failover,
     programSha256: _program,
     ...rest
   } = saved;

@@ -11,6 +11,7 @@ import { type RunOptions, campaign } from '../../index.ts';
 import { simulate } from '../plan/simulate.ts';
 import { createRunRequest } from './run.ts';
 import { renderCampaignJunit } from '../../reports/campaign/junit.ts';
+import { formatCampaign } from '../../reports/campaign/text.ts';
 
 const store = createSuiteDirectory();
 const cwd = join(store, 'program');
@@ -72,6 +73,23 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     expect(faults.map(({ fault }) => fault)).toEqual([kind]);
   });
 
+  it('has its longest recovery and its waived demands in the summaries of a campaign', async () => {
+    const systems = getSystem('fullRestart: false');
+    const options = { systems, workloads: 'rw', nemesis: 'partition', seeds: '1..2', workers: 1 };
+    const summary = await campaign({ ...load, ...options, store });
+    expect(summary.waived).toMatchObject([
+      { reason: expect.stringContaining('fullRestart') as string, runs: 2 },
+    ]);
+    expect(summary.longestRecovery).toMatchObject({ combination: 0 });
+    expect(formatCampaign(summary, { brief: true })).toMatch(
+      /^recovered .*\nwaived +the demand that/m,
+    );
+    for (const file of ['summary.md', 'summary.html'])
+      expect(readFileSync(join(summary.path, file), 'utf8')).toMatch(
+        /recovered [^]*dtest waived the demand/,
+      );
+  });
+
   it('gets no long wait for an outage if it is invalid already', async () => {
     const options = { system: getSystem('logs: []'), nemesis: 'partition' };
     const { reason, digest } = await runWith('divergence,hang', options);
@@ -116,7 +134,11 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
   it('is invalid if its leader has given up a follower, although a restart of the leader would end that', async () => {
     const system = getSystem("recoveryTimeoutMs: 35_000, leaderReports: { term: 'election' }");
     const nemesis = [{ fault: 'power', leader: 'n1', nodes: ['n2'], at: '1s', for: '500ms' }];
-    const { valid, reason } = await runWith('drops-follower', { system, nemesis });
+    const { valid, reason } = await runWith('drops-follower', {
+      system,
+      nemesis,
+      nemesisInterval: undefined,
+    });
     expect(reason).toMatch(/alone was stopped.*a follower gets no entries/);
     expect(valid).toBe('invalid');
   });

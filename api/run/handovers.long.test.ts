@@ -14,6 +14,7 @@ import type { RunOptions, SystemDefinition } from '../../index.ts';
 import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
 import { simulate } from '../plan/simulate.ts';
 import { createRunRequest } from './run.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
 
 const root = join(import.meta.dirname, '../..');
 const cwd = join(createSuiteDirectory(), 'program');
@@ -59,6 +60,20 @@ async function runWith(defect: string, fields: Declarations, options: RunOptions
   return { plan, parts, execution, results, steps };
 }
 
+function defineCluster(name: string): NonNullable<Declarations['roles']>[string] {
+  return {
+    nodes: 3,
+    kind: 'quorum',
+    leader: 'GET /status -> leader, term',
+    command: ({ program, id, nodes, dataDir }) => {
+      const own = nodes.filter(({ role }) => role === name);
+      const index = own.findIndex((node) => node.id === id);
+      const addresses = own.map(({ address }) => address).join();
+      return [program, `-id=${index}`, `-nodes=${addresses}`, `-data=${dataDir}`];
+    },
+  };
+}
+
 /** The seeds differ with the release of Go, so a test takes the first one that has a finding. */
 async function findFailure(defect: string, fields: Declarations = {}) {
   for (let seed = 1; seed <= 20; seed++) {
@@ -100,21 +115,6 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('ambush:handover', () => {
   });
 
   it('keeps to the role that allows faults', async () => {
-    const defineCluster = (name: string): NonNullable<Declarations['roles']>[string] => ({
-      nodes: 3,
-      kind: 'quorum',
-      leader: 'GET /status -> leader, term',
-      command: ({ program, id, nodes, dataDir }) => {
-        const own = nodes.filter(({ role }) => role === name);
-        const index = own.findIndex((node) => node.id === id);
-        return [
-          program,
-          `-id=${index}`,
-          `-nodes=${own.map(({ address }) => address).join()}`,
-          `-data=${dataDir}`,
-        ];
-      },
-    });
     const spared = {
       ...defineCluster('spared'),
       clients: false,
@@ -154,6 +154,15 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('ambush:handover', () => {
     );
   });
 
+  it('demands that also beside a role with which the quorum never talks', async () => {
+    const other = { ...defineCluster('other'), clients: false, faults: false };
+    const roles = { store: defineCluster('store'), other };
+    const { results } = await findFailure('waits-for-n1', { roles });
+    expect(results.findings).toMatchObject([
+      { cause: signatures.stalledQuorum, status: 'violation' },
+    ]);
+  });
+
   it.each([
     ['declares elections', {}],
     ['has served after an earlier handover', { leaderReports: {} }],
@@ -168,3 +177,43 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('ambush:handover', () => {
     },
   );
 });
+
+describe.skipIf(!isLinux() || !isInstalled('go'))(
+  'a cluster that replaces only a killed leader',
+  () => {
+    const options = { nemesisInterval: '1s', time: '2s', concurrency: 3 };
+
+    it('is a doubt if the run has partitions', async () => {
+      const { results } = await runWith(
+        'needs-refusal',
+        {},
+        { ...options, nemesis: 'partition:isolate-leader' },
+      );
+      expect(results.findings).toMatchObject([
+        { cause: signatures.isolatedLeaderKept, status: 'doubt' },
+      ]);
+      expect(results.reason).toMatch(/no new one 3\d s after n\d was cut off/);
+    });
+
+    it('has that demand waived if the run has none', async () => {
+      const { results } = await runWith(
+        'needs-refusal',
+        {},
+        { ...options, nemesis: 'kill:leader' },
+      );
+      expect([results.valid, results.findings]).toEqual(['valid', undefined]);
+      expect(results.exercised?.waived).toMatchObject([{ remedy: 'add partition to --nemesis' }]);
+    });
+
+    it('has no finding once it is fixed, although the plan has the old measurement', async () => {
+      const { plan, parts } = await runWith(
+        'none',
+        {},
+        { ...options, nemesis: 'partition:isolate-leader' },
+      );
+      const measuredFailover = { outcome: 'only-if-killed' } as const;
+      const { results } = await simulate({ ...plan, measuredFailover }, { parts });
+      expect([results.valid, results.findings]).toEqual(['valid', undefined]);
+    });
+  },
+);

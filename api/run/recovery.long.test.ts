@@ -96,6 +96,23 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a progr
   );
 
   it.each([
+    ['starts-slowly', 200, 190, /not all ready/],
+    ['refuses-writes', 20, 18, /no write succeeded/],
+  ])('that %s for %i s has that time in its result', async (symptom, seconds, min, missing) => {
+    const { longestRecovery } = (await simulateCase({ symptom, seconds })).exercised!;
+    expect(longestRecovery?.missing).toMatch(missing);
+    expect(longestRecovery?.minMs).toBeGreaterThan(1000 * min);
+    expect(longestRecovery?.minMs).toBeLessThan(1000 * seconds);
+  });
+
+  it('has the demand waived that it returns, if it needs an operator', async () => {
+    const given = { symptom: 'none', seconds: 0 };
+    expect((await simulateCase(given)).exercised?.waived).toBeUndefined();
+    const { exercised } = await simulateCase({ ...given, fields: { needsOperator: true } });
+    expect(exercised?.waived).toMatchObject([{ reason: 'the system declares `needsOperator`' }]);
+  });
+
+  it.each([
     [55, {}, 'valid', 70],
     [forever, {}, 'invalid', 90],
     [100, { recoveryTimeoutMs: 200_000 }, 'valid', 120],

@@ -65,6 +65,7 @@ function assertSameCampaign(parts: readonly CampaignShard[]): void {
         ({
           date: _date,
           electionMs: _election,
+          measuredFailover: _failover,
           hasUnusedKeys: _keys,
           hasCostlyStarts: _starts,
           hasNoDataFiles: _files,

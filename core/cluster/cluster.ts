@@ -402,6 +402,8 @@ export interface Network {
   readonly distances?: Distances;
   /** @internal Delays every message between nodes by this much more. Only simulated programs have it. */
   readonly setExtraDelay?: (delayMs: number) => void;
+  /** @internal Whether either node has ever sent data to the other. Only simulated programs have it. */
+  readonly haveCommunicated?: (one: NodeId, other: NodeId) => boolean;
   /**
    * Replaces the state of all links at once. Idempotent. Resolves after probes over every directed
    * link between running nodes have verified it, and rejects with the failing link at the deadline.

@@ -17,6 +17,7 @@ import type { Cause } from '../verdict/cause.ts';
 import type { Witness } from '../verdict/witness.ts';
 import type { PlannedCheckerOptions } from '../workload/workload.ts';
 import type { RunFinding } from '../verdict/finding.ts';
+import type { LongestRecovery, Waiver } from '../verdict/waiver.ts';
 
 /** Everything that determines a run, as saved in `test.json`. */
 export interface Plan {
@@ -32,6 +33,8 @@ export interface Plan {
   readonly hasOpaqueNodes?: true;
   /** How long a simulated program took to replace a leader, up to 10 s. Absent if it was not seen to. */
   readonly electionMs?: number;
+  /** Present if that took longer, or did not happen. */
+  readonly measuredFailover?: MeasuredFailover;
   /** When dtest measured a simulated program, its keys were unused. The run then checks only a few. */
   readonly hasUnusedKeys?: true;
   /** The hash of the program that dtest built from the system's `go`. */
@@ -175,7 +178,17 @@ export interface Exercised {
   readonly idleNodes: readonly IdleNode[];
   /** One phrase for each thing that the run did not test, with the reason in parentheses. */
   readonly notTried: readonly string[];
+  /** The longest recovery after the faults. Absent without faults, and if the cluster did not recover. */
+  readonly longestRecovery?: LongestRecovery;
+  /** The demands that the run did not make. Absent if there are none. */
+  readonly waived?: readonly Waiver[];
 }
+
+/** How a simulated program failed to replace an isolated leader in time, when dtest measured it. */
+export type MeasuredFailover =
+  | { readonly outcome: 'slow'; readonly afterMs: number }
+  /** It replaced a killed leader, or none at all. */
+  | { readonly outcome: 'only-if-killed' | 'none' };
 
 export interface IdleNode {
   readonly node: NodeId;

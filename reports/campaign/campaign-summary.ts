@@ -1,5 +1,6 @@
 import type { Validity } from '../../core/verdict/verdict.ts';
 import type { BugSummary } from './bug-summary.ts';
+import type { LongestRecovery, Waiver } from '../../core/verdict/waiver.ts';
 
 /** The outcome of a campaign run: its verdict, or `crashed` if a node threw an exception. */
 export type Outcome = Validity | 'crashed';
@@ -59,6 +60,10 @@ export interface CampaignSummary {
   readonly codeCoverage?: readonly CodeCoverageSummary[];
   /** The kinds of storage calls of each simulated program, rarest first. Absent for other systems. */
   readonly storageCalls?: readonly CallKindSummary[];
+  /** The longest recovery of all runs. Absent if no run recovered from faults. */
+  readonly longestRecovery?: RecoverySummary;
+  /** The demands that some runs did not make, the most frequent first. Absent if there are none. */
+  readonly waived?: readonly WaiverSummary[];
   /** The messages of the `Sometimes` and `Reachable` assertions that no run satisfied. */
   readonly assertionsNeverHeld?: readonly string[];
   /** The pairs of places that took the same two locks in opposite orders. They are no failure. */
@@ -80,6 +85,18 @@ export interface CampaignSummary {
   readonly effectiveFaultsPerRun?: readonly Bucket[];
   /** Other problems, such as runs that could not be saved or reproduced. */
   readonly problems: readonly string[];
+}
+
+export interface RecoverySummary extends LongestRecovery {
+  /** The index of its run's combination. */
+  readonly combination: number;
+  readonly seed: number;
+}
+
+export interface WaiverSummary extends Waiver {
+  readonly system: string;
+  /** The number of runs that did not make this demand for this reason. */
+  readonly runs: number;
 }
 
 /** The faults that met one kind of storage call in all runs of a system. */

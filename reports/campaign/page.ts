@@ -16,6 +16,7 @@ import { type BugContext, renderBugSection } from './bug-section.ts';
 import { formatSeedRange, listOtherGroups } from './tables.ts';
 import { renderCodeSection } from './code-coverage.ts';
 import { renderStorageSection } from './storage-calls.ts';
+import { renderRecoverySection } from './recovery.ts';
 
 /** Renders `summary.html`: a self-contained page without scripts. Without `toRelative`, it has no links to saved runs. */
 export function renderCampaignPage(
@@ -59,6 +60,7 @@ export function renderCampaignPage(
       ['problems', 'Notes', renderProblemSection(summary)],
       ['combinations', 'Combinations', renderCombinationSection(summary)],
       ['faults', 'Faults', faultSection(summary)],
+      ['recovery', 'Recovery', renderRecoverySection(summary)],
       ['storage', 'Storage calls', renderStorageSection(summary)],
       ['landmarks', 'Coverage', renderCoverageSection(summary)],
       ['code', 'Code coverage', renderCodeSection(summary)],

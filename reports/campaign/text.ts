@@ -25,6 +25,7 @@ import { type BugSummary, isFailing } from './bug-summary.ts';
 import { describeCount, formatBugLines, labelBug, statusLabels } from './bugs.ts';
 import { coverProfileFile, formatCodeCoverage, formatHints } from './code-coverage.ts';
 import { formatStorageCalls } from './storage-calls.ts';
+import { listRecoveryRows } from './recovery.ts';
 
 /** The HTML page has more. */
 const maxVerboseExamples = 3;
@@ -48,6 +49,7 @@ export function formatCampaign(
     ['tested', describeScope(summary)],
     ['ran', formatTotals(summary)],
     ['faults', brief ? describeFaults(summary.faults) : ''],
+    ...listRecoveryRows(summary),
     ...listExcuses(excused),
     ...formatStorageCalls(summary).map((line): OverviewRow => ['storage', line]),
     ...listCoverageGaps(summary, brief),

@@ -7,12 +7,14 @@
 import type { QuorumCut } from '../../core/faults/run-control.ts';
 import { isFaultEvent } from '../../core/history/event.ts';
 import { defaultElectionMs } from '../../core/simulation/environment.ts';
-import { listRoles } from '../../core/system/roles.ts';
+import type { Role } from '../../core/system/roles.ts';
 import { isUpdate, listReads } from '../clients/operation-kinds.ts';
 import { canDemandUpdate } from '../phases/outages/demand-update.ts';
-import { assessFailover } from '../phases/outages/failover-evidence.ts';
-import { mayLoseNodes } from '../phases/readiness.ts';
-import type { RunContext } from '../run-context.ts';
+import { assessFailover, explainMissingFailover } from '../phases/outages/failover-evidence.ts';
+import { findExemptionToStayDown } from '../findings/judge.ts';
+import { type RunContext, getCircumstances } from '../run-context.ts';
+import type { Exemption } from '../waivers.ts';
+import { findExemptionByPartner, findRole } from '../phases/outages/partner-roles.ts';
 
 const pollsPerElection = 20;
 /** The longest hit of a handover, and a few elections after it. */
@@ -85,24 +87,40 @@ export class QuorumProgress {
       });
   }
 
-  async #isExpectedToServe({ quorum, outside }: QuorumCut): Promise<boolean> {
+  async #isExpectedToServe(cut: QuorumCut): Promise<boolean> {
     const context = this.#context;
-    const { test, cluster, workers } = context;
-    // A leader that is cut off still reaches other roles, and may rightly keep their votes or a lease.
-    const [role, ...otherRoles] = listRoles(test.plan);
-    const isSelfContained = otherRoles.length === 0 && role?.hasStandbys !== true;
-    // A load balancer may keep sending everything to a node that is cut off.
-    const isReachable = quorum.every((id) => workers.nodes.includes(id));
-    const claimsToServe =
-      this.#hasServedWithNewNodes || test.system.traits?.leaderReports?.term === 'election';
-    if (outside.length === 0 || !isSelfContained || !isReachable || !claimsToServe) return false;
-    for (const node of cluster.nodes) {
+    if (cut.outside.length === 0) return false;
+    const role = findRole(context, cut.quorum[0] ?? '');
+    const exemption = role && this.#findExemption(role, cut);
+    if (exemption !== undefined) context.waivers.add('quorumProgress', exemption);
+    if (role === undefined || exemption !== undefined) return false;
+    // These are reasons of the moment, after which a later handover may still be examined.
+    for (const node of context.cluster.nodes.filter(({ id }) => role.nodes.includes(id))) {
       const isHealthy = (await node.isRunning()) && node.getStart?.()?.failedCall === undefined;
       if (!isHealthy) return false;
     }
-    return (
-      assessFailover(context) === 'shown' && !mayLoseNodes(context) && canDemandUpdate(context)
-    );
+    return canDemandUpdate(context);
+  }
+
+  #findExemption(role: Role, { quorum }: QuorumCut): Exemption | undefined {
+    const context = this.#context;
+    const { test, workers } = context;
+    const byPartner = findExemptionByPartner(context, role);
+    if (byPartner !== undefined) return byPartner;
+    if (role.hasStandbys === true) return { reason: 'the role has standbys' };
+    // A load balancer may keep sending everything to a node that is cut off.
+    if (!quorum.every((id) => workers.nodes.includes(id)))
+      return { reason: 'clients do not reach each of its nodes directly' };
+    const toStayDown = findExemptionToStayDown(getCircumstances(context));
+    if (toStayDown !== undefined) return toStayDown;
+    const [node = ''] = quorum;
+    if (assessFailover(context, node) !== 'shown') return explainMissingFailover(context, node);
+    if (this.#hasServedWithNewNodes || test.system.traits?.leaderReports?.term === 'election')
+      return undefined;
+    return {
+      reason: 'it had not yet served after a handover',
+      remedy: "declare `leaderReports: { term: 'election' }`",
+    };
   }
 }
 

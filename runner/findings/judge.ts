@@ -27,6 +27,7 @@ import type {
   TwoLeaders,
   UnendedOutage,
 } from './observation.ts';
+import type { Exemption } from '../waivers.ts';
 
 const violation: Judgment = { status: 'violation' };
 const doubt = (remedy: string): Judgment => ({ status: 'doubt', remedy });
@@ -266,6 +267,11 @@ function judgeOutage(seen: Outage, circumstances: Circumstances): Judgment {
   switch (seen.form) {
     case 'idle-lag':
       return excuse('it caught up once clients wrote again, and some systems replicate only then');
+    case 'isolated-leader':
+      // Some systems rather wait than risk two leaders, unless a refused connection proves a crash.
+      return doubt(
+        'if it needs longer, set `recoveryTimeoutMs`; if it is meant to wait, leave partition out of --nemesis',
+      );
     case 'after-disk-error':
       return allowForGaps(seen, judgeOutageAfterDiskError(seen, circumstances));
     case 'late-recovery':
@@ -276,6 +282,19 @@ function judgeOutage(seen: Outage, circumstances: Circumstances): Judgment {
     case 'after-handover':
       return allowForGaps(seen, judgeUnendedOutage(seen, circumstances));
   }
+}
+
+/** Says why a node may stay down from now on, in words without times. */
+export function findExemptionToStayDown(circumstances: Circumstances): Exemption | undefined {
+  const faults = listFaults(circumstances, Infinity);
+  if (findReasonToStayDown(faults, circumstances) === undefined) return undefined;
+  const { fault } = faults.find(destroysData) ?? {};
+  if (fault === undefined)
+    return { reason: 'the system declares `needsOperator`', remedy: 'remove that declaration' };
+  return {
+    reason: `the fault "${fault}" is outside the system's assumptions`,
+    remedy: `set \`mustSurvive: ['${fault}']\``,
+  };
 }
 
 /** Returns the excuse that a node would have for staying down from now on. */

@@ -108,7 +108,7 @@ export interface Divergence extends Contradiction {
 }
 
 /** Before any fault, or after all were healed, the cluster or some of its nodes did not serve or catch up. */
-export type Outage = UnendedOutage | LateRecovery | IdleLag | OutageAfterDiskError;
+export type Outage = UnendedOutage | LateRecovery | IdleLag | IsolatedLeader | OutageAfterDiskError;
 
 /** `node` if the rest of the cluster served. */
 export type OutageScope = 'cluster' | 'node';
@@ -179,6 +179,12 @@ export interface LateRecovery {
 interface IdleLag {
   readonly kind: 'outage';
   readonly form: 'idle-lag';
+}
+
+/** A cluster that replaces a killed leader did not replace one that was cut off. */
+interface IsolatedLeader {
+  readonly kind: 'outage';
+  readonly form: 'isolated-leader';
 }
 
 /** The cluster did not recover while a process ran in which a fault had made a call fail. */

@@ -6,21 +6,26 @@ import { verifyHealing } from '../faults/healing.ts';
 import { type Recovery, checkRecovery, readBack, shouldRestart } from './recovery.ts';
 import { detectSplitBrain } from './split-brain.ts';
 import { recoverWithRestarts } from '../faults/restarts.ts';
-import type { RunContext } from '../run-context.ts';
+import { type RunContext, getCircumstances } from '../run-context.ts';
 import type { MainPhase } from './main-phase.ts';
 import { RecoveryWait } from './outages/long-wait.ts';
 import { type OutageReport, observeOutages, observeProtocolOutage } from './outages/report.ts';
 import { readWithStoppedNodes } from './outages/rolling-stop.ts';
 import { listFailure, finishPhase, unfinished } from './outcomes.ts';
 import type { ObservedOutage } from '../findings/observation.ts';
-import { createRecoveryLimit } from './outages/recovery-limit.ts';
+import { createRecoveryTimer } from './outages/recovery-timer.ts';
 import { confirmStandstill, type StandstillContext } from '../standstill/confirm.ts';
 import { isRunViolated } from '../live-check.ts';
+import type { LongestRecovery } from '../../core/verdict/waiver.ts';
+import { findExemptionToStayDown } from '../findings/judge.ts';
+import { examineFailover } from './outages/isolated-leader.ts';
 
 /** The state of the cluster after the faults. */
 export interface Aftermath extends Recovery {
   /** How the healed cluster, or a part of it, did not serve or catch up. */
   readonly outages?: readonly ObservedOutage[];
+  /** Present if the run had faults, and the cluster has recovered from them. */
+  readonly longestRecovery?: LongestRecovery | undefined;
   /** What the probes of the healed links found. */
   readonly facts: Cluster['facts'];
   /** Present if several nodes kept leading after all faults were healed. */
@@ -40,9 +45,9 @@ export async function recoverFromFaults(
   const isWorthWaiting = !isDecided && unhealed === null;
   const standstill = isWorthWaiting ? await confirmStandstill(run, main) : {};
   if (standstill.outages !== undefined) return skipRecovery(run, standstill.outages);
-  const recoveryLimit = isWorthWaiting ? createRecoveryLimit(run) : undefined;
-  using longWait = isWorthWaiting ? new RecoveryWait({ ...run, recoveryLimit }) : undefined;
-  const context = { ...run, longWait, recoveryLimit };
+  const recoveryTimer = isWorthWaiting ? createRecoveryTimer(run) : undefined;
+  using longWait = isWorthWaiting ? new RecoveryWait({ ...run, recoveryTimer }) : undefined;
+  const context = { ...run, longWait, recoveryTimer };
   const isHealed = (): boolean => unhealed === null && earlyStop.explainLostControl() === null;
   const facts = await verifyHealingIfPossible(context, unhealed);
   const notRecovered = await waitUntilHealthy(context, unhealed);
@@ -61,8 +66,13 @@ export async function recoverFromFaults(
   const isProtocol = getNodeKind(test.plan) === 'protocol';
   const found = isProtocol ? recovery.notServing : await findOutage(context, recovery);
   const outages = isProtocol ? observeProtocolOutage(found) : await observeOutages(context, found);
-  const late = recoveryLimit?.listExceeded(found?.scope) ?? [];
-  return { ...recovery, facts, outages: [...outages, ...late] };
+  const late = recoveryTimer?.listExceeded(found?.scope) ?? [];
+  const hasRecovered = found === undefined && recovery.phases.resume.status === 'passed';
+  const longestRecovery =
+    hasRecovered && test.plan.faults.length > 0 ? recoveryTimer?.getLongest() : undefined;
+  const exemption = findExemptionToStayDown(getCircumstances(context));
+  if (exemption !== undefined) run.waivers.add('allNodesReturn', exemption);
+  return { ...recovery, facts, outages: [...outages, ...late], longestRecovery };
 }
 
 /** A cluster that has stopped serving by itself has nothing to recover from, and cannot be read. */
@@ -95,7 +105,7 @@ async function findOutage(
   if (summary !== undefined && notServing?.scope !== 'cluster')
     return { scope: 'cluster', summary };
   if (notServing !== undefined || phases.resume.status !== 'passed') return notServing;
-  return readWithStoppedNodes(context);
+  return (await examineFailover(context)) ?? readWithStoppedNodes(context);
 }
 
 async function verifyHealingIfPossible(

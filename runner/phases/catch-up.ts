@@ -25,6 +25,7 @@ import { type PhaseOutcome, finishPhase, unfinished } from './outcomes.ts';
 import { mayLoseNodes } from './readiness.ts';
 import { type Attempt, type Step, waitForStep } from './wait.ts';
 import type { ObservedOutage } from '../findings/observation.ts';
+import { listFailoverRoles } from '../../core/system/roles.ts';
 
 /** By shard, the index that its leader had applied at some moment. */
 export type AppliedTargets = ReadonlyMap<string, number>;
@@ -74,10 +75,21 @@ const pollsPerUpdate = 20;
 
 /** Notes how far the leaders are now. Empty if the nodes report no applied indexes. */
 export async function readAppliedTargets({
+  test,
   observer,
-}: Pick<RunContext, 'observer'>): Promise<AppliedTargets> {
+  waivers,
+}: Pick<RunContext, 'test' | 'observer' | 'waivers'>): Promise<AppliedTargets> {
   const targets = new Map<string, number>();
-  if (observer.reports?.hasIndexes !== true) return targets;
+  if (observer.reports?.hasIndexes !== true) {
+    const { plan, system } = test;
+    const isReplicated = system.driver.reportsLeader === true && listFailoverRoles(plan).length > 0;
+    if (isReplicated && plan.faults.length > 0)
+      waivers.add('catchUp', {
+        reason: 'the nodes report no applied index',
+        remedy: 'let `leader` return it',
+      });
+    return targets;
+  }
   for (const [name, shard] of splitByShard(await observer.look())) {
     const index = shard.statuses[findLeader(shard) ?? '']?.appliedIndex;
     if (index !== undefined) targets.set(name, index);

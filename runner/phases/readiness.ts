@@ -170,6 +170,7 @@ export async function waitForRecovery(
     pause: pollIntervalMs,
     timeoutMs: getRestartTimeoutMs(test.plan.world, traits),
     retryMs,
+    isCheap: true,
     signal: supervision?.signal,
   });
   if (last === null) return null;

@@ -16,6 +16,7 @@ import type { Clients } from './connect-clients.ts';
 import type { StartedCluster } from './start-cluster.ts';
 import type { Aftermath } from './after-faults.ts';
 import { getNodeKind } from '../../core/cluster/world-traits.ts';
+import { Waivers } from '../waivers.ts';
 
 /** A run whose operations, node statuses, processes and links are being recorded. */
 export interface Recording extends RunContext, Clients, Pick<StartedCluster, 'logs'> {
@@ -70,7 +71,7 @@ export function startRecording(
   const watched = { test, cluster, recorder, start, logSampler };
   const monitor = monitorCluster(watched, ready.startupLogs, ready.logs);
   cleanup.use(monitor);
-  return { ...ready, recorder, observer, monitor, logSampler };
+  return { ...ready, recorder, observer, monitor, logSampler, waivers: new Waivers() };
 }
 
 /** Saves the history and reads the counters, before the final checks disturb the cluster. */

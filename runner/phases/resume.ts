@@ -139,17 +139,17 @@ export async function resumeWorkload(
 
 /** A turn goes on after a failure, so only the operations themselves tell how long an outage lasted. */
 function addToLimit(
-  { test, recorder, workers, recoveryLimit }: RunContext,
+  { test, recorder, workers, recoveryTimer }: RunContext,
   { tally, service }: { readonly tally: Tally; readonly service: NodeService },
   startNs: number,
 ): void {
-  if (recoveryLimit === undefined) return;
+  if (recoveryTimer === undefined) return;
   for (const { op, untilNs } of tally.listOutages(workers.nodes))
-    recoveryLimit.add({ scope: 'cluster', what: `no ${op} succeeded` }, startNs, untilNs);
+    recoveryTimer.add({ scope: 'cluster', what: `no ${op} succeeded` }, startNs, untilNs);
   for (const { node, forMs } of service.listFailing()) {
     // The node may have recovered while its last request was waiting for the timeout.
     const untilNs = Math.min(recorder.nowNs(), startNs + forMs * 1e6) - test.plan.timeoutMs * 1e6;
-    recoveryLimit.add({ scope: 'node', what: `${node} did not serve` }, startNs, untilNs);
+    recoveryTimer.add({ scope: 'node', what: `${node} did not serve` }, startNs, untilNs);
   }
 }
 

@@ -49,7 +49,7 @@ export interface Step<Missing> {
   /** Looks once. Resolves with what is still missing, or with null if the step is over. */
   readonly findMissing: (attempt: Attempt) => Promise<Missing | null>;
   /**
-   * Returns what counts against a declared `recoveryTimeoutMs`, or undefined if this attempt does
+   * Returns what counts toward the time of the recovery, or undefined if this attempt does
    * not show an outage. Default: none does.
    */
   readonly toShortfall?: (missing: Missing) => Shortfall | undefined;
@@ -62,11 +62,13 @@ export interface Step<Missing> {
    * this much time after each of its pauses.
    */
   readonly retryMs?: number | undefined;
+  /** Whether an attempt costs so little that the step can also look during those pauses. Default: false. */
+  readonly isCheap?: boolean;
   /** Ends the wait after the current attempt. */
   readonly signal?: AbortSignal | undefined;
 }
 
-export type WaitContext = Pick<RunContext, 'test' | 'recorder' | 'longWait' | 'recoveryLimit'>;
+export type WaitContext = Pick<RunContext, 'test' | 'recorder' | 'longWait' | 'recoveryTimer'>;
 
 /** Repeats a step until nothing is missing. Resolves with null, or with what was missing at the end. */
 export async function waitForStep<Missing>(
@@ -77,21 +79,28 @@ export async function waitForStep<Missing>(
     test: { clock },
     recorder,
     longWait,
-    recoveryLimit,
+    recoveryTimer,
   } = context;
   const { pause, timeoutMs = recoveryStepMs, retryMs, signal } = step;
   const deadline = new Deadline(clock, timeoutMs);
   let missingSinceNs: number | undefined;
-  for (let count = 1; ; count++) {
+  const attempt = async (count: number): Promise<Missing | null> => {
     const startNs = recorder.nowNs();
     const missing = await step.findMissing({ count, deadline });
     if (missing === null || signal?.aborted === true) return missing;
-    const shortfall = recoveryLimit && step.toShortfall?.(missing);
+    const shortfall = recoveryTimer && step.toShortfall?.(missing);
     if (shortfall === undefined) missingSinceNs = undefined;
     // An attempt may take long, and shows an outage only at some moment within it.
-    else recoveryLimit?.add(shortfall, (missingSinceNs ??= recorder.nowNs()), startNs);
+    else recoveryTimer?.add(shortfall, (missingSinceNs ??= recorder.nowNs()), startNs);
+    return missing;
+  };
+  for (let count = 1; ; count++) {
+    const missing = await attempt(count);
+    if (missing === null || signal?.aborted === true) return missing;
     if (deadline.hasPassed()) {
-      if (retryMs === undefined || (await longWait?.extend()) !== true) return missing;
+      const hasRecovered = async (): Promise<boolean> => (await attempt(count)) === null;
+      const look = step.isCheap === true ? hasRecovered : undefined;
+      if (retryMs === undefined || (await longWait?.extend(look)) !== true) return missing;
       deadline.renew(retryMs);
     }
     if (typeof pause === 'number') await clock.sleep(pause);

@@ -33,6 +33,7 @@ export function summarizeExercised(
   { nemeses, assessment, reads, unsupported, hasNoLeader = false, workload }: ExercisedOptions,
 ): Exercised {
   const { history, incarnations, crashes = [], recovery, kubeletRestarts } = execution;
+  const { longestRecovery, waived = [] } = execution;
   const windows = listFaultWindows(history);
   const observed = observeFailovers(execution, reads);
   const { failovers, failoverEvidence } = observed;
@@ -66,6 +67,8 @@ export function summarizeExercised(
       ...(workload?.listUntried?.(plan, history, outages) ?? []),
       ...unsupported,
     ],
+    ...(longestRecovery && { longestRecovery }),
+    ...(waived.length > 0 && { waived }),
   };
 }
 

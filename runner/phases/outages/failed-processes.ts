@@ -42,7 +42,7 @@ export async function restartFailedProcesses(
   const restarted: ObservedOutage[] = [];
   for (const [node, outage] of outages) {
     restarted.push({ ...outage, atNs: context.recorder.nowNs() });
-    context.recoveryLimit?.discardCurrent();
+    context.recoveryTimer?.discardCurrent();
     const wait = (): Promise<void> => context.test.clock.sleep(restartDowntimeMs);
     await whileStopped(context, { node, why: 'after a disk error' }, wait);
   }

@@ -8,18 +8,56 @@ import type { StatusSample } from '../../../core/faults/nemesis.ts';
 import { listFaultWindows } from '../../faults/fault-windows.ts';
 import { findLeader } from '../../observer.ts';
 import type { RunContext } from '../../run-context.ts';
-import { isSharded } from '../../shards.ts';
+import { isSharded, splitByShard } from '../../shards.ts';
 import { countChanges } from '../../verdict/fault-effects.ts';
+import type { Exemption } from '../../waivers.ts';
+import type { NodeId } from '../../../core/cluster/node-id.ts';
+import { findExemptionByPartner, findRole } from './partner-roles.ts';
 
 export type FailoverEvidence = 'shown' | 'unclear' | 'none';
 
-/** A system with a fixed primary, or a shard without replicas, cannot serve without every node. */
-export function assessFailover({ test, recorder, observer }: RunContext): FailoverEvidence {
-  const { statusSamples } = observer;
-  if (statusSamples.some(isSharded)) return 'none';
+/** Assesses the group to which a node belongs. One with a fixed primary cannot serve without every node. */
+export function assessFailover(context: RunContext, node: NodeId): FailoverEvidence {
+  const { test, recorder } = context;
+  const samples = listSamplesOfGroup(context, node);
+  if ('reason' in samples) return 'none';
   if (test.system.traits?.leaderReports?.term === 'election') return 'shown';
   const [firstFault] = listFaultWindows(recorder.history());
-  return assessLeaderChanges(firstFault?.beginNs ?? Infinity, statusSamples);
+  return assessLeaderChanges(firstFault?.beginNs ?? Infinity, samples);
+}
+
+/** Says why `assessFailover` has not shown a failover. */
+export function explainMissingFailover(context: RunContext, node: NodeId): Exemption {
+  const samples = listSamplesOfGroup(context, node);
+  if ('reason' in samples) return samples;
+  if (context.test.system.driver.reportsLeader !== true)
+    return { reason: 'the system reports no leader', remedy: 'declare `leader`' };
+  return {
+    reason: 'the run has not shown a failover',
+    remedy: "declare `leaderReports: { term: 'election' }`",
+  };
+}
+
+/**
+ * Returns the samples that show the leaders of a node's group, or why its failover proves nothing. A role
+ * with a `leader` of its own is reported as a shard of its name. It counts as a whole cluster if it
+ * serves its clients without another role.
+ */
+function listSamplesOfGroup(
+  context: RunContext,
+  node: NodeId,
+): readonly StatusSample[] | Exemption {
+  const { statusSamples } = context.observer;
+  if (!statusSamples.some(isSharded)) return statusSamples;
+  const role = findRole(context, node);
+  const own = statusSamples.flatMap(
+    (sample) => (role?.name === '' ? undefined : splitByShard(sample).get(role?.name ?? '')) ?? [],
+  );
+  if (role === undefined || own.length === 0)
+    return { reason: 'a shard, or a role without `leader`, may have no replicas' };
+  if (!role.hasClients)
+    return { reason: `clients reach the role ${role.name} only through others` };
+  return findExemptionByPartner(context, role) ?? own;
 }
 
 export function assessLeaderChanges(

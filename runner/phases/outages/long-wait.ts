@@ -36,6 +36,8 @@ const fastAttempt = { elections: 3, minMs: 3000 };
  * outage costs few attempts.
  */
 const minPauseMs = 2000;
+/** With so many cheap looks, the time of a recovery is known to within 2 %. */
+const looksPerPause = 12;
 
 export class RecoveryWait implements LongWait, Disposable {
   readonly outages: ObservedOutage[] = [];
@@ -72,7 +74,7 @@ export class RecoveryWait implements LongWait, Disposable {
     return this.#throttle.slowMs;
   }
 
-  async extend(): Promise<boolean> {
+  async extend(hasRecovered?: () => Promise<boolean>): Promise<boolean> {
     const { test, observer, meter, recorder, earlyStop } = this.#context;
     const { signal } = earlyStop;
     this.#throttle.isSuspended = false;
@@ -88,9 +90,13 @@ export class RecoveryWait implements LongWait, Disposable {
     if (isOver || this.#lacksRestart()) return false;
     meter.say(`waiting up to ${this.#totalMs / 1000} s for the cluster to recover`);
     this.#throttle.isSuspended = isTimeUp;
-    const pauseMs = this.#getPauseMs();
-    observer.restFor(pauseMs);
-    await test.clock.sleep(pauseMs, signal);
+    const looks = hasRecovered === undefined ? 1 : looksPerPause;
+    const intervalMs = this.#getPauseMs() / looks;
+    for (let left = looks; left > 0; left--) {
+      observer.restFor(intervalMs);
+      await test.clock.sleep(intervalMs, signal);
+      if (left > 1 && (await hasRecovered?.()) === true) break;
+    }
     return !signal.aborted;
   }
 

@@ -26,11 +26,11 @@ import type { RunContext } from '../../run-context.ts';
 import { readKeysOnEveryNode } from '../key-reads.ts';
 import { getRestartTimeoutMs } from '../../../core/cluster/world-traits.ts';
 import { signatures } from '../../../core/verdict/signatures.ts';
-import { mustKeepData } from '../stored-data.ts';
+import { findExemptionFromRestarts, mayStopNodes } from '../stored-data.ts';
 import { waitForStep } from '../wait.ts';
 import { readAfterFailedCalls } from './after-failed-calls.ts';
 import { collectEvidence, listCurrentGaps } from './evidence.ts';
-import { assessFailover } from './failover-evidence.ts';
+import { assessFailover, explainMissingFailover } from './failover-evidence.ts';
 import { whileStopped } from './late-faults.ts';
 import { getRecoveryPolicy } from '../../recovery-policy.ts';
 import type { OutageReport } from './report.ts';
@@ -102,14 +102,17 @@ async function readWithout(context: RunContext, node: Node): Promise<OutageRepor
   context.meter.say(`reading every key without ${node.id}`);
   const why = 'to read from the other nodes';
   const outage = await whileStopped(context, { node, why }, async () => {
-    if (context.test.system.driver.reportsLeader === true) await waitForLeader(context);
-    const failover = assessFailover(context);
+    if (context.test.system.driver.reportsLeader === true) await waitForLeader(context, node);
+    const failover = assessFailover(context, node.id);
     const mustServe = failover !== 'none';
     const options = { stage: 'recovery', retry: mustServe, without: node.id } as const;
     // A slow failover counts only if the system is known to have one.
-    const timed = failover === 'shown' ? context : { ...context, recoveryLimit: undefined };
+    const timed = failover === 'shown' ? context : { ...context, recoveryTimer: undefined };
     const { unread } = await readKeysOnEveryNode(timed, options);
-    if (!mustServe) return undefined;
+    if (!mustServe) {
+      context.waivers.add('serviceWithoutNode', explainMissingFailover(context, node.id));
+      return undefined;
+    }
     const symptom =
       unread.length > 0
         ? `had not recovered (keys without a read: ${unread.length})`
@@ -154,7 +157,7 @@ async function examineStop(
 async function survivesLaterStops(context: RunContext, node: Node): Promise<boolean> {
   const { observer, earlyStop } = context;
   // The first stop has shown how long the outage lasts, so the usual deadlines are enough.
-  const brief = { ...context, longWait: undefined, recoveryLimit: undefined };
+  const brief = { ...context, longWait: undefined, recoveryTimer: undefined };
   const survives = async (stopped: Node): Promise<boolean> =>
     (await readWithout(brief, stopped)) === undefined && !earlyStop.signal.aborted;
   if ((await recoverWithRestarts(context)) !== null) return false;
@@ -185,17 +188,20 @@ async function waitForRejoin({ test: { plan, clock }, observer }: RunContext): P
 }
 
 async function listStoppableNodes(context: RunContext): Promise<readonly Node[]> {
-  if (!(await mustKeepData(context))) return [];
   const ids = listFailoverRoles(context.test.plan).flatMap((role) =>
     countMinority(role) > 0 ? role.nodes : [],
   );
-  return context.cluster.nodes.filter(({ id }) => ids.includes(id));
+  if (ids.length === 0 || !mayStopNodes(context)) return [];
+  const exemption = await findExemptionFromRestarts(context);
+  if (exemption === undefined) return context.cluster.nodes.filter(({ id }) => ids.includes(id));
+  context.waivers.add('dataOnOtherNodes', exemption);
+  return [];
 }
 
 /** Gives up silently, because the reads then show whether the nodes serve. */
-async function waitForLeader(context: RunContext): Promise<void> {
+async function waitForLeader(context: RunContext, stopped: Node): Promise<void> {
   const { test, observer } = context;
-  const mustElect = assessFailover(context) === 'shown';
+  const mustElect = assessFailover(context, stopped.id) === 'shown';
   await waitForStep(context, {
     findMissing: async () =>
       isSettledByMajority(await observer.look()) ? null : 'the other nodes had no leader',

@@ -78,6 +78,7 @@ export async function startLinuxCluster(
       ...createNetworkControl(network, nodes.length),
       hold,
       setExtraDelay: network.setExtraDelay,
+      haveCommunicated: created.haveCommunicated,
     },
     ...createAmbushControl(ambushes, machines),
     ...handovers.createControl(machines),

@@ -42,6 +42,8 @@ export interface LinuxMachines extends Disposable {
   /** Returns a checksum of every byte that was sent or printed so far, with its time. */
   getChecksum(): string;
   listRealFiles(): readonly string[];
+  /** Whether either node has ever sent data to the other. */
+  readonly haveCommunicated: (one: NodeId, other: NodeId) => boolean;
 }
 
 export function createLinuxMachines(options: MachinesOptions): LinuxMachines {
@@ -53,6 +55,8 @@ export function createLinuxMachines(options: MachinesOptions): LinuxMachines {
     time.trace?.note(who, what, bytes);
   };
   const observe = createMessageObserver(options, (index, event) => machines[index]?.observe(event));
+  const receivers = new Map<NodeId | null, Set<NodeId | null>>(nodes.map((id) => [id, new Set()]));
+  const hasSent = (from: NodeId, to: NodeId): boolean => receivers.get(from)?.has(to) === true;
   const network: IpNetwork = {
     time,
     hosts: new Map(),
@@ -62,6 +66,7 @@ export function createLinuxMachines(options: MachinesOptions): LinuxMachines {
     drawEnding: options.drawEnding,
     announce(from, to, bytes) {
       record(from.node ?? 'a client', 'sends', bytes);
+      receivers.get(from.node)?.add(to.node);
       observe('send', from, to, bytes.length);
     },
     onArrival: ({ from, to }, bytes) => observe('receive', to, from, bytes.length),
@@ -116,6 +121,7 @@ export function createLinuxMachines(options: MachinesOptions): LinuxMachines {
     machines,
     recentEvents,
     getChecksum: () => checksum.toString(16).padStart(8, '0'),
+    haveCommunicated: (one, other) => hasSent(one, other) || hasSent(other, one),
     listRealFiles: () => [...store.originalPaths],
     [Symbol.dispose]: () => owned.dispose(),
   };

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"net"
 	"net/http"
 	"os"
 	"sync/atomic"
@@ -22,6 +23,7 @@ func syncLog(file *os.File) {
 
 // plant returns the node's handler. With "needs-n1", no write succeeds while the first node is silent.
 // With "waits-for-n1", that holds only for a process that has heard from it, so a restart helps.
+// With "needs-refusal", a node hears no candidate while a peer neither accepts nor refuses connections.
 func plant(r *Raft) http.Handler {
 	var hasHeard, isSilent atomic.Bool
 	if defect == "needs-n1" || defect == "waits-for-n1" {
@@ -42,6 +44,22 @@ func plant(r *Raft) http.Handler {
 			http.Error(w, "waiting for n1", http.StatusMisdirectedRequest)
 			return
 		}
+		if defect == "needs-refusal" && request.URL.Path == "/raft/vote" && isAnyPeerSilent(r) {
+			http.Error(w, "the leader may be alive", http.StatusServiceUnavailable)
+			return
+		}
 		http.DefaultServeMux.ServeHTTP(w, request)
 	})
+}
+
+func isAnyPeerSilent(r *Raft) bool {
+	for _, peer := range r.peers {
+		connection, err := net.DialTimeout("tcp", peer, 50*time.Millisecond)
+		if err == nil {
+			connection.Close()
+		} else if os.IsTimeout(err) {
+			return true
+		}
+	}
+	return false
 }

@@ -1,4 +1,4 @@
-// Enforces a declared `recoveryTimeoutMs`.
+// Measures each recovery, and enforces a declared `recoveryTimeoutMs`.
 //
 // The steps do not give up at a short limit. They wait as usual, so the final reads still happen,
 // and the user learns how long the recovery took. They only report the periods in which something
@@ -8,15 +8,14 @@ import { getNodeKind } from '../../../core/cluster/world-traits.ts';
 import { isFaultEvent } from '../../../core/history/event.ts';
 import { signatures } from '../../../core/verdict/signatures.ts';
 import type { ObservedOutage } from '../../findings/observation.ts';
-import type { RecoveryLimit, RunContext, Shortfall } from '../../run-context.ts';
+import type { RecoveryTimer, RunContext, Shortfall } from '../../run-context.ts';
 import { getRecoveryPolicy } from '../../recovery-policy.ts';
+import type { LongestRecovery } from '../../../core/verdict/waiver.ts';
 
 type Context = Pick<RunContext, 'test' | 'cluster' | 'recorder'>;
 
-/** Returns undefined if the system declares no limit. */
-export function createRecoveryLimit(context: Context): RecoveryLimit | undefined {
-  const { limitMs } = getRecoveryPolicy(context.test);
-  if (limitMs === undefined) return undefined;
+export function createRecoveryTimer(context: Context): RecoveryTimer {
+  const { limitMs = Infinity } = getRecoveryPolicy(context.test);
   // The outage of a single node may be excused, and must not hide that the whole cluster was late.
   const ofCluster = new MissingTime(context, limitMs);
   const ofAnyScope = new MissingTime(context, limitMs);
@@ -29,6 +28,10 @@ export function createRecoveryLimit(context: Context): RecoveryLimit | undefined
       ofAnyScope.discardCurrent();
       ofCluster.discardCurrent();
     },
+    getLongest() {
+      const all = [...ofAnyScope.recoveries.values()];
+      return all.sort((one, other) => other.minMs - one.minMs)[0] ?? { minMs: 0 };
+    },
     listExceeded(lastingScope) {
       if (lastingScope === 'cluster') return [];
       const others = lastingScope === undefined ? ofAnyScope.exceeded : [];
@@ -39,7 +42,9 @@ export function createRecoveryLimit(context: Context): RecoveryLimit | undefined
 
 /** Adds up the periods in which something was missing. */
 class MissingTime {
-  /** The recoveries that took too long, by the index of the fault event before each. */
+  /** By the index of the fault event before each. */
+  readonly recoveries = new Map<number, LongestRecovery>();
+  /** Those that took too long. */
   readonly exceeded = new Map<number, ObservedOutage>();
   readonly #context: Context;
   readonly #limitMs: number;
@@ -59,6 +64,7 @@ class MissingTime {
     if (toNs <= Math.max(fromNs, this.#countedUntilNs)) return;
     this.#totalNs += toNs - Math.max(fromNs, this.#countedUntilNs);
     this.#countedUntilNs = toNs;
+    this.recoveries.set(this.#faultIndex, { minMs: Math.ceil(this.#totalNs / 1e6), missing: what });
     if (this.#totalNs <= this.#limitMs * 1e6) return;
     const failedCall = cluster.nodes.map((node) => node.getStart?.()?.failedCall).find(Boolean);
     const isSimulated = getNodeKind(test.plan) !== 'real';
@@ -71,6 +77,7 @@ class MissingTime {
 
   discardCurrent(): void {
     this.#restartAtFaults();
+    this.recoveries.delete(this.#faultIndex);
     this.exceeded.delete(this.#faultIndex);
   }
 
