@@ -9,7 +9,7 @@ import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../../core/his
 import { isError } from '../../../core/history/reason.ts';
 import type { ResponsesAfterDiskError } from '../../findings/observation.ts';
 import type { RunContext } from '../../run-context.ts';
-import { classifyReason } from '../../verdict/failure-kind.ts';
+import { classifyReason } from '../../../diagnosis/failure-kind.ts';
 import { maxPromptNs } from '../node-service.ts';
 
 /** A request that was not served. */
