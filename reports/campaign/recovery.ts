@@ -1,6 +1,6 @@
 import { plural } from '../format.ts';
 import type { Markup } from '../markup/markup.ts';
-import { shorten } from '../markup/visible.ts';
+import { shorten } from '../../core/visible-text.ts';
 import type { OverviewRow } from '../overview.ts';
 import { renderList, renderSection } from '../page/elements.ts';
 import { describeRecovery, describeWaiver } from '../waivers.ts';
