@@ -270,7 +270,7 @@ function judgeOutage(seen: Outage, circumstances: Circumstances): Judgment {
     case 'isolated-leader':
       // Some systems rather wait than risk two leaders, unless a refused connection proves a crash.
       return doubt(
-        'if it needs longer, set `recoveryTimeoutMs`; if it is meant to wait, leave partition out of --nemesis',
+        'if it needs longer, set `recoveryTimeoutMs`; if it is meant to wait, use --nemesis all,-partition,-ambush',
       );
     case 'after-disk-error':
       return allowForGaps(seen, judgeOutageAfterDiskError(seen, circumstances));

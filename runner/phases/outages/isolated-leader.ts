@@ -35,7 +35,9 @@ export async function examineFailover(context: RunContext): Promise<OutageReport
       });
       return undefined;
     case 'only-if-killed':
-      if (faults.some(({ kind }) => blocksPeers(nemeses, kind))) return isolateLeader(context);
+      // Ambushes cut leaders off too. A run without either claims nothing about the network.
+      if (faults.some(({ kind }) => blocksPeers(nemeses, kind) || kind === 'ambush'))
+        return isolateLeader(context);
       context.waivers.add('failover', {
         reason: `the run had no partition, although only a killed leader was replaced within ${maxWaitMs / 1000} s when dtest measured the program`,
         remedy: 'add partition to --nemesis',
