@@ -7,7 +7,7 @@ import { isLinux } from '../../core/host/platform.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
-import { type RunOptions, campaign } from '../../index.ts';
+import { type RunOptions, campaign, run } from '../../index.ts';
 import { simulate } from '../plan/simulate.ts';
 import { createRunRequest } from './run.ts';
 import { renderCampaignJunit } from '../../reports/campaign/junit.ts';
@@ -56,9 +56,9 @@ async function runWith(defect: string, options: RunOptions = {}) {
   });
   const logs: Record<string, string> = {};
   const onLog = (node: string, log: string) => Promise.resolve(void (logs[node] = log));
-  const run = await simulate(plan, { parts, listener: { onLog } });
-  const digest = createDigest({ ...run, history: run.execution.history }, null);
-  return { ...run.results, digest, logs };
+  const ended = await simulate(plan, { parts, listener: { onLog } });
+  const digest = createDigest({ ...ended, history: ended.execution.history }, null);
+  return { ...ended.results, digest, logs };
 }
 
 describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
@@ -246,7 +246,7 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     expect(seen).toEqual(new Set(defects));
   });
 
-  it('has its excused crashes counted, named and saved by a campaign', async () => {
+  it('has its excused crashes counted and named by a campaign, and in the reports of a run', async () => {
     const summary = await campaign({
       ...load,
       systems: getSystem(),
@@ -259,10 +259,12 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     expect(summary.reason).toMatch(
       /^no failure .*; also \d kinds? of problem that dtest does not count as a bug$/,
     );
-    const saved = summary.otherFindings![0]!.examples.find(({ path }) => path !== null)!;
-    expect(saved.reason).toMatch(/excused because .* failed with EIO in this process/);
+    const { reason, seed } = summary.otherFindings![0]!.examples[0]!;
+    expect(reason).toMatch(/excused because .* failed with EIO in this process/);
     expect(renderCampaignJunit(summary)).toContain('excused because');
+    const options = { workload: 'rw', world: 'sim', nemesis: 'disk:sync-error', seed, store };
+    const saved = await run({ ...load, ...options, system: getSystem() });
     for (const file of ['junit.xml', 'summary.md', 'report.html'])
-      expect(readFileSync(join(saved.path!, file), 'utf8')).toContain('excused because');
+      expect(readFileSync(join(saved.path, file), 'utf8')).toContain('excused because');
   });
 });
