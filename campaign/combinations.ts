@@ -10,6 +10,7 @@ import { createPlan } from '../api/plan/plan.ts';
 import { parseArguments } from '../api/options/arguments.ts';
 import { runOptions } from '../api/plan/options.ts';
 import { isWorldName } from '../api/worlds/worlds.ts';
+import { type KnownNeeds, chooseAvoidedClasses, planWithout } from './bugs/avoid-known.ts';
 import { type Parent, chooseAncestors } from './breeding.ts';
 import { buildWithProgress } from '../api/plan/program.ts';
 import type { ProgressOptions } from '../api/progress-options.ts';
@@ -25,6 +26,10 @@ export interface Combination extends ProgramProfile {
   readonly parents?: readonly Parent[];
   /** The default of `--date` when the campaign began, if its system has one. */
   readonly date?: string | undefined;
+  /** What the project's known bugs needed when the campaign began. Absent if no seed avoids one. */
+  readonly knownNeeds?: KnownNeeds;
+  /** See `Plan`. */
+  readonly watchedLines?: readonly string[];
   /** See `Plan.revision`. */
   readonly revision?: number;
 }
@@ -111,6 +116,11 @@ export async function createPlanner(combination: Combination, system?: string): 
   return bindPlanner(combination, await loadCombination(combination, system));
 }
 
+/** Returns a planner whose combination also has these fields. */
+export function extendPlanner(planner: Planner, fields: Partial<Combination>): Planner {
+  return { ...planner, ...bindPlanner({ ...planner.combination, ...fields }, planner.parts) };
+}
+
 async function loadCombination({ workload, words }: Combination, system?: string): Promise<Parts> {
   return resolveParts(
     workload,
@@ -119,14 +129,15 @@ async function loadCombination({ workload, words }: Combination, system?: string
 }
 
 function bindPlanner(combination: Combination, parts: Parts): Planner {
-  const { words, parents = [], date } = combination;
+  const { words, parents = [], date, knownNeeds = [], watchedLines } = combination;
   const { electionMs, measuredFailover, hasUnusedKeys, hasCostlyStarts, hasNoDataFiles } =
     combination;
   const options = parseArguments(runOptions, words);
   const world = isWorldName(options.world) ? options.world : 'sim';
-  const planFor = (seed: number): Plan =>
+  const planWith = (seed: number, nemesis: string | undefined): Plan =>
     createPlan(parts, world, {
       ...options,
+      nemesis,
       date: options.date ?? date,
       seed,
       electionMs,
@@ -136,6 +147,14 @@ function bindPlanner(combination: Combination, parts: Parts): Planner {
       hasNoDataFiles,
       ancestors: chooseAncestors(seed, parents),
     });
+  const planFor = (seed: number): Plan => {
+    const avoided = chooseAvoidedClasses(knownNeeds, seed);
+    const plan =
+      avoided.length === 0
+        ? planWith(seed, options.nemesis)
+        : planWithout(avoided, { ...options, ...parts }, (nemesis) => planWith(seed, nemesis));
+    return watchedLines === undefined ? plan : { ...plan, watchedLines };
+  };
   planFor(0);
   return { combination, parts, planFor };
 }

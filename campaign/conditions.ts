@@ -8,7 +8,7 @@ import {
 } from '../core/verdict/decision.ts';
 import { labelFailureKind } from '../core/protocol/display-labels.ts';
 import { type BugStatus, type BugSummary, isPassed } from '../reports/campaign/bug-summary.ts';
-import type { CampaignSummary } from '../reports/campaign/campaign-summary.ts';
+import { type CampaignSummary, countConclusiveRuns } from '../reports/campaign/campaign-summary.ts';
 import { describeCombination } from '../reports/campaign/tables.ts';
 import { count, plural } from '../reports/format.ts';
 import { workFinished } from '../runner/verdict/shared-conditions.ts';
@@ -22,12 +22,13 @@ export interface CampaignFacts extends Pick<
   | 'outcomes'
   | 'combinations'
   | 'bugs'
+  | 'unappliedFiles'
   | 'failures'
   | 'unknowns'
 > {
   readonly gaps: Readonly<Record<Gap, number>>;
   /** The causes of the doubts that decided runs. */
-  readonly doubts?: readonly string[];
+  readonly doubtKinds?: readonly string[];
 }
 
 /** What a valid campaign requires, whether it is local, queued, resumed or merged. */
@@ -55,6 +56,14 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
       );
     },
   },
+  requireEvidence('every-bug-has-a-system', ({ unappliedFiles = [] }) =>
+    unappliedFiles
+      .filter(({ isOrphan }) => isOrphan === true)
+      .map(
+        ({ path, reason }) =>
+          `${path} was not applied, because ${reason}; set its field "system" to the new name, or delete the file`,
+      ),
+  ),
   requireEvidence('fixed-bugs-were-tried', ({ bugs = [] }) =>
     bugs.flatMap(({ title, regression }) =>
       regression === undefined || isPassed(regression)
@@ -71,7 +80,7 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
   forbidGap('no-harness-error', 'harness-error', 'ended with an error instead of a verdict'),
   {
     id: 'every-run-was-complete',
-    assess({ gaps: { 'incomplete-run': runs }, done, doubts = [] }) {
+    assess({ gaps: { 'incomplete-run': runs }, done, doubtKinds: doubts = [] }) {
       if (runs === 0) return met;
       const [first = 'could not be checked completely'] = doubts;
       return notEstablished(
@@ -93,7 +102,7 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
     assess({ combinations, unknowns, done }) {
       if (done === 0) return notEstablished('no seed was run');
       const untested = combinations.find(
-        ({ total, outcomes, knownRuns = 0 }) => total > 0 && outcomes.valid + knownRuns === 0,
+        (each) => each.total > 0 && countConclusiveRuns(each) === 0,
       );
       if (untested === undefined) return met;
       const why =
@@ -103,14 +112,19 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
   },
   {
     id: 'most-runs-conclusive',
-    assess: ({ outcomes, done, unknowns }) =>
-      2 * outcomes.unknown <= done
-        ? met
-        : notEstablished(
-            `${count(outcomes.unknown)} of ${plural(done, 'run')} were inconclusive (${labelFailureKind(unknowns[0]?.kind ?? 'no reason saved')})`,
-          ),
+    assess({ outcomes, combinations, done, unknowns }) {
+      const inconclusive = outcomes.unknown - countKnownDoubtRuns(combinations);
+      if (2 * inconclusive <= done) return met;
+      return notEstablished(
+        `${count(inconclusive)} of ${plural(done, 'run')} were inconclusive (${labelFailureKind(unknowns[0]?.kind ?? 'no reason saved')})`,
+      );
+    },
   },
 ];
+
+export function countKnownDoubtRuns(combinations: CampaignFacts['combinations']): number {
+  return combinations.reduce((sum, { knownDoubtRuns = 0 }) => sum + knownDoubtRuns, 0);
+}
 
 /** Bugs are only called new if the project remembers others. */
 function countFoundBugs(bugs: readonly BugSummary[]): string {

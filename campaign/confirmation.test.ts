@@ -8,13 +8,14 @@ const firstRun = { checksum: '1', originNs: 0, focus: { atNs: 0, node: 'n1', val
 /** Adds all failures at once. Returns the seeds that were repeated, and the outcome of each. */
 async function confirm(kinds: readonly string[], unrepeatable: readonly number[] = []) {
   const counted = new Set<string | undefined>();
-  const confirmations = new ConfirmationQueue(({ kind }) => counted.has(kind));
+  const confirmations = new ConfirmationQueue();
   const repeated: number[] = [];
   const outcomes: string[] = [];
   for (const [seed, kind] of kinds.entries()) {
     const digest: Digest = { outcome: 'invalid', kind, firstRun, ...metrics };
     void confirmations.add({
       digest,
+      isCounted: () => counted.has(kind),
       repeat() {
         repeated.push(seed);
         const differs = unrepeatable.includes(seed);

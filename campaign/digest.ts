@@ -15,7 +15,12 @@ import {
   classifyLogLine,
   classifyReason,
 } from '../diagnosis/failure-kind.ts';
-import { createUnexplainedBug, isCheckedInFull } from '../diagnosis/bugs/run-bugs.ts';
+import {
+  createUnexplainedBug,
+  isCheckedInFull,
+  listBugs,
+  listDoubts,
+} from '../diagnosis/bugs/run-bugs.ts';
 import { type DigestBug, digestBugs } from './bugs/digest-bugs.ts';
 import { messageOf } from '../core/failure.ts';
 import { NotReady } from '../runner/phases/readiness.ts';
@@ -43,6 +48,8 @@ export interface Digest {
   readonly reason?: string;
   /** The bugs of a failed run, earliest first. Absent in older results, and if the run was aborted. */
   readonly bugs?: readonly DigestBug[];
+  /** Its doubts that a project can remember. Absent if there are none, and in older results. */
+  readonly doubts?: readonly DigestBug[];
   /** Set if a failed run still went through its plan and all of its checks. */
   readonly isCheckedInFull?: true;
   /** The stack trace of the exception. */
@@ -110,7 +117,10 @@ export function createDigest(ended: CompletedRun, threw: string | null): Digest 
   const faults = results.faults.map(({ fault, injected, bit }) => [fault, { injected, bit }]);
   const otherFindings = listRemarks(ended, nameNodes);
   const { longestRecovery, waived } = results.exercised ?? {};
+  const format = (text: string): string => truncateReason(nameNodes(text));
+  const doubts = digestBugs(listDoubts(results), history, format);
   const metrics = {
+    ...(doubts.length > 0 && { doubts }),
     ...(otherFindings.length > 0 && { otherFindings }),
     ...counts,
     mismatch: countMismatches(results.stats),
@@ -123,7 +133,7 @@ export function createDigest(ended: CompletedRun, threw: string | null): Digest 
   };
   if (results.valid === 'invalid') {
     const failure = classifyFailure(results.verdict);
-    const bugs = digestBugs(ended, (text) => truncateReason(nameNodes(text)));
+    const bugs = digestBugs(listBugs(results), history, format);
     const found = { bugs, ...(isCheckedInFull(results) && { isCheckedInFull: true as const }) };
     if (failure?.checker === exceptionsChecker && threw !== null)
       return { ...describeCrash(threw), ...found, ...metrics };
@@ -157,6 +167,11 @@ export function createDigest(ended: CompletedRun, threw: string | null): Digest 
 export function listDigestBugs({ outcome, kind = '', bugs = [] }: Digest): readonly DigestBug[] {
   if (outcome !== 'invalid' && outcome !== 'crashed') return [];
   return bugs.length > 0 ? bugs : [createUnexplainedBug(kind)];
+}
+
+/** Lists everything of a run that a project can remember, in the order of the numbers in `RUN#2`. */
+export function listDigestBugsAndDoubts(digest: Digest): readonly DigestBug[] {
+  return [...listDigestBugs(digest), ...(digest.doubts ?? [])];
 }
 
 function findMistakeInSystemFile({ verdict, warnings = [] }: Results): string | undefined {
@@ -214,6 +229,7 @@ export function createNondeterminismDigest(failure: Digest, divergence: string):
     otherFindings: _others,
     firstRun: _first,
     bugs: _bugs,
+    doubts: _doubts,
     ...metrics
   } = failure;
   const kind = 'not deterministic: a seed failed, and then ran differently';

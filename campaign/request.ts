@@ -11,7 +11,7 @@ import { shellQuote } from '../core/host/shell-quote.ts';
 import { worldTraits } from '../core/cluster/world-traits.ts';
 import { campaignFile, createCampaignDirectory, openCampaign } from './campaign-directory.ts';
 import { type CampaignPlan, isOfThisVersion, unmaskCampaign } from './campaign-plan.ts';
-import { loadScopes } from './bugs/scopes.ts';
+import { applyKnownBugs, loadScopes } from './bugs/scopes.ts';
 import { planCombinations } from './axes.ts';
 import type { Planner } from './combinations.ts';
 import type { CampaignLimits } from './campaign-stop.ts';
@@ -129,8 +129,9 @@ async function createCampaign(
   }
   const { breed = 0, workers } = options;
   const initialSeeds = takeFirst(iterateSeeds(seeds), breed);
-  const planners =
-    breed === 0 ? fresh : await exploreSeeds(fresh, { seeds: initialSeeds, workers, ...progress });
+  const planners = await applyKnownBugs(
+    breed === 0 ? fresh : await exploreSeeds(fresh, { seeds: initialSeeds, workers, ...progress }),
+  );
   const plan = {
     ...createHeader(),
     command: [

@@ -110,7 +110,7 @@ export async function simulateSeeds(
     totals: countRunsPerCombination(request),
     elapsedMs: sessionMs + (before === 0 ? 0 : earlier.wallMs / limits.workers),
     ...ending,
-    problems: [...request.notes, ...saver.problems, ...(await saveRates(bugs, tally))],
+    problems: [...request.notes, ...saver.problems, ...(await saveRates(bugs))],
   });
   return await addCodeCoverage(summary, tally);
 }
@@ -182,7 +182,7 @@ async function runRemaining(
     const { workload, system } = plan;
     onProgress?.({ phase: 'simulating', ...now, seedsPerSecond, workload, system, seed });
   };
-  const confirmations = new ConfirmationQueue((digest) => bugs.hasSeenAll(digest));
+  const confirmations = new ConfirmationQueue();
   let isFirst = true;
   const simulateAll = (): Promise<void> =>
     pool.simulateAll(remainingJobs(request, done), {
@@ -196,10 +196,11 @@ async function runRemaining(
         }
         isFirst = false;
         const line = { combination: job.combination, seed: job.seed, ...digest, wallMs };
-        if (!isOver && !bugs.hasSeenAll(digest))
+        if (!isOver && !bugs.hasSeenAll(line))
           onNote?.(describeFailure(job, line, bugs.hasOnlyKnownBugs(line)));
         return confirmations.add({
           digest,
+          isCounted: () => bugs.hasSeenAll(line),
           repeat: () => saver.confirm(job.plan, digest),
           accept: (result) => record(job, result, wallMs),
         });

@@ -6,12 +6,11 @@ import type {
   CombinationSummary,
   FindingGroup,
 } from '../reports/campaign/campaign-summary.ts';
-import { type BugStatus, type BugSummary, isPassed } from '../reports/campaign/bug-summary.ts';
 import { type BugInput, summarizeBugs } from './bugs/summarize-bugs.ts';
 import { count, plural } from '../reports/format.ts';
 import { exitCodes } from '../core/verdict/exit-codes.ts';
 import { formatRunCommand } from '../api/plan/command-line.ts';
-import { type CampaignFacts, campaignConditions } from './conditions.ts';
+import { type CampaignFacts, campaignConditions, countKnownDoubtRuns } from './conditions.ts';
 import { listCoveragePoints } from './coverage.ts';
 import {
   type CampaignPlan,
@@ -26,6 +25,7 @@ import type { Ending } from './campaign-stop.ts';
 import { listCallKinds } from './storage-calls.ts';
 import { listBuckets, totalRuns } from './tally.ts';
 import { describeSparedFiles } from '../api/plan/unsupported.ts';
+import { describeRememberedBugs, listUnappliedNotes } from '../reports/campaign/bugs.ts';
 
 export interface SummaryInput extends Ending, BugInput {
   readonly plan: CampaignPlan;
@@ -56,20 +56,25 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
     total: input.totals.reduce((sum, each) => sum + each, 0),
     outcomes: tally.counts,
     combinations: planners.map((_, index) => combinationSummary(input, index)),
-    bugs: summarizeBugs(input, commandOf),
+    ...summarizeBugs(input, commandOf),
     failures: groups.list(['invalid', 'crashed'], commandOf),
     unknowns: groups.list(['unknown'], commandOf),
   };
-  const doubts = [...tally.doubts.union(bugs.doubts)].sort();
+  const ownDoubts = tally.doubts.difference(bugs.knownDoubts);
+  const doubtKinds = [...ownDoubts.union(bugs.doubts)].sort();
+  const knownDoubtRuns = countKnownDoubtRuns(facts.combinations);
   const gaps = {
     ...tally.gaps,
-    'incomplete-run': tally.gaps['incomplete-run'] + bugs.doubtfulRuns,
+    'incomplete-run': tally.gaps['incomplete-run'] - knownDoubtRuns + bugs.doubtfulRuns,
   };
-  const { valid, unmet } = decide(campaignConditions, { ...facts, gaps, doubts });
+  const { valid, unmet } = decide(campaignConditions, { ...facts, gaps, doubtKinds });
   const otherFindings = groups.listOthers(commandOf);
-  const others = countOtherFindings(otherFindings, valid === 'invalid' ? tally.doubts.size : 0);
-  const reason = `${unmet[0]?.reason ?? describeSuccess(facts)}${countRememberedBugs(facts.bugs)}${others}`;
-  const untried = tally.sparedFiles ? [`not tried: ${describeSparedFiles(tally.sparedFiles)}`] : [];
+  const others = countOtherFindings(otherFindings, valid === 'invalid' ? ownDoubts.size : 0);
+  const reason = `${unmet[0]?.reason ?? describeSuccess(facts)}${describeRememberedBugs(facts, bugs.uncertainRuns)}${others}`;
+  const untried = [
+    ...listUnappliedNotes(facts.unappliedFiles ?? []),
+    ...(tally.sparedFiles ? [`not tried: ${describeSparedFiles(tally.sparedFiles)}`] : []),
+  ];
   const storageCalls = listCallKinds(
     planners.map(({ parts }, index) => [parts.system.name, tally.combination(index).storageCalls]),
   );
@@ -127,6 +132,7 @@ function combinationSummary(
     done: totalRuns(counts),
     total: totals[index] ?? 0,
     outcomes: counts,
+    ...(bugs.knownDoubtRuns.has(index) && { knownDoubtRuns: bugs.knownDoubtRuns.get(index) ?? 0 }),
     ...(bugs.knownRuns.has(index) && { knownRuns: bugs.knownRuns.get(index) ?? 0 }),
   };
 }
@@ -145,27 +151,11 @@ function countOtherFindings(groups: readonly FindingGroup[], moreDoubts: number)
   return parts.length === 0 ? '' : `; also ${parts.join(', ')}`;
 }
 
-function countRememberedBugs(bugs: readonly BugSummary[]): string {
-  const countOf = (wanted: BugStatus): number =>
-    bugs.filter(({ status }) => status === wanted).length;
-  const seen = bugs.filter(({ status, example }) => status === 'known' && example !== undefined);
-  const tested = bugs.filter(
-    ({ status, regression }) => status === 'fixed' && regression && isPassed(regression),
-  );
-  const untested = bugs.filter(({ notTested }) => notTested !== undefined);
-  return [
-    seen.length > 0 && `; also ${plural(seen.length, 'known bug')}`,
-    countOf('gone') > 0 && `; ${plural(countOf('gone'), 'known bug')} seemingly gone`,
-    tested.length > 0 && `; ${plural(tested.length, 'fixed bug')} did not return`,
-    untested.length > 0 && `; ${plural(untested.length, 'fixed bug')} not tested`,
-  ]
-    .filter(Boolean)
-    .join('');
-}
-
 function describeSuccess({ outcomes, combinations }: Omit<CampaignFacts, 'gaps'>): string {
-  const rest = outcomes.unknown > 0 ? `; ${count(outcomes.unknown)} more inconclusive` : '';
-  const known = outcomes.invalid + outcomes.crashed;
+  const doubted = countKnownDoubtRuns(combinations);
+  const inconclusive = outcomes.unknown - doubted;
+  const rest = inconclusive > 0 ? `; ${count(inconclusive)} more inconclusive` : '';
+  const known = outcomes.invalid + outcomes.crashed + doubted;
   const what = known === 0 ? 'no failure' : 'no new bug';
   return `${what} in ${plural(outcomes.valid + known, 'run')} of ${plural(combinations.length, 'combination')}${rest}`;
 }

@@ -28,6 +28,11 @@ export interface CheckerResult {
   readonly valid: boolean | Validity;
   /** One sentence that says what was found, and where. */
   readonly summary: string;
+  /**
+   * Names the rule that is broken, such as `negative stock`. Failures with one name are one bug, and bug
+   * files contain that name. Default: the summary without its numbers and nodes.
+   */
+  readonly anomaly?: string;
   /** Plain data for `results.json` and the report. */
   readonly evidence?: Json;
 }
@@ -47,10 +52,16 @@ export function defineChecker(definition: CheckerDefinition): Checker {
       const result = await definition.check(history, context);
       const returned: unknown = result;
       if (!isObject(returned)) return returned as Verdict;
-      const { valid, summary: found, evidence } = result;
+      const { valid, summary: found, anomaly, evidence } = result;
+      if (anomaly !== undefined && (typeof anomaly !== 'string' || anomaly === ''))
+        throw new Error(`expected \`anomaly\` to be a name, got ${formatGiven(anomaly)}`);
       const validity = typeof valid === 'boolean' ? (valid ? 'valid' : 'invalid') : valid;
       // Reports read the other fields of `details`, whose forms are internal.
-      const details = { isCustom: true, ...(evidence !== undefined && { evidence }) };
+      const details = {
+        isCustom: true,
+        ...(anomaly !== undefined && { rule: anomaly }),
+        ...(evidence !== undefined && { evidence }),
+      };
       return { checker: name, valid: validity, summary: found, details };
     },
   });
@@ -86,5 +97,7 @@ function toVerdict(checker: string, result: unknown): Verdict {
   if (typeof result.summary !== 'string') {
     throw new Error(`expected \`summary\` to be a string, got ${formatGiven(result.summary)}`);
   }
-  return JSON.parse(JSON.stringify({ checker, ...result })) as Verdict;
+  // A bundled checker always has details, so a failure without any is in the user's own words.
+  const origin = result.valid === 'invalid' && { details: { isCustom: true } };
+  return JSON.parse(JSON.stringify({ checker, ...origin, ...result })) as Verdict;
 }

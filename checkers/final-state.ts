@@ -2,6 +2,7 @@ import type { Checker } from '../core/verdict/checker.ts';
 import { formatGiven } from '../core/options/definitions.ts';
 import type { OpEvent } from '../core/history/event.ts';
 import { type Operation, operationsOf } from '../core/history/history.ts';
+import { isObject } from '../core/json.ts';
 import type { WorkloadDefinition } from '../core/workload/workload.ts';
 import { type CheckerResult, defineChecker } from './define-checker.ts';
 
@@ -70,16 +71,24 @@ function findGap(final: readonly Operation[], latest: Results): string | null {
   return `the final ${op}${key === undefined ? '' : ` of key ${key}`} succeeded on no node, so the final state is unknown`;
 }
 
-function toViolation(returned: unknown): string | null {
+type Violation = Pick<CheckerResult, 'anomaly' | 'summary'>;
+
+function toViolation(returned: unknown): Violation | null {
   if (returned === true) return null;
-  if (returned === false) return '`finalState` returned false';
-  if (typeof returned === 'string' && returned !== '') return returned;
+  if (returned === false) return { summary: '`finalState` returned false' };
+  if (isText(returned)) return { summary: returned };
+  if (isObject(returned) && isText(returned.anomaly) && isText(returned.summary))
+    return { anomaly: returned.anomaly, summary: returned.summary };
   throw new Error(
-    `expected \`finalState\` to return true, or a string that describes the violation, got ${formatGiven(returned)}`,
+    `expected \`finalState\` to return true, or a string that describes the violation, or { anomaly, summary }, got ${formatGiven(returned)}`,
   );
 }
 
-function describeViolation(violation: string, node: string | undefined): CheckerResult {
+function isText(value: unknown): value is string {
+  return typeof value === 'string' && value !== '';
+}
+
+function describeViolation(violation: Violation, node: string | undefined): CheckerResult {
   const where = node === undefined ? '' : ` on ${node}`;
-  return { valid: false, summary: `wrong final state${where}: ${violation}` };
+  return { ...violation, valid: false, summary: `wrong final state${where}: ${violation.summary}` };
 }

@@ -6,7 +6,7 @@ import { type Cause, type CauseViolation, describeCause } from '../core/verdict/
 import { Recording } from './links/recording.ts';
 import { type LinkedViolation, listLinkedViolations } from './links/violations.ts';
 import { type Records, type Scene, createScene } from './scene.ts';
-import { getFailureSignature } from './failure-kind.ts';
+import { classifyFailure, isCustom } from './failure-kind.ts';
 
 /**
  * Lists one cause for each distinct violation, the earliest first. Returns undefined unless the verdict
@@ -32,10 +32,17 @@ export function findCauses(records: Records): Cause[] | undefined {
 }
 
 function describeViolation(violation: LinkedViolation): CauseViolation {
-  const { kind, finding, scene, summary, node } = violation;
+  const { id, kind, finding, scene, summary, node } = violation;
   const atNs = kind === 'outage' ? (finding?.atNs ?? Infinity) : violation.atNs;
+  const failure = finding === undefined ? classifyFailure(scene.part) : null;
+  const formerSignature = finding?.formerCause ?? failure?.formerSignature;
   const seen = {
-    signature: finding?.cause ?? getFailureSignature(scene.part) ?? scene.part.checker,
+    id,
+    signature: finding?.cause ?? failure?.signature ?? scene.part.checker,
+    ...(formerSignature !== undefined && { formerSignature }),
+    ...(isRule(violation) && { isRule: true as const }),
+    ...(finding?.isUnnamed && { isUnnamed: finding.isUnnamed }),
+    ...(finding?.unreadSignal !== undefined && { unreadSignal: finding.unreadSignal }),
     summary,
     atNs: Number.isFinite(atNs) ? atNs : null,
     ...(node !== undefined && { node }),
@@ -52,6 +59,11 @@ function describeViolation(violation: LinkedViolation): CauseViolation {
     ...(key !== null && { key }),
     ...seen,
   };
+}
+
+function isRule({ finding, scene: { part, violation } }: LinkedViolation): boolean {
+  if (finding !== undefined) return finding.kind === 'anomaly';
+  return violation.kind === 'invariant' || isCustom(part) || part.checker === 'log-patterns';
 }
 
 /** A witness has the same name for everything that it cannot prove to be one of the standard anomalies. */

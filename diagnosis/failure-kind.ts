@@ -5,7 +5,6 @@ import { findFirstCountedKind, omitGuarantees } from '../core/verdict/old-verdic
 import type { InvariantViolation } from '../core/protocol/invariant.ts';
 import { type JsonObject, isObject } from '../core/json.ts';
 import { type Verdict, findDecidingPart } from '../core/verdict/verdict.ts';
-import type { Results } from '../core/run/run.ts';
 import { dropTimestamp } from '../core/cluster/log-line.ts';
 import { tryParseExactJson } from '../core/exact-json.ts';
 
@@ -18,6 +17,8 @@ export interface FailureKind {
    * replays and shrinking all take it for "the same failure".
    */
   readonly signature: string;
+  /** The signature that dtest 0.4.0 gave it. Absent if that is the same. */
+  readonly formerSignature?: string;
   /** One failure of this kind in a sentence, with values, nodes and times. */
   readonly summary: string;
   /**
@@ -39,23 +40,19 @@ export function classifyFailure(verdict: Verdict): FailureKind | null {
   const { what, atNs, summary = deciding.summary } = classifyEvidence(deciding);
   const cause = deciding.details?.findingCause;
   const signature = typeof cause === 'string' ? cause : `${checker}${what}`;
-  return { checker, signature, summary, atNs };
+  const former = isCustom(deciding) ? `${checker}: ${classifyReason(summary)}` : signature;
+  return {
+    checker,
+    signature,
+    ...(former !== signature && { formerSignature: former }),
+    summary,
+    atNs,
+  };
 }
 
 /** Returns the signature of an invalid verdict, or null for another. */
 export function getFailureSignature(verdict: Verdict): string | null {
   return classifyFailure(verdict)?.signature ?? null;
-}
-
-/** Whether a run has this failure, also if another one provides its headline. */
-export function hasFailure(
-  { verdict, findings = [] }: Pick<Results, 'verdict' | 'findings'>,
-  signature: string,
-): boolean {
-  return (
-    getFailureSignature(verdict) === signature ||
-    findings.some(({ status, cause }) => status === 'violation' && cause === signature)
-  );
 }
 
 interface Classification {
@@ -68,11 +65,22 @@ interface Classification {
 
 /** Each reader handles one form of evidence, and returns null for others. */
 function classifyEvidence(verdict: Verdict): Classification {
+  if (isCustom(verdict)) return { what: `: ${nameRule(verdict)}`, atNs: null };
   for (const reader of [findInvariantViolation, violationIn, anomalyIn, findingIn]) {
     const found = reader(verdict, verdict.details ?? {});
     if (found !== null) return found;
   }
   return { what: `: ${classifyReason(verdict.summary)}`, atNs: null };
+}
+
+export function isCustom({ details }: Verdict): boolean {
+  return details?.isCustom === true;
+}
+
+/** Any word of a user's sentence may tell two rules apart, and a bug that is listed twice is safer than a hidden one. */
+function nameRule({ summary, details }: Verdict): string {
+  if (typeof details?.rule === 'string') return details.rule;
+  return maskNumbersAndNodes(summary).replaceAll(/#(?:,? ?#)+/gu, '#');
 }
 
 function findInvariantViolation(_: Verdict, { breaches }: JsonObject): Classification | null {
@@ -180,13 +188,16 @@ function maskQuotes(text: string): string {
 
 /** Removes values, keys, nodes, processes and times, which differ between failures of one kind. */
 function maskValues(text: string): string {
-  const plain = text
-    .replaceAll(/\[[^\]]*\]/gu, '…')
+  const plain = maskNumbersAndNodes(text.replaceAll(/\[[^\]]*\]/gu, '…'));
+  return plain.length > maxLength ? `${plain.slice(0, maxLength)}…` : plain;
+}
+
+function maskNumbersAndNodes(text: string): string {
+  return text
     .replaceAll(/\bn\d+\b/gu, 'a node')
     .replaceAll(/-?\b\d[\d,]*(?:\.\d+)?(?:e[+-]?\d+)?/gu, '#')
     .replaceAll(/a node(?:(?:, | and )a node)+/gu, 'nodes')
     .replaceAll(/\s+/gu, ' ');
-  return plain.length > maxLength ? `${plain.slice(0, maxLength)}…` : plain;
 }
 
 /** Returns the first of the reasons that are alike most often, or undefined if there is none. */

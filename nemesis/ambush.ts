@@ -14,6 +14,7 @@ import { chooseHandovers, healHandovers, runHandovers } from './handovers/fault.
 import { handoverVariant } from '../core/faults/handover.ts';
 import type { FaultCluster } from '../core/faults/fault-cluster.ts';
 import { holdsTrafficFor } from '../core/cluster/cluster.ts';
+import { type FaultClass, faultClasses } from '../core/faults/fault-class.ts';
 
 const scriptSummaries: Readonly<Record<string, string>> = {
   'second-election': 'each new leader is cut off as it wins, and its voters are restarted',
@@ -21,6 +22,17 @@ const scriptSummaries: Readonly<Record<string, string>> = {
   'late-acks': 'the leader is cut off, and keeps getting old acknowledgments',
   'idle-leader': 'the leader is cut off while it is idle, and then gets only reads',
   'paused-leader': 'the leader is paused while it is idle, and then gets only reads',
+};
+
+/** What the variants that crash nodes can cause. A crash at an event may follow a stall or a cut. */
+const crashClasses: Readonly<Record<string, readonly FaultClass[]>> = {
+  files: ['restart', 'lost-writes'],
+  sync: ['restart', 'lost-writes'],
+  'hung-disk': faultClasses,
+  'second-election': faultClasses,
+  kill: ['restart', 'cut-or-pause'],
+  power: faultClasses,
+  [handoverVariant]: faultClasses,
 };
 
 const variants = Object.keys(ambushStages);
@@ -57,6 +69,7 @@ export const ambush: Nemesis = {
     ),
     electionVariants: [...variants.filter(isScripted), 'hung-disk', handoverVariant],
   },
+  effects: { listClasses: (variant) => crashClasses[variant] ?? ['cut-or-pause'] },
   evidence: { unrecordedRestarts: 'all' },
   requires: {
     mechanisms: {

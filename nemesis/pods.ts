@@ -33,6 +33,7 @@ const common = {
 export const deletePod: Nemesis = {
   ...common,
   name: 'delete-pod',
+  effects: { listClasses: () => ['restart'] },
   summary: 'deletes pods gracefully, which Kubernetes replaces at once',
   requires: { mechanisms: { kubernetes: 'a deletion through the API' } },
   choose: (variant, context) =>
@@ -48,6 +49,7 @@ export const deletePod: Nemesis = {
 export const evict: Nemesis = {
   ...common,
   name: 'evict',
+  effects: { listClasses: () => ['restart'] },
   summary: 'evicts pods as a node drain does, unless their PodDisruptionBudget refuses',
   requires: { mechanisms: { kubernetes: 'the eviction API' } },
   choose: (variant, context) =>

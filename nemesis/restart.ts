@@ -18,6 +18,7 @@ export const restart: Nemesis = {
   summary: 'restarts nodes immediately: all at once, one at a time, or one in a crash loop',
   variants: ['all', 'rolling', 'crash-loop', 'during-start'],
   selection: { optInVariants: ['rolling', 'crash-loop', 'during-start'] },
+  effects: { listClasses: () => ['restart'] },
   requires: {
     mechanisms: {
       local: mechanism,

@@ -8,6 +8,7 @@ export const starve: Nemesis = {
   name: 'starve',
   summary: 'throttles nodes to a small fraction of one CPU',
   variants: nodeVariants,
+  effects: { listClasses: () => ['cut-or-pause'] },
   selection: {
     leaderVariant: 'leader',
     minorityVariants: nodeVariants,

@@ -12,6 +12,7 @@ export const upgrade: Nemesis = {
   name: 'upgrade',
   summary: 'performs a rolling upgrade to a second version, and later a rolling downgrade',
   variants: ['all', 'half', 'for-good'],
+  effects: { listClasses: () => ['restart'] },
   selection: { optInVariants: ['for-good'] },
   requires: {
     mechanisms: {

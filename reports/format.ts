@@ -108,3 +108,10 @@ export function joinWithAnd(items: readonly string[]): string {
 export function formatChance(chance: number): string {
   return chance < 0.001 ? 'below 0.1 %' : `of ${(Math.floor(1000 * chance) / 10).toFixed(1)} %`;
 }
+
+/** Says how rare a bug is, as in `fewer than 10 % of runs show`. The share is rounded up to one or two digits. */
+export function formatUndetected(share: number): string {
+  const step = 10 ** Math.min(0, Math.floor(Math.log10(100 * share)));
+  const percent = Number((Math.ceil((100 * share) / step) * step).toPrecision(3));
+  return `fewer than ${percent} % of runs show`;
+}

@@ -1,12 +1,9 @@
 import { expect, it } from 'vitest';
-import type { Bug } from '../../diagnosis/bugs/identity.ts';
+import { judgeAttempt, summarizeAttempt } from '../../diagnosis/bugs/attempts.ts';
+import type { BugPattern } from '../../diagnosis/bugs/matching.ts';
 import type { RunOptions } from '../../index.ts';
-import { listBugs } from '../../diagnosis/bugs/run-bugs.ts';
-import { createBudget } from '../budget.ts';
-import { createConfirmation, searchForBug } from '../replay/confirmation.ts';
+import { simulate } from '../plan/simulate.ts';
 import { createRunRequest } from '../run/run.ts';
-import { judgeAttempt, simulateAttempt } from './attempts.ts';
-import type { BugFile } from './bug-file.ts';
 
 const crash = { identity: { failure: 'a node crashed: full queue' }, title: 'crash' };
 const lostWrite = {
@@ -14,36 +11,48 @@ const lostWrite = {
   title: 'lost write',
 };
 
-function planRun(options: RunOptions) {
+const wrongResult = { identity: { failure: 'wrong result' }, title: 'wrong' };
+
+async function attempt(options: RunOptions) {
   const load = { nemesis: 'none', nodes: 3, time: '1s', keys: 1, rate: 100, seed: 1 };
-  return createRunRequest({ ...load, workload: 'rw', world: 'sim', ...options });
+  const request = await createRunRequest({ ...load, workload: 'rw', world: 'sim', ...options });
+  return summarizeAttempt((await simulate(request.plan, request)).results);
 }
 
-it.each<[string, string, Bug, RunOptions]>([
+it.each<[string, string, BugPattern, RunOptions]>([
   ['passed', 'has been checked in full', crash, {}],
   ['inconclusive', 'has ended at it', crash, { failFast: true }],
   ['inconclusive', 'needs the check that it has stopped', lostWrite, {}],
+  ['recurred', 'may as well show the target', { ...wrongResult, needs: [] }, {}],
+  ['inconclusive', 'lacks what the target needs', { ...wrongResult, needs: ['restart'] }, {}],
+  ['inconclusive', 'lacks the line of the target', { ...wrongResult, logLine: 'stale' }, {}],
 ])('a run with only a known stale read is %s if it %s', async (outcome, _, bug, options) => {
-  const { plan, parts } = await planRun({ reads: 'local', ...options });
-  const results = await simulateAttempt(plan, parts);
-  const remembered = listBugs(results).map((each) => ({ ...each, status: 'known' }) as BugFile);
-  expect(remembered).not.toEqual([]);
-  expect(judgeAttempt(results, { bug, remembered })).toBe(outcome);
+  const run = await attempt({ reads: 'local', ...options });
+  const remembered = [{ ...wrongResult, status: 'known' as const }];
+  expect(run.bugs).not.toEqual([]);
+  expect(judgeAttempt(run, { bug, remembered }).kind).toBe(outcome);
+});
+
+it('a crash without a stack is no evidence for the fix of a known one', () => {
+  const known = {
+    identity: { failure: 'a bus error in load' },
+    title: '',
+    status: 'known',
+  } as const;
+  const bugs = [{ ...crash, unreadSignal: 'a bus error' }];
+  const run = { valid: 'invalid', reason: '', bugs, isComplete: true, hasGap: false } as const;
+  expect(judgeAttempt(run, { bug: known, remembered: [known] })).toEqual({
+    kind: 'doubt',
+    reason: expect.stringContaining('install GDB') as string,
+  });
 });
 
 it.each<[RunOptions, RegExp]>([
   [{ nemesis: 'kill', nemesisInterval: '1h' }, /^no fault had an effect; use dtest remember/u],
   [{ workload: 'register', concurrency: 30, ops: 30 }, /^no cas ever succeeded/u],
 ])('a search with %j says why its runs did not count', async (options, reason) => {
-  const { plan, parts } = await planRun(options);
-  const search = {
-    target: { bug: crash, remembered: [] },
-    planTurn: () => plan,
-    attempt: () => simulateAttempt(plan, parts),
-    passesSoFar: 0,
-    needed: 1,
-    budget: createBudget('1'),
-  };
-  const found = await searchForBug(search, {});
-  expect(createConfirmation(undefined, { ...found, needed: 1 }).whyInconclusive).toMatch(reason);
+  expect(judgeAttempt(await attempt(options), { bug: crash, remembered: [] })).toEqual({
+    kind: 'inconclusive',
+    reason: expect.stringMatching(reason) as string,
+  });
 });

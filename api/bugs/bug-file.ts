@@ -2,18 +2,20 @@
 // file that dtest does not understand is an error: ignoring it would drop a regression test.
 import { readFile } from 'node:fs/promises';
 import { UsageError, blameInput, messageOf } from '../../core/failure.ts';
+import { type FaultClass, faultClasses } from '../../core/faults/fault-class.ts';
 import { type JsonObject, isObject } from '../../core/json.ts';
 import { assertKnown } from '../../core/options/nearest.ts';
 import type { Settings } from '../../core/options/settings.ts';
-import { type Bug, type BugIdentity, identityFields } from '../../diagnosis/bugs/identity.ts';
+import { type BugIdentity, identityFields } from '../../diagnosis/bugs/identity.ts';
+import type { RememberedBug } from '../../diagnosis/bugs/matching.ts';
 import { writeJson } from '../../results/run-directory.ts';
 import { type MeasuredPlan, parseMeasuredPlan } from './measured-plan.ts';
+import { isSamePlan } from './seed-plan.ts';
 
 /** The content of a bug file. */
-export interface BugRecord extends Bug {
-  readonly schema: 1;
-  /** A `known` bug does not fail a campaign. A `fixed` one is a regression test. */
-  readonly status: 'known' | 'fixed';
+export interface BugRecord extends Omit<RememberedBug, 'isFormer' | 'isApproximate'> {
+  /** Schema 1 has an identity of dtest 0.4.0. */
+  readonly schema: 1 | 2;
   /** The user's text, such as the address of an issue. */
   readonly note: string;
   /** A bundled system, or the name of the system file beside the directory of bugs. */
@@ -29,7 +31,7 @@ export interface BugRecord extends Bug {
 }
 
 /** A remembered bug, and the file that holds it. */
-export interface BugFile extends BugRecord {
+export interface BugFile extends BugRecord, Pick<RememberedBug, 'isFormer'> {
   readonly path: string;
 }
 
@@ -42,10 +44,17 @@ const fields = [
   'system',
   'settings',
   'identity',
+  'needs',
+  'logLine',
   'plan',
   'campaigns',
   'measured',
 ] as const satisfies readonly (keyof BugRecord)[];
+
+/** Completes the content of a file. */
+export function toBugFile(record: BugRecord, path: string): BugFile {
+  return { ...record, path, ...(record.schema === 1 && { isFormer: true }) };
+}
 
 /** Throws `UsageError` if the file cannot be read, or is not a valid bug file. */
 export async function readBugFile(path: string): Promise<BugFile> {
@@ -54,10 +63,9 @@ export async function readBugFile(path: string): Promise<BugFile> {
   });
   const advice = `${path} is not a valid bug file, so correct or remove it`;
   // Some editors add a byte order mark.
-  return blameInput(advice, () => ({
-    ...parseBug(JSON.parse(text.replace(/^\uFEFF/u, ''))),
-    path,
-  }));
+  return blameInput(advice, () =>
+    toBugFile(parseBug(JSON.parse(text.replace(/^\uFEFF/u, ''))), path),
+  );
 }
 
 export async function writeBugFile(bug: BugFile): Promise<void> {
@@ -65,27 +73,33 @@ export async function writeBugFile(bug: BugFile): Promise<void> {
 }
 
 function parseBug(value: unknown): BugRecord {
-  if (!isObject(value) || value.schema !== 1) {
-    throw new Error('expected an object with "schema": 1; was it written by a newer dtest?');
+  if (!isObject(value) || (value.schema !== 1 && value.schema !== 2)) {
+    throw new Error('expected an object with "schema": 1 or 2; was it written by a newer dtest?');
   }
   assertKnown(Object.keys(value), fields, 'a field');
-  const { status, campaigns = [] } = value;
+  const { schema, status, needs, logLine, campaigns = [] } = value;
   if (status !== 'known' && status !== 'fixed') {
     throw new Error(`expected "status" to be "known" or "fixed", got ${JSON.stringify(status)}`);
   }
   if (!Array.isArray(campaigns)) throw new Error('expected "campaigns" to be a list of plans');
   const plan = parseMeasuredPlan(value.plan);
   if (plan.failures === 0) throw new Error('expected a "plan" with at least one failure, got 0');
+  const counted = campaigns.map(parseMeasuredPlan);
+  // 0.4.0 took the counts of a campaign for the plan if they were better than its own.
+  const isOfCampaign =
+    schema === 1 && counted.some((each) => isSamePlan(each, plan) && each.times === plan.times);
   return {
-    schema: 1,
+    schema,
     title: readText(value, 'title'),
     status,
     note: readText({ note: '', ...value }, 'note'),
     system: readText(value, 'system'),
     settings: readTexts(value, 'settings'),
     identity: parseIdentity(readTexts(value, 'identity')),
-    plan,
-    campaigns: campaigns.map(parseMeasuredPlan),
+    ...(needs !== undefined && { needs: parseNeeds(needs) }),
+    ...(logLine !== undefined && { logLine: parseLogLine(logLine) }),
+    plan: isOfCampaign ? { ...plan, isSelected: true } : plan,
+    campaigns: counted,
     measured: readTexts(value, 'measured'),
   };
 }
@@ -93,6 +107,21 @@ function parseBug(value: unknown): BugRecord {
 function parseIdentity(texts: Readonly<Record<string, string>>): BugIdentity {
   assertKnown(Object.keys(texts), identityFields, 'a field of "identity"');
   return { failure: readText(texts, 'failure'), ...texts };
+}
+
+function parseNeeds(value: unknown): FaultClass[] {
+  if (!Array.isArray(value))
+    throw new Error(`expected "needs" to be a list, got ${JSON.stringify(value)}`);
+  assertKnown(value.map(String), faultClasses, 'a class of faults in "needs"');
+  return faultClasses.filter((each) => value.includes(each));
+}
+
+/** Throws unless the value is text that one line of a log can contain. An empty text would match every run. */
+export function parseLogLine(value: unknown): string {
+  if (typeof value === 'string' && value.trim() !== '' && !/[\r\n]/u.test(value)) return value;
+  throw new UsageError(
+    `expected the log line to be a part of one line that the program prints, got ${JSON.stringify(value)}`,
+  );
 }
 
 function readText(object: JsonObject, field: string): string {

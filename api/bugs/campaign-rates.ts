@@ -4,8 +4,10 @@ import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { blameInput, throwUsageError } from '../../core/failure.ts';
+import { type FaultClass, faultClasses } from '../../core/faults/fault-class.ts';
 import { isObject } from '../../core/json.ts';
-import { type Bug, type BugIdentity, findIncluding } from '../../diagnosis/bugs/identity.ts';
+import { type BugIdentity, isSameBug } from '../../diagnosis/bugs/identity.ts';
+import type { ShownBug } from '../../diagnosis/bugs/run-bugs.ts';
 import {
   jsonArtifact,
   planFile,
@@ -21,6 +23,10 @@ export const ratesFile = 'rates.json';
 export interface BugRates {
   readonly identity: BugIdentity;
   readonly campaigns: readonly MeasuredPlan[];
+  /** The position of this run's combination among those. Absent in older results. */
+  readonly ownAt?: number;
+  /** For an approximate bug, the classes of faults that all of its failures had. */
+  readonly needs?: readonly FaultClass[];
 }
 
 /** Writes no file for no bugs. Resolves with a message if the file could not be written. */
@@ -42,16 +48,37 @@ export async function readRates(saved: SavedRun, store: string): Promise<readonl
   return blameInput(`expected the counts of a campaign in ${path}`, () => parseRates(content));
 }
 
-export function selectRates(rates: readonly BugRates[], bug: Bug): readonly MeasuredPlan[] {
-  return findIncluding(rates, bug)?.campaigns ?? [];
+export function selectRates(rates: readonly BugRates[], bug: ShownBug): BugRates | undefined {
+  const { identity, formerIdentity = identity } = bug;
+  return rates.find(
+    (each) => isSameBug(each, bug) || isSameBug(each, { identity: formerIdentity }),
+  );
+}
+
+/**
+ * Returns the counts of the combination to which a saved run belongs. The best of several combinations
+ * would overstate the rate, so the worst must do for an older run, which does not name its own.
+ */
+export function findOwnRate(rates: BugRates | undefined): MeasuredPlan | undefined {
+  const { campaigns = [], ownAt } = rates ?? {};
+  const [rarest] = campaigns
+    .filter(({ failures }) => failures > 0)
+    .toSorted((one, other) => one.failures / one.times - other.failures / other.times);
+  const own = ownAt === undefined ? rarest : campaigns[ownAt];
+  if (own === undefined) return undefined;
+  // The counts leave out the runs that avoided a known bug, and the saved run may be one of them.
+  const counted = own.failures > 0 ? own : { ...own, failures: 1, times: own.times + 1 };
+  return { ...counted, isSelected: true };
 }
 
 function parseRates(content: unknown): BugRates[] {
   if (!isObject(content) || content.schema !== 1 || !Array.isArray(content.bugs))
     throw new Error('got something else');
-  return (content.bugs as readonly BugRates[]).map(({ identity, campaigns }) => ({
+  return (content.bugs as readonly BugRates[]).map(({ identity, campaigns, ownAt, needs }) => ({
     identity: { ...identity },
     campaigns: campaigns.map(parseMeasuredPlan),
+    ...(ownAt !== undefined && { ownAt }),
+    ...(needs && { needs: faultClasses.filter((each) => needs.includes(each)) }),
   }));
 }
 

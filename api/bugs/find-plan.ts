@@ -2,6 +2,7 @@
 // proportional to that rate. The candidates first compete on a few seeds. The winner is then measured
 // on new seeds, since the counts that made it the winner are biased in its favor.
 import type { Plan } from '../../core/run/run.ts';
+import { hasKnownRate } from '../../runner/verdict/rates.ts';
 import type { Budget } from '../budget.ts';
 import type { MeasuredPlan } from './measured-plan.ts';
 import type { SeedPlan, SeedPlanner } from './seed-plan.ts';
@@ -25,6 +26,17 @@ const failuresToWin = 4;
 const comparingShare = 0.5;
 /** Far from the seeds of usual campaigns, which may have been chosen for failing. */
 const firstSeeds = { comparing: 1_000_000_000, measuring: 2_000_000_000 };
+
+/**
+ * Returns the counts against which a fix is confirmed. A bug that did not recur has only the failure that
+ * was saved. The fallback, such as its campaign, then knows more if it saw the bug again or ran more seeds.
+ */
+export function chooseRate(measured: MeasuredPlan, fallback: MeasuredPlan): MeasuredPlan {
+  if (measured.failures > 0) return measured;
+  const own = { ...measured, failures: 1, times: measured.times + 1, isSelected: true } as const;
+  const knowsMore = hasKnownRate(fallback) || fallback.times > own.times;
+  return knowsMore && fallback.isBred !== true ? fallback : own;
+}
 
 /** Measures the best candidate. Its `failures` are 0 if the bug did not recur. */
 export async function findPlan(
@@ -62,7 +74,11 @@ async function compare(
       if (counts.failures >= failuresToWin) return candidate;
     }
   }
-  return candidates.reduce((best, each) => (getFailures(each) > getFailures(best) ? each : best));
+  const best = candidates.reduce((one, each) =>
+    getFailures(each) > getFailures(one) ? each : one,
+  );
+  // Only the last candidate, which is the plan of the saved run, is known to show the bug at all.
+  return getFailures(best) > 0 ? best : (candidates.at(-1) ?? best);
 }
 
 function createCounts({ workload, flags }: SeedPlan): MeasuredPlan {

@@ -1,17 +1,22 @@
 // Runs the candidate plans of a bug in its world.
 import { rm } from 'node:fs/promises';
+import { setImmediate } from 'node:timers/promises';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { UsageError } from '../../core/failure.ts';
+import { type FaultClass, intersectClasses } from '../../core/faults/fault-class.ts';
 import type { Plan, Results } from '../../core/run/run.ts';
-import { type Bug, findIncluding, formatIdentity } from '../../diagnosis/bugs/identity.ts';
-import { pointLatestAt } from '../../results/latest.ts';
+import { mayBeTarget } from '../../diagnosis/bugs/attempts.ts';
+import { formatIdentity, isSameBug } from '../../diagnosis/bugs/identity.ts';
+import { type BugPattern, covers, isFollowed, isKnown } from '../../diagnosis/bugs/matching.ts';
 import {
   type RunBug,
   listBugs,
+  listBugsAndDoubts,
   listEarlierFaults,
-  isRelated,
 } from '../../diagnosis/bugs/run-bugs.ts';
+import { pointLatestAt } from '../../results/latest.ts';
 import { createBudget } from '../budget.ts';
+import { simulate } from '../plan/simulate.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import type { Parts } from '../registry/parts.ts';
 import type { SavedRun } from '../run/open-run.ts';
@@ -20,16 +25,16 @@ import { removeLeftovers } from '../worlds/clean-worlds.ts';
 import { chooseWorld } from '../worlds/worlds.ts';
 import type { BugFile } from './bug-file.ts';
 import { listCandidatePlans } from './candidate-plans.ts';
+import { testNeeds } from './find-needs.ts';
 import { type Candidate, findPlan } from './find-plan.ts';
 import type { MeasuredPlan } from './measured-plan.ts';
 import { type RememberChoices, defaultBudgets } from './options.ts';
-import { isKnown } from './project-bugs.ts';
-import { createSeedPlanner } from './seed-plan.ts';
-import { isOtherKnownBug, showsTarget, simulateAttempt } from './attempts.ts';
+import { watchLogLines } from './project-bugs.ts';
+import { type PlanFlags, type SeedPlanner, createSeedPlanner } from './seed-plan.ts';
 
 /** The progress of `remember`, reported after each run. */
 export interface RememberStep {
-  /** Several plans are compared, and then the best one is measured. */
+  /** Several plans are compared, and then the best one is measured, also without each class of faults. */
   readonly phase: 'comparing' | 'measuring';
   /** The runs of all plans so far. */
   readonly runs: number;
@@ -44,6 +49,9 @@ export interface Subject {
   readonly plan: Plan;
   readonly parts: Parts;
   readonly bug: RunBug;
+  /** The failures that count as this bug so far. */
+  readonly pattern: BugPattern;
+  /** The project's other bugs. */
   readonly remembered: readonly BugFile[];
 }
 
@@ -54,8 +62,8 @@ const enoughFailures = { simulated: 10, real: 5 };
 
 export interface Measurement {
   readonly measured: MeasuredPlan;
-  /** The most precise form in which the runs showed the bug, for example without any fault. */
-  readonly precise: Bug;
+  /** The classes of faults that all failures had. Undefined unless the pattern has `needs`. */
+  readonly needs: readonly FaultClass[] | undefined;
   /** They name the new bugs that the search met on the way. */
   readonly notes: readonly string[];
 }
@@ -71,33 +79,74 @@ export async function measureBug(
   const budget = createBudget(options.budget ?? defaultBudgets.remember[kind], signal);
   const candidates = await prepareCandidates(subject, progress);
   const runner = new AttemptRunner(subject, options, progress);
-  let precise: Bug = subject.bug;
+  const onRun = (phase: RememberStep['phase'], { failures, times }: MeasuredPlan): void =>
+    onProgress?.({ phase, runs: budget.runs(), failures, times });
+  let { needs } = subject.pattern;
+  const showsBug = async (plan: Plan): Promise<boolean | undefined> => {
+    const results = await runner.run(plan);
+    if (signal?.aborted === true) return undefined;
+    const failure = findOwnFailure(results, { ...subject, pattern: { ...subject.pattern, needs } });
+    if (needs && failure) needs = intersectClasses(needs, failure.faultClasses ?? []);
+    return failure !== undefined;
+  };
   try {
     const measured = await findPlan(candidates, {
       budget,
       enoughFailures: enoughFailures[kind],
-      async showsBug(plan) {
-        const results = await runner.run(plan);
-        const own = listBugs(results).filter((each) => !isOtherKnownBug(each, subject));
-        precise = findIncluding([precise, ...own], precise) ?? precise;
-        return signal?.aborted === true ? undefined : showsTarget(results, subject);
-      },
-      onRun: (phase, { failures, times }) =>
-        onProgress?.({ phase, runs: budget.runs(), failures, times }),
+      showsBug,
+      onRun,
     });
-    return { measured, precise, notes: runner.notes };
+    await testNeeds({
+      system: subject.parts.system,
+      measured,
+      earlierFaults: listDistinctFaults(subject),
+      getNeeds: () => needs ?? [],
+      run: (plan) => showsBug(plan).then(() => onRun('measuring', measured)),
+      createPlanner: (flags) => tryCreatePlanner(flags, subject.parts, signal),
+      budget,
+    });
+    return { measured, needs, notes: runner.notes };
   } finally {
     await runner.restoreLatest();
   }
 }
 
+/**
+ * Finds the bug in a run. A failure that lacks some of its `needs` shows that it needs less, unless
+ * another known bug accounts for that failure.
+ */
+function findOwnFailure(results: Results, { pattern, remembered }: Subject): RunBug | undefined {
+  const target = { bug: { ...pattern, needs: undefined }, remembered };
+  return listBugsAndDoubts(results).find(
+    (bug) => mayBeTarget(bug, target) && (covers(pattern, bug) || !isKnown(remembered, bug)),
+  );
+}
+
+function listDistinctFaults({ saved, bug }: Subject): string[] {
+  return [...new Set(listEarlierFaults(saved.history, bug))].sort();
+}
+
+async function tryCreatePlanner(
+  flags: PlanFlags,
+  parts: Parts,
+  signal: AbortSignal | undefined,
+): Promise<SeedPlanner | undefined> {
+  try {
+    return await createSeedPlanner(flags, parts, { signal });
+  } catch (error) {
+    if (error instanceof UsageError) return undefined;
+    throw error;
+  }
+}
+
 /** Leaves out the variants that the system refuses, such as a fault that needs a role. */
 async function prepareCandidates(
-  { saved, plan, parts, bug }: Subject,
+  subject: Subject,
   progress: Progress,
 ): Promise<[Candidate, ...Candidate[]]> {
+  const { saved, plan, parts, bug } = subject;
   const { startedAt } = saved.test;
-  const earlierFaults = [...new Set(listEarlierFaults(saved.history, bug))].sort();
+  const earlierFaults = listDistinctFaults(subject);
   const example = { plan, startedAt, cause: bug.cause, earlierFaults };
   const candidates: Candidate[] = [];
   let refusal: unknown;
@@ -138,10 +187,14 @@ class AttemptRunner {
     this.#parts = subject.parts;
   }
 
-  async run(plan: Plan): Promise<Results> {
+  async run(unwatched: Plan): Promise<Results> {
+    const { pattern, remembered } = this.#subject;
+    const plan = watchLogLines(unwatched, [pattern, ...remembered]);
     this.#runs++;
     if (worldTraits[plan.world].isDeterministic) {
-      const results = await simulateAttempt(plan, this.#parts);
+      // A simulation may never give the event loop a turn, in which a signal arrives.
+      await setImmediate();
+      const { results } = await simulate(plan, { parts: this.#parts });
       if (this.#listUnseen(results).length === 0) return results;
     }
     return this.#record(plan);
@@ -184,7 +237,7 @@ class AttemptRunner {
     const own = saved.results === undefined ? [] : listBugs(saved.results);
     return listBugs(results).filter(
       (bug) =>
-        !own.some((each) => isRelated(each, bug)) &&
+        !own.some((each) => isSameBug(each, bug) || isFollowed(each, bug)) &&
         !isKnown(remembered, bug) &&
         !this.#reported.has(formatIdentity(bug.identity)),
     );

@@ -1,6 +1,6 @@
 import { isObject } from '../../core/json.ts';
 import { assertKnown } from '../../core/options/nearest.ts';
-import { type Recurrence, countPassesToConfirm, isRecurrence } from '../../runner/verdict/rates.ts';
+import { type Recurrence, isRecurrence } from '../../runner/verdict/rates.ts';
 import { type PlanFlags, type SeedPlan, validatePlanFlags } from './seed-plan.ts';
 
 /** A plan, and how many of the seeds that ran with it showed a bug. */
@@ -11,25 +11,20 @@ export interface MeasuredPlan extends SeedPlan, Recurrence {
   readonly isBred?: true;
 }
 
-/** Returns the plan whose rate confirms a fix with the fewest runs. */
-export function findCheapest<Each extends Recurrence>(all: readonly Each[]): Each | undefined {
-  return all
-    .filter(({ failures }) => failures > 0)
-    .toSorted((one, other) => countPassesToConfirm(one) - countPassesToConfirm(other))[0];
-}
-
 /** Validates saved data. Throws an error that says what is wrong with it. */
 export function parseMeasuredPlan(value: unknown): MeasuredPlan {
   if (!isObject(value)) throw new Error(`expected a plan, got ${JSON.stringify(value)}`);
-  const fields = ['workload', 'flags', 'failures', 'times', 'seed', 'isBred'];
+  const fields = ['workload', 'flags', 'failures', 'times', 'seed', 'isBred', 'isSelected'];
   assertKnown(Object.keys(value), fields, 'a field of a plan');
-  const { workload, flags, seed = 0, isBred = true } = value;
+  const { workload, flags, seed = 0, isBred = true, isSelected = true } = value;
   if (typeof workload !== 'string' || !isPlanFlags(flags)) {
     throw new Error('expected a plan with a "workload", and "flags" whose values are strings');
   }
   validatePlanFlags(flags);
-  if (!Number.isSafeInteger(seed) || Number(seed) < 0 || isBred !== true) {
-    throw new Error('expected "seed" to be a non-negative integer, and "isBred" to be true');
+  if (!Number.isSafeInteger(seed) || Number(seed) < 0 || isBred !== true || isSelected !== true) {
+    throw new Error(
+      'expected "seed" to be a non-negative integer, and "isBred" and "isSelected" to be true',
+    );
   }
   if (isRecurrence(value)) return { ...value, workload, flags };
   throw new Error('expected the counts "failures" and "times", with no more failures than times');

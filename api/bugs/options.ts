@@ -16,6 +16,13 @@ export const rememberOptions = {
     valueName: 'TEXT',
     description: 'Your note on the bug, such as the address of its issue.',
   },
+  logLine: {
+    kind: 'text',
+    group: 'Input',
+    valueName: 'TEXT',
+    description:
+      'Text that your program logs when this bug occurs. Only runs with such a line then count as this bug.',
+  },
   budget: {
     kind: 'text',
     group: 'Execution',

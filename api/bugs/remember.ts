@@ -1,13 +1,20 @@
 import { existsSync } from 'node:fs';
 import { UsageError } from '../../core/failure.ts';
+import { intersectClasses } from '../../core/faults/fault-class.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import type { Given } from '../../core/options/option.ts';
 import { maskData } from '../../core/secrets/mask.ts';
 import { isSameBug } from '../../diagnosis/bugs/identity.ts';
+import {
+  type BugPattern,
+  covers,
+  findRemembered,
+  formatPattern,
+} from '../../diagnosis/bugs/matching.ts';
+import { type RunBug, isUnexplained, listBugsAndDoubts } from '../../diagnosis/bugs/run-bugs.ts';
 import { formatBugAddress } from '../../reports/replay-command.ts';
 import { plural } from '../../reports/format.ts';
-import { type RunBug, isUnexplained, listBugs } from '../../diagnosis/bugs/run-bugs.ts';
-import { countPassesToConfirm } from '../../runner/verdict/rates.ts';
+import { countPassesToConfirm, hasKnownRate } from '../../runner/verdict/rates.ts';
 import { readPackageJson } from '../package-root.ts';
 import { describeCommit } from '../saved-data/project.ts';
 import { validateOptions } from '../options/accept.ts';
@@ -16,13 +23,15 @@ import type { ProgressOptions } from '../progress-options.ts';
 import { loadParts } from '../registry/parts.ts';
 import { type SavedRun, admitRun, openRun } from '../run/open-run.ts';
 import { assertValuesTrusted } from '../saved-data/trust.ts';
-import { type BugFile, type BugRecord, writeBugFile } from './bug-file.ts';
-import { readRates, selectRates } from './campaign-rates.ts';
+import { type BugFile, type BugRecord, parseLogLine, toBugFile, writeBugFile } from './bug-file.ts';
+import { type BugRates, findOwnRate, readRates, selectRates } from './campaign-rates.ts';
+import { chooseRate } from './find-plan.ts';
 import { type RememberStep, measureBug } from './measure-bug.ts';
-import { type MeasuredPlan, findCheapest } from './measured-plan.ts';
+import type { MeasuredPlan } from './measured-plan.ts';
 import { rememberOptions } from './options.ts';
-import { chooseBugPath, findRemembered, nameSystem, readProjectBugs } from './project-bugs.ts';
-import { findScope, parseBugAddress, selectBug } from './saved-bug.ts';
+import { chooseBugPath, nameSystem, readProjectBugs } from './project-bugs.ts';
+import { formatConfirmCommand } from './replay-arguments.ts';
+import { addLogLines, findScope, parseBugAddress, selectBug } from './saved-bug.ts';
 import { isSamePlan } from './seed-plan.ts';
 
 /** The options of `remember`: the flags of `dtest remember` in camel case, and progress callbacks. */
@@ -42,6 +51,8 @@ export interface RememberResult {
   readonly isNew: boolean;
   /** How many runs of the plan must pass to confirm a fix. */
   readonly runsToConfirm: number;
+  /** The command that does so, without `--budget`. */
+  readonly confirmCommand: string;
   readonly notes: readonly string[];
 }
 
@@ -54,57 +65,96 @@ export async function remember(call: RememberOptions = {}): Promise<RememberResu
   const options = validateOptions(rememberOptions, given);
   const address = parseBugAddress(options.store, run);
   const saved = await admitRun(await openRun(options.store, address.run), options.system);
-  const bug = requireBug(saved, address.bugNumber);
+  const logLine = options.logLine === undefined ? undefined : parseLogLine(options.logLine);
+  const selected = requireBug(saved, address.bugNumber);
   const parts = await loadParts(saved.test.plan);
   const { system } = parts;
   const plan = unmaskPlan(saved.test.plan, system, options.set ?? []);
   assertValuesTrusted(plan, system, { ...options, origin: saved.origin });
-  const rates = selectRates(await readRates(saved, options.store), bug);
+  const rates = selectRates(await readRates(saved, options.store), selected);
   const scope = findScope(plan, system, rates);
-  const remembered = await readProjectBugs(scope);
-  const earlier = findRemembered(remembered, bug);
+  const files = await readProjectBugs(scope);
+  const bug = addLogLines(selected, saved, [...files, { ...selected, logLine }]);
+  const covering = findEarlierFile(files, bug, logLine);
+  const draft = draftPattern(bug, { earlier: covering, logLine, rates });
 
   onNote?.(`dtest remember ${saved.directory.path} · ${bug.title}`);
+  const remembered = files.filter((each) => each !== covering);
+  const subject = { saved, plan, parts, bug, pattern: draft, remembered };
   const progress = { signal, onProgress, onNote };
-  const subject = {
-    saved,
-    plan,
-    parts,
-    bug: { ...bug, identity: (earlier ?? bug).identity },
-    remembered,
-  };
-  const { measured, precise, notes } = await measureBug(subject, options, progress);
-  const { title, identity } = earlier ?? precise;
-  const file: BugFile = {
-    path: earlier?.path ?? chooseFreePath(chooseBugPath(scope, precise)),
-    schema: 1,
-    title,
+  const { measured, needs, notes } = await measureBug(subject, options, progress);
+  const pattern = { ...draft, needs };
+  const earlier = files.find((each) => formatPattern(each) === formatPattern(pattern)) ?? covering;
+  // The campaign has counted the runs with and without a new log line alike.
+  const counted = pattern.logLine === covering?.logLine ? rates : undefined;
+  const kept = earlier?.logLine === pattern.logLine ? earlier : undefined;
+  const fallback = findFallbackPlan(bug, pattern, {
+    kept,
+    rates,
+    isCounted: counted !== undefined,
+  });
+  const record: BugRecord = {
+    schema: pattern.isFormer === true ? 1 : 2,
+    title: earlier?.title ?? bug.title,
     status: 'known',
     note: options.note ?? earlier?.note ?? '',
     system: nameSystem(system),
     settings: scope.settings,
-    identity,
-    plan: choosePlan(measured, rates),
-    campaigns: mergeRates(earlier?.campaigns ?? [], rates),
+    identity: pattern.identity,
+    ...(needs && { needs }),
+    ...(pattern.logLine !== undefined && { logLine: pattern.logLine }),
+    plan: choosePlan(measured, fallback, pattern),
+    campaigns: mergeRates(kept, counted),
     measured: describeMeasurement(),
   };
+  const file = toBugFile(record, earlier?.path ?? chooseFreePath(chooseBugPath(scope, pattern)));
   await writeBugFile(file);
-  const { path, ...record } = file;
   return {
-    path,
+    path: file.path,
     bug: maskData(record),
     isNew: earlier === undefined,
     runsToConfirm: countPassesToConfirm(file.plan),
+    confirmCommand: formatConfirmCommand(file, system, plan),
     notes: [...notes, ...listRemarks(file, earlier, measured), ...listOtherBugs(saved, bug)],
   };
 }
 
+/** Finds the file to update. A log line makes a known bug exact, but tells this bug from a fixed one, and from one with another line. */
+function findEarlierFile(
+  files: readonly BugFile[],
+  bug: RunBug,
+  logLine: string | undefined,
+): BugFile | undefined {
+  const mayBeOwn = (file: BugFile): boolean =>
+    logLine === undefined ||
+    file.logLine === logLine ||
+    (file.logLine === undefined && file.status === 'known');
+  return findRemembered(files.filter(mayBeOwn), bug);
+}
+
+interface PatternSources {
+  readonly earlier: BugFile | undefined;
+  readonly logLine: string | undefined;
+  readonly rates: BugRates | undefined;
+}
+
+/** Returns what is known before any further run. An approximate bug needs what all of its failures had. */
+function draftPattern(bug: RunBug, sources: PatternSources): BugPattern {
+  const { earlier, rates, logLine = earlier?.logLine } = sources;
+  // The identity in a file of 0.4.0 is replaced, unless the run is of that version too.
+  const { identity } = earlier !== undefined && earlier.isFormer === bug.isFormer ? earlier : bug;
+  const pattern = { identity, title: bug.title, isFormer: bug.isFormer, logLine };
+  if (bug.isApproximate !== true || logLine !== undefined) return pattern;
+  const seen = [bug.faultClasses ?? [], rates?.needs, earlier?.needs];
+  return { ...pattern, needs: intersectClasses(...seen.filter((each) => each !== undefined)) };
+}
+
 function requireBug(saved: SavedRun, bugNumber: number | undefined): RunBug {
-  const bug = selectBug(saved, bugNumber);
+  const bug = selectBug(saved, bugNumber, listBugsAndDoubts);
   const path = shellQuote(saved.directory.path);
   if (bug === undefined) {
     throw new UsageError(
-      `expected a failed run, but ${path} is ${saved.results?.valid ?? 'aborted'}; name a run that a campaign lists under one of its bugs`,
+      `expected a failed run, or one with a doubt that may be a bug, but ${path} is ${saved.results?.valid ?? 'aborted'}; name a run that a campaign lists under one of its bugs`,
     );
   }
   if (!isUnexplained(bug) || saved.results?.causes !== undefined) return bug;
@@ -119,21 +169,47 @@ function chooseFreePath(path: string): string {
   throw new UsageError(`expected to create ${path}, but it holds another bug; rename that file`);
 }
 
-/** If no plan beats the campaign, or the bug is already fixed, the campaign's own counts are the measurement. */
-function choosePlan(measured: MeasuredPlan, rates: readonly MeasuredPlan[]): MeasuredPlan {
-  const best = findCheapest([measured, ...rates.filter(({ isBred }) => isBred !== true)]);
-  if (best !== undefined) return best;
+interface EarlierCounts {
+  /** The file that is updated, if it has counted the same failures. */
+  readonly kept: BugFile | undefined;
+  readonly rates: BugRates | undefined;
+  /** Whether the campaign has counted the same failures. */
+  readonly isCounted: boolean;
+}
+
+/** Returns the plan and the counts to keep if the bug does not recur. */
+function findFallbackPlan(
+  bug: RunBug,
+  pattern: BugPattern,
+  { kept, rates, isCounted }: EarlierCounts,
+): MeasuredPlan | undefined {
+  if (kept !== undefined && hasKnownRate(kept.plan)) return kept.plan;
+  const ofCampaign = findOwnRate(rates);
+  if (isCounted || ofCampaign === undefined) return ofCampaign;
+  // Of the campaign's failures, only the saved one is known to have the log line.
+  return covers(pattern, bug) ? { ...ofCampaign, failures: 1 } : undefined;
+}
+
+function choosePlan(
+  measured: MeasuredPlan,
+  fallback: MeasuredPlan | undefined,
+  { logLine }: BugPattern,
+): MeasuredPlan {
+  if (fallback !== undefined) return chooseRate(measured, fallback);
+  if (measured.failures > 0) return measured;
+  const runs = plural(measured.times, 'run');
   throw new UsageError(
-    `expected the bug to recur, so that its rate is known, but it did in 0 of ${plural(measured.times, 'run')}; remember it before you fix it, or raise --budget`,
+    logLine === undefined
+      ? `expected the bug to recur, so that its rate is known, but it did in 0 of ${runs}; remember it before you fix it, or raise --budget`
+      : `expected a run that fails and logs ${JSON.stringify(logLine)}, but found none in ${runs}; check that your program prints this text when the bug occurs, or raise --budget`,
   );
 }
 
 /** A later campaign with the same flags replaces the earlier counts. */
-function mergeRates(
-  earlier: readonly MeasuredPlan[],
-  later: readonly MeasuredPlan[],
-): readonly MeasuredPlan[] {
-  return [...earlier.filter((old) => !later.some((each) => isSamePlan(old, each))), ...later];
+function mergeRates(earlier: BugFile | undefined, rates: BugRates | undefined): MeasuredPlan[] {
+  const later = rates?.campaigns.filter(({ times }) => times > 0) ?? [];
+  const isReplaced = (old: MeasuredPlan): boolean => later.some((each) => isSamePlan(old, each));
+  return [...(earlier?.campaigns.filter((old) => !isReplaced(old)) ?? []), ...later];
 }
 
 function describeMeasurement(): BugRecord['measured'] {
@@ -149,20 +225,25 @@ function listRemarks(
   const remarks: string[] = [];
   if (earlier?.status === 'fixed') remarks.push('it was marked as fixed, and is now known again');
   if (measured.failures === 0) {
-    remarks.push(
-      `it did not recur in ${plural(measured.times, 'run')}, so the file has the plan and the counts of its campaign`,
-    );
+    const consequence = hasKnownRate(file.plan)
+      ? 'the file has the plan and the counts from before'
+      : 'its rate is unknown, and a replay cannot say how sure a fix is; raise --budget to measure it';
+    const missed =
+      measured.times === 0
+        ? 'the budget left no run to measure it'
+        : `it did not recur in ${plural(measured.times, 'run')}`;
+    remarks.push(`${missed}, so ${consequence}`);
   }
   if (file.campaigns.length === 0) {
     remarks.push(
-      'no campaign found this run, so a campaign cannot tell whether the bug becomes more frequent; remember a run of your campaign too',
+      'no campaign has counted this bug, so a campaign cannot tell whether the bug becomes more frequent; remember a run of your campaign too',
     );
   }
   return remarks;
 }
 
 function listOtherBugs({ results, directory }: SavedRun, bug: RunBug): string[] {
-  return (results === undefined ? [] : listBugs(results)).flatMap((other, at) =>
+  return (results === undefined ? [] : listBugsAndDoubts(results)).flatMap((other, at) =>
     isSameBug(other, bug)
       ? []
       : `the run also shows another bug (${other.title}), which is ${formatBugAddress(directory.path, at + 1)}`,

@@ -4,12 +4,16 @@ import { join } from 'node:path';
 import { UsageError } from '../../core/failure.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
+import { findLoggedLines } from '../../diagnosis/bugs/exposure.ts';
+import type { BugPattern } from '../../diagnosis/bugs/matching.ts';
 import { plural } from '../../reports/format.ts';
 import { type RunBug, listBugs } from '../../diagnosis/bugs/run-bugs.ts';
+import { readNodeLogs } from '../../histories/check/run-logs.ts';
+import { historyFile } from '../../results/run-directory.ts';
 import { listRunArguments } from '../plan/command-line.ts';
 import type { SavedRun } from '../run/open-run.ts';
-import type { MeasuredPlan } from './measured-plan.ts';
-import type { BugScope } from './project-bugs.ts';
+import type { BugRates } from './campaign-rates.ts';
+import { type BugScope, listLogLines } from './project-bugs.ts';
 import { type SeedPlan, listChangedSettings, toPlanFlags } from './seed-plan.ts';
 
 /** An argument such as `store/…#2`, which names the second bug of a run. */
@@ -26,13 +30,23 @@ export function parseBugAddress(store: string, text: string): BugAddress {
 }
 
 /** Returns undefined if the run did not fail. Throws `UsageError` if it has no bug of that number. */
-export function selectBug(saved: SavedRun, bugNumber: number | undefined): RunBug | undefined {
-  const bugs = saved.results === undefined ? [] : listBugs(saved.results);
+export function selectBug(
+  saved: SavedRun,
+  bugNumber: number | undefined,
+  list = listBugs,
+): RunBug | undefined {
+  const bugs = saved.results === undefined ? [] : list(saved.results);
   const bug = bugs[(bugNumber ?? 1) - 1];
   if (bug !== undefined || bugNumber === undefined) return bug;
   throw new UsageError(
     `expected a bug #${bugNumber} in ${saved.directory.path}, but that run shows ${plural(bugs.length, 'bug')}; leave out the number`,
   );
+}
+
+/** Adds the lines of these bugs that a saved run has logged. The run may be older than their files. */
+export function addLogLines(bug: RunBug, saved: SavedRun, bugs: readonly BugPattern[]): RunBug {
+  const logs = readNodeLogs(join(saved.directory.path, historyFile));
+  return { ...bug, logLines: findLoggedLines(listLogLines(bugs), logs) };
 }
 
 /** Returns the flags of a run, with everything that its seed chose except for the faults' times and targets. */
@@ -42,7 +56,7 @@ export function toSeedPlan(plan: Plan, system: System): SeedPlan {
 }
 
 /** The seed of a campaign may choose settings too, and those are no part of the scope. */
-export function findScope(plan: Plan, system: System, rates: readonly MeasuredPlan[]): BugScope {
-  const { flags } = rates[0] ?? toSeedPlan(plan, system);
+export function findScope(plan: Plan, system: System, rates: BugRates | undefined): BugScope {
+  const { flags } = rates?.campaigns[0] ?? toSeedPlan(plan, system);
   return { system, settings: listChangedSettings(flags, system) };
 }

@@ -1,26 +1,39 @@
-// This is apart from `causes.ts`, so that checking a history does not load every system and nemesis.
+// This is apart from `diagnosis/`, so that checking a history does not load every system and nemesis.
+import type { NodeLog } from '../../checkers/log-patterns.ts';
 import type { Plan, Results } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
+import { findExposure, findLoggedLines } from '../../diagnosis/bugs/exposure.ts';
+import { findCauses } from '../../diagnosis/causes.ts';
 import type { Execution } from '../../runner/execution.ts';
 import { getNemeses } from '../registry/parts.ts';
-import { findCauses } from '../../diagnosis/causes.ts';
 
-/** Adds the causes to the results of an invalid run. It uses only what is in memory. */
+interface CauseContext {
+  readonly plan: Plan;
+  readonly system: System;
+  /** They are read only if the plan watches for lines. */
+  readonly logs: Iterable<NodeLog>;
+}
+
+/** Adds to the results of a run with a violation or a doubt what identifies its bugs. */
 export function addCauses(
   results: Results,
   execution: Execution,
-  { plan, system }: { readonly plan: Plan; readonly system: System },
+  { plan, system, logs }: CauseContext,
 ): Results {
-  if (results.valid !== 'invalid') return results;
+  const hasDoubt = results.findings?.some(({ status }) => status === 'doubt') === true;
+  if (results.valid !== 'invalid' && !hasDoubt) return results;
   const { history, statusSamples, machineEvents = [], facts } = execution;
   const originNs = execution.originNs ?? Number(facts.originNs ?? 0);
-  const causes = findCauses({
+  const records = {
     history,
     results,
     plan,
     statusSamples,
     nemeses: new Map(Object.entries(getNemeses(system))),
     timeline: machineEvents.map((event) => ({ ...event, timeNs: event.timeNs - originNs })),
-  });
-  return causes === undefined ? results : { ...results, causes };
+  };
+  const causes = findCauses(records);
+  const logLines = findLoggedLines(plan.watchedLines ?? [], logs);
+  const exposure = { sinceNs: findExposure(records), ...(logLines.length > 0 && { logLines }) };
+  return { ...results, ...(causes && { causes }), exposure };
 }

@@ -1,11 +1,18 @@
 // What the runs of a replay mean for the bug that it looked for, and which other bugs they met.
 import { messageOf } from '../../core/failure.ts';
+import type { Results } from '../../core/run/run.ts';
+import {
+  type AttemptOutcome,
+  judgeAttempt,
+  mayBeTarget,
+  summarizeAttempt,
+} from '../../diagnosis/bugs/attempts.ts';
 import { type Bug, formatIdentity } from '../../diagnosis/bugs/identity.ts';
+import { explainUndecided, isCertain, isKnown } from '../../diagnosis/bugs/matching.ts';
+import { type RunBug, listBugs, listBugsAndDoubts } from '../../diagnosis/bugs/run-bugs.ts';
 import { formatBugAddress } from '../../reports/replay-command.ts';
-import { isRelated, isUnexplained, listBugs } from '../../diagnosis/bugs/run-bugs.ts';
-import { isOtherKnownBug, showsTarget } from '../bugs/attempts.ts';
 import { writeBugFile } from '../bugs/bug-file.ts';
-import { findRemembered, isKnown } from '../bugs/project-bugs.ts';
+import { formatConfirmCommand } from '../bugs/replay-arguments.ts';
 import type { RunResult } from '../run/run-result.ts';
 import type { FollowedBug, ReplaySource } from './saved-source.ts';
 
@@ -13,6 +20,8 @@ import type { FollowedBug, ReplaySource } from './saved-source.ts';
 export interface ReplayedBug extends Bug {
   /** The number of runs that showed it. */
   readonly failures: number;
+  /** The first of those runs. Absent if there is none. */
+  readonly path?: string;
   /** The other bugs that the runs showed. */
   readonly others: readonly OtherBug[];
 }
@@ -26,32 +35,41 @@ export interface OtherBug extends Bug {
   readonly isKnown: boolean;
 }
 
+export function judgeRun(run: Results, followed: FollowedBug): AttemptOutcome {
+  return judgeAttempt(summarizeAttempt(run), followed);
+}
+
 export function summarizeBug(followed: FollowedBug, runs: readonly RunResult[]): ReplayedBug {
   const { identity, title } = followed.bug;
-  const failures = runs.filter((run) => showsTarget(run, followed)).length;
-  return { identity, title, failures, others: listOtherBugs(followed, runs) };
+  const failures = runs.flatMap((run) => findFollowed(run, followed) ?? []);
+  const first = runs.find((run) => findFollowed(run, followed) !== undefined);
+  const isApproximate =
+    failures.length > 0 && !failures.some((bug) => isCertain(followed.bug, bug));
+  return {
+    identity,
+    title,
+    ...(isApproximate && { isApproximate }),
+    failures: failures.length,
+    ...(first && { path: first.path }),
+    others: listOtherBugs(followed, runs),
+  };
+}
+
+function findFollowed(run: RunResult, followed: FollowedBug): RunBug | undefined {
+  return listBugsAndDoubts(run).find((bug) => mayBeTarget(bug, followed));
 }
 
 function listOtherBugs(followed: FollowedBug, runs: readonly RunResult[]): OtherBug[] {
-  const { bug, remembered } = followed;
-  // Of a failure that an older version saved, only the signature can be compared.
-  const isOwn = (other: Bug): boolean =>
-    isUnexplained(bug)
-      ? other.identity.failure === bug.identity.failure
-      : isRelated(other, bug) && !isOtherKnownBug(other, followed);
+  const { remembered } = followed;
   const all = runs.flatMap((run) =>
-    listBugs(run).map(({ identity, title }, at) => ({
-      identity,
-      title,
-      path: run.path,
-      bugNumber: at + 1,
-      isKnown: isKnown(remembered, { identity, title }),
-    })),
+    listBugs(run).flatMap((bug, at) => {
+      if (mayBeTarget(bug, followed) || explainUndecided(remembered, bug) !== undefined) return [];
+      const { identity, title } = bug;
+      const place = { path: run.path, bugNumber: at + 1 };
+      return { identity, title, ...place, isKnown: isKnown(remembered, bug) };
+    }),
   );
-  const others = Map.groupBy(
-    all.filter((each) => !isOwn(each)),
-    ({ identity }) => formatIdentity(identity),
-  );
+  const others = Map.groupBy(all, (bug) => `${bug.isKnown} ${formatIdentity(bug.identity)}`);
   return [...others.values()].flatMap((same) => same.slice(0, 1));
 }
 
@@ -59,6 +77,7 @@ function listOtherBugs(followed: FollowedBug, runs: readonly RunResult[]): Other
 export function describeBugs(
   followed: FollowedBug,
   runs: readonly RunResult[],
+  isAnotherRun: boolean,
 ): { readonly reason: string | undefined; readonly notes: readonly string[] } {
   const bug = summarizeBug(followed, runs);
   const notes = bug.others.map(({ title, path, bugNumber, isKnown: isListed }) =>
@@ -66,7 +85,11 @@ export function describeBugs(
       ? `also seen, but known: ${title}`
       : `another bug: ${title}; follow it with dtest replay ${formatBugAddress(path, bugNumber)}`,
   );
-  return { reason: describeOutcome(followed, bug), notes };
+  const reason = describeOutcome(followed, bug);
+  // Without an edit, the same seed is the same failure. After one, the symptom is all that is known.
+  const isUnsure = reason === undefined && bug.isApproximate === true && isAnotherRun;
+  const caveat = isUnsure ? ['the failure is this bug, or another with the same symptom'] : [];
+  return { reason, notes: [...caveat, ...notes] };
 }
 
 function describeOutcome(followed: FollowedBug, bug: ReplayedBug): string | undefined {
@@ -78,10 +101,12 @@ function describeOutcome(followed: FollowedBug, bug: ReplayedBug): string | unde
       `another bug: ${other.title}; the saved one (${title}) did not recur, but its fix is not confirmed until this one is fixed or remembered`
     );
   }
-  const file = followed.file ?? findRemembered(followed.remembered, bug);
-  if (file?.status === 'fixed') return `the bug has returned: ${title}`;
+  const subject =
+    bug.isApproximate === true ? 'this bug, or another with the same symptom,' : 'the bug';
+  const file = followed.file ?? followed.coveringFile;
+  if (file?.status === 'fixed') return `${subject} has returned: ${title}`;
   return followed.file !== undefined || others.length > 0
-    ? `the bug is still there: ${title}`
+    ? `${subject} is still there: ${title}`
     : undefined;
 }
 
@@ -89,11 +114,12 @@ function describeOutcome(followed: FollowedBug, bug: ReplayedBug): string | unde
  * Turns a known bug into a regression test. If that were a further step for the user, forgetting it
  * would let the bug return as a known one. A fix by a flag is not in the project, and marks nothing.
  */
-export async function markAsFixed({ followed, isChanged }: ReplaySource): Promise<string[]> {
-  const file = followed && (followed.file ?? findRemembered(followed.remembered, followed.bug));
+export async function markAsFixed(source: ReplaySource): Promise<string[]> {
+  const { followed, isChanged, parts, plan } = source;
+  const file = followed?.file ?? followed?.coveringFile;
   if (file?.status !== 'known' || isChanged === true) return [];
   if (followed?.file === undefined)
-    return [`to make it a regression test, run dtest replay ${formatBugAddress(file.path)}`];
+    return [`to make it a regression test, run ${formatConfirmCommand(file, parts.system, plan)}`];
   try {
     await writeBugFile({ ...file, status: 'fixed' });
     return [`${file.path} now says "fixed"; commit it, and campaigns will fail if the bug returns`];

@@ -1,9 +1,9 @@
-import { dirname } from 'node:path';
 import { formatWorld } from '../../core/cluster/cluster.ts';
 import { UsageError } from '../../core/failure.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { readBugFile } from '../bugs/bug-file.ts';
 import { nameSystem, readProjectBugs } from '../bugs/project-bugs.ts';
+import { admitBugSystem } from '../bugs/replay-arguments.ts';
 import {
   createSeedPlanner,
   getPlanWorld,
@@ -15,7 +15,6 @@ import { assertUnmasked } from '../plan/masked-settings.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { findSystem } from '../registry/find-system.ts';
 import { resolveParts } from '../registry/parts.ts';
-import { admitSystemOfBug } from '../saved-data/trust.ts';
 import type { WorldChooser } from '../worlds/worlds.ts';
 import { type ReplayChoices, rejectHistoryOptions } from './options.ts';
 import type { ReplaySource } from './saved-source.ts';
@@ -34,7 +33,7 @@ export async function openBug(
       'expected no --nemesis-file, --rtt or --regions with a bug file, whose rate holds only for its own plan; replay a saved run with them',
     );
   }
-  const system = await findSystem(options.system ?? admitSystemOfBug(file.system, dirname(path)));
+  const system = await findSystem(options.system ?? admitBugSystem(file));
   const savedWorld = getPlanWorld(file.plan);
   if (savedWorld === 'there' && options.system === undefined) {
     throw new UsageError(
@@ -74,6 +73,6 @@ export async function openBug(
     sent: 0,
     notes,
     isChanged: changes.length > 0,
-    followed: { bug: file, remembered, rates: [], file },
+    followed: { bug: file, remembered, file },
   };
 }

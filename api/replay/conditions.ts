@@ -11,7 +11,7 @@ import type { Validity } from '../../core/verdict/verdict.ts';
 import { count, duration, plural } from '../../reports/format.ts';
 import type { LostFault } from '../../runner/schedule/schedule.ts';
 import { workFinished } from '../../runner/verdict/shared-conditions.ts';
-import { type Confirmation, describeConfirmation, isConfirmed } from './confirmation.ts';
+import { type Confirmation, describeConfirmation, isConfirmed } from '../bugs/confirmation.ts';
 
 // A replay is valid if it meets every condition below. docs/reference/command-verdicts.md has a row for each
 // `id`, and a test keeps the two in agreement.

@@ -10,10 +10,9 @@ import {
   sumRecurrences,
 } from '../../runner/verdict/rates.ts';
 import type { MeasuredPlan } from '../bugs/measured-plan.ts';
-import { findRemembered } from '../bugs/project-bugs.ts';
 import { createSeedPlanner, getPlanWorld, withSettings } from '../bugs/seed-plan.ts';
 import type { ProgressOptions } from '../progress-options.ts';
-import type { Confirmation, RateSource } from './confirmation.ts';
+import type { Confirmation, RateSource } from '../bugs/confirmation.ts';
 import type { ReplayChoices } from './options.ts';
 import { countEarlierSeeds } from './recurrence.ts';
 import { type FollowedBug, type ReplaySource, assertPlanTrusted } from './saved-source.ts';
@@ -45,15 +44,24 @@ export interface RateContext {
 /** Far from the seeds that found the bug, and from those that measured it. */
 const firstNewSeed = 3_000_000_000;
 
-/** Returns the rate that needs the fewest runs. On a real cluster there is none unless a rate was measured. */
+/**
+ * Returns the first rate that was measured, in a fixed order, because the best of several would overstate
+ * it. On a real cluster there is none unless a rate was measured.
+ */
 export async function chooseRecordedRate(context: RateContext): Promise<RecordedRate | undefined> {
-  const { source, replays } = context;
-  const measured = [
-    ...listMeasuredPlans(context),
-    ...(replays !== undefined && replays.failures > 0 ? [fromReplays(replays, context)] : []),
-  ];
-  const [cheapest] = measured.toSorted((one, other) => one.needed - other.needed);
-  return cheapest ?? (isSimulated(source) ? await fromSavedRun(context) : undefined);
+  const { source, followed, replays } = context;
+  const { file, coveringFile, campaignRate } = followed;
+  if (file !== undefined) {
+    const before = describeRate(file.plan, 'bug-file');
+    return { ...continueRepetitions(context), before, needed: countPassesToConfirm(before) };
+  }
+  // A real cluster repeats the recorded operations, which the rate of other seeds does not describe.
+  const isUsable = (plan: MeasuredPlan | undefined): plan is MeasuredPlan =>
+    isSimulated(source) && plan?.workload === source.plan.workload;
+  if (isUsable(coveringFile?.plan)) return fromPlan(coveringFile.plan, 'bug-file', context);
+  if (replays !== undefined && replays.failures > 0) return fromReplays(replays, context);
+  if (isUsable(campaignRate)) return fromPlan(campaignRate, 'campaign', context);
+  return isSimulated(source) ? await fromSavedRun(context) : undefined;
 }
 
 /** Plans one repetition. Other seeds for the simulated network, disks and clocks show how much a failure depends on timing. */
@@ -68,29 +76,16 @@ function isSimulated({ plan }: ReplaySource): boolean {
   return worldTraits[plan.world].isDeterministic;
 }
 
-function listMeasuredPlans(context: RateContext): RecordedRate[] {
-  const { source, followed } = context;
-  if (followed.file !== undefined) {
-    const { failures, times } = followed.file.plan;
-    const before = { failures, times, source: 'bug-file' } as const;
-    return [{ ...continueRepetitions(context), before, needed: countPassesToConfirm(before) }];
-  }
-  // A real cluster repeats the recorded operations, which the rate of other seeds does not describe.
-  if (!isSimulated(source)) return [];
-  const remembered = findRemembered(followed.remembered, followed.bug);
-  const select = (plans: readonly MeasuredPlan[], from: RateSource): RecordedRate[] =>
-    plans
-      .filter(({ failures, workload }) => failures > 0 && workload === source.plan.workload)
-      .map((plan) => fromPlan(plan, from, context));
-  return [
-    ...select(remembered === undefined ? [] : [remembered.plan], 'bug-file'),
-    ...select(followed.rates, 'campaign'),
-  ];
+function describeRate(
+  { failures, times, isSelected }: Recurrence,
+  source: RateSource,
+): NonNullable<Confirmation['before']> {
+  return { failures, times, ...(isSelected && { isSelected }), source };
 }
 
 function fromPlan(measured: MeasuredPlan, from: RateSource, context: RateContext): RecordedRate {
   const { source, options, progress } = context;
-  const before = { failures: measured.failures, times: measured.times, source: from };
+  const before = describeRate(measured, from);
   const needed = countPassesToConfirm(before);
   const isRunnable =
     measured.isBred !== true &&
@@ -126,7 +121,8 @@ async function fromSavedRun(context: RateContext): Promise<RecordedRate> {
   const searched = { failures: 1, times: 1 + Number(searchedRuns) };
   const own = isRecurrence(searched) ? searched : { failures: 1, times: 1 };
   const earlier = saved && (await countEarlierSeeds(saved.test, options.store, followed.bug));
-  const all = sumRecurrences([own, ...[earlier, replays].filter((each) => each !== undefined)]);
+  const counts = [own, earlier, replays].filter((each) => each !== undefined);
+  const all = { ...sumRecurrences(counts), isSelected: true } as const;
   return {
     ...varySavedSeed(context),
     before: campaign === undefined ? { ...all, source: 'run' } : undefined,

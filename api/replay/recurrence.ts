@@ -4,11 +4,9 @@ import { basename, join } from 'node:path';
 import type { WorldName } from '../../core/cluster/cluster.ts';
 import type { Results } from '../../core/run/run.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
-import type { Bug } from '../../diagnosis/bugs/identity.ts';
+import { type BugPattern, showsBug } from '../../diagnosis/bugs/matching.ts';
 import { planFile, readJson, resultsFile } from '../../results/run-directory.ts';
-import { createUnexplainedBug, showsBug } from '../../diagnosis/bugs/run-bugs.ts';
 import { type Recurrence, isRecurrence, sumRecurrences } from '../../runner/verdict/rates.ts';
-import type { Target } from '../bugs/attempts.ts';
 import type { SavedTest } from '../run/saved-run.ts';
 
 /**
@@ -20,7 +18,7 @@ export async function findRecurrence(
   saved: SavedTest,
   store: string,
   world: WorldName,
-  bug?: Bug,
+  bug?: BugPattern,
 ): Promise<Recurrence | undefined> {
   const { startedAt, plan, facts } = saved;
   const isReplay = (test: OtherTest): boolean =>
@@ -31,19 +29,12 @@ export async function findRecurrence(
   return all.times === 0 ? undefined : all;
 }
 
-/**
- * Returns what an earlier replay must show to count as a failure. On a real cluster, timing decides which
- * fault a violation is linked to, so its kind is enough. Every failure of that kind also fails the
- * replay after the fix, unless the project knows a bug, which may then be the one that was counted.
- */
-export function chooseCountedBug({ bug, remembered }: Target, world: WorldName): Bug {
-  const isExact =
-    worldTraits[world].isDeterministic || remembered.some(({ status }) => status === 'known');
-  return isExact ? bug : createUnexplainedBug(bug.identity.failure);
-}
-
 /** Counts the runs of the same command with other seeds, such as those of a loop that ended at the saved one. */
-export function countEarlierSeeds(saved: SavedTest, store: string, bug: Bug): Promise<Recurrence> {
+export function countEarlierSeeds(
+  saved: SavedTest,
+  store: string,
+  bug: BugPattern,
+): Promise<Recurrence> {
   const removeSeed = (command = ''): string => command.replace(/ --seed \d+/u, '');
   const isSibling = ({ command, startedAt = '', facts }: OtherTest): boolean =>
     startedAt < saved.startedAt &&
@@ -57,7 +48,7 @@ type OtherTest = Partial<SavedTest>;
 interface Selection {
   readonly world: WorldName;
   /** Default: any failure counts. */
-  readonly bug: Bug | undefined;
+  readonly bug: BugPattern | undefined;
   readonly isWanted: (test: OtherTest) => boolean;
 }
 

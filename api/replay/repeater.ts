@@ -2,6 +2,7 @@ import { formatWorld } from '../../core/cluster/cluster.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { plural } from '../../reports/format.ts';
 import { writeRates } from '../bugs/campaign-rates.ts';
+import { watchLogLines } from '../bugs/project-bugs.ts';
 import type { ProgressOptions } from '../progress-options.ts';
 import { type RunResult, cleanAndRun } from '../run/run-result.ts';
 import { assertSettingsEffective, assertValidSettings } from '../worlds/compatibility.ts';
@@ -46,7 +47,7 @@ export function createRepeater(
   return {
     runs,
     async repeat(chosen, searchedRuns) {
-      const plan = { ...chosen, ...(system.file && { systemFile: system.file }) };
+      const plan = completePlan(chosen, series);
       // A simulated world cannot be reused.
       const { world } = await chooseWorld(plan.world, system, options);
       assertPlanTrusted(plan, series, options);
@@ -68,6 +69,12 @@ export function createRepeater(
       return run;
     },
   };
+}
+
+/** Gives a plan the system file as it is now, and the log lines that tell the project's bugs apart. */
+export function completePlan(plan: Plan, { parts: { system }, followed }: ReplaySource): Plan {
+  const bugs = followed === undefined ? [] : [followed.bug, ...followed.remembered];
+  return watchLogLines({ ...plan, ...(system.file && { systemFile: system.file }) }, bugs);
 }
 
 function describePlan({ operations, faults, seed, world }: Plan): string {

@@ -12,10 +12,15 @@ import type { ProgressOptions } from '../progress-options.ts';
 import { withLocalFallback } from '../run/local-fallback.ts';
 import type { WorldChooser } from '../worlds/worlds.ts';
 import { createBudget } from '../budget.ts';
-import { explainInconclusive, judgeAttempt } from '../bugs/attempts.ts';
 import { isBugFile } from '../bugs/project-bugs.ts';
 import { planRepetitionOf } from './recorded-rate.ts';
-import { type ReplayedBug, describeBugs, markAsFixed, summarizeBug } from './bug-outcome.ts';
+import {
+  type ReplayedBug,
+  describeBugs,
+  judgeRun,
+  markAsFixed,
+  summarizeBug,
+} from './bug-outcome.ts';
 import { openBug } from './bug-source.ts';
 import { compareWithSaved } from './compare-runs.ts';
 import {
@@ -25,11 +30,11 @@ import {
   summarizeLosses,
 } from './conditions.ts';
 import { type FixCheck, confirmFix } from './confirm-fix.ts';
-import { type Confirmation, describeConfirmation, isConfirmed } from './confirmation.ts';
+import { type Confirmation, describeConfirmation, isConfirmed } from '../bugs/confirmation.ts';
 import { isForeignHistory } from '../../results/kinds.ts';
 import { openFile } from './history-source.ts';
 import { type ReplayChoices, replayOptions } from './options.ts';
-import { chooseCountedBug, findRecurrence } from './recurrence.ts';
+import { findRecurrence } from './recurrence.ts';
 import { type Series, createRepeater } from './repeater.ts';
 import { countMainOperations } from './repetition.ts';
 import { type ReplaySource, openSaved } from './saved-source.ts';
@@ -92,10 +97,9 @@ async function replayInWorld(
   const progress = { signal, onProgress, onNote };
   const source = await openSeries(run, options, chooseWorld, progress);
   const { saved, followed, losses, notes } = source;
-  const counted = followed && chooseCountedBug(followed, source.plan.world);
   const replays =
-    saved && counted
-      ? await findRecurrence(saved.test, options.store, source.plan.world, counted)
+    saved && followed
+      ? await findRecurrence(saved.test, options.store, source.plan.world, followed.bug)
       : undefined;
 
   const repeater = createRepeater(source, options, progress, chooseWorld);
@@ -127,8 +131,9 @@ async function replayInWorld(
   const times = runs.length + (check?.unsavedRuns ?? 0);
   const failures = runs.filter((each) => each.valid === 'invalid').length;
   const inconclusive =
-    runs.filter((each) => each.valid === 'unknown').length + (check?.unsavedInconclusive ?? 0);
-  const bugs = followed && describeBugs(followed, runs);
+    runs.filter((each) => isWithoutVerdict(source, each)).length +
+    (check?.unsavedInconclusive ?? 0);
+  const bugs = followed && describeBugs(followed, runs, comparison?.isSame !== true);
   const proof = valid === 'valid' && check ? describeConfirmation(check.confirmation) : undefined;
   const hidden = valid === 'unknown' ? explainHiddenBug(source, runs) : undefined;
   const reason =
@@ -180,10 +185,15 @@ async function openSeries(
  */
 function isPass({ followed, plan }: ReplaySource, run: RunResult, isAnotherRun: boolean): boolean {
   if (followed === undefined) return run.valid === 'valid';
-  const outcome = judgeAttempt(run, followed);
+  const outcome = judgeRun(run, followed).kind;
   if (outcome !== 'inconclusive') return outcome === 'passed';
   const isHiddenInSimulator = run.valid === 'invalid' && worldTraits[plan.world].isDeterministic;
   return isAnotherRun && (followed.file !== undefined || isHiddenInSimulator);
+}
+
+/** A run that shows a remembered doubt is unknown, but it counts for the rate of that doubt. */
+function isWithoutVerdict({ followed }: ReplaySource, run: RunResult): boolean {
+  return run.valid === 'unknown' && (followed && judgeRun(run, followed).kind) !== 'recurred';
 }
 
 function describeRepetition(
@@ -192,7 +202,7 @@ function describeRepetition(
   isAnotherRun: boolean,
 ): RepetitionFacts {
   const { followed } = source;
-  const outcome = followed && judgeAttempt(run, followed);
+  const outcome = followed && judgeRun(run, followed).kind;
   const own = outcome === 'doubt' || outcome === 'inconclusive' ? 'unknown' : run.valid;
   return {
     valid: isPass(source, run, isAnotherRun) ? 'valid' : own,
@@ -208,10 +218,13 @@ function explainHiddenBug(
   runs: readonly RunResult[],
 ): string | undefined {
   if (followed === undefined) return undefined;
-  const hidden = runs.find(
-    (run) => run.valid === 'invalid' && judgeAttempt(run, followed) === 'inconclusive',
-  );
-  return hidden && `the saved failure did not recur, but ${explainInconclusive(hidden, followed)}`;
+  for (const run of runs.filter(({ valid }) => valid === 'invalid')) {
+    const outcome = judgeRun(run, followed);
+    if (outcome.kind === 'inconclusive')
+      return `the saved failure did not recur, but ${outcome.reason}`;
+    if (outcome.kind === 'doubt' && outcome.reason !== run.reason) return outcome.reason;
+  }
+  return undefined;
 }
 
 function describeSearch(

@@ -5,14 +5,15 @@ import { mask, maskSecrets } from '../../core/secrets/mask.ts';
 import { defaultOf } from '../../core/options/settings.ts';
 import type { System } from '../../core/system/system.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
+import type { Target } from '../../diagnosis/bugs/attempts.ts';
+import { findRemembered } from '../../diagnosis/bugs/matching.ts';
 import { type Repetition, listSentOperations } from '../../runner/schedule/explicit-plan.ts';
 import { systems } from '../../systems/index.ts';
-import type { Target } from '../bugs/attempts.ts';
 import type { BugFile } from '../bugs/bug-file.ts';
-import { type BugRates, readRates, selectRates } from '../bugs/campaign-rates.ts';
+import { type BugRates, findOwnRate, readRates, selectRates } from '../bugs/campaign-rates.ts';
 import type { MeasuredPlan } from '../bugs/measured-plan.ts';
 import { readProjectBugs } from '../bugs/project-bugs.ts';
-import { findScope, parseBugAddress, selectBug } from '../bugs/saved-bug.ts';
+import { addLogLines, findScope, parseBugAddress, selectBug } from '../bugs/saved-bug.ts';
 import type { SeedPlanner } from '../bugs/seed-plan.ts';
 import { assertValuesTrusted, queueOrigin } from '../saved-data/trust.ts';
 import { unmaskPlan, upgradePrefix } from '../plan/masked-settings.ts';
@@ -35,8 +36,11 @@ import {
 
 /** The bug that a replay looks for. */
 export interface FollowedBug extends Target {
-  /** How often the campaign that found it did so. Empty if there was none. */
-  readonly rates: readonly MeasuredPlan[];
+  readonly remembered: readonly BugFile[];
+  /** How often the combination of the campaign that found it did so. Absent if there was none. */
+  readonly campaignRate?: MeasuredPlan | undefined;
+  /** The file that covers the failure of the saved run. */
+  readonly coveringFile?: BugFile | undefined;
   /** Present if the user named the bug's file, and not a run. */
   readonly file?: BugFile;
 }
@@ -152,11 +156,10 @@ async function followBug(
   const bug = selectBug(saved, bugNumber);
   if (bug === undefined) return undefined;
   const rates = selectRates(allRates, bug);
-  return {
-    bug,
-    rates,
-    remembered: await readProjectBugs(findScope(saved.test.plan, system, rates)),
-  };
+  const remembered = await readProjectBugs(findScope(saved.test.plan, system, rates));
+  const coveringFile = findRemembered(remembered, addLogLines(bug, saved, remembered));
+  const followed = { ...bug, logLine: coveringFile?.logLine };
+  return { bug: followed, remembered, campaignRate: findOwnRate(rates), coveringFile };
 }
 
 /** Names the parts of a system that differ from those that a plan recorded. */

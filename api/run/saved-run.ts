@@ -306,7 +306,8 @@ export async function checkRun(
     hasNoLeader: system.traits?.hasNoLeader,
     workload,
   });
-  const results = addCauses(evaluated, execution, { plan, system });
+  const logs = readNodeLogs(join(directory.path, historyFile));
+  const results = addCauses(evaluated, execution, { plan, system, logs });
   const counterexample = findCounterexample({ history: execution.history, results });
   return counterexample === null ? results : { ...results, witness: counterexample.witness };
 }

@@ -1,8 +1,8 @@
 import { operationsOf } from '../../core/history/history.ts';
-import type { Bug } from '../../diagnosis/bugs/identity.ts';
-import { listBugs, showsBug } from '../../diagnosis/bugs/run-bugs.ts';
+import { type ShownBug, listBugs } from '../../diagnosis/bugs/run-bugs.ts';
 import type { Plan, Results } from '../../core/run/run.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
+import { type BugPattern, showsBug } from '../../diagnosis/bugs/matching.ts';
 import { createScene, getEndNs } from '../../diagnosis/scene.ts';
 import type { Clue } from '../../runner/shrink/big-cuts.ts';
 import { createExplicitPlan } from '../../runner/schedule/explicit-plan.ts';
@@ -21,7 +21,7 @@ import { type Symptom, findSymptom, hasSameSymptom } from './symptom.ts';
 
 export interface PlanSearch {
   /** The bug that a smaller run must show. */
-  readonly bug: Bug;
+  readonly bug: BugPattern;
   /** Whether it is the one that the verdict describes. Only that one has evidence to compare. */
   readonly isFirstBug: boolean;
   /** The run's verdict. Its evidence suggests what to remove first. */
@@ -79,11 +79,11 @@ export async function searchPlan(
 /** Whether a run fails as the saved one did. */
 type FailureTest = (run: SimulationResult) => boolean;
 
-/** Where the records linked no fault, a run with fewer faults may show the link, or need no fault at all. */
-function showsRelatedBug(results: Results, bug: Bug): boolean {
+/** In an identity of 0.4.0 without a link, a run with fewer faults may show the link, or need no fault at all. */
+function showsRelatedBug(results: Results, bug: BugPattern): boolean {
   const { failure, anomaly, after } = bug.identity;
-  const isAlike = ({ identity }: Bug): boolean =>
-    identity.failure === failure && identity.anomaly === anomaly;
+  const isAlike = ({ identity, formerIdentity: former = identity }: ShownBug): boolean =>
+    former.failure === failure && former.anomaly === anomaly;
   return showsBug(results, bug) || (after === 'unlinked' && listBugs(results).some(isAlike));
 }
 

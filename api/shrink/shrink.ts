@@ -77,5 +77,6 @@ async function openFailed(run: string, store: string): Promise<FailedRun> {
       `expected a simulated run for #${String(bugNumber)}, because on a real cluster only the failure in the verdict can be shrunk; leave out the number`,
     );
   }
-  return { ...saved, results, bug, bugNumber: Number(bugNumber), signature: bug.identity.failure };
+  const signature = bug.cause?.violation.signature ?? bug.identity.failure;
+  return { ...saved, results, bug, bugNumber: Number(bugNumber), signature };
 }

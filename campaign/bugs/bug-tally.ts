@@ -1,63 +1,72 @@
 // Counts the runs of each bug, and keeps the one that needs the mildest faults.
-import { findRemembered, formatScopedIdentity, isKnown } from '../../api/bugs/project-bugs.ts';
-import {
-  type Bug,
-  findIncluding,
-  formatIdentity,
-  isSameBug,
-} from '../../diagnosis/bugs/identity.ts';
-import { type Digest, listDigestBugs } from '../digest.ts';
-import { type ResultLine, countOperations } from '../result-line.ts';
+import type { BugFile } from '../../api/bugs/bug-file.ts';
+import { formatScopedPattern } from '../../api/bugs/project-bugs.ts';
+import { type FaultClass, intersectClasses } from '../../core/faults/fault-class.ts';
+import { formatIdentity } from '../../diagnosis/bugs/identity.ts';
+import { findRemembered, isCertain, isKnown } from '../../diagnosis/bugs/matching.ts';
+import { listDigestBugs } from '../digest.ts';
+import type { ResultLine } from '../result-line.ts';
+import { chooseAvoidedClasses } from './avoid-known.ts';
 import type { DigestBug } from './digest-bugs.ts';
+import { assessKnownBugs } from './known-runs.ts';
 import type { CampaignScope } from './scopes.ts';
+import {
+  type Sighting,
+  byMildness,
+  byQuality,
+  describeVariety,
+  listSightings,
+} from './sightings.ts';
 
-/** One bug in one run. */
-export interface Sighting {
-  readonly bug: DigestBug;
-  readonly bugNumber: number;
-  readonly line: ResultLine;
-  /** Present if the run belongs to a regression test, and not to the combination that its line names. */
-  readonly command?: string | undefined;
-}
-
-/** The runs of one bug in one scope. */
+/** The runs of one scope that count as one remembered bug, or that have one identity and no file. */
 export interface BugGroup {
   readonly scope: CampaignScope;
-  readonly bug: Bug;
-  /** By combination. */
-  readonly counts: ReadonlyMap<number, number>;
+  readonly file: BugFile | undefined;
+  /** The number of runs, without those of regression tests. */
+  readonly runs: number;
+  /** How many of those may have failed for another bug with the same symptom. */
+  readonly uncertainRuns: number;
+  /** By combination, the runs among those that avoided no known bug. Only they have the rate of their flags. */
+  readonly plainRuns: ReadonlyMap<number, number>;
+  /** The classes of faults that all of its failures had. Undefined in older results. */
+  readonly needs: readonly FaultClass[] | undefined;
   readonly mildest: Sighting;
   /** The directories of its saved runs, the best example first. */
   readonly saved: readonly (readonly [Sighting, string])[];
 }
 
-/** The sightings of exactly one identity. Which bug a vague one belongs to is known only at the end. */
-interface Variant extends Pick<Bug, 'identity'> {
-  readonly scope: CampaignScope;
+interface GroupState extends BugGroup {
+  runs: number;
+  uncertainRuns: number;
+  readonly plainRuns: Map<number, number>;
+  needs: readonly FaultClass[] | undefined;
   mildest: Sighting;
-  sightings: number;
-  /** The best example that was chosen for saving, which may still be in progress. */
-  chosen?: Sighting;
-  readonly saved: [Sighting, string][];
+  /** The examples that were chosen for saving, which may still be in progress. */
+  readonly chosen: Sighting[];
+  readonly saved: (readonly [Sighting, string])[];
 }
 
-/** The number of a combination's runs that have exactly these variants. */
-interface RunCount {
-  readonly combination: number;
-  readonly variants: readonly Variant[];
-  runs: number;
-}
+/** An approximate bug may be several, so this many runs that differ are saved. Each costs a further simulation. */
+const maxVarieties = 3;
 
 export class BugTally {
   readonly scopes: readonly CampaignScope[];
+  /** By combination, the runs that avoided no known bug. */
+  readonly plainRuns = new Map<number, number>();
   /** By combination, the failed runs that show only known bugs. */
   readonly knownRuns = new Map<number, number>();
-  /** The causes of the doubts in those runs. A known bug must not hide what might be another. */
+  /** By combination, the unknown runs that have only known doubts. */
+  readonly knownDoubtRuns = new Map<number, number>();
+  /** The signatures of the known doubts that runs had, and those of all other doubts beside them or beside a known bug. */
+  readonly knownDoubts = new Set<string>();
   readonly doubts = new Set<string>();
+  /** The runs in `knownRuns` that also have a doubt. A known bug must not hide what might be another. */
   doubtfulRuns = 0;
+  /** The runs that were put down to a known bug without certainty. */
+  uncertainRuns = 0;
   readonly #scopeOf = new Map<number, CampaignScope>();
-  readonly #variants = new Map<string, Variant>();
-  readonly #runCounts = new Map<string, RunCount>();
+  readonly #groups = new Map<string, GroupState>();
+  readonly #seen = new Set<string>();
 
   constructor(scopes: readonly CampaignScope[]) {
     this.scopes = scopes;
@@ -67,17 +76,24 @@ export class BugTally {
 
   add(line: ResultLine): void {
     const { combination } = line;
-    const variants = this.#addSightings(line, undefined);
-    if (variants.length === 0) return;
-    const key = [combination, ...variants.map(({ identity }) => formatIdentity(identity))].join();
-    const count = this.#runCounts.get(key) ?? { combination, variants, runs: 0 };
-    count.runs++;
-    this.#runCounts.set(key, count);
-    if (!this.hasOnlyKnownBugs(line)) return;
-    this.knownRuns.set(combination, (this.knownRuns.get(combination) ?? 0) + 1);
-    const doubts = line.otherFindings?.filter(({ status }) => status === 'doubt') ?? [];
-    for (const { kind } of doubts) this.doubts.add(kind);
+    const isPlain = this.#isPlain(line);
+    if (isPlain) increment(this.plainRuns, combination);
+    let isUncertain = false;
+    for (const [group, { bug }] of this.#addSightings(line, undefined)) {
+      group.runs++;
+      if (isPlain) increment(group.plainRuns, combination);
+      if (isCertain(group.file ?? bug, bug)) continue;
+      group.uncertainRuns++;
+      isUncertain ||= group.file?.status === 'known';
+    }
+    const { kind, knownDoubts, doubts } = assessKnownBugs(line, this.#getScope(line).remembered);
+    for (const each of knownDoubts) this.knownDoubts.add(each);
+    if (kind === 'known-bugs' || knownDoubts.length > 0)
+      for (const each of doubts) this.doubts.add(each);
+    if (kind === 'other') return;
+    increment(kind === 'known-bugs' ? this.knownRuns : this.knownDoubtRuns, combination);
     if (doubts.length > 0) this.doubtfulRuns++;
+    if (isUncertain) this.uncertainRuns++;
   }
 
   /** Adds a failed run of a regression test. Its line names any combination of its scope. */
@@ -87,109 +103,92 @@ export class BugTally {
   }
 
   markSaved(line: ResultLine, path: string, command?: string): void {
-    for (const sighting of listSightings(line, command))
-      this.#findVariant(sighting)?.saved.push([sighting, path]);
+    for (const [group, sighting] of this.#findGroups(listSightings(line, command)))
+      group.saved.push([sighting, path]);
   }
 
   hasOnlyKnownBugs(line: ResultLine): boolean {
-    const bugs = listDigestBugs(line);
-    return bugs.length > 0 && bugs.every((bug) => this.isKnown(line, bug));
+    return assessKnownBugs(line, this.#getScope(line).remembered).kind === 'known-bugs';
   }
 
-  isKnown(line: ResultLine, bug: Bug): boolean {
+  isKnown(line: ResultLine, bug: DigestBug): boolean {
     return isKnown(this.#getScope(line).remembered, bug);
   }
 
   /** Whether the campaign has counted each bug of a run before, in any scope. */
-  hasSeenAll(digest: Digest): boolean {
-    const seen = [...this.#variants.values()];
-    return listDigestBugs(digest).every((bug) => findIncluding(seen, bug) !== undefined);
+  hasSeenAll(line: ResultLine): boolean {
+    return listDigestBugs(line).every((bug) => this.#seen.has(this.#formatSeen(line, bug)));
   }
 
   /**
-   * Whether a counted run is among the first `each` of one of its bugs, or a better example than those
-   * chosen so far. The caller is expected to save it then.
+   * Whether a counted run is among the first `each` of one of its bugs, a better example than those chosen
+   * so far, or a new variety of an approximate bug. The caller is expected to save it then.
    */
   chooseExample(line: ResultLine, each: number): boolean {
     let isChosen = false;
-    for (const sighting of listSightings(line, undefined)) {
-      const variant = this.#findVariant(sighting);
-      if (variant === undefined || this.#hasPreciseRuns(variant)) continue;
-      const rivals = [variant.chosen ?? [], variant.saved.map(([saved]) => saved)].flat();
+    for (const [group, sighting] of this.#findGroups(listSightings(line, undefined))) {
+      const rivals = [...group.chosen, ...group.saved.map(([saved]) => saved)];
+      const varieties = new Set(rivals.map(describeVariety));
+      const isNewVariety =
+        !isCertain(group.file ?? sighting.bug, sighting.bug) &&
+        varieties.size < maxVarieties &&
+        !varieties.has(describeVariety(sighting));
       const isBetter = rivals.every((rival) => byQuality(sighting, rival) < 0);
-      if (isBetter) variant.chosen = sighting;
-      isChosen ||= isBetter || variant.sightings <= each;
+      if (!isBetter && !isNewVariety && group.runs > each) continue;
+      group.chosen.push(sighting);
+      isChosen = true;
     }
     return isChosen;
   }
 
   /** Lists the bugs, the mildest first. */
   listGroups(): BugGroup[] {
-    const owners = new Map(
-      [...this.#variants.values()].map((each) => [each, this.#findOwner(each)]),
-    );
-    const groups = Map.groupBy(owners, ([{ scope }, bug]) => formatScopedIdentity(scope, bug));
-    return [...groups.values()]
-      .map((members) => this.#createGroup(members))
+    return [...this.#groups.values()]
+      .map((group) => ({
+        ...group,
+        saved: group.saved.toSorted(([one], [other]) => byMildness(one, other)),
+      }))
       .sort((one, other) => byMildness(one.mildest, other.mildest));
   }
 
-  #createGroup(members: readonly (readonly [Variant, Bug])[]): BugGroup {
-    const [[{ scope }, bug]] = members as [readonly [Variant, Bug]];
-    const variants = members.map(([variant]) => variant);
-    const counts = new Map<number, number>();
-    for (const { combination, variants: own, runs } of this.#runCounts.values()) {
-      if (own.some((each) => variants.includes(each)))
-        counts.set(combination, (counts.get(combination) ?? 0) + runs);
+  #addSightings(line: ResultLine, command: string | undefined): Map<GroupState, Sighting> {
+    const sightings = listSightings(line, command);
+    for (const sighting of sightings) {
+      const { key, scope, file } = this.#classify(sighting);
+      const { faultClasses } = sighting.bug;
+      const group = this.#groups.get(key) ?? createGroup(scope, file, sighting);
+      if (byMildness(sighting, group.mildest) < 0) group.mildest = sighting;
+      if (group.needs && faultClasses) group.needs = intersectClasses(group.needs, faultClasses);
+      this.#groups.set(key, group);
+      this.#seen.add(this.#formatSeen(line, sighting.bug));
     }
-    // Remembering a vague example would not make the whole bug known.
-    const byPrecision = (one: Sighting, other: Sighting): number =>
-      Number(isSameBug(other.bug, bug)) - Number(isSameBug(one.bug, bug)) || byMildness(one, other);
-    const [mildest] = variants.map((each) => each.mildest).sort(byPrecision) as [Sighting];
-    const saved = variants
-      .flatMap((each) => each.saved)
-      .sort(([one], [other]) => byPrecision(one, other));
-    return { scope, bug, counts, mildest, saved };
+    return this.#findGroups(sightings);
   }
 
-  /** Returns the remembered bug that includes a variant, or else the most precise one that was seen. */
-  #findOwner(variant: Variant): Bug {
-    const { scope, mildest } = variant;
-    const seen = [...this.#variants.values()]
-      .filter((each) => each.scope === scope)
-      .map((each) => each.mildest)
-      .sort(byMildness)
-      .map(({ bug }) => bug);
-    return (
-      findRemembered(scope.remembered, mildest.bug) ?? findIncluding(seen, variant) ?? mildest.bug
-    );
+  /** A run counts once for a group, with its earliest sighting. */
+  #findGroups(sightings: readonly Sighting[]): Map<GroupState, Sighting> {
+    const found = new Map<GroupState, Sighting>();
+    for (const sighting of sightings) {
+      const group = this.#groups.get(this.#classify(sighting).key);
+      if (group !== undefined && !found.has(group)) found.set(group, sighting);
+    }
+    return found;
   }
 
-  #hasPreciseRuns(variant: Variant): boolean {
-    const owner = this.#variants.get(formatScopedIdentity(variant.scope, this.#findOwner(variant)));
-    return owner !== undefined && owner !== variant;
-  }
-
-  #findVariant({ line, bug }: Sighting): Variant | undefined {
-    return this.#variants.get(formatScopedIdentity(this.#getScope(line), bug));
-  }
-
-  #addSightings(line: ResultLine, command: string | undefined): Variant[] {
+  #classify({ line, bug }: Sighting): Pick<BugGroup, 'scope' | 'file'> & { readonly key: string } {
     const scope = this.#getScope(line);
-    return listSightings(line, command).map((sighting) => {
-      const { identity } = sighting.bug;
-      const variant = this.#findVariant(sighting) ?? {
-        identity,
-        scope,
-        mildest: sighting,
-        sightings: 0,
-        saved: [],
-      };
-      variant.sightings++;
-      if (byMildness(sighting, variant.mildest) < 0) variant.mildest = sighting;
-      this.#variants.set(formatScopedIdentity(scope, sighting.bug), variant);
-      return variant;
-    });
+    const file = findRemembered(scope.remembered, bug);
+    return { scope, file, key: `${file?.path ?? ''} ${formatScopedPattern(scope, file ?? bug)}` };
+  }
+
+  /** A new failure with the symptom of a known bug has not been seen before. */
+  #formatSeen(line: ResultLine, bug: DigestBug): string {
+    return `${this.isKnown(line, bug)} ${formatIdentity(bug.identity)}`;
+  }
+
+  #isPlain(line: ResultLine): boolean {
+    const own = this.#getScope(line).combinations.find(({ index }) => index === line.combination);
+    return chooseAvoidedClasses(own?.planner.combination.knownNeeds ?? [], line.seed).length === 0;
   }
 
   #getScope({ combination }: ResultLine): CampaignScope {
@@ -199,33 +198,20 @@ export class BugTally {
   }
 }
 
-export function countRunsOf({ counts }: BugGroup): number {
-  return [...counts.values()].reduce((sum, each) => sum + each, 0);
+function createGroup(scope: CampaignScope, file: BugFile | undefined, first: Sighting): GroupState {
+  return {
+    scope,
+    file,
+    runs: 0,
+    uncertainRuns: 0,
+    plainRuns: new Map(),
+    needs: first.bug.faultClasses,
+    mildest: first,
+    chosen: [],
+    saved: [],
+  };
 }
 
-function listSightings(line: ResultLine, command: string | undefined): Sighting[] {
-  return listDigestBugs(line).map((bug, at) => ({ bug, bugNumber: at + 1, line, command }));
-}
-
-/**
- * Compares what makes one example worth more than another: fewer kinds of faults, and then being the
- * earliest bug of its run, with which the story begins.
- */
-function byQuality(one: Sighting, other: Sighting): number {
-  const countKinds = ({ bug }: Sighting): number =>
-    new Set(bug.faults?.map((fault) => fault.split(':')[0])).size;
-  const isLater = ({ bugNumber }: Sighting): number => Number(bugNumber > 1);
-  return countKinds(one) - countKinds(other) || isLater(one) - isLater(other);
-}
-
-/** A total order, so that the result does not depend on which run finished first. */
-function byMildness(one: Sighting, other: Sighting): number {
-  const getSize = ({ line }: Sighting): number => line.toViolation ?? countOperations(line);
-  return (
-    byQuality(one, other) ||
-    getSize(one) - getSize(other) ||
-    one.line.combination - other.line.combination ||
-    one.line.seed - other.line.seed ||
-    one.bugNumber - other.bugNumber
-  );
+function increment(counts: Map<number, number>, combination: number): void {
+  counts.set(combination, (counts.get(combination) ?? 0) + 1);
 }

@@ -62,17 +62,102 @@ it('failures of one checker are as many bugs as they have causes, also within on
   expect(read(summary.path, 'summary.html')).toContain('lost &#60;log&#62;');
 });
 
-it('a vague failure counts for the precise bug, whichever comes first', async () => {
-  for (const digests of [
-    [failed(vague), failed(stale)],
-    [failed(stale), failed(vague)],
-  ]) {
-    const summary = await summarize(digests);
-    expect(listBugs(summary)).toEqual(['new stale 2']);
-    expect(summary.bugs?.[0]?.example?.seed).toBe(
-      digests.findIndex((each) => each.bugs[0] === stale) + 1,
+const wrongAfter = (...faultClasses: string[]) => ({
+  identity: { failure: 'wrong result' },
+  title: `wrong after ${faultClasses.join()}`,
+  isApproximate: true,
+  faultClasses,
+});
+
+it('all approximate wrong results are one entry, which needs what all of them had', async () => {
+  const both = wrongAfter('restart', 'cut-or-pause');
+  const summary = await summarize([failed(both), failed(wrongAfter('restart', 'lost-writes'))]);
+  expect(summary.bugs).toMatchObject([
+    { count: 2, isApproximate: true, faultClasses: ['restart'] },
+  ]);
+  expect(read(summary.path, 'summary.md')).toContain('may be several bugs');
+});
+
+describe('a known approximate bug', () => {
+  const rememberWrong = (fields: object, name = 'wrong') =>
+    remember(stale, { schema: 2, identity: wrongAfter().identity, title: name, ...fields }, name);
+
+  it('covers only runs that had what it needs, and the headline says what that cannot show', async () => {
+    rememberWrong({ needs: ['restart'] });
+    const covered = [failed(wrongAfter('restart')), failed(wrongAfter('restart', 'lost-writes'))];
+    expect(await summarize([...covered, ...repeat(8, passed)])).toMatchObject({
+      valid: 'valid',
+      reason: expect.stringMatching(/2 failed runs .* another bug could be among them/u) as string,
+    });
+    const summary = await summarize([...covered, failed(wrongAfter('cut-or-pause'))]);
+    expect(listBugs(summary)).toEqual(['new wrong after cut-or-pause 1', 'known wrong 2']);
+  });
+
+  it('with a log line covers only runs with that line, and needs no warning', async () => {
+    rememberWrong({ logLine: 'second vote', needs: ['restart'] });
+    const logged = failed({ ...wrongAfter(), logLines: ['second vote'] });
+    expect((await summarize([logged, passed])).reason).toBe(
+      'no new bug in 2 runs of 1 combination; also 1 known bug',
     );
-  }
+    expect((await summarize([logged, failed(wrongAfter('restart'))])).valid).toBe('invalid');
+  });
+
+  it('does not hide the return of a fixed bug that has its log line', async () => {
+    rememberWrong({ needs: [] });
+    rememberWrong({ status: 'fixed', logLine: 'second vote' }, 'vote');
+    const summary = await summarize([failed({ ...wrongAfter(), logLines: ['second vote'] })]);
+    expect(listBugs(summary)).toEqual(['returned vote 1', 'known wrong 0']);
+  });
+
+  it('of 0.4.0 covers only the identity that it had then', async () => {
+    remember(stale);
+    const failAs = ({ identity }: typeof stale) =>
+      failed({ ...wrongAfter(), formerIdentity: identity });
+    expect((await summarize([failAs(vague), passed])).reason).toContain('could be among them');
+    expect((await summarize([failAs(lost), passed])).valid).toBe('invalid');
+  });
+});
+
+describe('a doubt', () => {
+  const doubt = { identity: { failure: 'aborted', judgment: 'doubt' }, title: 'doubt' };
+  const doubted = {
+    ...passed,
+    outcome: 'unknown',
+    gap: 'incomplete-run',
+    kind: 'aborted',
+    doubts: [doubt],
+  };
+  const rememberDoubt = () => remember(stale, { schema: 2, ...doubt });
+
+  it('leaves a campaign unknown until it is remembered', async () => {
+    expect(await summarize([doubted])).toMatchObject({
+      valid: 'unknown',
+      bugs: [],
+      doubts: [doubt],
+    });
+    rememberDoubt();
+    expect(await summarize([doubted])).toMatchObject({ valid: 'valid', bugs: [{ count: 1 }] });
+    expect(read('junit.xml')).not.toContain('<failure');
+  });
+
+  it('that is known hides neither another doubt nor a violation in the same place', async () => {
+    rememberDoubt();
+    const otherFindings = [{ status: 'doubt', kind: 'unread keys', reason: 'r' }];
+    expect((await summarize([{ ...doubted, otherFindings }])).reason).toContain('unread keys');
+    const crash = { identity: { failure: 'aborted' }, title: 'crash' };
+    expect((await summarize([failed(crash)])).valid).toBe('invalid');
+  });
+});
+
+it('a crash without a stack is unknown if it may be a known one, and new otherwise', async () => {
+  remember(stale, { schema: 2, identity: { failure: 'a bus error in load' } });
+  const crash = (unreadSignal: string) =>
+    failed({ identity: { failure: 'exit' }, title: 'exit', unreadSignal });
+  expect(await summarize([crash('a bus error'), passed])).toMatchObject({
+    valid: 'unknown',
+    reason: expect.stringContaining('install GDB') as string,
+  });
+  expect((await summarize([crash('a trap'), passed])).valid).toBe('invalid');
 });
 
 it('the example of a bug is the run with the fewest kinds of faults', async () => {
@@ -144,7 +229,7 @@ describe('a known bug', () => {
   it('has disappeared only if chance does not explain its absence', async () => {
     remember(stale);
     expect(listBugs(await summarize(repeat(10, passed)))).toEqual(['known stale 0']);
-    expect(listBugs(await summarize(repeat(60, passed)))).toEqual(['gone stale 0']);
+    expect(listBugs(await summarize(repeat(80, passed)))).toEqual(['gone stale 0']);
   });
 });
 
@@ -187,10 +272,39 @@ describe('a bug file', () => {
     expect((await summarize([failed(stale)])).valid).toBe('valid');
   });
 
+  it('is applied in a subdirectory, and any that is not applied is listed', async () => {
+    remember(stale, {}, 'open/stale');
+    remember(stale, {}, 'twin');
+    remember(lost, { system: 'paxos' }, 'of-paxos');
+    remember(lost, { settings: { reads: 'local' } }, 'local');
+    write('dtest-bugs/lost.json.bak', '{}');
+    const summary = await summarize([failed(stale), passed]);
+    expect(summary).toMatchObject({
+      valid: 'valid',
+      bugs: [{ file: 'dtest-bugs/open/stale.json' }],
+    });
+    expect(summary.reason).toContain('4 files in dtest-bugs/ not tested');
+    for (const name of ['twin.json', 'of-paxos.json', 'local.json', 'lost.json.bak'])
+      expect(summary.problems.join()).toContain(`dtest-bugs/${name}`);
+  });
+
+  it.each(['./renamed.system.ts', 'retired'])(
+    'of the missing system %s prevents a pass',
+    async (system) => {
+      remember(stale, { system });
+      expect(await summarize([passed])).toMatchObject({
+        valid: 'unknown',
+        reason: expect.stringMatching(/stale read\.json .* field "system"/u) as string,
+      });
+    },
+  );
+
   const plan = { workload: 'register', failures: 1, times: 2 };
   it.each([
     [{ status: 'closed' }, '"known" or "fixed"'],
-    [{ schema: 2 }, 'newer dtest'],
+    [{ schema: 3 }, 'newer dtest'],
+    [{ needs: ['reboot'] }, 'reboot'],
+    [{ logLine: ' ' }, 'log line'],
     [{ notes: '' }, 'notes'],
     [{ identity: { failure, node: 'n1' } }, 'node'],
     [{ plan: { ...plan, flags, failures: 3 } }, 'no more failures than times'],

@@ -3,15 +3,19 @@
 // edit of the program gives it another run.
 import type { BugFile } from '../../api/bugs/bug-file.ts';
 import { defaultBudgets } from '../../api/bugs/options.ts';
-import { findRemembered, formatScopedIdentity } from '../../api/bugs/project-bugs.ts';
+import { formatScopedPattern } from '../../api/bugs/project-bugs.ts';
 import { getPlanWorld, isSimulated } from '../../api/bugs/seed-plan.ts';
-import { countPassesNeeded, countPassesToConfirm } from '../../runner/verdict/rates.ts';
+import {
+  countPassesNeeded,
+  countPassesToConfirm,
+  estimateRate,
+} from '../../runner/verdict/rates.ts';
 import type { ResultLine } from '../result-line.ts';
 import type { Shard } from '../shard.ts';
 import type { CampaignScope, ScopedCombination } from './scopes.ts';
 
 export interface RegressionTest {
-  /** See `formatScopedIdentity`. */
+  /** See `formatScopedPattern`. */
   readonly key: string;
   readonly file: BugFile;
   readonly scope: CampaignScope;
@@ -27,6 +31,8 @@ export interface RegressionLine {
   readonly passes: number;
   /** If too few runs have passed, the most common reason why the others did not count. */
   readonly whyInconclusive?: string | undefined;
+  /** The runs that failed in a way that fits both this bug and a known one. Absent if there were none. */
+  readonly ambiguousRuns?: number;
   /** The run that ended the test early, with a bug or without a verdict. */
   readonly suspect?: {
     readonly line: ResultLine;
@@ -45,9 +51,8 @@ export function listRegressionTests(
       const combination = scope.combinations.find(
         ({ plan }) => getPlanWorld(plan) === getPlanWorld(file.plan),
       );
-      const isTested = file.status === 'fixed' && findRemembered(scope.remembered, file) === file;
-      if (!isTested || combination === undefined) return [];
-      const key = formatScopedIdentity(scope, file);
+      if (file.status !== 'fixed' || combination === undefined) return [];
+      const key = formatScopedPattern(scope, file);
       return { key, file, scope, combination, needed: countNeededPasses(file) };
     }),
   );
@@ -59,5 +64,5 @@ function countNeededPasses({ plan }: BugFile): number {
   const { simulated, real } = defaultBudgets.replay;
   return isSimulated(plan)
     ? Math.min(countPassesToConfirm(plan), Number(simulated))
-    : Math.min(countPassesNeeded(plan), Number(real));
+    : Math.min(countPassesNeeded(estimateRate(plan)), Number(real));
 }

@@ -1,4 +1,6 @@
-import { isKnown } from '../../api/bugs/project-bugs.ts';
+import { createBudget } from '../../api/budget.ts';
+import { watchLogLines } from '../../api/bugs/project-bugs.ts';
+import { runUntilPassed } from '../../api/bugs/run-until-passed.ts';
 import { type SeedPlanner, createSeedPlanner, withSettings } from '../../api/bugs/seed-plan.ts';
 import { formatRunCommand } from '../../api/plan/command-line.ts';
 import { loadParts } from '../../api/registry/parts.ts';
@@ -6,22 +8,31 @@ import { assertValuesTrusted, queueOrigin } from '../../api/saved-data/trust.ts'
 import { UsageError } from '../../core/failure.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import type { Plan } from '../../core/run/run.ts';
-import { describeHidingBug, findHidingBug } from '../../diagnosis/bugs/run-bugs.ts';
+import {
+  type Attempt,
+  type AttemptOutcome,
+  describeHiding,
+  judgeAttempt,
+} from '../../diagnosis/bugs/attempts.ts';
+import { isKnown } from '../../diagnosis/bugs/matching.ts';
 import { findCommonestReason } from '../../diagnosis/failure-kind.ts';
-import { type Digest, listDigestBugs } from '../digest.ts';
+import { type Digest, listDigestBugsAndDoubts } from '../digest.ts';
 import type { RunPool } from '../simulator-pool.ts';
 import type { Confirmation } from '../thread.ts';
+import { listDoubtKinds } from './known-runs.ts';
 import type { RegressionLine, RegressionTest } from './regressions.ts';
 
 export interface RegressionContext {
   readonly pool: RunPool;
+  /** How many runs the pool executes at once. */
+  readonly workers: number;
   /** The campaign's first seed. A nightly campaign with new seeds thus gets new ones here too. */
   readonly firstSeed: number;
   /** Where to save a run with a finding. Absent with `--save 0`. */
   readonly store: string | undefined;
   readonly trustValues: boolean;
   readonly signal: AbortSignal;
-  readonly onPass: (passes: number) => void;
+  readonly onProgress: (passes: number) => void;
 }
 
 /** Some runs are inconclusive. If nearly all do, the plan no longer suits the system. */
@@ -32,43 +43,50 @@ export async function runRegressionTest(
   test: RegressionTest,
   context: RegressionContext,
 ): Promise<RegressionLine | undefined> {
-  const { key, needed, file } = test;
-  const { pool, signal } = context;
+  const { key, needed, file, scope } = test;
+  const { pool, workers, signal, onProgress } = context;
   const planFor = await createPlanner(test, context);
   const base = rngOf(context.firstSeed, 'regression').int(0, 2 ** 31);
-  let passes = 0;
-  let started = 0;
-  const inconclusive: string[] = [];
-  let suspect: Promise<RegressionLine['suspect']> | undefined;
-  const hasWork = (): boolean =>
-    suspect === undefined &&
-    passes < needed &&
-    started < maxRunsPerPass * needed &&
-    !signal.aborted;
-  function* listJobs(count: number): Generator<{ readonly plan: Plan }> {
-    // If the fix was simply reverted, the remembered seed fails at once.
-    for (let job = 0; job < count && hasWork(); job++)
-      yield { plan: planFor(started++ === 0 ? (file.plan.seed ?? base) : base + started) };
-  }
-  while (hasWork()) {
-    await pool.simulateAll(listJobs(needed - passes), {
+  let kept: Promise<RegressionLine['suspect']> | undefined;
+  let searchedRuns = 0;
+  let ambiguousRuns = 0;
+  const attempt = async (plan: Plan): Promise<AttemptOutcome | undefined> => {
+    let outcome: AttemptOutcome | undefined;
+    await pool.simulateAll([{ plan }], {
       signal,
-      onResult({ plan }, digest) {
-        const whyInconclusive = explainInconclusive(digest, test);
-        if (isSuspect(digest, test))
-          suspect ??= keepSuspect(test, { plan, digest, searchedRuns: passes }, context);
-        else if (whyInconclusive === undefined) context.onPass(++passes);
-        else inconclusive.push(whyInconclusive);
-        return suspect;
+      onResult(_, digest) {
+        const run = toAttempt(digest);
+        outcome = judgeAttempt(run, { bug: file, remembered: scope.remembered });
+        const [known] = run.bugs.every((bug) => isKnown(scope.remembered, bug)) ? run.bugs : [];
+        // A campaign puts such a failure down to the known bug, and so must its test.
+        if (outcome.kind === 'recurred' && known !== undefined && !run.hasGap) {
+          outcome = describeHiding(known);
+          ambiguousRuns++;
+        }
+        if (outcome.kind === 'passed') searchedRuns++;
+        else if (outcome.kind !== 'inconclusive')
+          kept ??= keepSuspect(test, { plan, digest, searchedRuns }, context);
       },
     });
-  }
-  const found = await suspect;
-  if (found !== undefined) return { key, passes, suspect: found };
-  if (passes >= needed) return { key, passes };
+    return outcome;
+  };
+  const { passes, inconclusive } = await runUntilPassed({
+    // If the fix was simply reverted, the remembered seed fails at once.
+    planTurn: (turn) =>
+      watchLogLines(planFor(turn === 1 ? (file.plan.seed ?? base) : base + turn), scope.remembered),
+    attempt,
+    workers,
+    needed,
+    budget: createBudget(String(maxRunsPerPass * needed), signal),
+    onProgress,
+  });
+  const line = { key, passes, ...(ambiguousRuns > 0 && { ambiguousRuns }) };
+  const suspect = await kept;
+  if (suspect !== undefined) return { ...line, suspect };
+  if (passes >= needed) return line;
   return signal.aborted
     ? undefined
-    : { key, passes, whyInconclusive: findCommonestReason(inconclusive) };
+    : { ...line, whyInconclusive: findCommonestReason(inconclusive) };
 }
 
 async function createPlanner(
@@ -93,21 +111,18 @@ async function createPlanner(
   }
 }
 
-/** Whether a run has a bug that is not known, or might have had one. */
-function isSuspect(digest: Digest, { scope }: RegressionTest): boolean {
-  return (
-    digest.gap !== undefined ||
-    listDigestBugs(digest).some((bug) => !isKnown(scope.remembered, bug)) ||
-    digest.otherFindings?.some(({ status }) => status === 'doubt') === true
+function toAttempt(digest: Digest): Attempt {
+  const { outcome, gap, doubts = [] } = digest;
+  const hasOtherDoubt = listDoubtKinds(digest).some((kind) =>
+    doubts.every(({ identity }) => identity.failure !== kind),
   );
-}
-
-/** Says why a run is no evidence that the bug is still fixed, or returns undefined if it is. */
-function explainInconclusive(digest: Digest, { file }: RegressionTest): string | undefined {
-  if (digest.outcome === 'unknown') return digest.reason ?? 'a run had no verdict';
-  const isComplete = digest.isCheckedInFull === true;
-  const hiding = findHidingBug(file, { bugs: listDigestBugs(digest), isComplete });
-  return hiding && describeHidingBug(hiding);
+  return {
+    valid: outcome === 'crashed' ? 'invalid' : outcome,
+    reason: digest.reason ?? 'a run had no verdict',
+    bugs: listDigestBugsAndDoubts(digest),
+    isComplete: digest.isCheckedInFull === true,
+    hasGap: hasOtherDoubt || (gap !== undefined && gap !== 'incomplete-run'),
+  };
 }
 
 /** A pool of clusters keeps a run only if it is asked to before `onResult` returns. */

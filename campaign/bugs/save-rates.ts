@@ -1,16 +1,19 @@
 import { type BugRates, writeRates } from '../../api/bugs/campaign-rates.ts';
 import { detectKind } from '../../results/kinds.ts';
-import type { Tally } from '../tally.ts';
-import { type BugTally, countRunsOf } from './bug-tally.ts';
+import type { BugTally } from './bug-tally.ts';
 import { listRates } from './summarize-bugs.ts';
 
 /** Writes into each saved run how often the campaign saw its bugs. Resolves with the write errors. */
-export async function saveRates(bugs: BugTally, tally: Tally): Promise<readonly string[]> {
+export async function saveRates(bugs: BugTally): Promise<readonly string[]> {
   const byRun = new Map<string, BugRates[]>();
-  for (const group of bugs.listGroups().filter((each) => countRunsOf(each) > 0)) {
-    const campaigns = listRates(group.scope, group, tally);
-    for (const [{ bug }, path] of group.saved)
-      byRun.set(path, [...(byRun.get(path) ?? []), { identity: bug.identity, campaigns }]);
+  for (const group of bugs.listGroups().filter(({ runs }) => runs > 0)) {
+    const { scope, needs } = group;
+    const campaigns = listRates(scope, group, bugs);
+    for (const [{ bug, line }, path] of group.saved) {
+      const ownAt = scope.combinations.findIndex(({ index }) => index === line.combination);
+      const rates = { identity: bug.identity, campaigns, ownAt, ...(needs && { needs }) };
+      byRun.set(path, [...(byRun.get(path) ?? []), rates]);
+    }
   }
   const problems: string[] = [];
   for (const [path, rates] of byRun) {

@@ -1,18 +1,24 @@
+import {
+  type BugDirectory,
+  getBugDirectory,
+  readBugDirectory,
+} from '../../api/bugs/bug-directory.ts';
 import type { BugFile } from '../../api/bugs/bug-file.ts';
 import {
   type BugScope,
   formatScope,
-  hasSettingsOf,
-  readSystemBugs,
+  listLogLines,
+  selectBugs,
 } from '../../api/bugs/project-bugs.ts';
 import { type SeedPlan, listChangedSettings, toPlanFlags } from '../../api/bugs/seed-plan.ts';
-import type { Planner } from '../combinations.ts';
+import { type Planner, extendPlanner } from '../combinations.ts';
+import { listKnownNeeds } from './avoid-known.ts';
 
 /** The combinations of a campaign that have one system and the same settings, and what their project remembers. */
 export interface CampaignScope extends BugScope {
   readonly remembered: readonly BugFile[];
-  /** The fixed bugs of the system whose settings no scope of the campaign has. Only its first scope lists them. */
-  readonly fixedElsewhere: readonly BugFile[];
+  /** By path, the directory of the system's bugs, and that of the working directory, from which a system file may have moved. */
+  readonly directories: ReadonlyMap<string, BugDirectory>;
   readonly combinations: readonly ScopedCombination[];
 }
 
@@ -40,22 +46,37 @@ export function loadScopes(planners: readonly Planner[]): Promise<readonly Campa
   return Promise.all(
     [...groups.values()].map(async (group) => {
       const [{ scope }] = group as [(typeof group)[number]];
-      const files = await readSystemBugs(scope.system);
-      const ofSystem = combinations
-        .map((each) => each.scope)
-        .filter((each) => identifySystem(each) === identifySystem(scope));
-      const isElsewhere = (file: BugFile): boolean =>
-        file.status === 'fixed' && !ofSystem.some((each) => hasSettingsOf(file, each));
-      return {
-        ...scope,
-        remembered: files.filter((file) => hasSettingsOf(file, scope)),
-        fixedElsewhere: ofSystem[0] === scope ? files.filter(isElsewhere) : [],
-        combinations: group,
-      };
+      const own = getBugDirectory(scope.system);
+      const directories = new Map<string, BugDirectory>();
+      for (const path of new Set([own, getBugDirectory({})]))
+        directories.set(path, await readBugDirectory(path));
+      const remembered = selectBugs(directories.get(own)?.files ?? [], scope);
+      return { ...scope, remembered, directories, combinations: group };
     }),
   );
 }
 
-function identifySystem({ system }: BugScope): string {
-  return formatScope({ system, settings: {} });
+/**
+ * Records in each combination of a new campaign what its runs must know of the project's bugs. Shards,
+ * queue workers and a resumed campaign then derive the same run from a seed without reading those files.
+ */
+export async function applyKnownBugs(planners: readonly Planner[]): Promise<readonly Planner[]> {
+  const applied = [...planners];
+  for (const { remembered, combinations } of await loadScopes(planners)) {
+    const knownNeeds = listKnownNeeds(remembered);
+    const watchedLines = listLogLines(remembered);
+    for (const { index, planner } of combinations) {
+      const { nemesis, nemesisFile, nemesisSchedule } = planner.planFor(0);
+      // A schedule is the user's own list of faults, and a run without one of them would not follow it.
+      const canAvoid =
+        knownNeeds.length > 0 &&
+        nemesis.length > 0 &&
+        (nemesisFile ?? nemesisSchedule) === undefined;
+      applied[index] = extendPlanner(planner, {
+        ...(canAvoid && { knownNeeds }),
+        ...(watchedLines.length > 0 && { watchedLines }),
+      });
+    }
+  }
+  return applied;
 }

@@ -1,9 +1,11 @@
 // Compares the bugs that a campaign has seen with those that its project remembers.
 import type { BugFile } from '../../api/bugs/bug-file.ts';
 import type { MeasuredPlan } from '../../api/bugs/measured-plan.ts';
-import { findRemembered, formatScopedIdentity } from '../../api/bugs/project-bugs.ts';
+import { formatScopedPattern } from '../../api/bugs/project-bugs.ts';
+import { formatConfirmCommand } from '../../api/bugs/replay-arguments.ts';
 import { isSamePlan } from '../../api/bugs/seed-plan.ts';
-import type { Bug } from '../../diagnosis/bugs/identity.ts';
+import { isDoubt } from '../../diagnosis/bugs/identity.ts';
+import { explainUndecided } from '../../diagnosis/bugs/matching.ts';
 import {
   type BugExample,
   type BugStatus,
@@ -11,8 +13,10 @@ import {
   type RegressionSummary,
   bugStatuses,
 } from '../../reports/campaign/bug-summary.ts';
+import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
 import {
-  computePValue,
+  computeMissChance,
+  countFailuresForRise,
   hasRisen,
   significance,
   sumRecurrences,
@@ -20,9 +24,12 @@ import {
 import { listDigestBugs } from '../digest.ts';
 import type { ResultLine } from '../result-line.ts';
 import { type Tally, totalRuns } from '../tally.ts';
-import { type BugGroup, type BugTally, countRunsOf } from './bug-tally.ts';
+import type { BugGroup, BugTally } from './bug-tally.ts';
+import { assessKnownBugs } from './known-runs.ts';
 import type { RegressionLine, RegressionTest } from './regressions.ts';
 import type { CampaignScope } from './scopes.ts';
+import { type Sighting, describeVariety } from './sightings.ts';
+import { type Unapplied, listUnappliedFiles } from './unapplied-files.ts';
 
 export interface BugInput {
   readonly bugs: BugTally;
@@ -32,90 +39,125 @@ export interface BugInput {
   readonly regressions: ReadonlyMap<string, RegressionLine>;
 }
 
+type CommandOf = (line: ResultLine) => string;
+
 /** Lists the bugs by status, and within a status the mildest first. */
 export function summarizeBugs(
   input: BugInput,
-  commandOf: (line: ResultLine) => string,
-): readonly BugSummary[] {
-  const { bugs } = input;
-  const groups = bugs.listGroups();
-  const seen = groups.map((group) => ({
-    ...summarizeBug(group.scope, group.bug, group, input),
-    ...describeExample(group, commandOf),
-  }));
-  const unseen = bugs.scopes.flatMap((scope) =>
+  commandOf: CommandOf,
+): Required<Pick<CampaignSummary, 'bugs'>> & Pick<CampaignSummary, 'doubts' | 'unappliedFiles'> {
+  const { scopes } = input.bugs;
+  // A crash that may be a known one is no bug of its own. The campaign reports it as a doubt.
+  const groups = input.bugs
+    .listGroups()
+    .filter(({ scope, mildest }) => explainUndecided(scope.remembered, mildest.bug) === undefined);
+  const seen = groups.map((group) => summarizeGroup(group, input, commandOf));
+  const { doubts, failures = [] } = Object.groupBy(seen, (bug) =>
+    bug.status === 'new' && isDoubt(bug) ? 'doubts' : 'failures',
+  );
+  const unseen = scopes.flatMap((scope) =>
     scope.remembered
-      .filter((file) => findRemembered(scope.remembered, file) === file)
-      .filter((file) => !groups.some((group) => group.scope === scope && group.bug === file))
-      .map((file) => summarizeBug(scope, file, undefined, input)),
+      .filter((file) => !groups.some((group) => group.file === file))
+      .map((file) => summarizeFile(scope, file, undefined, input)),
   );
-  const elsewhere = bugs.scopes.flatMap(({ system, fixedElsewhere }) =>
-    fixedElsewhere.map((file) => summarizeUntestedBug(file, system.name)),
-  );
+  const unapplied = listUnappliedFiles(scopes);
+  const others = unapplied.filter((each) => each.elsewhere?.file.status !== 'fixed');
   const rank = ({ status }: BugSummary): number => bugStatuses.indexOf(status);
-  return [...seen, ...unseen, ...elsewhere].sort((one, other) => rank(one) - rank(other));
+  const bugs = [...failures, ...unseen, ...unapplied.flatMap(summarizeUntestedBug)];
+  return {
+    bugs: bugs.sort((one, other) => rank(one) - rank(other)),
+    ...(doubts && { doubts }),
+    ...(others.length > 0 && { unappliedFiles: others.map(({ elsewhere: _, ...file }) => file) }),
+  };
 }
 
-/** Returns how often each combination of a scope showed a bug. Every run counts, also an inconclusive one. */
+/** Returns how often each combination of a scope showed a bug. Inconclusive runs count, but not those that avoided a known bug. */
 export function listRates(
   scope: CampaignScope,
   group: BugGroup | undefined,
-  tally: Tally,
+  { plainRuns }: BugTally,
 ): readonly MeasuredPlan[] {
-  return scope.combinations
-    .map(({ index, plan }) => ({
-      ...plan,
-      failures: group?.counts.get(index) ?? 0,
-      times: totalRuns(tally.combination(index).counts),
-    }))
-    .filter(({ times }) => times > 0);
+  return scope.combinations.map(({ index, plan }) => ({
+    ...plan,
+    failures: group?.plainRuns.get(index) ?? 0,
+    times: plainRuns.get(index) ?? 0,
+  }));
 }
 
-function summarizeBug(
+function summarizeGroup(group: BugGroup, input: BugInput, commandOf: CommandOf): BugSummary {
+  const { scope, file, mildest, saved, runs, uncertainRuns, needs } = group;
+  const [best, path] = saved[0] ?? [mildest, null];
+  const { title, identity } = best.bug;
+  const isApproximate = uncertainRuns > 0 || (best.bug.isApproximate && !file?.logLine) === true;
+  const varieties = Map.groupBy(saved, ([sighting]) => describeVariety(sighting));
+  const otherExamples = [...(isApproximate ? varieties.values() : [])]
+    .slice(1)
+    .flatMap((same) => same.slice(0, 1).map((each) => createExample(...each, commandOf)));
+  return {
+    ...(file === undefined
+      ? { status: 'new', title, identity, ...describeScope(scope, input), count: runs }
+      : summarizeFile(scope, file, group, input)),
+    ...(isApproximate && { isApproximate: true }),
+    ...(isApproximate && file === undefined && needs && { faultClasses: needs }),
+    ...(mildest.bug.faults && { needs: mildest.bug.faults }),
+    example: createExample(best, path, commandOf),
+    ...(otherExamples.length > 0 && { otherExamples }),
+  };
+}
+
+function describeScope(
+  { system, settings, combinations }: CampaignScope,
+  { tally }: BugInput,
+): Pick<BugSummary, 'system' | 'settings' | 'of'> {
+  const runs = combinations.map(({ index }) => totalRuns(tally.combination(index).counts));
+  return { system: system.name, settings, of: runs.reduce((sum, each) => sum + each, 0) };
+}
+
+function summarizeFile(
   scope: CampaignScope,
-  bug: Bug,
+  file: BugFile,
   group: BugGroup | undefined,
   input: BugInput,
 ): BugSummary {
-  const file = findRemembered(scope.remembered, bug);
-  const rates = listRates(scope, group, input.tally);
-  const frequency = file && compareRates(file, rates);
-  const regression = summarizeRegression(formatScopedIdentity(scope, bug), input);
+  const { title, identity, needs, logLine, path, note } = file;
+  const frequency = compareRates(file, listRates(scope, group, input.bugs));
+  const regression = summarizeRegression(formatScopedPattern(scope, file), input);
   const status = findStatus(file, group !== undefined, frequency);
   const isUntested = status === 'fixed' && regression === undefined;
+  const plan = scope.combinations[0]?.planner.planFor(0);
   return {
     status,
-    title: file?.title ?? group?.saved[0]?.[0].bug.title ?? bug.title,
-    identity: bug.identity,
-    system: scope.system.name,
-    settings: scope.settings,
-    count: group === undefined ? 0 : countRunsOf(group),
-    of: sumRecurrences(rates).times,
-    ...(file && { file: file.path, note: file.note }),
+    title,
+    identity,
+    ...(logLine === undefined
+      ? needs && { isApproximate: true, faultClasses: needs }
+      : { logLine }),
+    ...describeScope(scope, input),
+    count: group?.runs ?? 0,
+    file: path,
+    note,
+    ...(plan && { confirmCommand: formatConfirmCommand(file, scope.system, plan) }),
     ...(frequency && { frequency }),
     ...(regression && { regression }),
     ...(isUntested && { notTested: 'its plan belongs to another world or shard' }),
   };
 }
 
-function summarizeUntestedBug(file: BugFile, system: string): BugSummary {
+function summarizeUntestedBug({ elsewhere, reason }: Unapplied): BugSummary | [] {
+  if (elsewhere?.file.status !== 'fixed') return [];
+  const { system, file } = elsewhere;
   const { title, identity, settings, path, note } = file;
-  const notTested = 'its plan has other settings than any combination of this campaign';
-  const unseen = { count: 0, of: 0, notTested };
+  const unseen = { count: 0, of: 0, notTested: reason };
   return { status: 'fixed', title, identity, system, settings, file: path, note, ...unseen };
 }
 
-function findStatus(
-  file: BugFile | undefined,
-  isSeen: boolean,
-  frequency: BugSummary['frequency'],
-): BugStatus {
-  if (file === undefined) return 'new';
+function findStatus(file: BugFile, isSeen: boolean, frequency: BugSummary['frequency']): BugStatus {
   if (file.status === 'fixed') return isSeen ? 'returned' : 'fixed';
   if (frequency === undefined) return 'known';
   const { before, now } = frequency;
   if (isSeen) return hasRisen(before, now) ? 'more-frequent' : 'known';
-  return computePValue(before, now.times) < significance ? 'gone' : 'known';
+  const chance = computeMissChance({ ...before, isSelected: true }, now.times);
+  return chance < significance ? 'gone' : 'known';
 }
 
 /** Other flags give another rate, so only equal combinations are compared. */
@@ -125,13 +167,13 @@ function compareRates(
 ): BugSummary['frequency'] {
   const pairs = rates.flatMap((now) => {
     const before = campaigns.find((each) => isSamePlan(each, now));
-    return before === undefined ? [] : { before, now };
+    return before === undefined || now.times === 0 ? [] : { before, now };
   });
   if (pairs.length === 0) return undefined;
-  return {
-    before: sumRecurrences(pairs.map(({ before }) => before)),
-    now: sumRecurrences(pairs.map(({ now }) => now)),
-  };
+  const before = sumRecurrences(pairs.map((each) => each.before));
+  const now = sumRecurrences(pairs.map((each) => each.now));
+  const failuresForRise = countFailuresForRise(before, now.times);
+  return { before, now, ...(failuresForRise !== undefined && { failuresForRise }) };
 }
 
 function summarizeRegression(
@@ -141,35 +183,35 @@ function summarizeRegression(
   const test = regressionTests.find((each) => each.key === key);
   if (test === undefined) return undefined;
   const line = regressions.get(key);
-  const passes = line?.passes ?? 0;
+  const { passes = 0, ambiguousRuns } = line ?? {};
   const problem = line && describeProblem(line, test);
-  const chance = computePValue(test.file.plan, passes);
-  return { passes, needed: test.needed, chance, ...(problem !== undefined && { problem }) };
+  return {
+    passes,
+    needed: test.needed,
+    // The bug may be back in each run that was put down to a known one.
+    chance: ambiguousRuns === undefined ? computeMissChance(test.file.plan, passes) : 1,
+    ...(ambiguousRuns !== undefined && { ambiguousRuns }),
+    ...(problem !== undefined && { problem }),
+  };
 }
 
 function describeProblem(
   { suspect, passes, whyInconclusive }: RegressionLine,
-  { needed }: RegressionTest,
+  { needed, scope }: RegressionTest,
 ): string | undefined {
   if (suspect === undefined) {
     const why = whyInconclusive === undefined ? '' : `, most often because ${whyInconclusive}`;
     return passes < needed ? `most runs of its plan were inconclusive${why}` : undefined;
   }
   const { line, command, path } = suspect;
-  const doubt = line.otherFindings?.find(({ status }) => status === 'doubt');
-  if (listDigestBugs(line).length > 0 && doubt === undefined) return undefined;
-  return `${(line.gap === undefined ? doubt : line)?.reason ?? 'a run had no verdict'} (${path ?? command})`;
+  const [kind] = assessKnownBugs(line, scope.remembered).doubts;
+  if (listDigestBugs(line).length > 0 && kind === undefined) return undefined;
+  const doubt = line.otherFindings?.find((each) => each.status === 'doubt' && each.kind === kind);
+  const reason = (line.gap === undefined ? doubt : line)?.reason ?? kind;
+  return `${reason ?? 'a run had no verdict'} (${path ?? command})`;
 }
 
-function describeExample(
-  group: BugGroup,
-  commandOf: (line: ResultLine) => string,
-): Pick<BugSummary, 'needs'> & { readonly example: BugExample } {
-  const [{ bug, bugNumber, line, command }, path] = group.saved[0] ?? [group.mildest, null];
-  const { faults } = group.mildest.bug;
-  const reason = bug.reason ?? line.reason ?? '';
-  return {
-    ...(faults && { needs: faults }),
-    example: { seed: line.seed, reason, command: command ?? commandOf(line), path, bugNumber },
-  };
+function createExample(sighting: Sighting, path: string | null, commandOf: CommandOf): BugExample {
+  const { bug, bugNumber, line, command = commandOf(line) } = sighting;
+  return { seed: line.seed, reason: bug.reason ?? line.reason ?? '', command, path, bugNumber };
 }

@@ -11,8 +11,6 @@ import type { RunPool } from '../simulator-pool.ts';
 import { type RegressionLine, listRegressionTests } from './regressions.ts';
 import { runRegressionTest } from './run-regression.ts';
 
-const progressIntervalMs = 5000;
-
 /** Runs the regression tests that a campaign has not finished yet. They come first, because a bug that was there once is the likeliest one. */
 export async function testFixedBugs(
   { earlier, shard, seeds, path, store, limits, trustValues }: CampaignRequest,
@@ -24,18 +22,14 @@ export async function testFixedBugs(
     if (stop.signal.aborted) return;
     const needed = plural(test.needed, 'run');
     onNote?.(`testing a fixed bug with ${needed}: ${test.file.title}`);
-    let notedMs = performance.now();
     const line = await runRegressionTest(test, {
       pool,
+      workers: limits.workers,
       firstSeed: seeds[0]?.first ?? 0,
       store: limits.save === 0 ? undefined : store,
       trustValues,
       signal: stop.signal,
-      onPass(passes) {
-        if (performance.now() - notedMs < progressIntervalMs) return;
-        notedMs = performance.now();
-        onNote?.(`${count(passes)} of ${needed} have passed`);
-      },
+      onProgress: (passes) => onNote?.(`${count(passes)} of ${needed} have passed`),
     });
     const suspect = line?.suspect?.line;
     // After SIGTERM a run may have ended with its pool, which says nothing about the bug.

@@ -168,7 +168,7 @@ async function summarizeMerged(
     ...ending,
     problems: [
       ...new Set(parts.flatMap((part) => part.summary?.problems ?? [])),
-      ...(await saveRates(bugs, tally)),
+      ...(await saveRates(bugs)),
     ],
   });
   return addCodeCoverage(summary, tally);

@@ -2,7 +2,7 @@
 // Follows the bugs of a simulated C program through edits of its source.
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, rmSync, utimesSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RememberResult } from '../../api/bugs/remember.ts';
 import type { ReplayResult } from '../../api/replay/replay.ts';
@@ -27,7 +27,7 @@ function writeSystem(name: string, command: string): string {
     `${name}.system.mts`,
     `import { defineSystem, tcp } from ${JSON.stringify(index)};
 export default defineSystem({
-  name: '${name}',
+  name: '${basename(name)}',
   nodes: 1,
   command: ({ port, dataDir }) => [${command}, String(port), dataDir],
   client: tcp({ read: 'GET {key}', write: 'PUT {key} {value}' }),
@@ -52,7 +52,7 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a simul
     const flags = '--nemesis none;power:all --nemesis-interval 400ms --seeds 1..3';
     build('UNSYNCED', 'DROP_ONE_IN=2');
     const first = await campaign(flags);
-    expect(listBugs(first)).toEqual(['new no-fault', 'new power loss']);
+    expect(listBugs(first)).toEqual(['new wrong result', 'new power loss']);
     const { path, bugNumber } = first.bugs![1]!.example!;
 
     build('UNSYNCED');
@@ -92,6 +92,39 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a simul
     });
     build('UNSYNCED', 'EDITED');
     expect(listBugs(await campaign(calm))).toEqual(['returned power loss']);
+  });
+
+  it('that is approximate is known only where it can occur, or where it logs its line', async () => {
+    const flags = '--nemesis kill,pause --nemesis-interval 300ms --seeds 2..9';
+    build('FORGETFUL');
+    expect(listBugs(await campaign(flags))).toEqual(['new wrong result']);
+    const { bug, path } = await json<RememberResult>('remember --budget 60');
+    expect(bug.needs).toEqual(['restart']);
+    const known = await campaign(flags);
+    expect(known.valid).toBe('valid');
+    expect(known.reason).toContain('another bug could be among them');
+    // Half of the seeds have no kill.
+    expect(known.faults.find(({ fault }) => fault === 'kill')?.runs).toBeLessThanOrEqual(4);
+    expect((await replay(path)).reason).toContain('or another with the same symptom');
+
+    const refused = await dtest('remember --budget 4 --log-line absent');
+    expect([refused.exitCode, refused.stderr]).toEqual([254, expect.stringContaining('"absent"')]);
+    const exact = await json<RememberResult>('remember latest --log-line', 'skipped record');
+    expect(exact).toMatchObject({ path, isNew: false, bug: { logLine: 'skipped record' } });
+    expect((await campaign(flags)).reason).toMatch(/also 1 known bug$/u);
+    expect((await replay(path)).reason).toContain('the bug is still there');
+
+    build('DROP_ONE_IN=1');
+    expect(listBugs(await campaign(flags))).toContain('new wrong result');
+  });
+
+  it('is replayed by the command that remember prints, also if its system file needs naming', async () => {
+    build('DROP_ONE_IN=1');
+    const system = writeSystem('store/nested/journal', "'../../journal'");
+    await dtest(`campaign --systems ./${system} ${load} --nemesis none --seeds 1..2`);
+    const { confirmCommand } = await json<RememberResult>('remember --budget 4');
+    expect(confirmCommand).toContain('--system');
+    expect((await dtest(confirmCommand.replace('dtest ', ''))).exitCode).toBe(1);
   });
 
   it('that is rare needs as many passes as its campaign says, also after a copy and a replay', async () => {

@@ -2,9 +2,9 @@ import type { RememberStep } from '../../api/bugs/measure-bug.ts';
 import { defaultBudgets } from '../../api/bugs/options.ts';
 import type { RememberResult } from '../../api/bugs/remember.ts';
 import { isSimulated } from '../../api/bugs/seed-plan.ts';
-import { countBudgetFor } from '../../api/replay/confirmation.ts';
-import { shellQuote } from '../../core/host/shell-quote.ts';
+import { countBudgetFor } from '../../api/bugs/confirmation.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
+import { describeCoverage } from '../../reports/campaign/bugs.ts';
 import { count, plural } from '../../reports/format.ts';
 import { oneLine } from '../../reports/markup/one-line.ts';
 import { formatRow } from '../../reports/wrap.ts';
@@ -14,7 +14,7 @@ import type { ProgressLine } from '../shared/progress-line.ts';
 
 /** Formats a remembered bug: what it is, how often it shows, and what to do next. */
 export function outputRemember(remembered: RememberResult): CommandOutcome {
-  const { path, bug, isNew, runsToConfirm, notes } = remembered;
+  const { path, bug, isNew, runsToConfirm, confirmCommand, notes } = remembered;
   const { failures, times, flags } = bug.plan;
   const campaign = sumRecurrences(bug.campaigns);
   const inCampaign =
@@ -28,8 +28,10 @@ export function outputRemember(remembered: RememberResult): CommandOutcome {
   const budget = countBudgetFor(runsToConfirm);
   const isOverBudget =
     budget > Number(defaultBudgets.replay[isSimulated(bug.plan) ? 'simulated' : 'real']);
+  const coverage = describeCoverage(bug);
   const text = [
     `${isNew ? 'remembered' : 'updated   '} ${oneLine(bug.title, 500)}`,
+    ...(coverage === undefined ? [] : [formatRow(['covers', oneLine(coverage, 800)])]),
     formatRow([
       'plan',
       `fails ${count(failures)} of ${plural(times, 'run')} with ${oneLine(faults, 300)}${inCampaign}`,
@@ -38,7 +40,7 @@ export function outputRemember(remembered: RememberResult): CommandOutcome {
     ...notes.map((note) => `note       ${oneLine(note, 800)}`),
     '',
     `commit     ${oneLine(path, 500)}`,
-    `confirm    dtest replay ${oneLine(shellQuote(path), 500)}${isOverBudget ? ` --budget ${budget}` : ''}`,
+    `confirm    ${oneLine(confirmCommand, 2000)}${isOverBudget ? ` --budget ${budget}` : ''}`,
   ].join('\n');
   return { text, json: { schema: 1, ...remembered }, exitCode: exitCodes.valid };
 }

@@ -10,12 +10,18 @@ it.skipIf(whyMachineUnsupported() !== null || !isInstalled('rustc'))(
       'follow-a-bug.md',
       [
         { exitCode: 0, output: /^$/ },
-        { exitCode: 1, output: /^✗ INVALID +1 bug in \d+ of 20 runs: .*was restarted/ },
-        { exitCode: 0, output: /^remembered .*was restarted[^]*commit +dtest-bugs\// },
-        { exitCode: 0, output: /^✓ VALID +no new bug[^]*known: .*was restarted[^]*not atomic/ },
-        { exitCode: 1, output: /^✗ INVALID +the bug is still there/ },
+        { exitCode: 1, output: /^✗ INVALID +1 bug in \d+ of 20 runs: .*another wrong result/ },
+        { exitCode: 0, output: /^remembered .*another wrong result[^]*commit +dtest-bugs\// },
+        {
+          exitCode: 0,
+          output: /^✓ VALID +no new bug[^]*known: .*another wrong result[^]*not atomic/,
+        },
+        {
+          exitCode: 1,
+          output: /^✗ INVALID +this bug, or another with the same symptom, is still there/,
+        },
         { exitCode: 0, output: /^✓ VALID +the saved failure did not recur[^]*now says "fixed"/ },
-        { exitCode: 1, output: /^✗ INVALID +1 returned bug: .*was restarted/ },
+        { exitCode: 1, output: /^✗ INVALID +1 returned bug: .*another wrong result/ },
       ],
       'rust-store',
     ),

@@ -1,6 +1,5 @@
 import type { ReplayResult } from '../../api/replay/replay.ts';
 import type { RunResult } from '../../api/run/run-result.ts';
-import { showsBug } from '../../diagnosis/bugs/run-bugs.ts';
 import { wilsonInterval } from '../../runner/verdict/confidence.ts';
 import { plural } from '../../reports/format.ts';
 import { buildCases } from '../../reports/junit.ts';
@@ -83,7 +82,7 @@ function findWorstRun({ runs, valid, bug }: ReplayResult): RunResult | undefined
   const other = bug?.failures === 0 ? bug.others.find(({ isKnown }) => !isKnown) : undefined;
   const isDeciding = (run: RunResult): boolean =>
     other === undefined
-      ? bug === undefined || valid !== 'invalid' || showsBug(run, bug)
+      ? bug?.path === undefined || valid !== 'invalid' || run.path === bug.path
       : run.path === other.path;
   return (
     runs.find((run) => run.valid === valid && run.exitCode !== 0 && isDeciding(run)) ?? runs[0]

@@ -1,3 +1,4 @@
+import { type FaultClass, faultClasses } from './fault-class.ts';
 import type { FaultSpan } from './fault-spans.ts';
 import type { Nemesis } from './nemesis.ts';
 
@@ -33,4 +34,26 @@ export function getFaultAction(span: FaultSpan, nemeses?: FaultDeclarations): Fa
   if (effects.holdsProcess === 'paused') return 'pauses';
   const restarts = evidence.restartsWith !== undefined || reports.end.running !== undefined;
   return restarts || effects.holdsProcess === 'down' ? 'stops' : 'other';
+}
+
+/** Lists the classes that a variant of a fault can cause. A fault that declares nothing has none. */
+export function listDeclaredClasses(
+  {
+    effects = {},
+    evidence = {},
+    requires = {},
+  }: Pick<Nemesis, 'effects' | 'evidence' | 'requires'>,
+  variant: string,
+): readonly FaultClass[] {
+  if (effects.listClasses !== undefined) return effects.listClasses(variant);
+  if (effects.delayingVariants?.includes(variant) === true) return ['cut-or-pause'];
+  const canCause: Record<FaultClass, boolean> = {
+    restart:
+      effects.holdsProcess === 'down' ||
+      effects.mayCrashNodes === true ||
+      evidence.restartsWith !== undefined,
+    'lost-writes': evidence.endangers !== undefined,
+    'cut-or-pause': requires.cutsLinks === true || effects.holdsProcess === 'paused',
+  };
+  return faultClasses.filter((each) => canCause[each]);
 }

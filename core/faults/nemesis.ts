@@ -9,6 +9,7 @@ import type { Rng } from '../math/rng.ts';
 import type { RunControl } from './run-control.ts';
 import type { StatementRoute } from '../system/statement.ts';
 import type { NodeStatus } from '../cluster/node-status.ts';
+import type { FaultClass } from './fault-class.ts';
 import type { FaultEvidence } from './fault-evidence.ts';
 
 /** The state of the cluster when a fault's targets are chosen. */
@@ -232,6 +233,8 @@ export interface FaultEffects {
   readonly mayCrashNodes?: boolean;
   /** The variants that only slow a node down, and to which `mayCrashNodes` does not apply. */
   readonly delayingVariants?: readonly string[];
+  /** @internal Lists the classes of faults that a variant can cause. Default: they follow from the other declarations. */
+  readonly listClasses?: (variant: string) => readonly FaultClass[];
   /** The cluster must agree to heal it, which may have to wait until other faults are over. */
   readonly needsQuorumToHeal?: boolean;
   /**

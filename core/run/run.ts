@@ -1,3 +1,4 @@
+import type { Exposure } from '../faults/fault-class.ts';
 import type { WorldName } from '../cluster/cluster.ts';
 import type { SimulatedEnvironment } from '../simulation/environment.ts';
 import type { Reasons } from '../history/errors.ts';
@@ -319,6 +320,8 @@ export interface Results {
   readonly witness?: Witness;
   /** One for each distinct violation, the earliest first. Absent unless the run is invalid, and in older results. */
   readonly causes?: readonly Cause[];
+  /** What decides which bug files apply. Absent without a violation or a doubt, and in older results. */
+  readonly exposure?: Exposure;
   readonly faults: readonly FaultEffect[];
   /** Absent in runs that an earlier version saved. */
   readonly exercised?: Exercised;

@@ -10,8 +10,17 @@ export interface Cause {
 
 /** What went wrong. */
 export type CauseViolation = {
+  /** Tells it from the other violations of its run. Absent in older results. */
+  readonly id?: string;
   /** The same for all violations of one kind, such as `linearizable register` or the `cause` of a finding. */
   readonly signature: string;
+  /** The signature that dtest 0.4.0 gave it. Absent if that is the same. */
+  readonly formerSignature?: string;
+  /** Set if it breaks a rule that has a name: an invariant, a custom checker, or a pattern of the logs. */
+  readonly isRule?: true | undefined;
+  /** See `RunFinding`. */
+  readonly isUnnamed?: true;
+  readonly unreadSignal?: string;
   /** One sentence without a full stop, with nodes, values and times. */
   readonly summary: string;
   /** When it became visible, on the run's clock. Null if it is a property of the whole run. */

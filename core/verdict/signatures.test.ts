@@ -31,6 +31,7 @@ it('signatures keep the text that bug files contain', () => {
       "lossOfOneNode": "the cluster did not recover from the loss of one node",
       "nodeNotRecovered": "a node did not recover after all faults were healed",
       "nodeStandstill": "a node stopped serving without a fault",
+      "outage": "outage",
       "replicaBehind": "a replica did not catch up after all faults were healed",
       "restartAfterDiskError": "a node needed a restart after a disk error",
       "stalledQuorum": "a healthy, connected majority did not serve",
@@ -38,6 +39,7 @@ it('signatures keep the text that bug files contain', () => {
       "stoppedAfterRuntimeError": "a node stopped serving after a runtime error: A",
       "stuckAfterDiskError": "the cluster was stuck after a disk error that no node reported",
       "twoLeaders": "two nodes reported that they lead the same term",
+      "wrongResult": "wrong result",
     }
   `);
 });

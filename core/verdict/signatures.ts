@@ -4,6 +4,10 @@
 // The functions complete a signature with text of the user's program.
 
 export const signatures = {
+  // The identities of approximate bugs, which have only their symptom.
+  wrongResult: 'wrong result',
+  outage: 'outage',
+
   // Wrong results that no checker reports.
   twoLeaders: 'two nodes reported that they lead the same term',
   divergedReplicas: 'replicas diverged: one applied index had two state hashes',

@@ -174,10 +174,12 @@ export interface WorkloadDefinition extends Partial<
   readonly checker?: string | Checker | readonly (string | Checker)[] | Workload['checker'];
   /**
    * Checks the results of the final phase, once for each node. Returns `true`, or a string that
-   * describes the violation.
+   * describes the violation, or that string as `summary` with an `anomaly` that names the broken rule.
    */
-  readonly finalState?: (state: FinalState) => boolean | string | Promise<boolean | string>;
+  readonly finalState?: (state: FinalState) => FinalStateResult | Promise<FinalStateResult>;
 }
+
+type FinalStateResult = boolean | string | { readonly anomaly: string; readonly summary: string };
 
 export type OperationValues = Readonly<Record<string, Json | ((draw: OperationDraw) => Json)>>;
 

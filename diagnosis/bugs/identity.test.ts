@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { findIncluding, identifyCause, includesBug, isSameBug } from './identity.ts';
+import { identifyFormerCause, includesFormer } from './former-identity.ts';
+import { type Bug, identifyCause, isSameBug } from './identity.ts';
 import type { CauseLink, CauseViolation } from '../../core/verdict/cause.ts';
 
 const seen = { summary: 'key 3 on n2', atNs: 5, node: 'n2' };
@@ -30,7 +31,10 @@ const after = (relation: 'restarted' | 'cut-off' | 'targeted', name: string): Ca
   atNs: 1,
   fault: { faultId: 0, name },
 });
-const bug = (violation: CauseViolation, link: CauseLink) => identifyCause({ violation, link });
+const bug = (violation: CauseViolation, link: CauseLink) =>
+  identifyFormerCause({ violation, link });
+const includesBug = (one: Bug, other: Bug) => includesFormer(one.identity, other.identity);
+const current = (violation: CauseViolation, link: CauseLink) => identifyCause({ violation, link });
 
 it.each([
   ['the form of a damage', bug(lost, zeros), bug(lost, { ...zeros, form: 'truncated' })],
@@ -47,7 +51,7 @@ it.each([
     bug(crash('in flush'), noFault),
     bug(crash('in flush'), after('restarted', 'kill')),
   ],
-])('%s does not make another bug', (_, one, other) => {
+])('in 0.4.0, %s does not make another bug', (_, one, other) => {
   expect(isSameBug(one, other)).toBe(true);
 });
 
@@ -70,7 +74,7 @@ it.each([
     bug(stale, after('targeted', 'compact')),
   ],
   ['the place of a crash', bug(crash('in flush'), noFault), bug(crash('in load'), noFault)],
-])('%s tells two bugs apart', (_, one, other) => {
+])('in 0.4.0, %s tells two bugs apart', (_, one, other) => {
   expect([includesBug(one, other), includesBug(other, one)]).toEqual([false, false]);
 });
 
@@ -78,7 +82,6 @@ it('a vague failure belongs to a precise bug, and never the reverse', () => {
   const precise = bug(stale, noFault);
   for (const vague of [bug(stale, unlinked), bug(either, noFault), bug(either, unlinked)]) {
     expect([includesBug(precise, vague), includesBug(vague, precise)]).toEqual([true, false]);
-    expect(findIncluding([vague, bug(lost, zeros), precise], vague)).toBe(precise);
   }
 });
 
@@ -95,4 +98,27 @@ it('an identity has the values that projects have committed', () => {
       /^lost write, .* dropped unsynced bytes of \/data\/wal-\*$/,
     ) as string,
   });
+});
+
+const outage: CauseViolation = { kind: 'outage', signature: 'no leader', ...seen };
+
+it.each<[string, CauseViolation, CauseLink]>([
+  ['wrong result', stale, noFault],
+  ['wrong result', lost, after('restarted', 'kill')],
+  ['wrong result', { ...outage, kind: 'diverged-replicas' }, unlinked],
+  ['outage', outage, after('cut-off', 'partition')],
+  ['outage', outage, full],
+  ['exited', { ...crash('exited'), isUnnamed: true }, unlinked],
+])('a failure that names no place is only a symptom, such as %s', (failure, ...cause) => {
+  expect(current(...cause)).toMatchObject({ isApproximate: true });
+  expect(current(...cause).identity).toEqual({ failure });
+});
+
+it.each([
+  ['a loss in a file', stale, zeros],
+  ['a failed call', lost, full],
+  ['a crash', crash('in flush'), unlinked],
+  ['a crash on a file', crash('in load'), zeros],
+] as const)('%s is exact, and has the same identity as in 0.4.0', (_, violation, link) => {
+  expect(current(violation, link)).toEqual(bug(violation, link));
 });

@@ -13,7 +13,12 @@ import { filterItems, isFiniteNumber, isList, isString, parseName } from './json
 import type { Access } from './accesses.ts';
 
 /** One violation in the details of a verdict, in the same terms for every checker. */
-export type Violation = {
+export type Violation = UnnumberedViolation & {
+  /** Tells it from the other violations of its verdict. */
+  readonly id: string;
+};
+
+type UnnumberedViolation = {
   /** The field of the details that lists it and the others of its kind. */
   readonly field: string;
   readonly anomaly: string;
@@ -48,13 +53,22 @@ export interface Reference {
 }
 
 /** Lists the violations of a verdict and of all its parts, in order. */
-export function listViolations({ checker, valid, details = {}, parts = [] }: Verdict): Violation[] {
+export function listViolations(verdict: Verdict): Violation[] {
+  return collectViolations(verdict).map((each, at) => ({ ...each, id: String(at) }));
+}
+
+function collectViolations({
+  checker,
+  valid,
+  details = {},
+  parts = [],
+}: Verdict): UnnumberedViolation[] {
   return [
     ...filterItems(details.breaches, isInvariantViolation).map(fromInvariant),
     ...filterItems(details.failures, isFailure).map((each) => fromFailure(each, checker)),
     ...filterItems(details.cycles, isCycle).map(fromCycle),
     ...(valid === 'invalid' ? listExamples(details) : []),
-    ...parts.flatMap(listViolations),
+    ...parts.flatMap(collectViolations),
   ];
 }
 
@@ -76,14 +90,14 @@ export function findWorstViolation(
 /** Selects the violation that all reports describe, from the deciding part of a verdict. */
 export function selectViolation(part: Verdict, all: readonly Violation[]): Violation {
   const worst = findWorstViolation(part, all);
-  if (worst === undefined) return fromSummary(part);
+  if (worst === undefined) return { ...fromSummary(part), id: 'summary' };
   if (worst.kind === 'invariant') return { ...worst, summary: part.summary };
   // An example of an anomaly may also be listed as a cycle, which has its dependencies.
   const cycle = all.find(({ kind, summary }) => kind === 'cycle' && summary === worst.summary);
   return cycle === undefined ? worst : { ...cycle, anomaly: worst.anomaly };
 }
 
-function fromInvariant(brokenInvariant: InvariantViolation): Violation {
+function fromInvariant(brokenInvariant: InvariantViolation): UnnumberedViolation {
   const { summary, node = null, timeNs: atNs } = brokenInvariant;
   const names = { kind: 'invariant', field: 'breaches', anomaly: 'invariant violation' } as const;
   return { ...names, summary, node, atNs, references: [], brokenInvariant };
@@ -92,7 +106,7 @@ function fromInvariant(brokenInvariant: InvariantViolation): Violation {
 /** The operations of a long counterexample that lead up to the culprit, besides the essential ones. */
 const maxContextOperations = 6;
 
-function fromFailure(failure: LinearizabilityFailure, checker: string): Violation {
+function fromFailure(failure: LinearizabilityFailure, checker: string): UnnumberedViolation {
   const { key, summary, window, stuck, contradictedBy, related = [] } = failure;
   const isSequential = checker === 'sequential';
   // Without a direct contradiction, only all operations together show what is wrong.
@@ -131,7 +145,7 @@ export function findModelLabel(violation: Violation, record: Operation): string 
   return violation.failure.operations.find((each) => matchByStart(each)(record))?.label;
 }
 
-function fromCycle(cycle: TransactionCycle): Violation {
+function fromCycle(cycle: TransactionCycle): UnnumberedViolation {
   const { anomaly, summary, transactions, dependencies } = cycle;
   const references = transactions.map((each, at): Reference => {
     const { kind = '', why = '' } = dependencies[at] ?? {};
@@ -155,7 +169,7 @@ const standardNames: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** The examples of each kind of finding that a checker counted. */
-function listExamples(details: JsonObject): Violation[] {
+function listExamples(details: JsonObject): UnnumberedViolation[] {
   return Object.entries(details).flatMap(([field, found]) =>
     filterItems(isObject(found) && found.examples, isObject).flatMap((example) => {
       const { words, node, value, least } = example;
@@ -197,7 +211,7 @@ function listExampleReferences({ events, transactions }: JsonObject): Reference[
 }
 
 /** A verdict without examples may declare a witness, or list exceptions. */
-function fromSummary({ checker, summary, details = {} }: Verdict): Violation {
+function fromSummary({ checker, summary, details = {} }: Verdict): UnnumberedViolation {
   const [thrown] = filterItems(details.thrown, isObject);
   const unnamed = checker === 'linearizable' ? 'not linearizable' : `${checker} violation`;
   const { anomaly, node, atNs } = isObject(details.witness) ? details.witness : (thrown ?? {});

@@ -80,7 +80,12 @@ export function listInvalidParts(verdict: Verdict): Verdict[] {
   return invalid.length === 0 || hasEvidence ? [verdict] : invalid.flatMap(listInvalidParts);
 }
 
-/** Looks up the operations and faults of one violation of a part. It reads the history twice. */
+/** Returns the ID of a violation within its run. `partAt` is the position of its part in `listInvalidParts`. */
+export function formatViolationId(partAt: number, { id }: Violation): string {
+  return `${partAt}.${id}`;
+}
+
+/** Looks up the operations and faults of one violation of a part. It reads the history twice. Only the quoted one takes `causes`. */
 export function resolveViolation(
   part: Verdict,
   violation: Violation,
@@ -104,9 +109,12 @@ export function resolveViolation(
   );
   const [key = null, otherKey] = new Set(operations.map((each) => parseName(each.key)));
   const faults = decodeFaults(faultEvents).filter(({ status }) => status !== 'skipped');
+  // Causes of older results have no ID.
   const linkedIds = causes
-    .filter((cause) =>
-      [summary, part.summary].some((text) => text.includes(cause.violation.summary)),
+    .filter(({ violation: { id, summary: saved } }) =>
+      id === undefined
+        ? [summary, part.summary].some((text) => text.includes(saved))
+        : id === formatViolationId(0, violation),
     )
     .flatMap(({ link }) => listLinkedFaults(link).map(({ faultId }) => faultId));
   const witness: Witness = {

@@ -7,12 +7,15 @@ import type { Verdict } from '../../core/verdict/verdict.ts';
 import { isObject } from '../../core/json.ts';
 import { filterItems, isFiniteNumber, isString } from '../evidence/json.ts';
 import { listViolations, selectViolation } from '../evidence/violations.ts';
-import { listInvalidParts, resolveViolation } from '../evidence/witness.ts';
+import { formatViolationId, listInvalidParts, resolveViolation } from '../evidence/witness.ts';
+import { classifyFailure } from '../failure-kind.ts';
 import { findFocus } from '../focus.ts';
 import { type Scene, findSymptom, isStall, locateDamage } from '../scene.ts';
 
 /** Something that is known to be wrong. */
 export interface Evidence extends Period {
+  /** Tells it from the other violations of its run. */
+  readonly id: string;
   /** That of its own witness, or of the quoted one if it is only a finding. */
   readonly scene: Scene;
   readonly summary: string;
@@ -48,20 +51,21 @@ export function listEvidence(scene: Scene): Evidence[] {
   const own = findings.find(({ cause }) => cause === scene.part.details?.findingCause);
   const { verdict } = scene.results;
   // A checker's verdict is a finding too, but only its own evidence has the operations.
-  const isFindingOf = ({ kind, summary }: RunFinding, part: Verdict): boolean =>
-    kind === 'anomaly' &&
-    (verdict.parts ?? [verdict]).some((each) => each.summary === summary && contains(each, part));
+  const isFindingOf = (finding: RunFinding, part: Verdict): boolean =>
+    finding.kind === 'anomaly' &&
+    (verdict.parts ?? [verdict]).some((each) => hasFinding(each, finding) && contains(each, part));
   // The findings leave out what only repeats another, such as the log line of a crash.
   const isListed = (part: Verdict): boolean =>
     findings.length === 0 ||
     part === scene.part ||
     findings.some((each) => isFindingOf(each, part));
-  const checked = listInvalidParts(verdict).filter(
+  const invalid = listInvalidParts(verdict);
+  const checked = invalid.filter(
     (part) => part.details?.findingCause === undefined && isListed(part),
   );
   const all = [
-    { ...describeScene(scene, own), isQuoted: true },
-    ...checked.flatMap((part) => listExamples(part, scene)),
+    { ...describeScene(scene, 0, own), isQuoted: true },
+    ...checked.flatMap((part) => listExamples(part, invalid.indexOf(part), scene)),
     ...findings
       .filter((each) => each !== own && !checked.some((part) => isFindingOf(each, part)))
       .map((each) => describeFinding(each, scene)),
@@ -69,6 +73,12 @@ export function listEvidence(scene: Scene): Evidence[] {
   const getOrder = ({ kind, atNs }: Evidence): number =>
     kind === 'outage' ? Number.MAX_VALUE : Math.min(atNs, Number.MAX_SAFE_INTEGER);
   return all.sort((one, other) => getOrder(one) - getOrder(other));
+}
+
+/** Older results have another signature for the verdict of a custom checker. */
+function hasFinding(verdict: Verdict, { cause }: RunFinding): boolean {
+  const failure = classifyFailure(verdict);
+  return cause === failure?.signature || cause === failure?.formerSignature;
 }
 
 function contains(verdict: Verdict, part: Verdict): boolean {
@@ -80,25 +90,29 @@ const maxExamples = 8;
 const maxExaminedOperations = 400_000;
 
 /** Lists a part's violations, except the quoted one. */
-function listExamples(part: Verdict, scene: Scene): Evidence[] {
+function listExamples(part: Verdict, partAt: number, scene: Scene): Evidence[] {
   const all = listViolations(part);
   const worst = selectViolation(part, all);
   const { ok = 0, fail = 0, info = 0 } = scene.results.stats?.counts ?? {};
   const affordable = Math.floor(maxExaminedOperations / (ok + fail + info + 1));
   const examples = all
     .filter(({ kind, field }) => kind !== 'invariant' && field === worst.field)
-    .filter(({ summary }) => summary !== worst.summary)
+    .filter(({ id }) => id !== worst.id)
     .slice(0, Math.min(maxExamples - 1, affordable));
   return [...(part === scene.part ? [] : [worst]), ...examples].map((violation) => {
     const own = locateDamage(scene, resolveViolation(part, violation, scene.history), scene.roles);
-    return { ...describeScene(own), listedAs: violation === worst ? part.summary : undefined };
+    return {
+      ...describeScene(own, partAt),
+      listedAs: violation === worst ? part.summary : undefined,
+    };
   });
 }
 
-function describeScene(scene: Scene, finding?: RunFinding): Evidence {
+function describeScene(scene: Scene, partAt: number, finding?: RunFinding): Evidence {
   const symptom = findSymptom(scene);
   return {
     ...locateWitness(scene, finding),
+    id: formatViolationId(partAt, scene.violation),
     scene,
     summary: finding?.summary ?? scene.witness.summary,
     listedAs: finding?.summary ?? scene.part.summary,
@@ -109,9 +123,10 @@ function describeScene(scene: Scene, finding?: RunFinding): Evidence {
 }
 
 function describeFinding(finding: RunFinding, scene: Scene): Evidence {
-  const { summary, node } = finding;
+  // A run has one finding for each signature.
+  const { cause: id, summary, node } = finding;
   const period = locateFinding(finding, scene);
-  return { ...period, scene, summary, listedAs: summary, node, isQuoted: false, finding };
+  return { ...period, id, scene, summary, listedAs: summary, node, isQuoted: false, finding };
 }
 
 function locateFinding({ kind, node, atNs = Infinity }: RunFinding, scene: Scene): Period {

@@ -1,4 +1,4 @@
-import type { CauseLink } from '../../core/verdict/cause.ts';
+import type { Cause, CauseLink } from '../../core/verdict/cause.ts';
 import type { Scene } from '../scene.ts';
 import { findCauseLink } from './cause-links.ts';
 import { type Evidence, listEvidence } from './evidence.ts';
@@ -17,7 +17,12 @@ export function listLinkedViolations(scene: Scene, recording: Recording): Linked
   return listEvidence(scene).map((evidence) => {
     const loss =
       evidence.kind === 'result' ? findLoss(evidence.scene, recording.events) : undefined;
-    const saved = causes?.find(({ violation }) => violation.summary === evidence.summary);
+    const saved = causes?.find((cause) => isCauseOf(cause, evidence));
     return { ...evidence, loss, link: saved?.link ?? findCauseLink(evidence, loss, recording) };
   });
+}
+
+/** Causes of older results have no ID. */
+export function isCauseOf({ violation: { id, summary } }: Cause, evidence: Evidence): boolean {
+  return id === undefined ? summary === evidence.summary : id === evidence.id;
 }

@@ -26,7 +26,7 @@ export function renderBugSection(bugs: readonly BugSummary[], context: BugContex
   const left = bugs.length - maxBugs;
   return renderSection('bugs', 'Bugs', [
     renderNote(
-      'Failures with the same cause are one bug. A known bug does not fail the campaign, unless it has become clearly more frequent.',
+      'Failures that name the same place or rule of the program are one bug. All other wrong results are one entry, and so are all outages. A known bug does not fail the campaign, unless it has become clearly more frequent.',
     ),
     bugs.slice(0, maxBugs).map((bug) => renderBug(bug, labelBug(bug, bugs), context)),
     left > 0 && renderNote(`and ${plural(left, 'more bug')}, in summary.json`),

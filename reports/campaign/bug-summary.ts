@@ -1,3 +1,4 @@
+import type { FaultClass } from '../../core/faults/fault-class.ts';
 import type { Settings } from '../../core/options/settings.ts';
 import type { Bug } from '../../diagnosis/bugs/identity.ts';
 
@@ -26,13 +27,24 @@ export interface BugSummary extends Bug {
   readonly of: number;
   /** The faults that its mildest run had before the violation. Absent if no run recorded them. */
   readonly needs?: readonly string[];
+  /** For an approximate bug, the classes of faults that its file needs or, if it is new, that all of its failures had. */
+  readonly faultClasses?: readonly FaultClass[];
+  /** The text that its file demands in the log of a run. */
+  readonly logLine?: string;
+  /** Further saved runs of an approximate bug, each with another symptom or other faults. */
+  readonly otherExamples?: readonly BugExample[];
   /** Its mildest saved run or, if none was saved, its mildest run. Absent if no run showed it. */
   readonly example?: BugExample;
   /** The file that remembers it, and the note in that file. */
   readonly file?: string;
   readonly note?: string;
+  /** The command that confirms its fix. Absent without a file, and in older summaries. */
+  readonly confirmCommand?: string;
   /** Its counts in the combinations that its file has too. Absent if there are none. */
-  readonly frequency?: Readonly<Record<'before' | 'now', Counts>>;
+  readonly frequency?: Readonly<Record<'before' | 'now', Counts>> & {
+    /** The fewest failures among the runs of `now` that count as a rise. Absent if no number does. */
+    readonly failuresForRise?: number;
+  };
   /** Present for a fixed bug whose plan this campaign must try. */
   readonly regression?: RegressionSummary;
   /** Present for any other fixed bug: why this campaign did not run its plan. */
@@ -60,10 +72,21 @@ export interface BugExample {
 export interface RegressionSummary {
   readonly passes: number;
   readonly needed: number;
-  /** The probability that the bug is back and missed that many runs. */
+  /** The probability that the bug is back and missed that many runs. It is 1 if dtest cannot bound that. */
   readonly chance: number;
+  /** The runs that failed in a way that fits both this bug and a known one. Absent if there were none. */
+  readonly ambiguousRuns?: number;
   /** Why it ended early, unless that was for a bug or for lack of time. */
   readonly problem?: string;
+}
+
+/** A file below `dtest-bugs/` that a campaign has not applied. */
+export interface UnappliedFile {
+  readonly path: string;
+  /** Why not, as a clause. */
+  readonly reason: string;
+  /** Set if its system no longer exists, so that no campaign will ever apply it. */
+  readonly isOrphan?: true;
 }
 
 /** Whether a bug makes its campaign invalid. */

@@ -1,9 +1,19 @@
 // The wording of a campaign's bugs, which all of its outputs share.
+import { type FaultClass, faultClassLabels } from '../../core/faults/fault-class.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
+import type { BugPattern } from '../../diagnosis/bugs/matching.ts';
 import { count, formatChance, joinWithAnd, plural } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
 import { formatBugAddress } from '../replay-command.ts';
-import { type BugStatus, type BugSummary, isFailing, isPassed } from './bug-summary.ts';
+import {
+  type BugStatus,
+  type BugSummary,
+  type UnappliedFile,
+  isFailing,
+  isPassed,
+} from './bug-summary.ts';
+import type { CampaignSummary } from './campaign-summary.ts';
 
 export const statusLabels: Readonly<Record<BugStatus, string>> = {
   new: 'new',
@@ -38,10 +48,16 @@ export function describeCount({ count: runs, of, example, notTested }: BugSummar
 
 /** Lists what a reader should know about a bug, as labels and sentences. */
 export function listBugFacts(bug: BugSummary): (readonly [label: string, text: string])[] {
-  const { needs, example, note = '', file } = bug;
+  const { example, otherExamples = [], note = '', file } = bug;
   const rows = [
     ['seen', example && `seed ${example.seed}: ${example.reason}`],
-    ['needs', needs && (needs.length === 0 ? 'no fault' : `at most ${joinWithAnd(needs)}`)],
+    ...otherExamples.map(
+      ({ seed, reason, path, bugNumber }) =>
+        ['also', `seed ${seed}: ${reason} (${formatBugAddress(path ?? '', bugNumber)})`] as const,
+    ),
+    ['needs', describeNeeds(bug)],
+    ['symptom', describeSymptom(bug)],
+    ['covers', file && describeCoverage({ ...bug, needs: bug.faultClasses })],
     ['rate', describeRate(bug)],
     ['warning', warnOfHiding(bug)],
     ['test', describeRegression(bug)],
@@ -51,6 +67,72 @@ export function listBugFacts(bug: BugSummary): (readonly [label: string, text: s
   return rows.flatMap(([label, text = '']) => (text === '' ? [] : [[label, text] as const]));
 }
 
+/** The faults of a plan leave out the restarts of the final check, which the classes include. */
+function describeNeeds({ needs, faultClasses = [], file }: BugSummary): string | undefined {
+  if (needs === undefined) return undefined;
+  const faults = needs.length === 0 ? 'no fault' : `at most ${joinWithAnd(needs)}`;
+  return faultClasses.length === 0 || file !== undefined
+    ? faults
+    : `${faults}; every failure came after ${labelClasses(faultClasses)}`;
+}
+
+function describeSymptom({ isApproximate, status }: BugSummary): string | undefined {
+  if (isApproximate !== true) return undefined;
+  if (status === 'new') return 'dtest sees only this symptom, so these runs may be several bugs';
+  return status === 'returned' ? 'this bug, or another with the same symptom' : undefined;
+}
+
+/** Says which failures a bug file covers, unless its identity says it all. */
+export function describeCoverage({ identity, needs, logLine }: BugPattern): string | undefined {
+  if (logLine !== undefined) return `only runs in which a node logs ${JSON.stringify(logLine)}`;
+  if (needs === undefined) return undefined;
+  const symptoms: readonly string[] = [signatures.wrongResult, signatures.outage];
+  const subject = symptoms.includes(identity.failure) ? identity.failure : 'such failure';
+  const when = needs.length === 0 ? 'with or without a fault' : `after ${labelClasses(needs)}`;
+  return `any ${subject} ${when}, also that of another bug; dtest remember --log-line makes it exact`;
+}
+
+function labelClasses(classes: readonly FaultClass[]): string {
+  return classes.map((each) => faultClassLabels[each]).join(', and ');
+}
+
+/** Returns the part of a campaign's headline about remembered bugs. `uncertainRuns` were put down to an approximate one. */
+export function describeRememberedBugs(
+  { bugs = [], unappliedFiles = [] }: Pick<CampaignSummary, 'bugs' | 'unappliedFiles'>,
+  uncertainRuns: number,
+): string {
+  const gone = bugs.filter(({ status }) => status === 'gone');
+  const seen = bugs.filter(({ status, example }) => status === 'known' && example !== undefined);
+  const tested = bugs.filter(
+    ({ status, regression }) => status === 'fixed' && regression && isPassed(regression),
+  );
+  const { ambiguous = [], absent = [] } = Object.groupBy(tested, ({ regression }) =>
+    regression?.ambiguousRuns === undefined ? 'absent' : 'ambiguous',
+  );
+  const untested = bugs.filter(({ notTested }) => notTested !== undefined);
+  return [
+    seen.length > 0 && `; also ${plural(seen.length, 'known bug')}`,
+    uncertainRuns > 0 &&
+      `; ${plural(uncertainRuns, 'failed run')} matched a known bug only by symptom, so another bug could be among them`,
+    gone.length > 0 && `; ${plural(gone.length, 'known bug')} seemingly gone`,
+    absent.length > 0 && `; ${plural(absent.length, 'fixed bug')} did not return`,
+    ambiguous.length > 0 &&
+      `; ${plural(ambiguous.length, 'fixed bug')} could not be told from a known one`,
+    untested.length > 0 && `; ${plural(untested.length, 'fixed bug')} not tested`,
+    unappliedFiles.length > 0 &&
+      `; ${plural(unappliedFiles.length, 'file')} in dtest-bugs/ not tested`,
+  ]
+    .filter(Boolean)
+    .join('');
+}
+
+/** Lists the files that a campaign has not applied, with one note for each reason. */
+export function listUnappliedNotes(files: readonly UnappliedFile[]): string[] {
+  return [...Map.groupBy(files, ({ reason }) => reason)].map(
+    ([reason, same]) => `not tested, because ${reason}: ${same.map(({ path }) => path).join(', ')}`,
+  );
+}
+
 function describeRate({ status, frequency, count: runs }: BugSummary): string | undefined {
   if (!['known', 'gone', 'more-frequent'].includes(status)) return undefined;
   if (frequency === undefined) {
@@ -58,12 +140,14 @@ function describeRate({ status, frequency, count: runs }: BugSummary): string | 
       ? undefined
       : 'not compared, because its file has no campaign with these flags; remember this run to add one';
   }
-  const { before, now } = frequency;
+  const { before, now, failuresForRise } = frequency;
   const counts = `${count(now.failures)} of ${plural(now.times, 'run')} now, and ${count(before.failures)} of ${count(before.times)} when it was remembered`;
   if (status === 'gone') return `${counts}, so it has probably disappeared`;
-  return status === 'known'
-    ? counts
-    : `${counts}, so a new bug may be hiding in it; if none is, remember this run to accept the new rate`;
+  if (status === 'more-frequent')
+    return `${counts}, so a new bug may be hiding in it; if none is, remember this run to accept the new rate`;
+  return failuresForRise === undefined
+    ? `${counts}; these counts are too small to show any rise`
+    : `${counts}; only ${count(failuresForRise)} or more would count as a rise`;
 }
 
 /** A run examines only its first violations, so the other runs must be enough to show another bug. */
@@ -76,8 +160,12 @@ function describeRegression(bug: BugSummary): string | undefined {
   const { status, regression, notTested = 'its plan belongs to another world or shard' } = bug;
   if (status !== 'fixed') return undefined;
   if (regression === undefined) return `not tested, because ${notTested}`;
-  const { passes, needed, chance, problem } = regression;
+  const { passes, needed, chance, ambiguousRuns, problem } = regression;
   if (isPassed(regression)) {
+    if (ambiguousRuns !== undefined)
+      return `its plan passed ${plural(passes, 'run')}, but ${count(ambiguousRuns)} more failed with the symptom of a known bug, and may be its return`;
+    if (chance === 1)
+      return `its plan passed ${plural(passes, 'run')}, but its rate is unknown, so they may have missed its return`;
     return `its plan passed ${plural(passes, 'run')}, which miss its return with a probability ${formatChance(chance)}`;
   }
   return `its plan passed only ${count(passes)} of the ${plural(needed, 'run')} that it needs${problem === undefined ? '' : `: ${problem}`}`;
@@ -88,7 +176,7 @@ export function listBugCommands(bug: BugSummary): (readonly [label: string, comm
   const { example, file, status } = bug;
   if (example === undefined) {
     const isOpen = file !== undefined && (status !== 'fixed' || bug.notTested !== undefined);
-    return isOpen ? [['confirm', `dtest replay ${shellQuote(file)}`]] : [];
+    return isOpen ? [['confirm', bug.confirmCommand ?? `dtest replay ${shellQuote(file)}`]] : [];
   }
   const reproduce = ['reproduce', example.command] as const;
   if (example.path === null) return [reproduce];
@@ -99,6 +187,16 @@ export function listBugCommands(bug: BugSummary): (readonly [label: string, comm
     ...(mayRemember ? [['remember', `dtest remember ${address}`] as const] : []),
     reproduce,
   ];
+}
+
+/** Returns the command that remembers a doubt, or undefined if no run with it was saved. */
+export function findRememberCommand(
+  { doubts = [] }: Pick<CampaignSummary, 'doubts'>,
+  kind: string,
+): string | undefined {
+  const { path = null, bugNumber } =
+    doubts.find(({ identity }) => identity.failure === kind)?.example ?? {};
+  return path === null ? undefined : `dtest remember ${formatBugAddress(path, bugNumber)}`;
 }
 
 /** Formats the facts and the commands of a bug as lines, except for those with a `hidden` label. */

@@ -1,5 +1,5 @@
 import type { Validity } from '../../core/verdict/verdict.ts';
-import type { BugSummary } from './bug-summary.ts';
+import type { BugSummary, UnappliedFile } from './bug-summary.ts';
 import type { LongestRecovery, Waiver } from '../../core/verdict/waiver.ts';
 
 /** The outcome of a campaign run: its verdict, or `crashed` if a node threw an exception. */
@@ -44,6 +44,10 @@ export interface CampaignSummary {
   readonly combinations: readonly CombinationSummary[];
   /** The bugs that the campaign saw or its project remembers, those that fail it first. Absent from older summaries. */
   readonly bugs?: readonly BugSummary[];
+  /** The doubts that the project could remember, but does not. Absent if there are none. */
+  readonly doubts?: readonly BugSummary[];
+  /** The files below `dtest-bugs/` that `bugs` does not list. Absent if there are none. */
+  readonly unappliedFiles?: readonly UnappliedFile[];
   /**
    * Failed runs grouped by kind of failure, starting with the kind that needs the fewest
    * operations.
@@ -135,8 +139,16 @@ export interface CombinationSummary {
   readonly outcomes: OutcomeCounts;
   /** The failed runs that show only known bugs. They also count in `outcomes`. Absent if there are none. */
   readonly knownRuns?: number;
+  /** The same for the unknown runs that have only known doubts. */
+  readonly knownDoubtRuns?: number;
   /** Per thread. */
   readonly seedsPerSecond: number;
+}
+
+/** Counts the runs of a combination that have passed, or that show only what its project knows. */
+export function countConclusiveRuns(combination: CombinationSummary): number {
+  const { outcomes: counts, knownRuns = 0, knownDoubtRuns = 0 } = combination;
+  return counts.valid + knownRuns + knownDoubtRuns;
 }
 
 /** Runs with the same outcome and kind of failure. */

@@ -5,7 +5,7 @@ import {
   formatClassName,
   junitDocument,
 } from '../junit-document.ts';
-import type { CampaignSummary, Group } from './campaign-summary.ts';
+import { type CampaignSummary, type Group, countConclusiveRuns } from './campaign-summary.ts';
 import { formatBugAddress } from '../replay-command.ts';
 import { type BugSummary, isFailing, isPassed } from './bug-summary.ts';
 import { describeCount, formatBugLines, labelBug, statusLabels } from './bugs.ts';
@@ -62,14 +62,15 @@ function createBugCase(bug: BugSummary, all: readonly BugSummary[]): JunitCase {
  * CI.
  */
 function findProblem(summary: CampaignSummary, index: number): JunitProblem | null {
-  const { outcomes, knownRuns = 0 } = summary.combinations[index] ?? {};
-  if (outcomes === undefined) return null;
+  const combination = summary.combinations[index];
+  if (combination === undefined) return null;
+  const { outcomes, knownRuns = 0 } = combination;
   const failed = outcomes.invalid + outcomes.crashed - knownRuns;
   if (failed > 0) {
     const text = listing(summary.failures, index);
     return { kind: 'failure', type: 'invalid', message: `${plural(failed, 'run')} failed`, text };
   }
-  if (outcomes.valid + knownRuns > 0) return null;
+  if (countConclusiveRuns(combination) > 0) return null;
   if (outcomes.unknown === 0)
     return { kind: 'skipped', type: 'skipped', message: 'no run was executed', text: '' };
   const text = listing(summary.unknowns, index);

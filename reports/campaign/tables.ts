@@ -109,11 +109,10 @@ export function labelGroup(group: Group | FindingGroup): string {
   return group.outcome === 'crashed' ? `crashed: ${cause}` : cause;
 }
 
-/** Lists the findings that decided no run, without the violations that the summary has as bugs. */
+/** Lists the findings that decided no run, without the violations, which the summary has as bugs or as their consequences. */
 export function listOtherGroups({
   otherFindings = [],
   bugs = [],
 }: CampaignSummary): FindingGroup[] {
-  const failures = new Set(bugs.map(({ identity }) => identity.failure));
-  return otherFindings.filter(({ status, kind }) => status !== 'violation' || !failures.has(kind));
+  return otherFindings.filter(({ status }) => status !== 'violation' || bugs.length === 0);
 }

@@ -22,7 +22,13 @@ import {
   listOtherGroups,
 } from './tables.ts';
 import { type BugSummary, isFailing } from './bug-summary.ts';
-import { describeCount, formatBugLines, labelBug, statusLabels } from './bugs.ts';
+import {
+  describeCount,
+  findRememberCommand,
+  formatBugLines,
+  labelBug,
+  statusLabels,
+} from './bugs.ts';
 import { coverProfileFile, formatCodeCoverage, formatHints } from './code-coverage.ts';
 import { formatStorageCalls } from './storage-calls.ts';
 import { listRecoveryRows } from './recovery.ts';
@@ -59,8 +65,8 @@ export function formatCampaign(
   const sections = [
     omitsVerdict ? '' : formatHeadline(summary, color),
     bugs === undefined ? groupList('failures', failures, maxExamples) : formatBugs(bugs, brief),
-    groupList('inconclusive', unknowns, maxExamples),
-    groupList('other findings', listed, 1),
+    groupList('inconclusive', unknowns, maxExamples, summary),
+    groupList('other findings', listed, 1, summary),
     [
       ...rows.filter(([, text]) => text !== '').map(formatRow),
       ...formatCode(summary),
@@ -138,7 +144,7 @@ function formatBugs(bugs: readonly BugSummary[], brief: boolean): string {
     const status = isMixed ? `${statusLabels[bug.status]}: ` : '';
     const hidden = [
       ...(typeof bug.example?.path === 'string' ? ['reproduce'] : []),
-      ...(isFailing(bug) ? [] : ['seen', 'needs']),
+      ...(isFailing(bug) ? [] : ['seen', 'also', 'needs']),
     ];
     const lines = formatBugLines(bug, brief ? hidden : []);
     return [
@@ -149,9 +155,20 @@ function formatBugs(bugs: readonly BugSummary[], brief: boolean): string {
   return entries.join('\n');
 }
 
-function groupList(title: string, groups: readonly Group[], maxExamples: number): string {
+function groupList(
+  title: string,
+  groups: readonly Group[],
+  maxExamples: number,
+  summary: Pick<CampaignSummary, 'doubts'> = {},
+): string {
   if (groups.length === 0) return '';
-  return [title, ...groups.map((group, at) => groupText(group, at, maxExamples))].join('\n');
+  const entries = groups.flatMap((group, at) => {
+    const command =
+      group.outcome === 'unknown' ? findRememberCommand(summary, group.kind) : undefined;
+    const remember = command === undefined ? [] : [`       remember   ${oneLine(command, 2000)}`];
+    return [groupText(group, at, maxExamples), ...remember];
+  });
+  return [title, ...entries].join('\n');
 }
 
 function groupText(group: Group, at: number, maxExamples: number): string {

@@ -157,6 +157,7 @@ const drawnDetails: ReadonlySet<string> = new Set([
   'breaches',
   'worstKind',
   'isCustom',
+  'rule',
 ]);
 
 function checker(verdict: Verdict, depth: number): Markup {

@@ -1,6 +1,10 @@
 // cspell:ignore Panicf
 import { expect, it } from 'vitest';
-import { findThrowingFunction } from './stacks.ts';
+import {
+  findCrashingFunction,
+  findFormerCrashingFunction,
+  findThrowingFunction,
+} from './stacks.ts';
 
 const logger = [
   ['example.com/logging/core.(*Entry).Write', 'example.com/logging@v1.2.0/core/entry.go:9'],
@@ -16,4 +20,24 @@ it.each([
 ])('a panic is named by the code that has failed, and not by its logger (%#)', (frames, name) => {
   const report = frames.flatMap(([call, place]) => [`${call}(0x1)`, `\t${place} +0x5`]);
   expect(findThrowingFunction(['panic: no', '', 'goroutine 1 [running]:', ...report])).toBe(name);
+});
+
+const frame = (name: string, location = 'store.cc:7') => ({
+  name,
+  location,
+  origin: 'own' as const,
+});
+
+it.each([
+  ['a lambda called by flush', 'operator', [frame('operator()'), frame('flush(int)')]],
+  [
+    'a lambda called by evict',
+    'operator',
+    [frame('operator()'), frame('operator()'), frame('evict')],
+  ],
+  ['the lambda at store.cc:7', 'operator', [frame('operator()', 'src/store.cc:7')]],
+  ['__page_split', 'serve', [frame('__page_split'), frame('serve')]],
+])('a crash is named after %s, and was named after %s in 0.4.0', (name, former, stack) => {
+  expect(findCrashingFunction(stack)).toBe(name);
+  expect(findFormerCrashingFunction(stack)).toBe(former);
 });

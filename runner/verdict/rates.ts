@@ -7,6 +7,11 @@ import { isObject } from '../../core/json.ts';
 export interface Recurrence {
   readonly failures: number;
   readonly times: number;
+  /**
+   * Set if these runs were counted because one of them failed. A rate of any size gives such a run sooner
+   * or later, so it says nothing about the rate, and only the other runs do.
+   */
+  readonly isSelected?: true;
 }
 
 export const significance = 0.05;
@@ -16,6 +21,28 @@ export function sumRecurrences(all: readonly Recurrence[]): Recurrence {
     failures: all.reduce((sum, { failures }) => sum + failures, 0),
     times: all.reduce((sum, { times }) => sum + times, 0),
   };
+}
+
+/** Leaves out the run that was selected for failing. */
+export function removeSelected({ failures, times, isSelected }: Recurrence): Recurrence {
+  return isSelected === true && failures > 0
+    ? { failures: failures - 1, times: times - 1 }
+    : { failures, times };
+}
+
+/** Whether the counts bound the rate from below, so that a probability follows from them. */
+export function hasKnownRate(counts: Recurrence): boolean {
+  return removeSelected(counts).failures > 0;
+}
+
+/** Returns the probability that a bug with this rate is still there and misses that many runs. It is 1 for an unknown rate. */
+export function computeMissChance(before: Recurrence, passes: number): number {
+  return computePValue(removeSelected(before), passes);
+}
+
+/** Returns the share of runs below which a bug misses that many of them with more than the significance level. */
+export function computeUndetectedShare(passes: number): number {
+  return 1 - significance ** (1 / passes);
 }
 
 /** Whether saved data is a pair of possible counts. */
@@ -58,8 +85,14 @@ const minPasses = { usual: 10, ifBarelySeen: 30 };
 /** A stricter level than `significance` is a further margin, as long as it is this cheap. */
 const margin = { level: 0.01, maxPasses: 100 };
 
+/** Returns the counts that decide how many runs to try. If the rate is unknown, the selected failure is the only guess. */
+export function estimateRate(counts: Recurrence): Recurrence {
+  return hasKnownRate(counts) ? removeSelected(counts) : counts;
+}
+
 /** Returns the number of passes that confirm the fix of a failure with this rate. */
-export function countPassesToConfirm(before: Recurrence): number {
+export function countPassesToConfirm(counts: Recurrence): number {
+  const before = estimateRate(counts);
   const floor = before.failures < 3 ? minPasses.ifBarelySeen : minPasses.usual;
   const withMargin = Math.min(countPassesNeeded(before, margin.level), margin.maxPasses);
   // A single run of a test is no rate, and no margin makes it one.
@@ -77,6 +110,19 @@ export function hasRisen(before: Recurrence, now: Recurrence): boolean {
     now.failures * (before.times - before.failures) >=
     minOddsRatio * before.failures * (now.times - now.failures);
   return isLarge && computeRiseProbability(before, now) < riseSignificance;
+}
+
+/** Returns the fewest failures in this many runs that count as a rise, or undefined if no number does. */
+export function countFailuresForRise(before: Recurrence, times: number): number | undefined {
+  // The cost of each test grows with the failures, so the search begins at few.
+  let limit = 1;
+  while (limit < times && !hasRisen(before, { failures: limit, times })) limit *= 2;
+  limit = Math.min(limit, times);
+  const fewest = findPartitionPoint(
+    limit + 1,
+    (failures) => !hasRisen(before, { failures, times }),
+  );
+  return fewest > limit ? undefined : fewest;
 }
 
 /** The probability that chance alone puts at least this many of all failures into `now`: Fisher's exact test, one-sided. */

@@ -79,6 +79,11 @@ const exceptions: readonly Exception[] = [
     reason: "They act on the simulator's internals: protocol states, power supplies and disks.",
   },
   {
+    files: ['nemesis/ambush.ts'],
+    imports: ['core/faults/fault-class.ts'],
+    reason: 'Its variants cause different classes of faults, which no public declaration can say.',
+  },
+  {
     files: ['nemesis/ambush.ts', 'nemesis/handovers/'],
     imports: [
       'core/faults/handover.ts',

@@ -21,6 +21,7 @@ function listFiles(suite: string, names: readonly string[]): string[] {
 /** The slow files that the gate runs, besides all of `npm test`. */
 export const inGate: readonly string[] = [
   ...listFiles('compute', [
+    'api/bugs/confirmation',
     'api/explain/one-story',
     'api/run/ambush',
     'api/run/determinism',

@@ -2,6 +2,7 @@
 // Usage: journal PORT DIRECTORY. Macros plant its bugs:
 //   UNSYNCED       a write is acknowledged without a sync
 //   DROP_ONE_IN=N  one start in N ignores the writes of every third key, once it has served a while
+//   FORGETFUL      a start ignores the last record, and logs that
 // EDITED is a harmless change, after which a seed gives another run.
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -41,6 +42,9 @@ static void recover(const char *directory) {
   while (read(journal, &records[record_count], sizeof *records) == sizeof *records &&
          records[record_count].is_complete)
     record_count++;
+#ifdef FORGETFUL
+  if (record_count > 0) fprintf(stderr, "skipped record %d\n", --record_count);
+#endif
   if (ftruncate(journal, record_count * sizeof *records) || fsync(journal) || fsync(open(".", O_RDONLY)))
     exit(1);
 }

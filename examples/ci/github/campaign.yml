@@ -28,7 +28,7 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
-      # GDB names the function of a native crash. Without it, a known crash counts as a new bug.
+      # GDB names the function of a native crash. Without it, a known crash is not recognized.
       - name: Install GDB
         run: sudo apt-get update -qq && sudo apt-get install -y -qq gdb
       # A canceled job signals only the step's own process, so `exec` lets dtest save its results.

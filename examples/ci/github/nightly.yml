@@ -39,7 +39,7 @@ jobs:
       # Ubuntu 24.04 restricts them. Local nodes need them for fixed ports, and most for partitions.
       - name: Allow user namespaces
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      # GDB names the function of a native crash. Without it, a known crash counts as a new bug.
+      # GDB names the function of a native crash. Without it, a known crash is not recognized.
       - name: Install GDB
         run: sudo apt-get update -qq && sudo apt-get install -y -qq gdb
       # A canceled job signals only the step's own process, so `exec` lets dtest save its results.

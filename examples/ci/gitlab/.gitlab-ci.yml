@@ -34,7 +34,7 @@ workflow:
     RUNNER_SCRIPT_TIMEOUT: 25m
   before_script:
     # iproute2 and iptables are for network namespaces, which also need a privileged runner. Local nodes need them for fixed ports, and most for partitions.
-    # GDB names the function of a native crash. Without it, a known crash counts as a new bug.
+    # GDB names the function of a native crash. Without it, a known crash is not recognized.
     - apt-get update -qq && apt-get install -y -qq iproute2 iptables gdb
     - npm ci
   artifacts:

@@ -7,9 +7,10 @@
 // answered. A link is a reason to look, and not a proof; `dtest shrink` tests which faults are needed.
 import { getFaultAction } from '../../../core/faults/fault-action.ts';
 import type { FaultSpan } from '../../../core/faults/fault-spans.ts';
-import { type BugIdentity, identifyCause, includesBug } from '../../../diagnosis/bugs/identity.ts';
+import { type BugIdentity, identifyCause, isSameBug } from '../../../diagnosis/bugs/identity.ts';
 import { describeLink, isLinked, listLinkedFaults } from '../../../core/verdict/cause.ts';
 import { isObject } from '../../../core/json.ts';
+import { identifyFormerCause, includesFormer } from '../../../diagnosis/bugs/former-identity.ts';
 import type { Scene } from '../../../diagnosis/scene.ts';
 import { linkFaults } from './fault-links.ts';
 import {
@@ -22,7 +23,11 @@ import {
 } from './incident-links.ts';
 import type { Incident } from '../../../diagnosis/links/incidents.ts';
 import { Recording } from '../../../diagnosis/links/recording.ts';
-import { type LinkedViolation, listLinkedViolations } from '../../../diagnosis/links/violations.ts';
+import {
+  type LinkedViolation,
+  isCauseOf,
+  listLinkedViolations,
+} from '../../../diagnosis/links/violations.ts';
 
 export interface Links {
   /** The violation with which the story begins. */
@@ -90,8 +95,12 @@ function findFollowed(
 ): LinkedViolation | undefined {
   if (!isObject(facts?.followedBug)) return undefined;
   const followed = { identity: facts.followedBug as unknown as BugIdentity };
-  const cause = results.causes?.find((each) => includesBug(followed, identifyCause(each)));
-  return all.find(({ summary }) => summary === cause?.violation.summary);
+  const cause = results.causes?.find(
+    (each) =>
+      isSameBug(followed, identifyCause(each)) ||
+      includesFormer(followed.identity, identifyFormerCause(each).identity),
+  );
+  return cause && all.find((each) => isCauseOf(cause, each));
 }
 
 /** Keeps one of the violations that a story would tell alike: the quoted one, the first of all, or the worst. */

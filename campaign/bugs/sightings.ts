@@ -1,0 +1,49 @@
+// One bug in one run, and which of two such runs is the better example.
+import { listDigestBugsAndDoubts } from '../digest.ts';
+import { type ResultLine, countOperations } from '../result-line.ts';
+import type { DigestBug } from './digest-bugs.ts';
+
+export interface Sighting {
+  readonly bug: DigestBug;
+  readonly bugNumber: number;
+  readonly line: ResultLine;
+  /** Present if the run belongs to a regression test, and not to the combination that its line names. */
+  readonly command?: string | undefined;
+}
+
+export function listSightings(line: ResultLine, command: string | undefined): Sighting[] {
+  return listDigestBugsAndDoubts(line).map((bug, at) => ({
+    bug,
+    bugNumber: at + 1,
+    line,
+    command,
+  }));
+}
+
+/** Returns a string that differs for runs of an approximate bug that are likely to be different bugs. */
+export function describeVariety({ bug: { title, faultClasses = [] } }: Sighting): string {
+  return [title, ...faultClasses].join();
+}
+
+/**
+ * Compares what makes one example worth more than another: fewer kinds of faults, and then being the
+ * earliest bug of its run, with which the story begins.
+ */
+export function byQuality(one: Sighting, other: Sighting): number {
+  const countKinds = ({ bug }: Sighting): number =>
+    new Set(bug.faults?.map((fault) => fault.split(':')[0])).size;
+  const isLater = ({ bugNumber }: Sighting): number => Number(bugNumber > 1);
+  return countKinds(one) - countKinds(other) || isLater(one) - isLater(other);
+}
+
+/** A total order, so that the result does not depend on which run finished first. */
+export function byMildness(one: Sighting, other: Sighting): number {
+  const getSize = ({ line }: Sighting): number => line.toViolation ?? countOperations(line);
+  return (
+    byQuality(one, other) ||
+    getSize(one) - getSize(other) ||
+    one.line.combination - other.line.combination ||
+    one.line.seed - other.line.seed ||
+    one.bugNumber - other.bugNumber
+  );
+}
