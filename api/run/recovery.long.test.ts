@@ -206,6 +206,13 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a progr
       expect([valid, findings]).toMatchObject(['valid', [{ kind: 'crash', status: 'excused' }]]);
     });
 
+    it('is excused if it aborts at once, whatever its handler does then', async () => {
+      const given = { symptom: 'aborts', seconds: forever, trigger: forever, options };
+      const { valid, findings, log } = await simulateCase(given);
+      expect(log).toContain('the report is saved');
+      expect([valid, findings]).toMatchObject(['valid', [{ kind: 'crash', status: 'excused' }]]);
+    });
+
     it('has no finding if its requests hang only for minutes', async () => {
       const given = { symptom: 'ignores-writes', seconds: 200, trigger: forever, options };
       const { valid, findings } = await simulateCase(given);

@@ -38,7 +38,14 @@ export function hasErrorLevel(
   const [first] = [levelPattern.exec(line), capitalLevel.exec(line)]
     .filter((match) => match !== null)
     .sort((one, other) => one.index - other.index);
-  return first && levelsFrom[minLevel].test(first.slice(1).find(Boolean) ?? '');
+  if (first === undefined) return undefined;
+  // A component may add a level of its own, as in `[ERROR] [FATAL]`.
+  const [, next = ''] = /^ ?\[(\w+)\]/.exec(line.slice(first.index + first[0].length)) ?? [];
+  const level = first.slice(1).find(Boolean) ?? '';
+  return (
+    levelsFrom[minLevel].test(level) ||
+    (levelsFrom.error.test(level) && levelsFrom.fatal.test(next))
+  );
 }
 
 const timeOfDay = /\d\d:\d\d:\d\d\S*(?: [A-Z]{1,4}T\b| UTC\b| [AP]M\b)?/;

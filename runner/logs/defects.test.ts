@@ -138,6 +138,7 @@ it.each<
   ['doubt', 'an exit before a notice', 'service', `[ERROR] bad index\n[INFO] ${handled}`],
   ['doubt', 'an abort after a rollback', 'cleanup', `${handled}\nthe index is too long`, aborted],
   ['doubt', 'a fatal check at once', undefined, `[WARN] ${handled}\n[FATAL] bad index`, aborted],
+  ['excused', 'a second level', 'service', `[ERROR] [FATAL] ${handled}\nRegisters:`, aborted],
   ['excused', 'a late fatal error', 'service', `[FATAL] ${handled}\nRegisters:\nrip 4`, aborted],
 ])('the status is %s for %s', (...[status, , workAfterFailedCall, log, code = 1]) => {
   const failedCall = 'write to /data/wal failed with ENOSPC';

@@ -5,11 +5,13 @@
 // after that many writes, or reads for the symptom hangs-after-reads. The symptom backs-off is an
 // exception: it refuses writes after each failed sync. So are these, with which the store is not correct:
 // ignores-writes answers no write after a failed sync, leaks-lock waits for its own lock at the next
-// one, and exits-later reports the failure to its client and exits at the next write.
+// one, and exits-later reports the failure to its client and exits at the next write. With
+// aborts, it gives up at once, and its handler of that signal saves a report.
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -37,6 +39,13 @@ static int shows(const char *name) {
   return strcmp(symptom, name) == 0 && read_clock_ms() < until_ms;
 }
 
+static void report_abort(int number) {
+  fsync(open("report", O_WRONLY | O_CREAT, 0600));
+  fputs("the report is saved\n", stderr);
+  signal(number, SIG_DFL);
+  raise(number);
+}
+
 static void put(int client, struct record record) {
   if (shows("refuses-writes") || shows("backs-off")) {
     fprintf(stderr, "the ring of slots is exhausted at key %ld\n", record.key);
@@ -56,6 +65,11 @@ static void put(int client, struct record record) {
   if (!has_failed || !shows("leaks-lock")) pthread_mutex_unlock(&lock);
   if (has_failed) {
     if (trigger == 0) exit(1);
+    if (shows("aborts")) {
+      perror("fsync");
+      signal(SIGABRT, report_abort);
+      abort();
+    }
     if (shows("exits-later")) dprintf(client, "ERR not saved\n");
     return;
   }

@@ -3,10 +3,15 @@
 import type { NodeExit } from '../../../core/cluster/incarnation.ts';
 import type { NodeEvent } from './node-event.ts';
 
+type Work = NodeExit['workAfterFailedCall'];
+
+const abortCode = 128 + 6;
+
 export class WorkAfterFailedCall {
   readonly #failures = new Set<string>();
   #hasChangedFiles = false;
   #firstMessageMs = Infinity;
+  #atAbort: { readonly pid: number; readonly work: Work } | undefined;
 
   /** A failure that the process has worked past before is not what makes it give up, so only a new one counts. */
   recordFailure(description: string): void {
@@ -24,8 +29,17 @@ export class WorkAfterFailedCall {
       this.#firstMessageMs = Math.min(this.#firstMessageMs, nowMs);
   }
 
+  /** The other threads go on while a handler prints its report and raises the signal again. */
+  recordAbort(pid: number, nowMs: number): void {
+    if (this.#atAbort?.pid !== pid) this.#atAbort = { pid, work: this.#describe(nowMs) };
+  }
+
+  describeExit(code: number, nowMs: number): Work {
+    return code === abortCode && this.#atAbort ? this.#atAbort.work : this.#describe(nowMs);
+  }
+
   /** Computation takes no virtual time, so a message at the moment of the end is a farewell, such as an error. */
-  describe(endMs: number): NodeExit['workAfterFailedCall'] {
+  #describe(endMs: number): Work {
     if (this.#firstMessageMs < endMs) return 'service';
     return this.#hasChangedFiles ? 'cleanup' : undefined;
   }

@@ -41,6 +41,8 @@ export interface ProgramOptions extends Invocation {
   readonly onOutput: (bytes: Uint8Array, fd: 1 | 2) => void;
   /** Called whenever it asks in vain for something that Linux usually has. */
   readonly onGap?: (what: string) => void;
+  /** Called when one of its processes raises SIGABRT, before a handler runs. */
+  readonly onAbort?: (pid: number) => void;
   /** Called if a signal such as SIGSEGV ends one of its child processes, with the code of `onExit`. */
   readonly onChildCrash?: (code: number, stack?: readonly StackFrame[]) => void;
   /** Called if the program exits by itself. As in a shell, a signal adds its number to 128. A crash may have a stack. */

@@ -55,6 +55,10 @@ export class IncarnationState {
     this.#work.recordEvent(event, this.#nowMs());
   }
 
+  recordAbort(pid: number): void {
+    this.#work.recordAbort(pid, this.#nowMs());
+  }
+
   /** Keeps every crash, since only the verdict can tell a defect from the routine aborts before it. */
   recordChildCrash(end: ProcessEnd): void {
     const { failedCall } = this.start;
@@ -72,7 +76,7 @@ export class IncarnationState {
     this.#endedMs = this.#nowMs();
     if (end === undefined) return;
     const log = this.#log.getTail(this.#logStart);
-    const workAfterFailedCall = this.#work.describe(this.#endedMs);
+    const workAfterFailedCall = this.#work.describeExit(end.code, this.#endedMs);
     this.exit = { ...end, signal: null, log, failedCall, workAfterFailedCall };
   }
 

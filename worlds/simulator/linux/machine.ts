@@ -163,6 +163,7 @@ export class LinuxMachine
         this.record({ kind: 'log', content: bytes });
       },
       onGap: (what) => this.#recordGap(incarnation, what),
+      onAbort: (pid) => incarnation.recordAbort(pid),
       onChildCrash: (code, stack) => incarnation.recordChildCrash({ code, stack }),
       onExit: (code, stack) => {
         this.#recordEnd(`exited with code ${code}`, 'exit', { code, stack });

@@ -2,7 +2,7 @@
 import { encodeIntegers, noData, userId } from '../abi.ts';
 import type { Process, Signal } from './state.ts';
 
-export const signalNumbers = { pipe: 13, alarm: 14, child: 17 } as const;
+export const signalNumbers = { abort: 6, pipe: 13, alarm: 14, child: 17 } as const;
 export const signalCodes = {
   user: 0,
   timer: -2,

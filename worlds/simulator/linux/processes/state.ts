@@ -75,6 +75,8 @@ export interface Kernel {
   readonly getWallOffsetMs: () => number;
   /** Must be called when a process gets something to do. */
   readonly schedule: () => void;
+  /** Called when a process raises SIGABRT, before its handler runs. */
+  readonly onAbort?: ((pid: number) => void) | undefined;
 }
 
 export interface Signal {

@@ -9,6 +9,7 @@ import {
   sendSignal,
   signalCodes,
   signalInfoBytes,
+  signalNumbers,
   toSignalBit,
 } from '../signals.ts';
 import type { Calls, Kernel, Process, Signal } from '../state.ts';
@@ -101,6 +102,8 @@ function sendToAll(receivers: readonly Process[], signal: Signal): number {
 }
 
 function sendToThread(process: Process, pid: number, thread: number, number: number): number {
+  if (number === signalNumbers.abort && process.threads.has(thread))
+    process.kernel.onAbort?.(process.pid);
   return sendToAll(
     selectProcesses(process, pid).filter(({ threads }) => threads.has(thread)),
     { number, thread, code: signalCodes.thread, sender: process.pid },
