@@ -144,8 +144,13 @@ function draftPattern(bug: RunBug, sources: PatternSources): BugPattern {
   // The identity in a file of 0.4.0 is replaced, unless the run is of that version too.
   const { identity } = earlier !== undefined && earlier.isFormer === bug.isFormer ? earlier : bug;
   const pattern = { identity, title: bug.title, isFormer: bug.isFormer, logLine };
-  if (bug.isApproximate !== true || logLine !== undefined) return pattern;
-  const seen = [bug.faultClasses ?? [], rates?.needs, earlier?.needs];
+  if (bug.isApproximate !== true) return pattern;
+  // Earlier failures say nothing about a new log line, unless they are known to have it.
+  const isCounted = logLine === earlier?.logLine;
+  const seen = [
+    covers(pattern, bug) ? bug.faultClasses : undefined,
+    ...(isCounted ? [rates?.needs, earlier?.needs] : []),
+  ];
   return { ...pattern, needs: intersectClasses(...seen.filter((each) => each !== undefined)) };
 }
 

@@ -12,10 +12,13 @@ import type { RememberedBug } from '../../diagnosis/bugs/matching.ts';
 /** For each known bug that seeds can avoid, the classes of faults that it needs. */
 export type KnownNeeds = readonly (readonly FaultClass[])[];
 
+/** A bug with a log line is avoided too, because a run in which it occurs shows no later wrong result. */
+export function isAvoided({ status, needs = [] }: RememberedBug): boolean {
+  return status === 'known' && needs.length > 0;
+}
+
 export function listKnownNeeds(files: readonly RememberedBug[]): KnownNeeds {
-  const all = files.flatMap(({ status, needs = [], logLine }) =>
-    status === 'known' && logLine === undefined && needs.length > 0 ? [needs] : [],
-  );
+  const all = files.filter(isAvoided).map(({ needs = [] }) => needs);
   const distinct = new Map(all.map((needs) => [needs.join(), needs]));
   // A seed that avoids a bug with few needs often avoids the others too.
   return [...distinct.values()].sort((one, other) => one.length - other.length);

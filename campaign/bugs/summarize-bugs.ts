@@ -24,6 +24,7 @@ import {
 import { listDigestBugs } from '../digest.ts';
 import type { ResultLine } from '../result-line.ts';
 import { type Tally, totalRuns } from '../tally.ts';
+import { isAvoided } from './avoid-known.ts';
 import type { BugGroup, BugTally } from './bug-tally.ts';
 import { assessKnownBugs } from './known-runs.ts';
 import type { RegressionLine, RegressionTest } from './regressions.ts';
@@ -120,7 +121,10 @@ function summarizeFile(
   input: BugInput,
 ): BugSummary {
   const { title, identity, needs, logLine, path, note } = file;
-  const frequency = compareRates(file, listRates(scope, group, input.bugs));
+  const rates = listRates(scope, group, input.bugs);
+  const frequency = compareRates(file, rates);
+  const scoped = describeScope(scope, input);
+  const avoidingRuns = isAvoided(file) ? scoped.of - sumRecurrences(rates).times : 0;
   const regression = summarizeRegression(formatScopedPattern(scope, file), input);
   const status = findStatus(file, group !== undefined, frequency);
   const isUntested = status === 'fixed' && regression === undefined;
@@ -132,8 +136,9 @@ function summarizeFile(
     ...(logLine === undefined
       ? needs && { isApproximate: true, faultClasses: needs }
       : { logLine }),
-    ...describeScope(scope, input),
+    ...scoped,
     count: group?.runs ?? 0,
+    ...(avoidingRuns > 0 && { avoidingRuns }),
     file: path,
     note,
     ...(plan && { confirmCommand: formatConfirmCommand(file, scope.system, plan) }),

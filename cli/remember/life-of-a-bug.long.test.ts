@@ -103,14 +103,18 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a simul
     const known = await campaign(flags);
     expect(known.valid).toBe('valid');
     expect(known.reason).toContain('another bug could be among them');
-    // Half of the seeds have no kill.
+    expect(known.bugs).toMatchObject([{ avoidingRuns: 4 }]);
     expect(known.faults.find(({ fault }) => fault === 'kill')?.runs).toBeLessThanOrEqual(4);
     expect((await replay(path)).reason).toContain('or another with the same symptom');
 
     const refused = await dtest('remember --budget 4 --log-line absent');
     expect([refused.exitCode, refused.stderr]).toEqual([254, expect.stringContaining('"absent"')]);
     const exact = await json<RememberResult>('remember latest --log-line', 'skipped record');
-    expect(exact).toMatchObject({ path, isNew: false, bug: { logLine: 'skipped record' } });
+    expect(exact).toMatchObject({
+      path,
+      isNew: false,
+      bug: { logLine: 'skipped record', needs: ['restart'] },
+    });
     expect((await campaign(flags)).reason).toMatch(/also 1 known bug$/u);
     expect((await replay(path)).reason).toContain('the bug is still there');
 

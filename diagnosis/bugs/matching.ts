@@ -10,7 +10,7 @@ import { type Judged, type ShownBug, isUnexplained, listBugsAndDoubts } from './
 export interface BugPattern extends Bug {
   /** The classes of faults that a run must have had before its violation. Only an approximate bug has it. */
   readonly needs?: readonly FaultClass[] | undefined;
-  /** A text that a node must have logged. It replaces `needs`, and makes the bug exact. */
+  /** A text that a node must have logged. It makes the bug exact, and `needs` then only tells seeds how to avoid it. */
   readonly logLine?: string | undefined;
   /** Set if `identity` is one of 0.4.0. */
   readonly isFormer?: true | undefined;

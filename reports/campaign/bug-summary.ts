@@ -29,6 +29,8 @@ export interface BugSummary extends Bug {
   readonly needs?: readonly string[];
   /** For an approximate bug, the classes of faults that its file needs or, if it is new, that all of its failures had. */
   readonly faultClasses?: readonly FaultClass[];
+  /** The runs among `of` that left out a class of faults that it needs. Absent if there were none. */
+  readonly avoidingRuns?: number;
   /** The text that its file demands in the log of a run. */
   readonly logLine?: string;
   /** Further saved runs of an approximate bug, each with another symptom or other faults. */

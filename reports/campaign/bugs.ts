@@ -58,6 +58,7 @@ export function listBugFacts(bug: BugSummary): (readonly [label: string, text: s
     ['needs', describeNeeds(bug)],
     ['symptom', describeSymptom(bug)],
     ['covers', file && describeCoverage({ ...bug, needs: bug.faultClasses })],
+    ['avoided', describeAvoidance(bug)],
     ['rate', describeRate(bug)],
     ['warning', warnOfHiding(bug)],
     ['test', describeRegression(bug)],
@@ -74,6 +75,12 @@ function describeNeeds({ needs, faultClasses = [], file }: BugSummary): string |
   return faultClasses.length === 0 || file !== undefined
     ? faults
     : `${faults}; every failure came after ${labelClasses(faultClasses)}`;
+}
+
+/** A reader must know that these runs had fewer faults than the flags say. */
+function describeAvoidance({ avoidingRuns }: BugSummary): string | undefined {
+  if (avoidingRuns === undefined) return undefined;
+  return `in ${plural(avoidingRuns, 'run')}, which left out faults that it needs, so that it could hide no other bug there`;
 }
 
 function describeSymptom({ isApproximate, status }: BugSummary): string | undefined {
