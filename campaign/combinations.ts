@@ -130,8 +130,8 @@ async function loadCombination({ workload, words }: Combination, system?: string
 
 function bindPlanner(combination: Combination, parts: Parts): Planner {
   const { words, parents = [], date, knownNeeds = [], watchedLines } = combination;
-  const { electionMs, measuredFailover, hasUnusedKeys, hasCostlyStarts, hasNoDataFiles } =
-    combination;
+  const { electionMs, measuredFailover, hasUnusedKeys } = combination;
+  const { hasCostlyStarts, hasNoDataFiles, acceptedSizes } = combination;
   const options = parseArguments(runOptions, words);
   const world = isWorldName(options.world) ? options.world : 'sim';
   const planWith = (seed: number, nemesis: string | undefined): Plan =>
@@ -145,6 +145,7 @@ function bindPlanner(combination: Combination, parts: Parts): Planner {
       hasUnusedKeys,
       hasCostlyStarts,
       hasNoDataFiles,
+      acceptedSizes,
       ancestors: chooseAncestors(seed, parents),
     });
   const planFor = (seed: number): Plan => {
@@ -171,6 +172,7 @@ async function createMeasuredPlanner(
   const options = { isWideSwarm: swarm === 'wide', needsCode: true, signal, onNote };
   const measurement = await measureProgram(draft, parts, options);
   const { electionMs, hasUnusedKeys, hasCostlyStarts, hasNoDataFiles, code, warning } = measurement;
+  const { acceptedSizes } = measurement;
   const date = draft.conditions?.clocks.date;
   const measured = {
     ...combination,
@@ -179,6 +181,7 @@ async function createMeasuredPlanner(
     ...(hasUnusedKeys && { hasUnusedKeys }),
     ...(hasCostlyStarts === true && { hasCostlyStarts }),
     ...(hasNoDataFiles && { hasNoDataFiles }),
+    ...(acceptedSizes && { acceptedSizes }),
     ...(date !== undefined && { date }),
   };
   return { ...bindPlanner(measured, parts), code, ...(warning !== undefined && { warning }) };

@@ -115,6 +115,8 @@ function draw(state: State, context: GeneratorContext): readonly [Op, State] {
   const at = context.rng.int(0, slots.length - 1);
   const slot = slots[at] as Slot;
   const op = draws.op(slot, nextFresh, context.rng);
+  if (op.op === 'read' && readsOldKey(state, context.rng))
+    return [{ ...op, key: context.rng.int(0, nextKey - 1) }, state];
   if (op.op === 'read' && slot.retiredKey !== undefined && slot.acknowledgedNs === undefined) {
     return [{ ...op, key: slot.retiredKey }, issue(state, at, op)];
   }
@@ -132,6 +134,14 @@ function draw(state: State, context: GeneratorContext): readonly [Op, State] {
     { ...op, key: nextKey },
     { ...state, sampler, nextKey: nextKey + 1, nextFresh: nextFresh + 1 },
   ];
+}
+
+/** More would take too many reads from the keys that are changing. */
+const oldReadFraction = 0.2;
+
+/** Long values soon push old keys out of a store's memory, and a read of its files can go wrong for a moment only. */
+function readsOldKey({ options }: State, rng: Rng): boolean {
+  return options.valueSizes !== undefined && rng.float() < oldReadFraction;
 }
 
 const maxRetiredPerFault = 4;

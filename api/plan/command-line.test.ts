@@ -31,6 +31,7 @@ const samples: Record<string, Sample> = {
   rtt: ['100ms', 'register --world local --set electionMs=300'],
   regions: ['world', 'register --world local --swarm on'],
   time: ['1500ms'],
+  valueSizes: ['0,300'],
   readRatio: ['90%'],
   timeout: ['750ms'],
   viaBalancer: ['haproxy', 'register --world local'],

@@ -1,6 +1,7 @@
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
 import type { World } from '../../core/cluster/world.ts';
+import { drawLengths, withLongValues } from '../../runner/clients/long-values.ts';
 import type { Test } from '../../runner/test.ts';
 import { chooseLoadBalancer } from '../../worlds/load-balancer/choose-load-balancer.ts';
 import { lookUp } from '../../core/collections/lookup.ts';
@@ -26,7 +27,7 @@ export function createTest(
   const known = getNemeses(parts.system);
   const kinds = new Set(plan.faults.map(({ kind }) => kind));
   if (plan.fullRestart === true) kinds.add('kill');
-  const system = withPlannedInvariants(parts.system, plan);
+  const system = withPlannedValues(withPlannedInvariants(parts.system, plan), plan);
   const { viaBalancer } = plan;
   return {
     plan,
@@ -40,6 +41,10 @@ export function createTest(
     clock: world.time?.clock ?? realClock,
     cluster: { runId, owner: ownerMark(), keep, workDir },
   };
+}
+
+function withPlannedValues(system: System, { valueSizes }: Plan): System {
+  return valueSizes === undefined ? system : withLongValues(system, drawLengths(valueSizes));
 }
 
 function withPlannedInvariants(system: System, plan: Plan): System {

@@ -1,5 +1,6 @@
 // Starts a simulated program once before its runs, to learn what their plans depend on: the time of
-// an election, the cost of a start, and whether it has data files and unused keys.
+// an election, the cost of a start, whether it has data files and unused keys, and
+// which values it accepts.
 //
 // A seed must give the same run in `dtest run` and in a campaign, and whether or not the result was
 // cached. The measurement therefore has a fixed plan, which depends on neither the seed nor the
@@ -14,6 +15,7 @@ import { maskSecrets } from '../../core/secrets/mask.ts';
 import { blameGaps, getSimulatorLimits } from '../../core/simulation/simulator-limits.ts';
 import { UnsupportedUse } from '../../core/simulation/unsupported-use.ts';
 import type { System } from '../../core/system/system.ts';
+import { findAcceptedSizes } from '../../runner/clients/accepted-sizes.ts';
 import { makeReady } from '../../runner/execute.ts';
 import {
   findCostlyStart,
@@ -40,6 +42,7 @@ import {
 } from './measurement-cache.ts';
 import type { Measurement } from './program-profile.ts';
 import { defaultLoad } from './swarm-ranges.ts';
+import { shouldMeasureSizes } from './value-sizes.ts';
 
 /**
  * The upper limit of the time scale. A slower failover is more likely a bug than a design, and
@@ -77,6 +80,7 @@ export async function measureProgram(
   const wanted = {
     elections: system.driver.reportsLeader === true && draft.nodes > 1,
     starts: isWideSwarm && !isGo,
+    sizes: isWideSwarm && shouldMeasureSizes(parts),
   };
   if (draft.nodes > 1 && !wanted.elections)
     onNote?.(
@@ -86,7 +90,9 @@ export async function measureProgram(
 
   const plan = createMeasuringPlan(draft);
   const recalled = await recallMeasurement(plan);
-  const isEnough = !wanted.starts || recalled?.hasCostlyStarts !== undefined;
+  const isEnough =
+    (!wanted.starts || recalled?.hasCostlyStarts !== undefined) &&
+    (!wanted.sizes || recalled?.acceptedSizes !== undefined);
   const found = (isEnough ? recalled : undefined) ?? (await measure(plan, parts, wanted, options));
   if (found === undefined) return {};
   if (wanted.starts && found.hasCostlyStarts === true)
@@ -153,7 +159,7 @@ function createMeasuringPlan(draft: Plan): Plan {
   };
 }
 
-type Wanted = Readonly<Record<'elections' | 'starts', boolean>>;
+type Wanted = Readonly<Record<'elections' | 'starts' | 'sizes', boolean>>;
 
 /** Resolves with undefined if the cluster does not start. */
 async function measure(
@@ -203,14 +209,18 @@ async function experiment(
   const costlyNode = wanted.starts ? findCostlyStart(cluster.nodes) : undefined;
   const elections = wanted.elections ? await measureElections(ready) : {};
   const hasNoDataFiles = !(await storesData(cluster));
-  // It comes last, so that the other results are the same without it.
+  // It comes late, so that the results above are the same without it.
   const hasCostlyStarts = costlyNode !== undefined && (await isRestartCostly(ready, costlyNode));
   if (earlyStop.signal.aborted)
     throw new Error(earlyStop.explainLostControl() ?? 'it was interrupted');
   // Only a program with elections is measured by every command, which must all give one plan.
   const hasUnusedKeys = wanted.elections && ready.readsAbsentKeys && ready.firstKey === 0;
+  // This may crash the program, so nothing else can follow it.
+  const acceptedSizes = wanted.sizes ? await findAcceptedSizes(ready) : undefined;
+  listener.signal?.throwIfAborted();
   return {
     ...elections,
+    ...(acceptedSizes && { acceptedSizes }),
     ...(hasUnusedKeys && { hasUnusedKeys }),
     ...(hasNoDataFiles && { hasNoDataFiles }),
     ...(wanted.starts && { hasCostlyStarts }),

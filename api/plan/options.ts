@@ -26,6 +26,7 @@ import {
 import { describeFallbacks } from './run-option.ts';
 import { defaultLoad } from './swarm-ranges.ts';
 import { hasDefaultTime } from './default-time.ts';
+import { formatValueSizes } from './value-sizes.ts';
 
 /** A simulation takes little time, and thresholds need undisturbed measurements of the whole run. */
 export function mayStopEarly(plan: Plan, system: System): boolean {
@@ -164,6 +165,15 @@ export const runOptions = describeFallbacks({
     fallback: 200,
     campaign: 'varied',
     format: ({ opsPerKey }) => opsPerKey,
+  },
+  valueSizes: {
+    kind: 'several',
+    group: 'Workload',
+    valueName: 'BYTES',
+    description:
+      "Write texts of up to these sizes in place of some numbers, such as 0,300,5000, or none. Default: the system's `valueSizes`.",
+    campaign: 'none',
+    format: formatValueSizes,
   },
   readRatio: {
     kind: 'ratio',

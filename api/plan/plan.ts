@@ -40,6 +40,7 @@ import { planHandovers } from './plan-handovers.ts';
 import { planDate, planProgram } from './program.ts';
 import type { ProgramProfile } from './program-profile.ts';
 import { listProgramRanges } from './program-ranges.ts';
+import { planValueSizes } from './value-sizes.ts';
 
 /** The run options after the system and workload have been resolved. */
 type Choices = Omit<RunChoices, 'system'> &
@@ -89,7 +90,6 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
   });
   if (options.viaBalancer !== undefined) assertLoadBalancerSupported(system, world);
   for (const text of options.threshold ?? []) parseThreshold(text);
-  const drawnOps = options.rate === undefined ? pace?.ops : undefined;
   const unchecked: Plan = {
     workload: workload.name,
     system: system.name,
@@ -106,7 +106,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
       system.driver.dialect === 'maelstrom' ? nodes : 1,
     ),
     timeMs,
-    ops: options.ops ?? drawnOps ?? runOptions.ops.fallback,
+    ops: chooseOps(options, pace),
     opsPerKey: options.opsPerKey ?? pace?.opsPerKey ?? runOptions.opsPerKey.fallback,
     timeoutMs,
     ...(options.viaBalancer === undefined ? {} : { viaBalancer: options.viaBalancer }),
@@ -128,6 +128,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
   const isFull = options.fullRun || (options.time ?? options.ops) !== undefined;
   const plan = {
     ...unchecked,
+    ...planValueSizes({ workload, system }, { ...options, seed }),
     ...planHandovers(unchecked, workload),
     ...(!isFull && mayStopEarly(unchecked, system) && { stopsEarly: true }),
     ...planCheckerOptions({ workload, system }, { ...options, consistency }, unchecked),
@@ -306,6 +307,10 @@ function parseInterval(options: Choices): number | undefined {
   const intervalMs = parseDuration(text, '--nemesis-interval');
   if (intervalMs >= minIntervalMs) return intervalMs;
   throw new UsageError(`expected --nemesis-interval of at least ${minIntervalMs}ms, got ${text}`);
+}
+
+function chooseOps({ ops, rate }: Choices, swarm: Swarm | null): number {
+  return ops ?? (rate === undefined ? swarm?.ops : undefined) ?? runOptions.ops.fallback;
 }
 
 function chooseTime({ time }: Choices, swarm: Swarm | null): number {

@@ -13,6 +13,8 @@ export interface ProgramProfile {
   readonly hasCostlyStarts?: boolean | undefined;
   /** Set if no node had written a data file after the baseline, in which it acknowledged updates. */
   readonly hasNoDataFiles?: true | undefined;
+  /** The sizes of the texts that it has stored and returned as values. Absent if none were tried. */
+  readonly acceptedSizes?: readonly number[] | undefined;
 }
 
 /** The result of starting a program once. */

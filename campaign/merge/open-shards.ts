@@ -69,6 +69,7 @@ function assertSameCampaign(parts: readonly CampaignShard[]): void {
           hasUnusedKeys: _keys,
           hasCostlyStarts: _starts,
           hasNoDataFiles: _files,
+          acceptedSizes: _sizes,
           ...rest
         }) => rest,
       ),

@@ -49,7 +49,11 @@ export type Outcome = (
       readonly mayBeRefusal?: true;
     }
   | { readonly phase: 'info'; readonly reason: IndeterminateReason; readonly error: string }
-) & { readonly raw?: RawExchange };
+) & {
+  readonly raw?: RawExchange;
+  /** @internal What a successful response to a read held, if that is empty or no JSON, and so no number. */
+  readonly unparsedResult?: string;
+};
 
 /**
  * The step before or after the main phase that an operation belongs to.

@@ -62,6 +62,8 @@ export interface Plan {
   readonly keys: number;
   /** The number of operations on a key before a new key replaces it. */
   readonly opsPerKey: number;
+  /** The sizes of the texts that clients send in place of numbers, in bytes. Default: only numbers. */
+  readonly valueSizes?: readonly number[];
   /** The fraction of operations that are reads. */
   readonly readRatio: number;
   /** The client timeout. */

@@ -137,6 +137,10 @@ export interface SystemTraits {
   readonly hasClientProcesses?: boolean;
   /** The client runs a command for each operation, which may take a second. */
   readonly startsProcessPerOperation?: boolean;
+  /** The sizes of the texts that it declares to store as values. */
+  readonly valueSizes?: readonly number[] | undefined;
+  /** Its client can send a text in place of a number, and knows where a response ends. */
+  readonly mayCarryTexts?: boolean;
   /** Its roles, if it declares any. Every node belongs to exactly one. */
   readonly roles?: readonly Role[];
   /** Its data may outlive the cluster, for example in a database beside the nodes. */
@@ -461,6 +465,13 @@ export interface Inspectable {
 /** Whether the node reports its status directly, without a network request. */
 export function isInspectable(node: Node): node is Node & Inspectable {
   return 'inspect' in node;
+}
+
+/** Larger values would make a run test the memory of dtest's own clients. */
+export const maxValueSize = 2 ** 20;
+
+export function isValueSize(size: unknown): boolean {
+  return Number.isInteger(size) && Number(size) >= 0 && Number(size) <= maxValueSize;
 }
 
 /** Returns the default cluster size of a system. */

@@ -127,6 +127,8 @@ export interface WorkloadOptions {
   readonly opsPerKey: number;
   /** The first of the unique values that clients write. Default: 1. */
   readonly firstValue?: number;
+  /** @internal As in the plan. */
+  readonly valueSizes?: readonly number[];
   /** The fraction of reads, from 0 to 1. */
   readonly readRatio: number;
   /** The number of workers, each of which performs one operation at a time. */

@@ -71,6 +71,44 @@ const queries: ReadonlySet<string> = new Set([
  * file and then by the defaults. If a rule throws, the effect counts as unknown.
  */
 export function classifyResponse(exchange: Classification): Outcome {
+  const outcome = decideOutcome(exchange);
+  const isUnclearRead =
+    exchange.op.op === 'read' && outcome.phase === 'fail' && outcome.reason === 'unclear';
+  const unparsedResult = isUnclearRead ? findUnparsedResult(exchange) : undefined;
+  return unparsedResult === undefined ? outcome : { ...outcome, unparsedResult };
+}
+
+/** Returns what a read has found if that may be a text that a run wrote in place of a number. */
+function findUnparsedResult(exchange: Classification): string | undefined {
+  const { request, response, json, meaning, caveat, isUnacknowledged } = exchange;
+  if (meaning.kind !== 'success' || caveat !== undefined) return undefined;
+  try {
+    if (
+      findRule(
+        exchange,
+        ruleNames.filter((name) => name !== 'ok'),
+      )
+    )
+      return undefined;
+    // Only the Redis protocol has a reply that is empty and yet a value.
+    if (json === undefined) return response.text || (isUnacknowledged === true ? '' : undefined);
+    // Beside any other field, an empty string may only be the default of a response without a result.
+    const fields = request.answers[0]?.condition === undefined ? 1 : 2;
+    return readValue(exchange) === '' && countLeaves(json) === fields ? '' : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function countLeaves(json: Json | undefined): number {
+  if (typeof json !== 'object' || json === null) return 1;
+  return Object.values<Json | undefined>(json).reduce<number>(
+    (sum, each) => sum + countLeaves(each),
+    0,
+  );
+}
+
+function decideOutcome(exchange: Classification): Outcome {
   try {
     return applyRules(exchange) ?? applyDefaults(exchange);
   } catch (error) {
