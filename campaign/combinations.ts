@@ -12,6 +12,8 @@ import { runOptions } from '../api/plan/options.ts';
 import { isWorldName } from '../api/worlds/worlds.ts';
 import { type KnownNeeds, chooseAvoidedClasses, planWithout } from './bugs/avoid-known.ts';
 import { type Parent, chooseAncestors } from './breeding.ts';
+import { planFurtherWorkloads } from './further-planners.ts';
+import type { SeedShare } from './seed-shares.ts';
 import { buildWithProgress } from '../api/plan/program.ts';
 import type { ProgressOptions } from '../api/progress-options.ts';
 import { type MeasuredProgram, measureProgram } from '../api/plan/measure-program.ts';
@@ -32,6 +34,10 @@ export interface Combination extends ProgramProfile {
   readonly watchedLines?: readonly string[];
   /** See `Plan.revision`. */
   readonly revision?: number;
+  /** Present if it runs only some of the seeds, and other workloads run the rest. */
+  readonly share?: SeedShare;
+  /** What neither it nor those workloads test, each with its reason. */
+  readonly notTried?: readonly string[];
 }
 
 /** An option that a campaign varies, with its values. */
@@ -43,8 +49,8 @@ export interface Axis {
   readonly implied: readonly string[];
 }
 
-/** A parsed combination, which creates the plan for each seed. Only that of a new campaign has `code` and `warning`. */
-export interface Planner extends Pick<MeasuredProgram, 'code' | 'warning'> {
+/** A parsed combination, which creates the plan for each seed. Only that of a new campaign has the fields of a measurement. */
+export interface Planner extends Pick<MeasuredProgram, 'code' | 'warning' | 'isUnmeasured'> {
   readonly combination: Combination;
   readonly parts: Parts;
   planFor(seed: number): Plan;
@@ -85,7 +91,8 @@ export async function expandCombinations(
     const keys = [...choice].map(choiceKey);
     for (const workload of listWorkloads(choice)) {
       try {
-        planners.push(await createMeasuredPlanner(await toCombination(choice, workload), progress));
+        const first = await createMeasuredPlanner(await toCombination(choice, workload), progress);
+        planners.push(...(workload === undefined ? await shareSeeds(first, progress) : [first]));
         for (const key of keys) supported.add(key);
       } catch (error) {
         // A program that cannot be simulated with these values is untested, not inapplicable.
@@ -172,7 +179,7 @@ async function createMeasuredPlanner(
   const options = { isWideSwarm: swarm === 'wide', needsCode: true, signal, onNote };
   const measurement = await measureProgram(draft, parts, options);
   const { electionMs, hasUnusedKeys, hasCostlyStarts, hasNoDataFiles, code, warning } = measurement;
-  const { acceptedSizes } = measurement;
+  const { acceptedSizes, isUnmeasured } = measurement;
   const date = draft.conditions?.clocks.date;
   const measured = {
     ...combination,
@@ -184,7 +191,39 @@ async function createMeasuredPlanner(
     ...(acceptedSizes && { acceptedSizes }),
     ...(date !== undefined && { date }),
   };
-  return { ...bindPlanner(measured, parts), code, ...(warning !== undefined && { warning }) };
+  return {
+    ...bindPlanner(measured, parts),
+    code,
+    ...(warning !== undefined && { warning }),
+    ...(isUnmeasured && { isUnmeasured }),
+  };
+}
+
+/** Lets the seeds of a simulated program choose among the workloads for all operations of its client. */
+async function shareSeeds(first: Planner, { signal }: PlanningProgress): Promise<Planner[]> {
+  const { words, revision } = first.combination;
+  const { swarm, system } = parseArguments(runOptions, words);
+  const isProgram = first.planFor(0).hasOpaqueNodes === true;
+  if (!isProgram || swarm !== 'wide' || first.isUnmeasured === true) return [first];
+  const { planners, notTried } = await planFurtherWorkloads(
+    first,
+    await findSystem(system),
+    ({ workload, words: own }) =>
+      createMeasuredPlanner(
+        { workload: workload.name, words: [...words, ...own], ...(revision && { revision }) },
+        { signal },
+      ),
+    signal,
+  );
+  const all = [first, ...planners];
+  return all.map((planner, index) => ({
+    ...planner,
+    combination: {
+      ...planner.combination,
+      ...(all.length > 1 && { share: { index, of: all.length } }),
+      ...(index === 0 && notTried.length > 0 && { notTried }),
+    },
+  }));
 }
 
 type Choice = ReadonlyMap<string, string>;

@@ -29,6 +29,8 @@ export interface CampaignFacts extends Pick<
   readonly gaps: Readonly<Record<Gap, number>>;
   /** The causes of the doubts that decided runs. */
   readonly doubtKinds?: readonly string[];
+  /** For each combination, the first of those with which it shares its seeds. Default: itself. */
+  readonly seedGroups?: readonly number[];
 }
 
 /** What a valid campaign requires, whether it is local, queued, resumed or merged. */
@@ -99,10 +101,14 @@ export const campaignConditions: readonly Condition<CampaignFacts>[] = [
   ),
   {
     id: 'every-combination-passed',
-    assess({ combinations, unknowns, done }) {
+    assess({ combinations, unknowns, done, seedGroups = [] }) {
       if (done === 0) return notEstablished('no seed was run');
+      // A workload that dtest has added may get only one seed, which can be inconclusive by chance.
+      const tested = combinations.flatMap((each, at) =>
+        countConclusiveRuns(each) > 0 ? (seedGroups[at] ?? at) : [],
+      );
       const untested = combinations.find(
-        (each) => each.total > 0 && countConclusiveRuns(each) === 0,
+        ({ total }, at) => total > 0 && !tested.includes(seedGroups[at] ?? at),
       );
       if (untested === undefined) return met;
       const why =

@@ -61,7 +61,7 @@ export const campaignPlanOptions = {
     group: 'Workload',
     valueName: 'NAMES',
     description:
-      'Workloads, comma-separated, or all. Default: in the simulator, up to three that exercise the mechanism of a bundled system; otherwise the first that the system supports. The simulator prefers kv-cas to register.',
+      'Workloads, comma-separated, or all. Default: in the simulator, up to three that exercise the mechanism of a bundled system; otherwise the first that the system supports. The simulator prefers kv-cas to register, and gives some seeds of a program to workloads for the other operations of its client.',
   },
   nemesis: {
     kind: 'several',

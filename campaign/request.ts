@@ -21,7 +21,8 @@ import { type SavedProgress, restoreProgress } from './saved-progress.ts';
 import { createSavedPlanner, getSavedSystem, standsFor } from './saved-planners.ts';
 import { type ExplorationOptions, exploreSeeds } from './exploration.ts';
 import { type SeedRange, countSeeds, parseSeeds, iterateSeeds } from './seeds.ts';
-import { type Shard, parseShard, countShardSeeds } from './shard.ts';
+import { countIncludedRuns } from './seed-shares.ts';
+import { type Shard, parseShard } from './shard.ts';
 import { assertUnmasked } from '../api/plan/masked-settings.ts';
 import { copyCode, saveCode } from './code-coverage.ts';
 
@@ -51,7 +52,9 @@ export interface CampaignRequest {
 type Scope = Pick<CampaignRequest, 'seeds' | 'shard' | 'planners'>;
 
 export function countRunsPerCombination({ seeds, shard, planners }: Scope): readonly number[] {
-  return planners.map((_, combination) => countShardSeeds(shard, combination, countSeeds(seeds)));
+  return planners.map(({ combination: { share } }, position) =>
+    countIncludedRuns(shard, { position, share }, seeds),
+  );
 }
 
 export function countRuns(scope: Scope): number {
@@ -115,8 +118,10 @@ async function createCampaign(
   const seeds = parseSeeds(text);
   const { planners: fresh, skipped } = await planCombinations(options, progress);
   for (const planner of fresh) assertUnmasked(planner.planFor(0).settings);
-  const size = `${plural(fresh.length, 'combination')} of ${plural(countSeeds(seeds), 'seed')}`;
-  if (countSeeds(seeds) * fresh.length > maxRuns) {
+  const runsPerSeed = fresh.filter(({ combination }) => !combination.share?.index).length;
+  const relation = runsPerSeed === fresh.length ? 'of' : 'that share';
+  const size = `${plural(fresh.length, 'combination')} ${relation} ${plural(countSeeds(seeds), 'seed')}`;
+  if (countSeeds(seeds) * runsPerSeed > maxRuns) {
     throw new UsageError(
       `expected at most ${count(maxRuns)} runs, got ${size}; run several campaigns`,
     );

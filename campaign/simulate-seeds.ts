@@ -18,7 +18,7 @@ import { type CampaignRequest, countRuns, countRunsPerCombination } from './requ
 import type { ResultLine } from './result-line.ts';
 import { type FailureSaver, openFailureSaver } from './saver.ts';
 import { iterateSeeds } from './seeds.ts';
-import { shardIncludes } from './shard.ts';
+import { includesRun } from './seed-shares.ts';
 import { type RunPool, type SimulationJob, createSimulatorPool } from './simulator-pool.ts';
 import { summarizeCampaign } from './summarize.ts';
 import { worldTraits } from '../core/cluster/world-traits.ts';
@@ -241,7 +241,8 @@ function* remainingJobs(
   for (const seed of iterateSeeds(seeds)) {
     for (const [combination, planner] of planners.entries()) {
       const run = { combination, seed };
-      if (!shardIncludes(shard, seedAt, combination) || done.has(run)) continue;
+      const placed = { position: combination, share: planner.combination.share };
+      if (!includesRun(shard, placed, { seed, seedAt }) || done.has(run)) continue;
       yield { ...run, plan: planner.planFor(seed) };
     }
     seedAt++;

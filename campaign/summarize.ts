@@ -24,7 +24,7 @@ import type { ResultLine } from './result-line.ts';
 import type { Ending } from './campaign-stop.ts';
 import { listCallKinds } from './storage-calls.ts';
 import { listBuckets, totalRuns } from './tally.ts';
-import { describeSparedFiles } from '../api/plan/unsupported.ts';
+import { describeMissedRaces, describeSparedFiles } from '../api/plan/unsupported.ts';
 import { describeRememberedBugs, listUnappliedNotes } from '../reports/campaign/bugs.ts';
 
 export interface SummaryInput extends Ending, BugInput {
@@ -67,13 +67,14 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
     ...tally.gaps,
     'incomplete-run': tally.gaps['incomplete-run'] - knownDoubtRuns + bugs.doubtfulRuns,
   };
-  const { valid, unmet } = decide(campaignConditions, { ...facts, gaps, doubtKinds });
+  const seedGroups = plan.combinations.map(({ share }, at) => at - (share?.index ?? 0));
+  const { valid, unmet } = decide(campaignConditions, { ...facts, gaps, doubtKinds, seedGroups });
   const otherFindings = groups.listOthers(commandOf);
   const others = countOtherFindings(otherFindings, valid === 'invalid' ? ownDoubts.size : 0);
   const reason = `${unmet[0]?.reason ?? describeSuccess(facts)}${describeRememberedBugs(facts, bugs.uncertainRuns)}${others}`;
   const untried = [
     ...listUnappliedNotes(facts.unappliedFiles ?? []),
-    ...(tally.sparedFiles ? [`not tried: ${describeSparedFiles(tally.sparedFiles)}`] : []),
+    ...listUntried(input, facts.combinations).map((each) => `not tried: ${each}`),
   ];
   const storageCalls = listCallKinds(
     planners.map(({ parts }, index) => [parts.system.name, tally.combination(index).storageCalls]),
@@ -113,6 +114,24 @@ export function summarizeCampaign(input: SummaryInput): CampaignSummary {
     effectiveFaultsPerRun: listBuckets(tally.effectiveFaultsPerRun),
     problems: [...input.problems, ...untried.filter((note) => !input.problems.includes(note))],
   };
+}
+
+function listUntried(
+  { planners, tally }: SummaryInput,
+  summaries: readonly CombinationSummary[],
+): readonly string[] {
+  const ofCombinations = planners.flatMap((planner, at) => {
+    const { workload, share, notTried = [] } = planner.combination;
+    const { valid = 0, invalid = 0, crashed = 0 } = summaries[at]?.outcomes ?? {};
+    const isMissed = share !== undefined && valid + invalid + crashed === 0;
+    return [
+      ...notTried,
+      ...(isMissed ? [`the workload ${workload} (no conclusive run had it; use more seeds)`] : []),
+      ...describeMissedRaces(planner.planFor(0), planner.parts.system),
+    ];
+  });
+  const ofFiles = tally.sparedFiles ? [describeSparedFiles(tally.sparedFiles)] : [];
+  return [...new Set([...ofFiles, ...ofCombinations])];
 }
 
 function combinationSummary(

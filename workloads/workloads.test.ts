@@ -75,6 +75,14 @@ describe('registers', () => {
     expect(busy.length).toBeLessThanOrEqual(options.keys);
   });
 
+  it('are read again long after they were replaced, if values have sizes', () => {
+    const generator = workloads.register!.generator({ ...options, valueSizes: [300] });
+    const countOld = (all: readonly Op[]): number =>
+      all.slice(1000).filter(({ key }) => Number(key) < 20).length;
+    expect(countOld(proposed(generator, 2000, 7))).toBeGreaterThan(5);
+    expect(countOld(ops)).toBe(0);
+  });
+
   it('are compared against their last observed value', () => {
     const cas = ops
       .filter(({ op }) => op === 'cas')

@@ -62,11 +62,13 @@ export interface MeasureOptions extends ProgressOptions {
 export interface MeasuredProgram extends Measurement {
   /** Present if the failover was too slow to be the time scale. */
   readonly warning?: string;
+  /** Set if the cluster did not start, or did not pass its baseline. */
+  readonly isUnmeasured?: true;
 }
 
 /**
- * The result depends on the plan's program, workload, nodes and settings, but not on its seed. It is
- * empty if the cluster does not start, which the run then records with its verdict.
+ * The result depends on the plan's program, workload, nodes and settings, but not on its seed. It has
+ * no figures if the cluster does not start, which the run then records with its verdict.
  */
 export async function measureProgram(
   draft: Plan,
@@ -94,7 +96,7 @@ export async function measureProgram(
     (!wanted.starts || recalled?.hasCostlyStarts !== undefined) &&
     (!wanted.sizes || recalled?.acceptedSizes !== undefined);
   const found = (isEnough ? recalled : undefined) ?? (await measure(plan, parts, wanted, options));
-  if (found === undefined) return {};
+  if (found === undefined) return { isUnmeasured: true };
   if (wanted.starts && found.hasCostlyStarts === true)
     onNote?.(`${system.name} is costly to start, so seeds have fewer restarts and longer runs`);
   if (isWideSwarm && found.hasNoDataFiles === true)

@@ -3,9 +3,12 @@ import type { Plan } from '../../core/run/run.ts';
 import { listSupportingWorlds } from '../../core/faults/nemesis.ts';
 import { listFaultableRoles } from '../../core/system/roles.ts';
 import type { System } from '../../core/system/system.ts';
+import { shellQuote } from '../../core/host/shell-quote.ts';
+import { formatOperations, listUnusedOperations } from '../registry/further-workloads.ts';
 import { type Parts, getNemeses } from '../registry/parts.ts';
 import { whyFaultUnsupported, whyWorldUnsupported } from '../worlds/compatibility.ts';
 import { listUnaimedElections } from './aimed-elections.ts';
+import { formatSystemFlag } from './plan-flags.ts';
 
 /** Lists the default faults, operations and checks that a run does not include, with the reasons. */
 export function listUnsupported(
@@ -46,7 +49,27 @@ export function listUnsupported(
   }
   // `rw` is the default workload only for a client that cannot run `register`.
   const lacksCas = workload.name === 'rw' && !system.driver.operations.includes('cas');
-  return [...faults, ...(lacksCas ? ['cas (the client has no such operation)'] : [])];
+  return [
+    ...faults,
+    ...(lacksCas ? ['cas (the client has no such operation)'] : []),
+    ...describeUnusedOperations(plan, { system, workload }),
+    ...describeMissedRaces(plan, system),
+  ];
+}
+
+/** A bundled system has far more operations than any run uses, but a user wrote each one to have it tested. */
+function describeUnusedOperations(plan: Plan, { system, workload }: Parts): string[] {
+  if (plan.systemFile === undefined || system.launch.isUserProgram !== true) return [];
+  const unused = listUnusedOperations(system, [workload]);
+  if (unused.length === 0) return [];
+  return [`${formatOperations(unused)} (not part of the workload ${workload.name})`];
+}
+
+/** Gives the command that looks for data races in a simulated Go program. */
+export function describeMissedRaces(plan: Plan, { launch }: System): string[] {
+  if (plan.world !== 'sim' || launch.go === undefined || plan.systemFile === undefined) return [];
+  const command = `GOFLAGS=-race dtest run --system ${shellQuote(String(formatSystemFlag(plan)))} --world local --time 10s`;
+  return [`data races (the simulator runs one goroutine at a time; try ${command})`];
 }
 
 const maxNamedFiles = 3;

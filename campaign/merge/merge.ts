@@ -26,8 +26,10 @@ import { createRunOrder } from '../run-order.ts';
 import type { ResultLine } from '../result-line.ts';
 import { createSavedPlanner } from '../saved-planners.ts';
 import { type CompletedRuns, restoreProgress } from '../saved-progress.ts';
-import { countSeeds, iterateSeeds, parseSeeds } from '../seeds.ts';
-import { parseShard, shardIncludes } from '../shard.ts';
+import { countRunsPerCombination } from '../request.ts';
+import { includesRun } from '../seed-shares.ts';
+import { iterateSeeds, parseSeeds } from '../seeds.ts';
+import { type Shard, parseShard } from '../shard.ts';
 import { hasReachedTimeLimit } from '../older-results.ts';
 import { completeEnding } from '../campaign-stop.ts';
 import { summarizeCampaign } from '../summarize.ts';
@@ -146,7 +148,8 @@ async function summarizeMerged(
     seeds,
     scopes,
   );
-  const total = countSeeds(seeds) * planners.length;
+  const totals = countRunsPerCombination({ seeds, shard: parseShard(undefined), planners });
+  const total = totals.reduce((sum, each) => sum + each, 0);
   const ending =
     tally.done() === total
       ? completeEnding
@@ -162,7 +165,7 @@ async function summarizeMerged(
     regressions,
     regressionTests: listRegressionTests(scopes, parseShard(undefined)),
     workers,
-    totals: planners.map(() => countSeeds(seeds)),
+    totals,
     // As if the shards had run in parallel.
     elapsedMs: wallMs / workers,
     ...ending,
@@ -188,9 +191,11 @@ function isCutByTimeLimit(
     .map(({ plan: { shard } }) => parseShard(shard));
   let seedAt = 0;
   for (const seed of iterateSeeds(parseSeeds(plan.seeds))) {
-    for (const combination of plan.combinations.keys()) {
-      if (done.has({ combination, seed })) continue;
-      if (!limited.some((shard) => shardIncludes(shard, seedAt, combination))) return false;
+    for (const [position, { share }] of plan.combinations.entries()) {
+      if (done.has({ combination: position, seed })) continue;
+      const includes = (shard: Shard): boolean =>
+        includesRun(shard, { position, share }, { seed, seedAt });
+      if (includes(parseShard(undefined)) && !limited.some(includes)) return false;
     }
     seedAt++;
   }

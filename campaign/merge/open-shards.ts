@@ -70,6 +70,7 @@ function assertSameCampaign(parts: readonly CampaignShard[]): void {
           hasCostlyStarts: _starts,
           hasNoDataFiles: _files,
           acceptedSizes: _sizes,
+          notTried: _notTried,
           ...rest
         }) => rest,
       ),

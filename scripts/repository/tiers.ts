@@ -50,6 +50,7 @@ export const inGate: readonly string[] = [
     'api/run/recovery',
     'api/run/same-run',
     'api/run/timeline',
+    'campaign/whole-client',
     'cli/lost-evidence',
     'cli/released',
     'cli/secrets',

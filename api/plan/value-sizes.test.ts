@@ -1,0 +1,35 @@
+import { expect, it } from 'vitest';
+import type { Plan } from '../../core/run/run.ts';
+import { getBundledParts } from '../registry/parts.ts';
+import { formatValueSizes, planValueSizes } from './value-sizes.ts';
+
+function createParts(workload: string, valueSizes?: readonly number[]) {
+  const parts = getBundledParts(workload, 'raft');
+  return { ...parts, system: { ...parts.system, traits: { valueSizes } } };
+}
+
+it('uses the declared sizes for registers only, unless the flag says none', () => {
+  const declared = createParts('kv', [0, 50]);
+  expect(planValueSizes(declared, { seed: 1 })).toEqual({ valueSizes: [0, 50] });
+  expect(planValueSizes(createParts('set', [0, 50]), { seed: 1 })).toEqual({});
+  expect(planValueSizes(declared, { seed: 1, valueSizes: ['none'] })).toEqual({});
+  expect(formatValueSizes({ workload: 'kv' } as Plan, declared.system)).toBe('none');
+});
+
+it('lets seeds choose between numbers and several limits of the accepted sizes', () => {
+  const choices = { swarm: 'wide', acceptedSizes: [0, 16, 300, 5000] };
+  const drawn = Array.from({ length: 40 }, (_, seed) =>
+    planValueSizes(createParts('rw'), { ...choices, seed }).valueSizes?.join(),
+  );
+  expect(new Set(drawn)).toEqual(new Set([undefined, '0,16', '0,16,300', '0,16,300,5000']));
+});
+
+it.each([
+  ['rw', '1k', /numbers of bytes up to/],
+  ['rw', '2000000', /numbers of bytes up to/],
+  ['set', '16', /one of the workloads register/],
+])('rejects --value-sizes for %s with %s', (workload, size, message) => {
+  expect(() => planValueSizes(createParts(workload), { seed: 1, valueSizes: [size] })).toThrow(
+    message,
+  );
+});
