@@ -138,10 +138,16 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     const path = join(store, 'counted.system.mts');
     const starts = join(store, 'starts.txt');
     const hook = `setup: () => process.getBuiltinModule('fs').appendFileSync(${JSON.stringify(starts)}, '.'), `;
-    writeFileSync(path, readFileSync(system, 'utf8').replace('nodes:', `${hook}nodes:`));
+    writeFileSync(
+      path,
+      readFileSync(system, 'utf8').replace('nodes:', `${hook}valueSizes: [], nodes:`),
+    );
     const options = { ...losing, systems: path, seeds: '1..3' };
     const { failures, bugs, problems } = await campaign(options);
-    expect([failures.length, bugs?.length, problems]).toEqual([1, 1, []]);
+    expect([failures.length, bugs?.length]).toEqual([1, 1]);
+    expect(problems).toEqual([
+      expect.stringMatching(/^not tried: data races .*GOFLAGS=-race dtest run/),
+    ]);
     expect(failures[0]!.count).toBeGreaterThan(1);
     const saved = failures[0]!.examples.flatMap((example) => example.path ?? []);
     expect(saved).toHaveLength(1);

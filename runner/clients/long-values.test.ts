@@ -4,6 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { Node } from '../../core/cluster/cluster.ts';
 import type { Op } from '../../core/history/event.ts';
 import type { Json } from '../../core/json.ts';
+import { createValuePattern } from '../../core/run/timeline.ts';
 import type { ConnectOptions, System } from '../../core/system/system.ts';
 import { createHttpClient } from '../../systems/custom/clients/http-client.ts';
 import { http } from '../../systems/custom/clients/http-requests.ts';
@@ -65,7 +66,8 @@ it('compares with the same text that it has written', async () => {
   const { send, bodies } = await openStore(40, (stored) => stored);
   await send('write', 5);
   expect(await send('cas', [5, 6])).toEqual([5, 6]);
-  expect(bodies[1]).toContain(`[${bodies[0]}, "v6-`);
+  expect(bodies[0]).toMatch(createValuePattern('5'));
+  expect(bodies[1]).toContain(`[${bodies[0]}, "v-6-`);
 });
 
 it('makes only one value of a key empty', async () => {

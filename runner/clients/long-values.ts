@@ -34,8 +34,11 @@ export function withLongValues(system: System, chooseLength: ChooseLength): Syst
   return { ...system, driver: { ...driver, connect } };
 }
 
-/** A text begins with a letter, so that no part of it can pass for another number. */
-const header = /v(\d{1,15})-/;
+/**
+ * A text begins with a letter, so that what is left of it cannot pass for another number. The number is a
+ * word of its own, by which stories find the value in files and messages.
+ */
+const header = /v-(\d{1,15})-/;
 const maxQuotedLength = 20;
 
 class LongValues {
@@ -92,7 +95,7 @@ class LongValues {
 
 /** Returns undefined if the length is too small to hold the number. */
 function createText(number: number, length = 0): string | undefined {
-  const start = `v${number}-`;
+  const start = `v-${number}-`;
   if (length < start.length || !header.test(start)) return undefined;
   const offset = rngOf(number, 'offset').int(0, fillerLength - 1);
   const filler = getFiller().repeat(1 + Math.ceil(length / fillerLength));
