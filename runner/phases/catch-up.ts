@@ -82,7 +82,9 @@ export async function readAppliedTargets({
   const targets = new Map<string, number>();
   if (observer.reports?.hasIndexes !== true) {
     const { plan, system } = test;
-    const isReplicated = system.driver.reportsLeader === true && listFailoverRoles(plan).length > 0;
+    // The reports of a bundled database are not read, and its users cannot change that.
+    const readsReports = system.driver.reportsLeader === true && observer.reports !== undefined;
+    const isReplicated = readsReports && listFailoverRoles(plan).length > 0;
     if (isReplicated && plan.faults.length > 0)
       waivers.add('catchUp', {
         reason: 'the nodes report no applied index',

@@ -9,7 +9,7 @@ import { restartsNodes } from '../../../core/faults/nemesis.ts';
 import { signatures } from '../../../core/verdict/signatures.ts';
 import { mustSurviveDisk } from '../../findings/judge.ts';
 import type { ObservedOutage, OutageAfterDiskError } from '../../findings/observation.ts';
-import type { RunContext } from '../../run-context.ts';
+import type { LongWait, RunContext } from '../../run-context.ts';
 import { mayLoseNodes } from '../readiness.ts';
 import { collectEvidence } from './evidence.ts';
 import { whileStopped } from './late-faults.ts';
@@ -24,7 +24,7 @@ interface FailedProcess extends Pick<OutageAfterDiskError, 'responses'> {
 /** Returns an outage for each process that needed a restart, whether or not it could get one. */
 export async function restartFailedProcesses(
   context: RunContext,
-  { isWaitOver }: { readonly isWaitOver: boolean },
+  wait: Pick<LongWait, 'isOver'>,
 ): Promise<ObservedOutage[]> {
   const failed = context.cluster.nodes.filter(
     (node) => node.getStart?.()?.failedCall !== undefined,
@@ -35,16 +35,17 @@ export async function restartFailedProcesses(
   for (const node of failed)
     examined.push({ node, responses: await examineResponses(context, node) });
   const refusing = examined.filter(({ responses }) => responses === 'errors');
+  // The wait may have ended during that examination, so it is asked only now.
   const outages = new Map<Node, ObservedOutage>();
-  for (const each of refusing.length === 0 && isWaitOver ? examined : refusing)
+  for (const each of refusing.length === 0 && wait.isOver ? examined : refusing)
     outages.set(each.node, await describeOutage(context, each));
   if (!expectsRestarts(context)) return [...outages.values()];
   const restarted: ObservedOutage[] = [];
   for (const [node, outage] of outages) {
     restarted.push({ ...outage, atNs: context.recorder.nowNs() });
     context.recoveryTimer?.discardCurrent();
-    const wait = (): Promise<void> => context.test.clock.sleep(restartDowntimeMs);
-    await whileStopped(context, { node, why: 'after a disk error' }, wait);
+    const stayDown = (): Promise<void> => context.test.clock.sleep(restartDowntimeMs);
+    await whileStopped(context, { node, why: 'after a disk error' }, stayDown);
   }
   return restarted;
 }

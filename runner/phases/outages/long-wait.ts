@@ -106,11 +106,10 @@ export class RecoveryWait implements LongWait, Disposable {
 
   async #restartFailedProcesses(): Promise<void> {
     const context = this.#context;
-    const isWaitOver = this.isOver;
-    const outages = await restartFailedProcesses(context, { isWaitOver });
+    const outages = await restartFailedProcesses(context, this);
     this.outages.push(...outages);
     if (outages.length > 0) this.#restarts = { outages, faultId: findLastFault(context).maxId };
-    else if (isWaitOver && this.#restarts?.faultId === findLastFault(context).maxId)
+    else if (this.isOver && this.#restarts?.faultId === findLastFault(context).maxId)
       this.#withdrawDoubts(this.#restarts.outages);
   }
 
