@@ -4,12 +4,13 @@ import { join } from 'node:path';
 import { UsageError } from '../../core/failure.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
-import { findLoggedLines } from '../../diagnosis/bugs/exposure.ts';
+import { findLoggedLines, listLinesOf } from '../../diagnosis/bugs/exposure.ts';
 import type { BugPattern } from '../../diagnosis/bugs/matching.ts';
 import { plural } from '../../reports/format.ts';
 import { type RunBug, listBugs } from '../../diagnosis/bugs/run-bugs.ts';
 import { readNodeLogs } from '../../histories/check/run-logs.ts';
 import { historyFile } from '../../results/run-directory.ts';
+import { readLabelNs } from '../../runner/logs/line-times.ts';
 import { listRunArguments } from '../plan/command-line.ts';
 import type { SavedRun } from '../run/open-run.ts';
 import type { BugRates } from './campaign-rates.ts';
@@ -46,7 +47,8 @@ export function selectBug(
 /** Adds the lines of these bugs that a saved run has logged. The run may be older than their files. */
 export function addLogLines(bug: RunBug, saved: SavedRun, bugs: readonly BugPattern[]): RunBug {
   const logs = readNodeLogs(join(saved.directory.path, historyFile));
-  return { ...bug, logLines: findLoggedLines(listLogLines(bugs), logs) };
+  const logged = findLoggedLines(listLogLines(bugs), logs, readLabelNs);
+  return { ...bug, logLines: listLinesOf(logged, bug.cause?.violation) };
 }
 
 /** Returns the flags of a run, with everything that its seed chose except for the faults' times and targets. */

@@ -5,6 +5,7 @@ import type { System } from '../../core/system/system.ts';
 import { findExposure, findLoggedLines } from '../../diagnosis/bugs/exposure.ts';
 import { findCauses } from '../../diagnosis/causes.ts';
 import type { Execution } from '../../runner/execution.ts';
+import { readLabelNs } from '../../runner/logs/line-times.ts';
 import { getNemeses } from '../registry/parts.ts';
 
 interface CauseContext {
@@ -12,13 +13,15 @@ interface CauseContext {
   readonly system: System;
   /** They are read only if the plan watches for lines. */
   readonly logs: Iterable<NodeLog>;
+  /** Whether they come from the run's directory. Until a log is saved, its times are on the world's clock. */
+  readonly areLogsSaved: boolean;
 }
 
 /** Adds to the results of a run with a violation or a doubt what identifies its bugs. */
 export function addCauses(
   results: Results,
   execution: Execution,
-  { plan, system, logs }: CauseContext,
+  { plan, system, logs, areLogsSaved }: CauseContext,
 ): Results {
   const hasDoubt = results.findings?.some(({ status }) => status === 'doubt') === true;
   if (results.valid !== 'invalid' && !hasDoubt) return results;
@@ -33,7 +36,10 @@ export function addCauses(
     timeline: machineEvents.map((event) => ({ ...event, timeNs: event.timeNs - originNs })),
   };
   const causes = findCauses(records);
-  const logLines = findLoggedLines(plan.watchedLines ?? [], logs);
+  const logLines = findLoggedLines(plan.watchedLines ?? [], logs, (line) => {
+    const labelNs = readLabelNs(line);
+    return labelNs === undefined || areLogsSaved ? labelNs : labelNs - originNs;
+  });
   const exposure = { sinceNs: findExposure(records), ...(logLines.length > 0 && { logLines }) };
   return { ...results, ...(causes && { causes }), exposure };
 }

@@ -86,7 +86,12 @@ export async function simulate(
   const covered = world.getCodeCoverage();
   const ended = {
     execution,
-    results: addCauses(results, execution, { plan, system: test.system, logs }),
+    results: addCauses(results, execution, {
+      plan,
+      system: test.system,
+      logs,
+      areLogsSaved: false,
+    }),
     virtualNs: time.nowNs(),
     events: time.events(),
     // A run that fails to start has no events, and states its origin itself.

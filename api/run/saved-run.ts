@@ -307,7 +307,7 @@ export async function checkRun(
     workload,
   });
   const logs = readNodeLogs(join(directory.path, historyFile));
-  const results = addCauses(evaluated, execution, { plan, system, logs });
+  const results = addCauses(evaluated, execution, { plan, system, logs, areLogsSaved: true });
   const counterexample = findCounterexample({ history: execution.history, results });
   return counterexample === null ? results : { ...results, witness: counterexample.witness };
 }

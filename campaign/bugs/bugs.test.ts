@@ -99,6 +99,7 @@ describe('a known approximate bug', () => {
     expect((await summarize([logged, passed])).reason).toBe(
       'no new bug in 2 runs of 1 combination; also 1 known bug',
     );
+    expect((await summarize([logged, logged, passed])).reason).toContain('may hide another');
     expect((await summarize([logged, failed(wrongAfter('restart'))])).valid).toBe('invalid');
   });
 

@@ -115,7 +115,9 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a simul
       isNew: false,
       bug: { logLine: 'skipped record', needs: ['restart'] },
     });
-    expect((await campaign(flags)).reason).toMatch(/also 1 known bug$/u);
+    expect((await campaign(flags)).reason).toMatch(
+      /^no new bug .*; also 1 known bug(?!.*by symptom)/u,
+    );
     expect((await replay(path)).reason).toContain('the bug is still there');
 
     build('DROP_ONE_IN=1');

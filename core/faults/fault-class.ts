@@ -17,7 +17,13 @@ export interface Exposure {
   /** When each class of faults first occurred, on the run's clock. */
   readonly sinceNs: Readonly<Partial<Record<FaultClass, number>>>;
   /** Those of the plan's `watchedLines` that a node has logged. Absent if there are none. */
-  readonly logLines?: readonly string[];
+  readonly logLines?: readonly LoggedLine[];
+}
+
+export interface LoggedLine {
+  readonly text: string;
+  /** When a node first logged it. Absent if the log has no times, as on a real cluster. */
+  readonly atNs?: number;
 }
 
 /** Returns the classes that all of the lists have. */

@@ -3,11 +3,24 @@
 import type { NodeLog } from '../../checkers/log-patterns.ts';
 import { eventVariants } from '../../core/faults/ambush.ts';
 import { listDeclaredClasses } from '../../core/faults/fault-action.ts';
-import { type Exposure, type FaultClass, faultClasses } from '../../core/faults/fault-class.ts';
+import {
+  type Exposure,
+  type FaultClass,
+  type LoggedLine,
+  faultClasses,
+} from '../../core/faults/fault-class.ts';
 import { type FaultSpan, listFaultSpans } from '../../core/faults/fault-spans.ts';
 import type { TimedEvent } from '../../core/run/timeline.ts';
-import { isDamage, isEnd, isFailedCall, listTimedEvents } from '../links/incidents.ts';
+import type { CauseViolation } from '../../core/verdict/cause.ts';
+import {
+  isDamage,
+  isEnd,
+  isFailedCall,
+  listTimedEvents,
+  resolutionNs,
+} from '../links/incidents.ts';
 import type { Records } from '../scene.ts';
+import { isWrongResult } from './identity.ts';
 
 type Occurrence = readonly [FaultClass, timeNs: number];
 
@@ -56,11 +69,33 @@ export function listClassesBefore({ sinceNs }: Exposure, atNs?: number | null): 
   return faultClasses.filter((each) => (sinceNs[each] ?? NaN) <= (atNs ?? Infinity));
 }
 
-/** Returns those of the texts that some line of the logs contains. */
-export function findLoggedLines(texts: readonly string[], logs: Iterable<NodeLog>): string[] {
+/** Finds those of the texts that some line of the logs contains. `readTimeNs` returns the time of a line on the run's clock. */
+export function findLoggedLines(
+  texts: readonly string[],
+  logs: Iterable<NodeLog>,
+  readTimeNs: (line: string) => number | undefined,
+): LoggedLine[] {
   if (texts.length === 0) return [];
-  const found = new Set<string>();
-  for (const { lines } of logs)
-    for (const line of lines) for (const text of texts) if (line.includes(text)) found.add(text);
-  return texts.filter((text) => found.has(text));
+  const firstNs = new Map<string, number>();
+  for (const { lines } of logs) {
+    for (const line of lines) {
+      for (const text of texts.filter((each) => line.includes(each)))
+        firstNs.set(text, Math.min(firstNs.get(text) ?? Infinity, readTimeNs(line) ?? -Infinity));
+    }
+  }
+  return [...firstNs].map(([text, atNs]) => ({ text, ...(Number.isFinite(atNs) && { atNs }) }));
+}
+
+/**
+ * Lists the lines that count for a failure. A bug that occurs after a wrong result has not caused it. The
+ * time of any other failure is only when it began or was noticed, so every line of the run counts then.
+ */
+export function listLinesOf(
+  lines: readonly LoggedLine[],
+  violation: CauseViolation | undefined,
+): string[] {
+  const untilNs = (violation && isWrongResult(violation) ? violation.atNs : null) ?? Infinity;
+  return lines
+    .filter(({ atNs = -Infinity }) => atNs <= untilNs + resolutionNs)
+    .map(({ text }) => text);
 }

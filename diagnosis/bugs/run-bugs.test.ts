@@ -35,6 +35,13 @@ it('wrong results after the first are its consequences, but a crash is not', () 
   ]);
 });
 
+it('a log line counts for a wrong result only if it came first, or has no time', () => {
+  const logLines = [{ text: 'early', atNs: 5 }, { text: 'late', atNs: 9e6 }, { text: 'real' }];
+  expect(listBugs(judge([diverged, crash], { exposure: { sinceNs: {}, logLines } }))).toMatchObject(
+    [{ logLines: ['early', 'real'] }, { logLines: ['early', 'late', 'real'] }],
+  );
+});
+
 it('the bugs of a run of 0.4.0 keep their numbers', () => {
   const failures = listBugs(judge([diverged, stale, crash], {})).map((bug) => bug.identity.failure);
   expect(failures).toEqual(['diverged', 'stale', 'in apply']);

@@ -4,9 +4,9 @@ import { listFaultSpans } from '../../core/faults/fault-spans.ts';
 import type { History } from '../../core/history/history.ts';
 import { labelFailureKind } from '../../core/protocol/display-labels.ts';
 import type { Results } from '../../core/run/run.ts';
-import type { Cause } from '../../core/verdict/cause.ts';
+import type { Cause, CauseViolation } from '../../core/verdict/cause.ts';
 import { classifyReason, getFailureSignature } from '../failure-kind.ts';
-import { listClassesBefore } from './exposure.ts';
+import { listClassesBefore, listLinesOf } from './exposure.ts';
 import { identifyFormerCause, includesFormer } from './former-identity.ts';
 import {
   type Bug,
@@ -27,7 +27,7 @@ export type Judged = Pick<
 export interface ShownBug extends Bug {
   /** The classes of faults that the run had before the violation. Absent in older results. */
   readonly faultClasses?: readonly FaultClass[];
-  /** See `Exposure`. */
+  /** The watched lines that count for it. Absent if there are none. */
   readonly logLines?: readonly string[];
   /** See `RunFinding`. */
   readonly unreadSignal?: string;
@@ -85,7 +85,7 @@ function listCurrentBugs(causes: readonly Cause[], results: Judged): RunBug[] {
       const later = cause === first ? listDistinct(consequences.map(identifyFormerCause)) : [];
       return {
         ...bug,
-        ...describeCircumstances(results, atNs),
+        ...describeCircumstances(results, atNs, cause.violation),
         ...(unreadSignal !== undefined && { unreadSignal }),
         ...(!isSameBug(bug, former) && { formerIdentity: former.identity }),
         ...(later.length > 0 && { consequences: later.map(({ identity }) => identity) }),
@@ -114,9 +114,13 @@ function locateCause(cause: Cause): Pick<RunBug, 'cause' | 'summary' | 'atNs'> {
 function describeCircumstances(
   { exposure = { sinceNs: {} } }: Judged,
   atNs: number | null | undefined,
+  violation?: CauseViolation,
 ): Pick<ShownBug, 'faultClasses' | 'logLines'> {
-  const { logLines } = exposure;
-  return { faultClasses: listClassesBefore(exposure, atNs), ...(logLines && { logLines }) };
+  const logLines = listLinesOf(exposure.logLines ?? [], violation);
+  return {
+    faultClasses: listClassesBefore(exposure, atNs),
+    ...(logLines.length > 0 && { logLines }),
+  };
 }
 
 function listDistinct<Each extends Bug>(bugs: readonly Each[]): Each[] {

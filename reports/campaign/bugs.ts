@@ -121,6 +121,9 @@ export function describeRememberedBugs(
     seen.length > 0 && `; also ${plural(seen.length, 'known bug')}`,
     uncertainRuns > 0 &&
       `; ${plural(uncertainRuns, 'failed run')} matched a known bug only by symptom, so another bug could be among them`,
+    uncertainRuns === 0 &&
+      bugs.some(failsMostRuns) &&
+      '; a known bug failed most runs, and may hide another in them',
     gone.length > 0 && `; ${plural(gone.length, 'known bug')} seemingly gone`,
     absent.length > 0 && `; ${plural(absent.length, 'fixed bug')} did not return`,
     ambiguous.length > 0 &&
@@ -158,8 +161,12 @@ function describeRate({ status, frequency, count: runs }: BugSummary): string | 
 }
 
 /** A run examines only its first violations, so the other runs must be enough to show another bug. */
-function warnOfHiding({ status, count: runs, of }: BugSummary): string | undefined {
-  if (status !== 'known' || 2 * runs <= of) return undefined;
+function failsMostRuns({ status, count: runs, of }: BugSummary): boolean {
+  return status === 'known' && 2 * runs > of;
+}
+
+function warnOfHiding(bug: BugSummary): string | undefined {
+  if (!failsMostRuns(bug)) return undefined;
   return 'it fails most runs, and may hide other bugs in them; fix it soon, or add a combination without its faults';
 }
 
