@@ -12,7 +12,7 @@ import type { ObservedOutage, OutageAfterDiskError } from '../../findings/observ
 import type { LongWait, RunContext } from '../../run-context.ts';
 import { mayLoseNodes } from '../readiness.ts';
 import { collectEvidence } from './evidence.ts';
-import { whileStopped } from './late-faults.ts';
+import { isStoppedForCheck, whileStopped } from './late-faults.ts';
 import { examineResponses } from './refusals.ts';
 
 const restartDowntimeMs = 200;
@@ -27,7 +27,7 @@ export async function restartFailedProcesses(
   wait: Pick<LongWait, 'isOver'>,
 ): Promise<ObservedOutage[]> {
   const failed = context.cluster.nodes.filter(
-    (node) => node.getStart?.()?.failedCall !== undefined,
+    (node) => node.getStart?.()?.failedCall !== undefined && !isStoppedForCheck(context, node),
   );
   if (failed.length === 0 || (mustSurviveDisk(context.test) && !mayLoseNodes(context))) return [];
   // A restart changes what the other nodes respond, so all are examined first.

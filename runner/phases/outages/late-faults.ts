@@ -3,6 +3,7 @@ import { type FaultEvent, isFaultEvent } from '../../../core/history/event.ts';
 import type { RunContext } from '../../run-context.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { listLinksOf } from '../../measure-cluster.ts';
+import { listFaultWindows } from '../../faults/fault-windows.ts';
 
 /** Returns the time of the last fault event, and the highest ID of a fault. */
 export function findLastFault({ recorder }: Pick<RunContext, 'recorder'>): {
@@ -46,6 +47,14 @@ export function whileStopped<Result>(
     heal: () => node.start(),
   };
   return duringFault(context, kill, work);
+}
+
+/** Whether `whileStopped` keeps a node down now. Its restart would end that experiment, and cure the outage. */
+export function isStoppedForCheck({ recorder }: Pick<RunContext, 'recorder'>, node: Node): boolean {
+  return listFaultWindows(recorder.history()).some(
+    ({ fault, isCheck, targets, healNs }) =>
+      fault === 'kill' && isCheck === true && healNs === undefined && targets.includes(node.id),
+  );
 }
 
 /** Cuts a simulated node off from all others during some work. */
