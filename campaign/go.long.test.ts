@@ -162,6 +162,17 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     expect(await search('overwrite', 3, options)).toBe('valid');
   });
 
+  it('races if its readers share a buffer, with no lock between the read of a file and the reply', async () => {
+    const path = join(store, 'buffer.system.mts');
+    writeFileSync(
+      path,
+      readFileSync(system, 'utf8').replace('testing/durable', 'testing/shared-buffer'),
+    );
+    const options = { system: path, workload: 'rw', nemesis: 'none', rate: 100, time: '2s' };
+    expect(await search('shared', 3, options)).toContain('not linearizable');
+    expect(await search('own', 3, options)).toBe('valid');
+  });
+
   it('is refused if one combination of its settings cannot be simulated', async () => {
     const path = join(store, 'misbehaving.system.mts');
     writeFileSync(

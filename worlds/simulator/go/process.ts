@@ -7,6 +7,7 @@ import { DescriptorTable } from '../linux/descriptor-table.ts';
 import { CallError, Refusal, refuse } from '../linux/errors.ts';
 import { drawBytes, openStandardStreams } from '../linux/files/devices.ts';
 import { makeDirectories, virtualPaths } from '../linux/files/initial-files.ts';
+import { RegularFile } from '../linux/files/inodes.ts';
 import { Gaps } from '../linux/gaps.ts';
 import { GuestMemory } from '../linux/guest-memory.ts';
 import { type Program, type ProgramOptions, wakeUpNs } from '../linux/guest.ts';
@@ -37,6 +38,7 @@ export interface ProcessOptions extends ProgramOptions {
 }
 
 const seedBytes = 16;
+const readCalls: ReadonlySet<string> = new Set(['read', 'pread64', 'readv', 'preadv']);
 
 /** A Go program in virtual time. In each turn, it runs until all of its goroutines are blocked. */
 export class GoProcess implements Program {
@@ -275,7 +277,18 @@ export class GoProcess implements Program {
     while (typeof result !== 'number' && thread === 0)
       result = result.resume?.() ?? refuse(`a blocking ${name} in assembly`);
     if (typeof result !== 'number') return this.#block(thread, result);
-    return result;
+    const isFileRead = continuation === undefined && result > 0 && this.#readsData(name, args[0]);
+    const stallMs = isFileRead && thread !== 0 ? (this.#context.drawReadStallMs?.() ?? 0) : 0;
+    const length = result;
+    // The buffer is filled, so another goroutine that shares it can now overwrite it.
+    return stallMs === 0 ? result : this.#block(thread, { until: stallMs, resume: () => length });
+  }
+
+  #readsData(name: string, fd: number): boolean {
+    if (!readCalls.has(name)) return false;
+    const { descriptors, files } = this.#context;
+    const { inode } = descriptors.get(fd).target;
+    return inode instanceof RegularFile && inode.modified !== undefined && files.disk.holds(inode);
   }
 
   #block(thread: number, wait: Wait): number {

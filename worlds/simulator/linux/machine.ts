@@ -433,6 +433,9 @@ export class LinuxMachine
       },
       drawStallMs: (change) =>
         (slowParts.isCalm ? 0 : drawStallMs(change)) + slowParts.drawHoldMs('file'),
+      // A start may read all of the data, and has no requests that could race.
+      drawReadStallMs: () =>
+        slowParts.isCalm || start.respondedMs === undefined ? 0 : drawStallMs('read'),
       onEvent: (event) => this.observe(event),
       onFailedCall: (failedCall) => {
         const description = describeFailedCall(failedCall);

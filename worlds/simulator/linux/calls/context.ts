@@ -26,6 +26,8 @@ export interface MachineContext {
   readonly drawSyncMs: () => number;
   /** Returns how long a thread stalls after a change of a file. It is usually 0. */
   readonly drawStallMs: (change: string) => number;
+  /** The same after a read of a file. Absent on the machine of the clients. */
+  readonly drawReadStallMs?: () => number;
   /** Receives the events of the disk. It may halt the process. */
   readonly onEvent: (event: NodeEvent) => void;
   /** Called when an injected fault makes a call fail. */
