@@ -36,6 +36,7 @@ import {
   assertValidSettings,
   assertWorldSupported,
 } from '../worlds/compatibility.ts';
+import { planAge } from './plan-age.ts';
 import { planHandovers } from './plan-handovers.ts';
 import { planDate, planProgram } from './program.ts';
 import type { ProgramProfile } from './program-profile.ts';
@@ -122,7 +123,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
     failFast: options.failFast,
     ...(options.invariants === 'off' ? { invariants: 'off' } : {}),
     ...(worldTraits[world].hasVirtualTime
-      ? planSimulation(system, { ...options, seed }, mode)
+      ? planSimulation(system, { ...options, seed, nodes }, mode, faults)
       : {}),
   };
   const isFull = options.fullRun || (options.time ?? options.ops) !== undefined;
@@ -210,9 +211,17 @@ function planLoad(
 }
 
 function planSimulation(
-  { launch }: System,
-  { seed, electionMs, measuredFailover, hasUnusedKeys, date }: Choices & Pick<Plan, 'seed'>,
+  { launch, traits }: System,
+  {
+    seed,
+    nodes,
+    electionMs,
+    measuredFailover,
+    hasUnusedKeys,
+    date,
+  }: Choices & Pick<Plan, 'seed' | 'nodes'>,
   mode: Mode,
+  faults: Plan['faults'],
 ): Pick<Plan, 'mode' | 'conditions' | 'electionMs' | 'measuredFailover' | 'hasUnusedKeys'> {
   const drawn = randomEnvironment(seed);
   const conditions = {
@@ -222,6 +231,7 @@ function planSimulation(
     }),
     ...(launch.isUserProgram && randomGoroutines(seed, electionMs ?? defaultElectionMs)),
     ...(launch.isUserProgram && randomBursts(seed, electionMs ?? defaultElectionMs)),
+    ...(launch.isUserProgram && planAge({ seed, faults, nodes, roles: traits?.roles })),
   };
   return {
     mode,

@@ -47,6 +47,8 @@ export interface Cluster extends AsyncDisposable {
   readonly openEntry?: () => Promise<Node>;
   /** @internal Returns the facts that are known only at the end of a run. */
   readonly collectFacts?: () => Cluster['facts'];
+  /** @internal How the simulator has crashed the first node in its first start, as a clause. */
+  readonly interruptedStart?: string | undefined;
   /** @internal Tells a simulated cluster that its start is over, so that faults may follow. */
   readonly markReady?: () => void;
   /** @internal Lists the files of this machine that its simulated programs have used. */

@@ -13,6 +13,17 @@ export interface SimulatedEnvironment {
   readonly goroutines?: GoroutineBehavior;
   /** Present if the clients of a program send in bursts, at the same mean rate. */
   readonly burstPeriodMs?: number;
+  /** Present if the files that a program has written before the workload are durable, as in an old cluster. */
+  readonly isStartSaved?: true;
+  /** Present if the first node of a program crashes during its very first start. */
+  readonly firstStartCrash?: FirstStartCrash;
+}
+
+export interface FirstStartCrash {
+  /** The crash follows the first storage call of this many kinds. There is none if the start has fewer. */
+  readonly kindOfCall: number;
+  /** Otherwise the process is killed. */
+  readonly losesPower: boolean;
 }
 
 export interface GoroutineBehavior {

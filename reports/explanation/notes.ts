@@ -101,6 +101,8 @@ function describeFaultFreedom(scene: Scene): string[] {
   const { faults, toNs, fromNs, members, plan } = scene;
   const begun = faults.filter(({ begin }) => begin.timeNs <= toNs);
   const but = describeNetwork(scene);
+  // The history does not show a crash in the first start.
+  if (begun.length === 0 && plan?.conditions?.firstStartCrash !== undefined) return [];
   // A bare history may not record its faults.
   if (faults.length === 0)
     return plan === undefined ? [] : [`No fault was injected in this run${but}.`];

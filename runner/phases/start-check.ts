@@ -56,7 +56,12 @@ export async function checkStart(context: ClusterContext): Promise<Start | Faile
   const { notReady, baseline, ...learned } = await checking;
   const { baselineEvents = [], baselineSuccesses = [], presumesStandbys = false } = learned;
   if (notReady !== null) {
-    const crashes = await findExits(test, cluster.nodes);
+    const { interruptedStart, nodes } = cluster;
+    const crashes = (await findExits(test, nodes)).map((crash) =>
+      interruptedStart !== undefined && crash.node === nodes[0]?.id
+        ? { ...crash, interruptedStart }
+        : crash,
+    );
     const needsLogs = getNodeKind(plan) === 'program' && crashes.length === 0;
     const logEnds = needsLogs ? await quoteLogEnds(cluster.nodes) : [];
     return { notReady, baseline, crashes, logEnds };
@@ -123,6 +128,12 @@ async function checkReadiness(context: ClusterContext): Promise<Readiness> {
     if (getSimulatorLimits(cluster.collectFacts?.()).simulatorGaps !== undefined) {
       const notReady = hasExited ? 'a node exited' : messageOf(error);
       return { notReady, baseline: createNotReadyVerdict(notReady, test) };
+    }
+    if (cluster.interruptedStart !== undefined) {
+      // An exit at a first start is usually a mistake in the command. After a crash, it is a finding.
+      if (hasExited && !(await cluster.nodes[0]?.isRunning()))
+        return { notReady: `a node did not start after ${cluster.interruptedStart}` };
+      if (error instanceof Error) error.message += `; before that, ${cluster.interruptedStart}`;
     }
     if (error instanceof NotReady && system.traits?.needsBaseline === true) {
       return { notReady: error.message, baseline: createNotReadyVerdict(error.message, test) };

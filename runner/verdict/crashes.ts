@@ -54,6 +54,8 @@ export interface Crash {
   readonly failedAfterHealing?: true;
   /** dtest had asked the process to stop. */
   readonly wasStopping?: true;
+  /** How the simulator had ended the previous process in its first start, as a clause. */
+  readonly interruptedStart?: string;
   /** It was a child of the node's process. */
   readonly isChild?: true;
 }
@@ -393,6 +395,8 @@ function describeEnd(crash: Crash, { status }: Judgment): string {
   if (atNs === null) return `${node} ${how}`;
   const when = atNs > 0 ? `at ${(atNs / 1e9).toFixed(3)} s` : 'before the workload began,';
   if (crash.wasStopping === true) return `${node} ${how} ${when} while it was shutting down`;
+  if (crash.interruptedStart !== undefined)
+    return `${node} ${how} at its next start after ${crash.interruptedStart}`;
   if (status !== 'violation') return `${node} ${how} ${when.replace(/,$/, '')}`;
   if (crash.failedAfterHealing === true)
     return `${node} ${how} ${when} and did not start again after all faults were healed`;

@@ -41,6 +41,7 @@ export const inGate: readonly string[] = [
   ]),
   ...listFiles('long', [
     'api/plan/measure-program',
+    'api/run/aging',
     'api/run/causes',
     'api/run/evidence',
     'api/run/findings',

@@ -6,11 +6,15 @@ import { rngOf } from '../../../core/math/rng.ts';
 import type { CallKindCoverage } from '../../../core/simulation/storage-calls.ts';
 import type { SimulatorLimits } from '../../../core/simulation/simulator-limits.ts';
 import type { WorldOptions } from '../../../core/cluster/world.ts';
-import { defaultElectionMs } from '../../../core/simulation/environment.ts';
+import {
+  type SimulatedEnvironment,
+  defaultElectionMs,
+} from '../../../core/simulation/environment.ts';
 import { defaultEnvironment, describeEnvironment } from '../environment.ts';
 import { createLinks } from '../links.ts';
 import { createNetworkControl } from '../network-control.ts';
 import type { Simulation } from '../virtual-time.ts';
+import { FirstStartAmbush } from './first-start.ts';
 import type { Guests } from './guest.ts';
 import type { LinuxMachine } from './machine.ts';
 import { type LinuxMachines, createLinuxMachines } from './machines.ts';
@@ -62,15 +66,8 @@ export async function startLinuxCluster(
   time.use(created);
   const { machines } = created;
   onNodes?.(machines);
-  for (const machine of machines) {
-    machine.data.watchCalls((call) => ambushes.calls.observe(machine, call));
-    await machine.start();
-    if (launch.startIntervalMs === undefined) continue;
-    onProgress?.(`waiting until ${machine.id} listens`);
-    await waitUntilListening(machine, time, signal);
-    await time.clock.sleep(launch.startIntervalMs, signal);
-    signal?.throwIfAborted();
-  }
+  const interruptedStart = await watchFirstStart(created, ambushes, { time, conditions });
+  await startMachines(machines, { time, intervalMs: launch.startIntervalMs, signal, onProgress });
   return {
     world: 'sim',
     nodes: machines,
@@ -84,7 +81,11 @@ export async function startLinuxCluster(
     ...handovers.createControl(machines),
     facts: { ...describeEnvironment(conditions), ...guests.facts },
     collectFacts: () => collectFacts(guests, created, ambushes),
-    markReady: () => ambushes.calls.kinds.markReady(),
+    interruptedStart,
+    markReady() {
+      ambushes.calls.kinds.markReady();
+      if (conditions.isStartSaved === true) for (const machine of machines) machine.saveFiles();
+    },
     listRealFiles: () => created.listRealFiles(),
     listMachineEvents: () => created.recentEvents.list(),
     calm() {
@@ -97,6 +98,50 @@ export async function startLinuxCluster(
       return Promise.resolve();
     },
   };
+}
+
+/** Lets faults see the storage calls. If the seed crashes a first start, it does that, and resolves with how. */
+async function watchFirstStart(
+  created: LinuxMachines,
+  ambushes: EventAmbushes,
+  { time, conditions }: { readonly time: Simulation; readonly conditions: SimulatedEnvironment },
+): Promise<string | undefined> {
+  const { machines } = created;
+  const { firstStartCrash } = conditions;
+  // Neither a command that expects no data nor one that expects all of it is made for half of it.
+  const firstStart =
+    firstStartCrash !== undefined && created.hasUniformStarts()
+      ? new FirstStartAmbush(machines[0] as LinuxMachine, firstStartCrash, time)
+      : undefined;
+  for (const machine of machines) {
+    machine.data.watchCalls((call) => {
+      firstStart?.observe(machine, call);
+      return ambushes.calls.observe(machine, call);
+    });
+  }
+  await firstStart?.run();
+  return firstStart?.description;
+}
+
+interface StartOptions extends Pick<WorldOptions, 'signal'> {
+  readonly time: Simulation;
+  /** Default: all machines start at once. */
+  readonly intervalMs: number | undefined;
+  readonly onProgress: WorldOptions['onProgress'];
+}
+
+async function startMachines(
+  machines: readonly LinuxMachine[],
+  { time, intervalMs, signal, onProgress }: StartOptions,
+): Promise<void> {
+  for (const machine of machines) {
+    await machine.start();
+    if (intervalMs === undefined) continue;
+    onProgress?.(`waiting until ${machine.id} listens`);
+    await waitUntilListening(machine, time, signal);
+    await time.clock.sleep(intervalMs, signal);
+    signal?.throwIfAborted();
+  }
 }
 
 function createAmbushControl(

@@ -57,6 +57,8 @@ export interface Program {
   halt(): void;
   /** Counts the system calls and other requests that its processes have sent to the kernel. */
   countRequests?(): number;
+  /** Whether its first process has started others that still run. */
+  hasChildProcesses?(): boolean;
   /** Returns the stacks of all threads, without running any of them. */
   dumpStacks?(): readonly ThreadStack[];
   /** Lets a debugger attach between two turns. It stops the cluster whenever it stops the program. */

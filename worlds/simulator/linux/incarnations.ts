@@ -118,6 +118,7 @@ export class Incarnations {
   readonly #nowMs: () => number;
   /** Undefined until the first wipe. */
   #countBeforeWipe: number | undefined;
+  #isFirstAgain = false;
 
   constructor(log: NodeLog, nowMs: () => number) {
     this.#log = log;
@@ -125,10 +126,9 @@ export class Incarnations {
   }
 
   begin(): IncarnationState {
-    const start = new IncarnationStart(
-      getNextStartKind(this.all, this.#countBeforeWipe),
-      this.#nowMs,
-    );
+    const kind = this.#isFirstAgain ? 'first' : getNextStartKind(this.all, this.#countBeforeWipe);
+    this.#isFirstAgain = false;
+    const start = new IncarnationStart(kind, this.#nowMs);
     const incarnation = new IncarnationState(start, this.#log, this.#nowMs);
     this.all.push(incarnation);
     return incarnation;
@@ -136,6 +136,11 @@ export class Incarnations {
 
   getLatest(): IncarnationState | undefined {
     return this.all.at(-1);
+  }
+
+  /** Makes the next start a first one too, because this one will not be completed. */
+  repeatFirstStart(): void {
+    this.#isFirstAgain = true;
   }
 
   recordWipe(): void {

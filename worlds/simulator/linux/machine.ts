@@ -95,6 +95,8 @@ export class LinuxMachine
   readonly data: DataFiles;
   readonly slowParts: SlowParts;
   hasMetStorageFault = false;
+  /** Whether dtest is holding back the first starts of its peers, so that an exit is no crash. */
+  isAlone = false;
   readonly #storage: Storage;
   readonly #options: LinuxMachineOptions;
   readonly #clock: LocalClock;
@@ -166,6 +168,11 @@ export class LinuxMachine
       onAbort: (pid) => incarnation.recordAbort(pid),
       onChildCrash: (code, stack) => incarnation.recordChildCrash({ code, stack }),
       onExit: (code, stack) => {
+        if (this.isAlone) {
+          this.repeatFirstStart();
+          this.#recordEnd(`exited with code ${code} before the cluster was started`, 'machine');
+          return;
+        }
         this.#recordEnd(`exited with code ${code}`, 'exit', { code, stack });
         if (!incarnation.isStopping) time.soon(() => this.#restartAfterError());
       },
@@ -195,6 +202,21 @@ export class LinuxMachine
       this.boot();
       if (staysDown) this.suspend('it stays down for a while');
     });
+  }
+
+  repeatFirstStart(): void {
+    this.#incarnations.repeatFirstStart();
+  }
+
+  hasChildProcesses(): boolean {
+    return this.#process?.hasChildProcesses?.() === true;
+  }
+
+  /** Makes every file durable, as Linux does within 30 s. */
+  saveFiles(): void {
+    const { disk } = this.#storage.files;
+    disk.endSync(disk.beginSync('all'));
+    this.note('all of its files were written back');
   }
 
   losePower(): Promise<void> {

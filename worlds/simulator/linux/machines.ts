@@ -17,6 +17,7 @@ import { LinuxMachine, type LinuxMachineOptions } from './machine.ts';
 import { createClientNetwork } from './network/client-network.ts';
 import { IpHost, type IpNetwork } from './network/ip.ts';
 import { loopback } from './network/socket-address.ts';
+import { sameData } from '../../../core/collections/same-data.ts';
 import { RecentEvents } from './recent-events.ts';
 import { includesData } from '../../local/data-files.ts';
 import { type NodeEvent, createMessageNamer, nameSize } from './node-event.ts';
@@ -42,6 +43,8 @@ export interface LinuxMachines extends Disposable {
   /** Returns a checksum of every byte that was sent or printed so far, with its time. */
   getChecksum(): string;
   listRealFiles(): readonly string[];
+  /** Whether the first node is started in the same way whether or not it has data. */
+  hasUniformStarts(): boolean;
   /** Whether either node has ever sent data to the other. */
   readonly haveCommunicated: (one: NodeId, other: NodeId) => boolean;
 }
@@ -123,6 +126,7 @@ export function createLinuxMachines(options: MachinesOptions): LinuxMachines {
     getChecksum: () => checksum.toString(16).padStart(8, '0'),
     haveCommunicated: (one, other) => hasSent(one, other) || hasSent(other, one),
     listRealFiles: () => [...store.originalPaths],
+    hasUniformStarts: () => hasUniformStarts(configs[0] as NodeConfig, options),
     [Symbol.dispose]: () => owned.dispose(),
   };
 }
@@ -148,6 +152,14 @@ function createMessageObserver(
 
 function listPorts({ listen }: NodeConfig): number[] {
   return Object.values(listen).map(({ port }) => port);
+}
+
+function hasUniformStarts(config: NodeConfig, { launch, settings }: MachinesOptions): boolean {
+  const [first, restart] = (['first', 'restart'] as const).map((start) => {
+    const place = [{ ...config, start }, settings] as const;
+    return [launch.command(...place), launch.environment?.(...place), launch.files?.(...place)];
+  });
+  return sameData(first, restart);
 }
 
 function prepareStart(

@@ -80,7 +80,8 @@ export class CallKinds {
   observe(node: NodeId, { kind }: NodeEvent): void {
     if (kind === 'reply') this.#starts.delete(node);
     if (kind !== 'start') return;
-    this.#starts.set(node, { atMs: this.#nowMs(), isFirst: !this.#started.has(node) });
+    const isFirst = !this.#isClusterReady || !this.#started.has(node);
+    this.#starts.set(node, { atMs: this.#nowMs(), isFirst });
     this.#started.add(node);
   }
 
@@ -93,7 +94,7 @@ export class CallKinds {
     return this.#withDataFiles.has(node);
   }
 
-  /** Returns undefined during the first start of a node, which no fault can reach. */
+  /** Returns undefined during the first start of a node, which only first-start.ts interrupts. */
   record(node: NodeId, { verb, pattern, error }: DataCall): CallKind | undefined {
     this.#withDataFiles.add(node);
     const start = this.#starts.get(node);
