@@ -15,13 +15,13 @@ interface Case extends RunOptions {
   readonly bug: string;
   /** A shell script that runs before the store. */
   readonly script?: string;
-  readonly fields?: Pick<SystemDefinition, 'env'>;
+  readonly fields?: Pick<SystemDefinition, 'env' | 'roles'>;
 }
 
 async function simulateCase({ bug, script = ':', fields, ...options }: Case) {
   const system = defineSystem({
     name: 'aging',
-    nodes: 1,
+    ...(fields?.roles === undefined && { nodes: 1 }),
     cwd: store,
     command: ({ port, dataDir }) => [
       'sh',
@@ -100,6 +100,46 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a progr
         if (valid === 'invalid') failing.push(seed);
       }
       expect(new Set(failing.map((seed) => seed % 3))).toEqual(new Set([1]));
+    });
+  });
+
+  describe('after SIGTERM', () => {
+    const stop = { fault: 'stop', nodes: ['n1'], at: '1s', for: '200ms' };
+
+    it('leaves a doubt if it never ends', async () => {
+      const { valid, reason, findings } = await simulateCase({
+        bug: 'hangs',
+        nemesis: [stop],
+        seed: 1,
+      });
+      expect([valid, reason]).toEqual([
+        'unknown',
+        expect.stringContaining('had not ended 120 s later'),
+      ]);
+      expect(findings).toMatchObject([
+        { status: 'doubt', cause: 'a process did not end after SIGTERM' },
+      ]);
+    });
+
+    it.each(['none', 'drains', 'waits-for-clients'])(
+      'is valid in the mode %s, and is not killed',
+      async (bug) => {
+        const { valid, reason, log } = await simulateCase({ bug, nemesis: [stop], seed: 1 });
+        expect(valid, reason).toBe('valid');
+        expect(log).toContain('exited with code 0');
+      },
+    );
+
+    it('is killed without a finding while another fault is active', async () => {
+      const nemesis = [{ fault: 'pause', nodes: ['n2'], at: '500ms', for: '1s' }, stop];
+      const fields = { roles: { store: { nodes: 1 }, peer: { nodes: 1, clients: false } } };
+      const {
+        findings = [],
+        reason,
+        log,
+      } = await simulateCase({ bug: 'hangs', fields, nemesis, seed: 1 });
+      expect(findings.filter(({ kind }) => kind === 'outage')).toEqual([]);
+      expect(log, reason).toMatch(/sent SIGTERM\n11\.\d+ \| \[dtest\] killed/);
     });
   });
 });

@@ -49,6 +49,8 @@ export interface Cluster extends AsyncDisposable {
   readonly collectFacts?: () => Cluster['facts'];
   /** @internal How the simulator has crashed the first node in its first start, as a clause. */
   readonly interruptedStart?: string | undefined;
+  /** @internal Tells a simulated cluster whether the next fault is the only one, and has a single target. */
+  readonly setFaultAlone?: (isAlone: boolean) => void;
   /** @internal Tells a simulated cluster that its start is over, so that faults may follow. */
   readonly markReady?: () => void;
   /** @internal Lists the files of this machine that its simulated programs have used. */

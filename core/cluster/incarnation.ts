@@ -31,6 +31,8 @@ export interface Incarnation {
   readonly exit?: NodeExit;
   /** Present if the process ended after dtest had asked it to stop. */
   readonly exitAfterStop?: NodeExit;
+  /** Present if it was killed although it had long been able to end after SIGTERM. Only the simulator waits that long. */
+  readonly endlessShutdown?: { readonly waitedMs: number; readonly log: readonly string[] };
   /** Its child processes that a signal such as SIGSEGV ended. Only the simulator sees them. */
   readonly childCrashes?: readonly { readonly agoMs: number; readonly exit: NodeExit }[];
   /** What it asked the simulator for in vain, and when it first did. */

@@ -27,6 +27,7 @@ export const signatures = {
   restartAfterDiskError: 'a node needed a restart after a disk error',
   stuckAfterDiskError: 'the cluster was stuck after a disk error that no node reported',
   isolatedLeaderKept: 'the cluster replaces a killed leader, but not one that is cut off',
+  endlessShutdown: 'a process did not end after SIGTERM',
   deadlock: 'a node hangs at a lock that is never released',
 
   // Failures of a process.

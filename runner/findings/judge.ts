@@ -49,6 +49,9 @@ export function judge(seen: Observation, circumstances: Circumstances = noCircum
       return { status: 'doubt' };
     case 'false-mismatch':
       return excuse('its response can also mean a refusal');
+    case 'endless-shutdown':
+      // Some programs drain for many minutes, or ignore the signal on purpose.
+      return doubt('if it is meant to run on, use --nemesis all,-stop');
     case 'exception':
       return excuseByLostData(seen, circumstances) ?? violation;
     case 'crash':

@@ -30,6 +30,8 @@ export type Observation =
   | { readonly kind: 'incomplete-check' }
   /** A cas failed although its key had the expected value, with a response that has two meanings. */
   | { readonly kind: 'false-mismatch' }
+  /** A simulated process did not end after SIGTERM, although nothing was in its way. */
+  | { readonly kind: 'endless-shutdown' }
   /** A simulated protocol threw. */
   | { readonly kind: 'exception'; readonly atNs: number }
   | ProcessFailure

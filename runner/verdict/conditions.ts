@@ -17,6 +17,7 @@ import { type PhaseOutcome, listFailure, measureCompletion } from '../phases/out
 import { findDeviations } from '../schedule/deviations.ts';
 import { describeUnprovenStandbys } from '../standbys.ts';
 import { checkCrashes } from './crashes.ts';
+import { checkShutdowns } from './endless-shutdowns.ts';
 import { checkDataLoss } from './data-loss.ts';
 import { checkExceptions } from './exceptions.ts';
 import { explainIneffectiveFaults, summarizeEffectiveFaults } from './ineffective-faults.ts';
@@ -111,6 +112,7 @@ export const runConditions: readonly RunCondition[] = [
   defineCheck('cluster-made-progress', ({ plan, execution, circumstances }) =>
     checkLiveness(plan, execution, circumstances),
   ),
+  defineCheck('stopped-nodes-ended', ({ execution }) => checkShutdowns(execution.incarnations)),
   defineCheck('operations-succeeded-again', ({ execution }) => execution.recovery ?? null),
   baselinePassed,
   adaptCondition(

@@ -5,7 +5,10 @@ import { type Incarnation, type NodeExit, isMonitored } from '../../core/cluster
 import type { NodeId } from '../../core/cluster/node-id.ts';
 
 /** One process of a node. */
-export interface IncarnationSpan extends Pick<Incarnation, 'exit' | 'exitAfterStop'> {
+export interface IncarnationSpan extends Pick<
+  Incarnation,
+  'exit' | 'exitAfterStop' | 'endlessShutdown'
+> {
   readonly node: NodeId;
   readonly startNs: number;
   /** When it first responded to a status request. Absent if it never did. */

@@ -82,6 +82,7 @@ export async function startLinuxCluster(
     facts: { ...describeEnvironment(conditions), ...guests.facts },
     collectFacts: () => collectFacts(guests, created, ambushes),
     interruptedStart,
+    setFaultAlone: (isAlone) => allowSlowStops(machines, isAlone),
     markReady() {
       ambushes.calls.kinds.markReady();
       if (conditions.isStartSaved === true) for (const machine of machines) machine.saveFiles();
@@ -142,6 +143,12 @@ async function startMachines(
     await time.clock.sleep(intervalMs, signal);
     signal?.throwIfAborted();
   }
+}
+
+/** A shutdown may need the peers, for example to hand over the leadership. */
+function allowSlowStops(machines: readonly LinuxMachine[], isFaultAlone: boolean): void {
+  const isUndisturbed = isFaultAlone && machines.every((each) => each.getExit() === undefined);
+  for (const machine of machines) machine.mayStopSlowly = isUndisturbed;
 }
 
 function createAmbushControl(

@@ -16,6 +16,9 @@ interface ChildCrash extends ProcessEnd {
   readonly logEnd: number;
 }
 
+/** Enough for the last words of a process, and for the stacks that follow them. */
+const maxShutdownLines = 20;
+
 /** One run of the machine's program, from its start until its first process ends. */
 export class IncarnationState {
   readonly start: IncarnationStart;
@@ -24,6 +27,7 @@ export class IncarnationState {
   readonly ended = new AbortController();
   /** Whether dtest has asked it to stop. */
   isStopping = false;
+  #endlessShutdown: Incarnation['endlessShutdown'];
   /** How it ended, unless it was killed. */
   exit: NodeExit | undefined;
   readonly #log: NodeLog;
@@ -70,6 +74,15 @@ export class IncarnationState {
     });
   }
 
+  recordEndlessShutdown(waitedMs: number): void {
+    const log = this.#log.getTail(this.#logStart).trimEnd().split('\n').slice(-maxShutdownLines);
+    this.#endlessShutdown = { waitedMs, log };
+  }
+
+  hasEndlessShutdown(): boolean {
+    return this.#endlessShutdown !== undefined;
+  }
+
   /** `end` is absent if the process was killed. */
   recordEnd(end?: ProcessEnd): void {
     const { failedCall } = this.start;
@@ -91,6 +104,7 @@ export class IncarnationState {
       ...(respondedMs === undefined ? {} : { respondedAgoMs: nowMs - respondedMs }),
       ...(this.#endedMs === undefined ? {} : { endedAgoMs: nowMs - this.#endedMs }),
       ...(exit && (this.isStopping ? { exitAfterStop: exit } : { exit })),
+      ...(this.#endlessShutdown && { endlessShutdown: this.#endlessShutdown }),
       childCrashes: this.#childCrashes.map((crash, index) => ({
         agoMs: nowMs - crash.atMs,
         exit: this.#describeChildCrash(crash, this.#childCrashes[index - 1]),

@@ -74,6 +74,8 @@ const uptimeMs = [5000, 30_000] as const;
 /** A process that outlives a failed sync needs this long to finish its snapshot, and to acknowledge more writes. */
 const afterFailedSyncMs = [100, 800] as const;
 const sigterm = 15;
+/** More than systemd or Kubernetes allow by default. The load goes on meanwhile, so a longer wait costs CPU time. */
+const maxSlowStopMs = 120_000;
 
 /** A simulated machine that runs one program. */
 export class LinuxMachine
@@ -97,6 +99,8 @@ export class LinuxMachine
   hasMetStorageFault = false;
   /** Whether dtest is holding back the first starts of its peers, so that an exit is no crash. */
   isAlone = false;
+  /** Whether nothing else disturbs the cluster, so that a shutdown has no reason not to end. */
+  mayStopSlowly = false;
   readonly #storage: Storage;
   readonly #options: LinuxMachineOptions;
   readonly #clock: LocalClock;
@@ -273,6 +277,7 @@ export class LinuxMachine
     this.note('sent SIGTERM');
     this.#process.signal(sigterm);
     await this.#options.time.clock.sleep(stopGraceMs, incarnation.ended.signal);
+    if (this.mayStopSlowly) await this.#waitForSlowStop(incarnation);
     if (incarnation.ended.signal.aborted) return true;
     this.#kill('killed');
     return false;
@@ -382,6 +387,23 @@ export class LinuxMachine
   async *streamLogs(): AsyncIterable<LogChunk> {
     yield* this.#log.read();
     yield* this.#storage.readLogFiles();
+  }
+
+  /** Tells a slow shutdown from one that never ends. A program may refuse to end while it cannot save its data. */
+  async #waitForSlowStop(incarnation: IncarnationState): Promise<void> {
+    const { time, host } = this.#options;
+    const { signal } = incarnation.ended;
+    const isKnown = this.#incarnations.all.some((each) => each.hasEndlessShutdown());
+    if (isKnown || incarnation.start.failedCall !== undefined) return;
+    for (let waitedMs = stopGraceMs; waitedMs < maxSlowStopMs; waitedMs += stopGraceMs) {
+      if (signal.aborted) return;
+      // Some servers, such as PostgreSQL, wait until their clients have left.
+      host.resetClientConnections();
+      await time.clock.sleep(stopGraceMs, signal);
+    }
+    if (signal.aborted) return;
+    await this.dumpStacks();
+    incarnation.recordEndlessShutdown(maxSlowStopMs);
   }
 
   /** Acts as a supervisor while the disk fault has an error left for the recovery. */

@@ -112,6 +112,14 @@ export class IpHost {
     return this.rng.split(`${from.host}:${from.port}`).pick(best);
   }
 
+  /** Breaks the connections of dtest's clients to this machine. */
+  resetClientConnections(): void {
+    for (const host of this.network.hosts.values()) {
+      if (host.node !== null) continue;
+      for (const socket of [...host.#bound.values()].flat()) socket.resetIfConnectedTo?.(this);
+    }
+  }
+
   isListening(port: number): boolean {
     return (
       this.#bound
@@ -178,6 +186,9 @@ export abstract class IpSocket extends Socket {
   }
 
   abstract connect(to: Address): number;
+
+  /** Absent for a protocol without connections. */
+  resetIfConnectedTo?(host: IpHost): void;
 
   getName(): Uint8Array {
     return encodeAddress(this.local, this.isIpv6);

@@ -183,6 +183,10 @@ export class TcpSocket extends IpSocket {
     return 0;
   }
 
+  override resetIfConnectedTo(host: IpHost): void {
+    if (this.#state === 'open' && this.#stream?.to === host) this.#abort(errors.ECONNRESET);
+  }
+
   close(): void {
     this.host.unbind(this);
     if (this.isListening()) this.#stopListening();
