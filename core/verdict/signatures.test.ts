@@ -21,6 +21,7 @@ it('signatures keep the text that bug files contain', () => {
       "crash": "a node crashed in B: A",
       "deadlock": "a node hangs at a lock that is never released",
       "divergedReplicas": "replicas diverged: one applied index had two state hashes",
+      "endlessShutdown": "a process did not end after SIGTERM",
       "failedAssertion": "an assertion failed: A",
       "falseMismatch": "a cas failed although its key had the expected value",
       "fatalSignal": "A in B",

@@ -80,6 +80,14 @@ const cases: Readonly<Record<string, readonly [Validity, Change]>> = {
     'invalid',
     { plan: simulated, phases: { ...everyPhasePassed, catchUp: failed } },
   ],
+  'stopped-nodes-ended': [
+    'unknown',
+    {
+      incarnations: [
+        { node: 'n1', startNs: 0, endNs: 2e9, endlessShutdown: { waitedMs: 1000, log: [] } },
+      ],
+    },
+  ],
   'operations-succeeded-again': ['unknown', { recovery: part('unknown') }],
   'baseline-passed': ['unknown', { baseline: part('unknown') }],
   'every-phase-finished': ['unknown', { phases: { ...everyPhasePassed, resume: unfinished } }],

@@ -181,7 +181,7 @@ export class LinuxMachine
         if (!incarnation.isStopping) time.soon(() => this.#restartAfterError());
       },
     });
-    this.observe({ kind: 'start', name: '' });
+    this.observe({ kind: 'start', name: '', isFirst: start.kind === 'first' });
   }
 
   kill(): Promise<void> {

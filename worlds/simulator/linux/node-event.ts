@@ -4,6 +4,8 @@ export interface NodeEvent {
   readonly kind: 'send' | 'receive' | 'reply' | 'syncing' | 'synced' | 'file' | 'write' | 'start';
   /** Similar events have the same name, which tells the rare ones from the others. */
   readonly name: string;
+  /** For a start, whether it is the node's first, or repeats an interrupted first one. */
+  readonly isFirst?: boolean;
 }
 
 const verbs = {

@@ -77,10 +77,9 @@ export class CallKinds {
     this.#isCalm = options.rng.split('wait factor').pick([false, true]);
   }
 
-  observe(node: NodeId, { kind }: NodeEvent): void {
+  observe(node: NodeId, { kind, isFirst = !this.#started.has(node) }: NodeEvent): void {
     if (kind === 'reply') this.#starts.delete(node);
     if (kind !== 'start') return;
-    const isFirst = !this.#isClusterReady || !this.#started.has(node);
     this.#starts.set(node, { atMs: this.#nowMs(), isFirst });
     this.#started.add(node);
   }
