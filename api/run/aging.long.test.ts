@@ -59,8 +59,13 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a progr
 
   describe('in its first start', () => {
     it('is invalid if a crash leaves a directory that it cannot open', async () => {
-      const { valid, reason } = await simulateCase({ bug: 'marker', nemesis: 'kill', seed: 4 });
+      const { valid, reason, causes } = await simulateCase({
+        bug: 'marker',
+        nemesis: 'kill',
+        seed: 4,
+      });
       expect(valid).toBe('invalid');
+      expect(causes?.[0]?.link.kind).toBe('unlinked');
       expect(reason).toContain('killed in its first start, after the creation of /data/id');
     });
 

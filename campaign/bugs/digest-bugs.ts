@@ -10,7 +10,7 @@ import {
 export interface DigestBug extends ShownBug {
   /** The violation, with nodes, values and times. Absent if it has no cause. */
   readonly reason?: string;
-  /** The distinct faults that had begun before it showed. Absent in older results. */
+  /** The distinct faults that had begun before it showed. Absent in older results, and if the history has none of them. */
   readonly faults?: readonly string[];
 }
 
@@ -20,9 +20,14 @@ export function digestBugs(
   history: History,
   format: (text: string) => string,
 ): readonly DigestBug[] {
-  return bugs.map((bug) => ({
-    ...toShownBug(bug),
-    ...(bug.summary !== undefined && { reason: format(bug.summary) }),
-    faults: [...new Set(listEarlierFaults(history, bug))].sort(),
-  }));
+  return bugs.map((bug) => {
+    const faults = [...new Set(listEarlierFaults(history, bug))].sort();
+    // The history lacks a crash in the first start, which the cause has.
+    const isComplete = faults.length > 0 || (bug.cause?.link.kind ?? 'no-fault') === 'no-fault';
+    return {
+      ...toShownBug(bug),
+      ...(bug.summary !== undefined && { reason: format(bug.summary) }),
+      ...(isComplete && { faults }),
+    };
+  });
 }

@@ -35,14 +35,22 @@ export function findCauseLink(
   const { kind, scene, atNs } = evidence;
   const untilNs = kind === 'outage' ? Infinity : atNs;
   const begun = scene.faults.filter(({ begin }) => begin.timeNs <= untilNs);
-  if (begun.length === 0) return { kind: 'no-fault' };
+  const faults = begun.length + Number(hasCrashedFirstStart(scene, recording));
+  if (faults === 0) return { kind: 'no-fault' };
   const linkers: Record<Evidence['kind'], () => CauseLink | undefined> = {
     crash: () => linkCrash(evidence, recording),
     outage: () => linkStalledQuorum(evidence) ?? linkOutage(evidence, recording),
     result: () => linkResult(scene, loss, recording),
     reports: () => undefined,
   };
-  return linkers[kind]() ?? { kind: 'unlinked', faults: begun.length };
+  return linkers[kind]() ?? { kind: 'unlinked', faults };
+}
+
+/** The crash of a node in its first start is a fault too, but it precedes the history. */
+function hasCrashedFirstStart({ plan }: Scene, { processes }: Recording): boolean {
+  const [first] = processes;
+  const isCrashed = first?.end !== undefined && first.end.kind !== 'exit' && first.end.timeNs <= 0;
+  return plan?.conditions?.firstStartCrash !== undefined && isCrashed;
 }
 
 function linkDisruption(
