@@ -28,7 +28,7 @@ afterAll(() => {
 });
 
 /** Only the duration differs between runs. */
-const timeless = (text: string): string => text.replaceAll(/\d+ ms$/gm, '… ms').trimEnd();
+const timeless = (text: string): string => text.replaceAll(/[\d,]+ ms$/gm, '… ms').trimEnd();
 
 it('docs/tutorials/check-a-history.md shows the output of its commands', async () => {
   const [history = '', calls = '', mapping = ''] = blocks('json');
