@@ -232,7 +232,7 @@ describe('every command and entry point of the tarball', () => {
 
   it('remember makes the bug of a run known, and replay searches for it', async () => {
     const flags = '-w sim -n 3 -t 1s --rate 100 --keys 1 --nemesis none --reads local --seed 1';
-    await dtest(`run register ${flags}`, [1]);
+    await dtest(`run rw ${flags}`, [1]);
     expect(await dtest('remember latest --budget 4')).toContain('dtest-bugs');
     expect(await dtest('replay latest --set reads=index --budget 2', [2])).toContain('a fix needs');
     rmSync(join(cwd, 'dtest-bugs'), { recursive: true });
