@@ -24,6 +24,10 @@ it('lets seeds choose between numbers and several limits of the accepted sizes',
   expect(new Set(drawn)).toEqual(new Set([undefined, '0,16', '0,16,300', '0,16,300,5000']));
 });
 
+it('uses measured sizes only in a swarm, so that the command of a seed without texts sends none', () => {
+  expect(planValueSizes(createParts('rw'), { seed: 1, acceptedSizes: [0, 16] })).toEqual({});
+});
+
 it.each([
   ['rw', '1k', /numbers of bytes up to/],
   ['rw', '2000000', /numbers of bytes up to/],

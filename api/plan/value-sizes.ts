@@ -23,7 +23,9 @@ export function planValueSizes(
   { workload, system }: Parts,
   { valueSizes: given, acceptedSizes = [], swarm, seed }: SizeChoices,
 ): Pick<Plan, 'valueSizes'> {
-  const available = takesTexts(workload) ? (system.traits?.valueSizes ?? acceptedSizes) : [];
+  // The command of a seed has no swarm, and names its sizes only if they differ from the declared ones.
+  const measured = swarm === 'wide' ? acceptedSizes : [];
+  const available = takesTexts(workload) ? (system.traits?.valueSizes ?? measured) : [];
   const chosen = swarm === 'wide' ? drawSizes(available, seed) : available;
   const valueSizes = given === undefined ? chosen : parseSizes(given, workload);
   return valueSizes.length === 0 ? {} : { valueSizes };
