@@ -47,7 +47,7 @@ interface GroupState extends BugGroup {
 }
 
 /** An approximate bug may be several, so this many runs that differ are saved. Each costs a further simulation. */
-const maxVarieties = 3;
+export const maxVarieties = 3;
 
 export class BugTally {
   readonly scopes: readonly CampaignScope[];

@@ -25,7 +25,7 @@ import { listDigestBugs } from '../digest.ts';
 import type { ResultLine } from '../result-line.ts';
 import { type Tally, totalRuns } from '../tally.ts';
 import { isAvoided } from './avoid-known.ts';
-import type { BugGroup, BugTally } from './bug-tally.ts';
+import { type BugGroup, type BugTally, maxVarieties } from './bug-tally.ts';
 import { assessKnownBugs } from './known-runs.ts';
 import type { RegressionLine, RegressionTest } from './regressions.ts';
 import type { CampaignScope } from './scopes.ts';
@@ -92,7 +92,7 @@ function summarizeGroup(group: BugGroup, input: BugInput, commandOf: CommandOf):
   const isApproximate = uncertainRuns > 0 || (best.bug.isApproximate && !file?.logLine) === true;
   const varieties = Map.groupBy(saved, ([sighting]) => describeVariety(sighting));
   const otherExamples = [...(isApproximate ? varieties.values() : [])]
-    .slice(1)
+    .slice(1, maxVarieties)
     .flatMap((same) => same.slice(0, 1).map((each) => createExample(...each, commandOf)));
   return {
     ...(file === undefined

@@ -18,7 +18,12 @@ function comparable(summary: CampaignSummary): unknown {
     examples: group.examples.map((example) => ({ ...example, path: null })),
   }));
   const combinations = rest.combinations.map((each) => ({ ...each, seedsPerSecond: 0 }));
-  const bugs = rest.bugs?.map((bug) => ({ ...bug, example: { ...bug.example, path: null } }));
+  // Each shard saves the first run of each variety that it meets, so only their number is the same.
+  const bugs = rest.bugs?.map((bug) => ({
+    ...bug,
+    example: { ...bug.example, path: null },
+    otherExamples: bug.otherExamples?.length,
+  }));
   return { ...rest, bugs, failures: groups, combinations };
 }
 
