@@ -8,6 +8,9 @@ import type { NemesisChoice } from '../../runner/faults/fault-plan.ts';
 
 type KnownFaults = Readonly<Record<string, Nemesis>>;
 
+/** A value of `--nemesis` leaves out every fault that it names. */
+export class NoFaultsLeftError extends UsageError {}
+
 /** Whether a value of `--nemesis` leaves out a fault. */
 export function hasExclusions(text: string): boolean {
   return listExclusions(text).length > 0;

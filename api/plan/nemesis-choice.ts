@@ -20,7 +20,7 @@ import { faultAliases, faultGroups, faultsInAll, findFaultGroup } from '../../ne
 import { nemeses } from '../../nemesis/index.ts';
 import type { NemesisChoice } from '../../runner/faults/fault-plan.ts';
 import { UsageError } from '../../core/failure.ts';
-import { hasExclusions, removeExcludedFaults } from './excluded-faults.ts';
+import { NoFaultsLeftError, hasExclusions, removeExcludedFaults } from './excluded-faults.ts';
 import { targetsExactly } from './named-targets.ts';
 
 /** The role or the node at which a fault is aimed, and the role at the other end of its links. */
@@ -74,7 +74,7 @@ export function parseNemesis(text: string, scope: NemesisScope): NemesisChoice[]
   const choices = mergeChoices(named.map((part) => parseFault(part, scope)));
   const remaining = removeExcludedFaults(choices, text, scope.known);
   if (remaining.length > 0 || !hasExclusions(text)) return remaining;
-  throw new UsageError(
+  throw new NoFaultsLeftError(
     `expected --nemesis to keep a fault, as in all,-power, got "${text}"; use --nemesis none for a run without faults`,
   );
 }

@@ -1,8 +1,8 @@
 // A known approximate bug covers every failure with its symptom in a run that had what it needs. Half of a
 // campaign's seeds therefore leave out something that it needs, so that any failure there is new.
+import { NoFaultsLeftError } from '../../api/plan/excluded-faults.ts';
 import { isAllFaults } from '../../api/plan/nemesis-choice.ts';
 import { listFaultsOfClasses } from '../../api/plan/leave-out-classes.ts';
-import { UsageError } from '../../core/failure.ts';
 import type { FaultClass } from '../../core/faults/fault-class.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import type { Plan } from '../../core/run/run.ts';
@@ -51,7 +51,7 @@ export function planWithout(
   try {
     return planWith([...chosen, ...exclusions].join(','));
   } catch (error) {
-    if (error instanceof UsageError) return planWith('none');
+    if (error instanceof NoFaultsLeftError) return planWith('none');
     throw error;
   }
 }
