@@ -10,13 +10,8 @@ import { chooseAvoidedClasses } from './avoid-known.ts';
 import type { DigestBug } from './digest-bugs.ts';
 import { assessKnownBugs } from './known-runs.ts';
 import type { CampaignScope } from './scopes.ts';
-import {
-  type Sighting,
-  byMildness,
-  byQuality,
-  describeVariety,
-  listSightings,
-} from './sightings.ts';
+import { type Sighting, byMildness, byQuality, listSightings } from './sightings.ts';
+import { addVariety } from './varieties.ts';
 
 /** The runs of one scope that count as one remembered bug, or that have one identity and no file. */
 export interface BugGroup {
@@ -31,6 +26,8 @@ export interface BugGroup {
   /** The classes of faults that all of its failures had. Undefined in older results. */
   readonly needs: readonly FaultClass[] | undefined;
   readonly mildest: Sighting;
+  /** A few of its uncertain runs that differ from each other. */
+  readonly varieties: readonly Sighting[];
   /** The directories of its saved runs, the best example first. */
   readonly saved: readonly (readonly [Sighting, string])[];
 }
@@ -41,13 +38,11 @@ interface GroupState extends BugGroup {
   readonly plainRuns: Map<number, number>;
   needs: readonly FaultClass[] | undefined;
   mildest: Sighting;
+  varieties: readonly Sighting[];
   /** The examples that were chosen for saving, which may still be in progress. */
   readonly chosen: Sighting[];
   readonly saved: (readonly [Sighting, string])[];
 }
-
-/** An approximate bug may be several, so this many runs that differ are saved. Each costs a further simulation. */
-export const maxVarieties = 3;
 
 export class BugTally {
   readonly scopes: readonly CampaignScope[];
@@ -79,11 +74,13 @@ export class BugTally {
     const isPlain = this.#isPlain(line);
     if (isPlain) increment(this.plainRuns, combination);
     let isUncertain = false;
-    for (const [group, { bug }] of this.#addSightings(line, undefined)) {
+    for (const [group, sighting] of this.#addSightings(line, undefined)) {
+      const { bug } = sighting;
       group.runs++;
       if (isPlain) increment(group.plainRuns, combination);
       if (isCertain(group.file ?? bug, bug)) continue;
       group.uncertainRuns++;
+      group.varieties = addVariety(group.varieties, sighting);
       isUncertain ||= group.file?.status === 'known';
     }
     const { kind, knownDoubts, doubts } = assessKnownBugs(line, this.#getScope(line).remembered);
@@ -128,11 +125,7 @@ export class BugTally {
     let isChosen = false;
     for (const [group, sighting] of this.#findGroups(listSightings(line, undefined))) {
       const rivals = [...group.chosen, ...group.saved.map(([saved]) => saved)];
-      const varieties = new Set(rivals.map(describeVariety));
-      const isNewVariety =
-        !isCertain(group.file ?? sighting.bug, sighting.bug) &&
-        varieties.size < maxVarieties &&
-        !varieties.has(describeVariety(sighting));
+      const isNewVariety = group.varieties.some((first) => first.line === line);
       const isBetter = rivals.every((rival) => byQuality(sighting, rival) < 0);
       if (!isBetter && !isNewVariety && group.runs > each) continue;
       group.chosen.push(sighting);
@@ -207,6 +200,7 @@ function createGroup(scope: CampaignScope, file: BugFile | undefined, first: Sig
     plainRuns: new Map(),
     needs: first.bug.faultClasses,
     mildest: first,
+    varieties: [],
     chosen: [],
     saved: [],
   };

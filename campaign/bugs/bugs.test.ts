@@ -78,6 +78,17 @@ it('all approximate wrong results are one entry, which needs what all of them ha
   expect(read(summary.path, 'summary.md')).toContain('may be several bugs');
 });
 
+it('an approximate entry shows three runs that differ, in whatever order they have finished', async () => {
+  const classes = [[], [], ['restart'], ['restart'], ['cut-or-pause'], ['lost-writes']];
+  const digests = classes.map((each, at) => ({ ...failed(wrongAfter(...each)), seed: at + 1 }));
+  for (const finished of [digests, digests.toReversed()]) {
+    const { bugs = [] } = await summarize(finished);
+    expect(bugs).toMatchObject([
+      { example: { seed: 1 }, otherExamples: [{ seed: 3 }, { seed: 5 }] },
+    ]);
+  }
+});
+
 describe('a known approximate bug', () => {
   const rememberWrong = (fields: object, name = 'wrong') =>
     remember(stale, { schema: 2, identity: wrongAfter().identity, title: name, ...fields }, name);

@@ -20,11 +20,6 @@ export function listSightings(line: ResultLine, command: string | undefined): Si
   }));
 }
 
-/** Returns a string that differs for runs of an approximate bug that are likely to be different bugs. */
-export function describeVariety({ bug: { title, faultClasses = [] } }: Sighting): string {
-  return [title, ...faultClasses].join();
-}
-
 /**
  * Compares what makes one example worth more than another: fewer kinds of faults, and then being the
  * earliest bug of its run, with which the story begins.

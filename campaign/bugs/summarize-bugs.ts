@@ -25,12 +25,13 @@ import { listDigestBugs } from '../digest.ts';
 import type { ResultLine } from '../result-line.ts';
 import { type Tally, totalRuns } from '../tally.ts';
 import { isAvoided } from './avoid-known.ts';
-import { type BugGroup, type BugTally, maxVarieties } from './bug-tally.ts';
+import type { BugGroup, BugTally } from './bug-tally.ts';
 import { assessKnownBugs } from './known-runs.ts';
 import type { RegressionLine, RegressionTest } from './regressions.ts';
 import type { CampaignScope } from './scopes.ts';
-import { type Sighting, describeVariety } from './sightings.ts';
+import type { Sighting } from './sightings.ts';
 import { type Unapplied, listUnappliedFiles } from './unapplied-files.ts';
+import { listOtherVarieties } from './varieties.ts';
 
 export interface BugInput {
   readonly bugs: BugTally;
@@ -86,14 +87,14 @@ export function listRates(
 }
 
 function summarizeGroup(group: BugGroup, input: BugInput, commandOf: CommandOf): BugSummary {
-  const { scope, file, mildest, saved, runs, uncertainRuns, needs } = group;
+  const { scope, file, mildest, varieties, saved, runs, uncertainRuns, needs } = group;
   const [best, path] = saved[0] ?? [mildest, null];
   const { title, identity } = best.bug;
   const isApproximate = uncertainRuns > 0 || (best.bug.isApproximate && !file?.logLine) === true;
-  const varieties = Map.groupBy(saved, ([sighting]) => describeVariety(sighting));
-  const otherExamples = [...(isApproximate ? varieties.values() : [])]
-    .slice(1, maxVarieties)
-    .flatMap((same) => same.slice(0, 1).map((each) => createExample(...each, commandOf)));
+  const otherExamples = listOtherVarieties(varieties, best).map((sighting) => {
+    const [, savedPath = null] = saved.find(([{ line }]) => line === sighting.line) ?? [];
+    return createExample(sighting, savedPath, commandOf);
+  });
   return {
     ...(file === undefined
       ? { status: 'new', title, identity, ...describeScope(scope, input), count: runs }

@@ -18,11 +18,10 @@ function comparable(summary: CampaignSummary): unknown {
     examples: group.examples.map((example) => ({ ...example, path: null })),
   }));
   const combinations = rest.combinations.map((each) => ({ ...each, seedsPerSecond: 0 }));
-  // Each shard saves the first run of each variety that it meets, so only their number is the same.
   const bugs = rest.bugs?.map((bug) => ({
     ...bug,
     example: { ...bug.example, path: null },
-    otherExamples: bug.otherExamples?.length,
+    otherExamples: bug.otherExamples?.map((other) => ({ ...other, path: other.path !== null })),
   }));
   return { ...rest, bugs, failures: groups, combinations };
 }

@@ -7,6 +7,7 @@ import { count, formatChance, joinWithAnd, plural } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
 import { formatBugAddress } from '../replay-command.ts';
 import {
+  type BugExample,
   type BugStatus,
   type BugSummary,
   type UnappliedFile,
@@ -46,15 +47,16 @@ export function describeCount({ count: runs, of, example, notTested }: BugSummar
   return `${count(runs)} of ${plural(of, 'run')}`;
 }
 
+function describeOtherExample({ seed, reason, path, bugNumber, command }: BugExample): string {
+  return `seed ${seed}: ${reason} (${path === null ? command : formatBugAddress(path, bugNumber)})`;
+}
+
 /** Lists what a reader should know about a bug, as labels and sentences. */
 export function listBugFacts(bug: BugSummary): (readonly [label: string, text: string])[] {
   const { example, otherExamples = [], note = '', file } = bug;
   const rows = [
     ['seen', example && `seed ${example.seed}: ${example.reason}`],
-    ...otherExamples.map(
-      ({ seed, reason, path, bugNumber }) =>
-        ['also', `seed ${seed}: ${reason} (${formatBugAddress(path ?? '', bugNumber)})`] as const,
-    ),
+    ...otherExamples.map((other) => ['also', describeOtherExample(other)] as const),
     ['needs', describeNeeds(bug)],
     ['symptom', describeSymptom(bug)],
     ['covers', file && describeCoverage({ ...bug, needs: bug.faultClasses })],
