@@ -3,23 +3,21 @@
 //
 // The modes "marker" and "unsynced-id" have bugs in their first start, and "hangs" in its shutdown.
 // "drains" ends 30 s after SIGTERM, and "waits-for-clients" when its last client has left.
-#include <arpa/inet.h>
+#include "line-server.h"
 #include <fcntl.h>
-#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-enum { MAX_CLIENTS = 256, MAX_RECORDS = 1 << 16 };
+enum { MAX_RECORDS = 1 << 16 };
 
 static struct record {
   long key, value;
 } records[MAX_RECORDS];
 static int count, journal;
 static const char *mode;
-static volatile sig_atomic_t is_stopping;
 
 static int is_mode(const char *name) { return strcmp(mode, name) == 0; }
 
@@ -76,28 +74,5 @@ int main(int argc, char **argv) {
          records[count].value != 0)
     count++;
   if (ftruncate(journal, count * sizeof *records) < 0) return 2;
-
-  struct sockaddr_in address = {AF_INET, htons(atoi(argv[1])), {INADDR_ANY}};
-  struct pollfd sockets[MAX_CLIENTS] = {{socket(AF_INET, SOCK_STREAM, 0), POLLIN}};
-  int on = 1, open_count = 1;
-  setsockopt(sockets[0].fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-  if (bind(sockets[0].fd, (void *)&address, sizeof address) < 0 || listen(sockets[0].fd, 64) < 0)
-    return 2;
-  while (!is_stopping || open_count > 1) {
-    if (poll(sockets, open_count, -1) < 0) continue;
-    for (int at = open_count - 1; at > 0; at--) {
-      char line[128] = "";
-      if (sockets[at].revents == 0) continue;
-      if (read(sockets[at].fd, line, sizeof line - 1) > 0) {
-        serve(sockets[at].fd, line);
-        continue;
-      }
-      close(sockets[at].fd);
-      sockets[at] = sockets[--open_count];
-    }
-    if (sockets[0].revents == 0 || open_count == MAX_CLIENTS) continue;
-    int client = accept(sockets[0].fd, NULL, NULL);
-    if (is_stopping) close(client);
-    else sockets[open_count++] = (struct pollfd){client, POLLIN};
-  }
+  return run_server("0.0.0.0", argv[1], serve);
 }

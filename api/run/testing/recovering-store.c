@@ -7,9 +7,8 @@
 // ignores-writes answers no write after a failed sync, leaks-lock waits for its own lock at the next
 // one, and exits-later reports the failure to its client and exits at the next write. With
 // aborts, it gives up at once, and its handler of that signal saves a report.
-#include <arpa/inet.h>
+#include "line-server.h"
 #include <fcntl.h>
-#include <poll.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
@@ -19,7 +18,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { MAX_CLIENTS = 256, MAX_RECORDS = 1 << 16 };
+enum { MAX_RECORDS = 1 << 16 };
 
 static struct record {
   long key, value;
@@ -120,26 +119,5 @@ int main(int argc, char **argv) {
   duration_ms = atol(argv[5]) * 1000;
   trigger = atoi(argv[6]);
   recover();
-
-  struct sockaddr_in address = {AF_INET, htons(atoi(argv[2])), {inet_addr(argv[1])}};
-  struct pollfd sockets[MAX_CLIENTS] = {{socket(AF_INET, SOCK_STREAM, 0), POLLIN}};
-  int on = 1, open_count = 1;
-  setsockopt(sockets[0].fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-  if (bind(sockets[0].fd, (void *)&address, sizeof address) < 0 || listen(sockets[0].fd, 64) < 0)
-    return 2;
-  for (;;) {
-    poll(sockets, open_count, -1);
-    for (int at = open_count - 1; at > 0; at--) {
-      char line[128] = "";
-      if (sockets[at].revents == 0) continue;
-      if (read(sockets[at].fd, line, sizeof line - 1) > 0) {
-        serve(sockets[at].fd, line);
-        continue;
-      }
-      close(sockets[at].fd);
-      sockets[at] = sockets[--open_count];
-    }
-    if (sockets[0].revents != 0 && open_count < MAX_CLIENTS)
-      sockets[open_count++] = (struct pollfd){accept(sockets[0].fd, NULL, NULL), POLLIN};
-  }
+  return run_server(argv[1], argv[2], serve);
 }
