@@ -1,4 +1,5 @@
 import type { Thrown } from '../../core/cluster/cluster.ts';
+import type { AdmitAct } from '../../core/faults/fault-act.ts';
 import type { Plan, Results } from '../../core/run/run.ts';
 import { executeTest } from '../../runner/execute.ts';
 import { noSink } from '../../runner/recorder.ts';
@@ -40,6 +41,7 @@ export interface SimulateOptions {
   readonly listener?: RunListener;
   readonly trace?: Trace;
   /** See `SimulationOptions`. */
+  readonly admitAct?: AdmitAct;
   readonly isUnoptimized?: boolean;
   /** Receives the nodes' exceptions, also in a run that is then aborted. */
   readonly onThrow?: (thrown: Thrown) => void;
@@ -48,10 +50,10 @@ export interface SimulateOptions {
 /** Simulates and checks a plan in memory, for campaigns, shrinking and benchmarks. */
 export async function simulate(
   plan: Plan,
-  { parts, listener = {}, trace, isUnoptimized = false, onThrow }: SimulateOptions = {},
+  { parts, listener = {}, trace, admitAct, isUnoptimized = false, onThrow }: SimulateOptions = {},
 ): Promise<SimulationResult> {
   const found = await renewParts(plan, parts ?? (await loadParts(plan)));
-  const world = createSimulatedWorld({ trace, isUnoptimized }, onThrow);
+  const world = createSimulatedWorld({ trace, admitAct, isUnoptimized }, onThrow);
   const { time, reached } = world;
   const test = createTest(
     { plan, parts: found, world, keep: false },

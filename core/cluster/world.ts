@@ -5,6 +5,7 @@ import type { FaultNeeds } from '../faults/fault-needs.ts';
 import type { ReportedViolation } from '../protocol/invariant.ts';
 import type { NodeId } from './node-id.ts';
 import type { Settings } from '../options/settings.ts';
+import type { AdmitAct } from '../faults/fault-act.ts';
 import type { System } from '../system/system.ts';
 
 /** Virtual time, which advances only when nothing is left to do before the next event. */
@@ -17,6 +18,8 @@ export interface VirtualTime {
    * Unlike a timer, it is no event, so the run is the same without it.
    */
   observe?(intervalMs: number, observer: () => void): () => void;
+  /** @internal Every fault asks before it acts. */
+  readonly admitAct?: AdmitAct;
   /** Advances time until the work is done. The work must await only timers of this clock. */
   run<Result>(work: () => Promise<Result>): Promise<Result>;
 }

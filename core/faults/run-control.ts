@@ -1,5 +1,6 @@
 import type { NodeId } from '../cluster/node-id.ts';
 import type { NodeStatus } from '../cluster/node-status.ts';
+import type { AdmitAct } from './fault-act.ts';
 
 /** What a fault that reacts to the system needs from the run. */
 export interface RunControl {
@@ -8,6 +9,8 @@ export interface RunControl {
   /** How long the system takes to replace a leader, if that was measured. */
   readonly electionMs?: number | undefined;
   readonly clients: ClientControl;
+  /** A fault that acts many times must ask before each act. Absent in real time. */
+  readonly admitAct?: AdmitAct | undefined;
   /** Asks a node for its status. Resolves with null if it does not respond. */
   inspect(node: NodeId): Promise<NodeStatus | null>;
   /** Adds the status of all nodes to the run's evidence, without waiting for the next poll. */

@@ -87,6 +87,8 @@ export async function runScript(
     await repeatUntil(() => standings.adoptLeader() !== undefined, poll, { run, clock, signal });
     const [leader] = standings.leaders;
     if (leader === undefined) break;
+    const text = `${leader} ambushed as the leader (${fault.summary})`;
+    if (run.admitAct?.({ kind: fault.kind, nodes: [leader], text }) === false) break;
     await script({ cluster, nodes, leader, standings, run, clock, rng, signal, record });
     if (cluster.world !== 'sim') break;
     await clock.sleep(restMs, signal);

@@ -135,6 +135,8 @@ export class QuorumWalk {
 
   #changeQuorum(change: QuorumChange): void {
     const { leaving, joining } = change;
+    const others = joining.length === 0 ? '' : `, and ${joining.join(' and ')} reconnected`;
+    if (leaving.length > 0 && !this.#admit(leaving, `cut off${others}`)) return;
     this.#options.cluster.changeQuorum(change);
     this.#outside = leaving;
     this.#hasNewNodes = joining.length > 0;
@@ -144,8 +146,14 @@ export class QuorumWalk {
 
   #hit(hit: HandoverHit): void {
     const { node, action } = hit;
+    if (!this.#admit([node], outcomes[action])) return;
     this.#options.cluster.hitNode(hit);
     this.#record({ step: `${node} ${outcomes[action]}`, node, action });
+  }
+
+  #admit(nodes: readonly NodeId[], what: string): boolean {
+    const text = `${nodes.join(' and ')} ${what} (handover)`;
+    return this.#options.run.admitAct?.({ kind: 'ambush', nodes, text }) !== false;
   }
 
   async #findLeader(): Promise<NodeId | undefined> {

@@ -64,11 +64,13 @@ export class Injector {
   }
 
   /**
-   * Records a fault, and then injects it. Call it within `runAlone`. Resolves with null if that fails.
-   * A caller that cannot afford a delay passes the result of `countAffectedMessages`.
+   * Records a fault, and then injects it. Call it within `runAlone`. Resolves with null if that fails
+   * or is not admitted. A caller that cannot afford a delay passes the result of `countAffectedMessages`.
    */
   async inject(fault: Fault, id: number, earlyCounts?: JsonObject): Promise<ActiveFault | null> {
-    const { cluster, recorder, pace, interruption } = this.#options;
+    const { cluster, recorder, pace, interruption, admitAct } = this.#options;
+    const act = { kind: fault.kind, faultId: id, nodes: fault.targets, text: fault.summary };
+    if (admitAct?.(act) === false) return null;
     const injected = { id, fault, nemesis: getNemesis(fault.kind, this.#options) };
     const { data, alone = false } = fault;
     if (this.#needsLogSamples(injected)) await this.#options.logSampler?.take(id, 'begin');

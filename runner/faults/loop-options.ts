@@ -1,4 +1,5 @@
 import type { Cluster, Node } from '../../core/cluster/cluster.ts';
+import type { AdmitAct } from '../../core/faults/fault-act.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { PlannedFault } from '../../core/run/run.ts';
 import type { RunControl } from '../../core/faults/run-control.ts';
@@ -29,6 +30,8 @@ export interface FaultLoopOptions extends FailoverContext {
   /** Reads the logs around each fault that may excuse a line in them. */
   readonly logSampler?: LogSampler | undefined;
   readonly run?: RunControl | undefined;
+  /** Default: every fault may begin. */
+  readonly admitAct?: AdmitAct | undefined;
 }
 
 /** A planned fault, with the ID that its events have in the history. */

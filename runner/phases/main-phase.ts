@@ -150,6 +150,7 @@ function getFaultLoopOptions(context: RunContext): Omit<FaultLoopOptions, 'signa
     reads: test.workload.reads,
     traits: test.system.traits,
     logSampler,
+    admitAct: test.world.time?.admitAct,
     listExited: () => listExitedByDesign(context),
   };
 }

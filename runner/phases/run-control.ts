@@ -28,6 +28,7 @@ export function createRunControl(
     signal,
     progress,
     electionMs: plan.electionMs,
+    admitAct: world.time?.admitAct,
     clients: new ClientGate({
       clock,
       nowNs: recorder.nowNs,

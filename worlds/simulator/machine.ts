@@ -255,7 +255,7 @@ function mayFail(state: MachineState, moment: PowerMoment, rng: Rng): void {
   const isHarmless =
     moment === 'sending' && (process?.wal.waitingBytes() ?? 0) === 0 && !hasUnsyncedFiles;
   if (isHarmless || rng.float() >= failing.share) return;
-  powerCycle(state);
+  if (admitPowerLoss(state, `while ${moment}`)) powerCycle(state);
 }
 
 /**
@@ -266,8 +266,13 @@ const failureProbability = 0.3;
 
 function mayFailAtCoveragePoint(state: MachineState, protocolState: unknown, rng: Rng): void {
   if (state.awaited?.isReached(protocolState) !== true || rng.float() >= failureProbability) return;
+  if (!admitPowerLoss(state, `in the state "${state.awaited.name}"`)) return;
   state.awaited = null;
   powerCycle(state);
+}
+
+function admitPowerLoss({ options: { id, simulation } }: MachineState, why: string): boolean {
+  return simulation.admitAct({ kind: 'power', nodes: [id], text: `${id} lost power (${why})` });
 }
 
 /** Cuts the power and restarts the machine. */

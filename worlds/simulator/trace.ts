@@ -1,5 +1,6 @@
 import type { Link } from '../../core/cluster/cluster.ts';
 import type { MachineEvent } from '../../core/run/timeline.ts';
+import type { StackFrame } from '../../core/simulation/stacks.ts';
 
 /**
  * Observes everything that happens in a simulation, in order. Two runs of one seed must produce the
@@ -50,6 +51,8 @@ export interface DebuggedMachine {
   readonly id: string;
   /** Returns undefined while no process runs. It must be called between two events. */
   prepareDebugger(): Debugger | undefined;
+  /** Returns the stack of the system call that is being recorded. The simulation cannot go on afterwards. */
+  readCallStack(): readonly StackFrame[];
 }
 
 /** How to attach a debugger to a process. */

@@ -1,5 +1,6 @@
 import { withSleep } from '../../core/time/clock.ts';
 import type { VirtualTime } from '../../core/cluster/world.ts';
+import type { AdmitAct } from '../../core/faults/fault-act.ts';
 import { createEventQueue } from './event-queue.ts';
 import { Observers } from './observers.ts';
 import type { Trace } from './trace.ts';
@@ -15,6 +16,7 @@ export interface Simulation extends VirtualTime {
   observe(intervalMs: number, observer: () => void): () => void;
   /** An optional observer of everything that happens. */
   readonly trace: Trace | undefined;
+  readonly admitAct: AdmitAct;
   /** See `SimulationOptions`. */
   readonly isUnoptimized: boolean;
   /** Runs the action after the delay. */
@@ -39,6 +41,8 @@ export interface Simulation extends VirtualTime {
 
 export interface SimulationOptions {
   readonly trace?: Trace | undefined;
+  /** Default: every act of a fault is admitted. */
+  readonly admitAct?: AdmitAct | undefined;
   /**
    * Drains promises after quiet events too, and copies immutable messages too. The run is slower and
    * must be identical; otherwise an event is wrongly marked as quiet, or a message is mutated.
@@ -58,6 +62,7 @@ const maxPendingEvents = 1_000_000;
 /** Creates a deterministic discrete-event simulation with a virtual clock. */
 export function createSimulation({
   trace,
+  admitAct = () => true,
   isUnoptimized = false,
 }: SimulationOptions = {}): Simulation {
   const queue = createEventQueue();
@@ -110,6 +115,7 @@ export function createSimulation({
     events: () => events,
     observe: (intervalMs, act) => observers.add(nowNs, intervalMs * 1e6, act),
     trace,
+    admitAct,
     isUnoptimized,
     after,
     timer,

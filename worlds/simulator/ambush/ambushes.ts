@@ -33,8 +33,14 @@ export function createAmbushes(options: AmbushOptions): Ambushes {
   const view = createClusterView(options);
   let activeTrigger: Trigger | null = null;
   let injections = 0;
-  const begin = (cut: Cut, reason: string): void => {
+  const admit = (nodes: readonly NodeId[], what: string): boolean => {
+    if (!time.admitAct({ kind: 'ambush', nodes, text: `${nodes.join(', ')} ${what}` }))
+      return false;
     injections++;
+    return true;
+  };
+  const begin = (cut: Cut, reason: string): void => {
+    if (!admit(cut.sides.flat(), `cut off (${reason})`)) return;
     isolated.begin(cut);
     for (const node of cut.sides.flat()) machines.get(node)?.note(`cut off (${reason})`);
   };
@@ -42,12 +48,11 @@ export function createAmbushes(options: AmbushOptions): Ambushes {
     ...view,
     nodes,
     cutPower(node, reason) {
-      injections++;
-      machines.get(node)?.powerCycle(reason);
+      if (admit([node], `lost power (${reason})`)) machines.get(node)?.powerCycle(reason);
     },
     hangDisk(node, reason) {
-      injections++;
-      machines.get(node)?.hangDisk(hangMs, reason);
+      if (admit([node], `had its disk hang, and then lost power (${reason})`))
+        machines.get(node)?.hangDisk(hangMs, reason);
     },
     isolate(node, reason) {
       const companions = chooseCompanions(node, nodes, rng);

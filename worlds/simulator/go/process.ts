@@ -14,7 +14,7 @@ import { type Program, type ProgramOptions, wakeUpNs } from '../linux/guest.ts';
 import type { Channel } from '../linux/launcher.ts';
 import { Message, type Request, blocked, maxEvents, stallPoints } from '../linux/protocol.ts';
 import { calmPoints, dumpSignal, refused, stallPointCall } from './protocol.ts';
-import type { ThreadStack } from '../../../core/simulation/stacks.ts';
+import type { StackFrame, ThreadStack } from '../../../core/simulation/stacks.ts';
 import type { Debugger } from '../trace.ts';
 import { allowDebugger } from '../linux/debugging.ts';
 
@@ -114,6 +114,19 @@ export class GoProcess implements Program {
     for (let request = channel.read(); request?.op === 'printed'; request = channel.read())
       text += request.data.toString();
     return runtime.parseStacks(text);
+  }
+
+  /** A program whose call is refused prints the stack of that call first, and exits. */
+  readCallStack(): readonly StackFrame[] {
+    const { channel, runtime } = this.#options;
+    if (this.#state !== 'running') return [];
+    this.#finish(refused);
+    let text = '';
+    for (const { op, data } of readAll(channel)) {
+      if (op === 'printed') text += data.toString();
+      else if (op !== 'refuse') break;
+    }
+    return runtime.parseStacks(text).find(({ id }) => id !== '0')?.frames ?? [];
   }
 
   prepareDebugger(): Debugger {

@@ -41,6 +41,8 @@ export class FirstStartAmbush {
     const { kindOfCall, losesPower } = this.#crash;
     if (this.#kinds.add(`${verb} ${pattern}`).size < kindOfCall) return;
     const why = `in its first start, after the ${verb} ${path}`;
+    const text = `${machine.id} ${losesPower ? 'lost power' : 'killed'} (${why})`;
+    if (!this.#time.admitAct({ kind: 'first start', nodes: [machine.id], text })) return;
     this.description = `${machine.id} had ${losesPower ? 'lost power' : 'been killed'} ${why}`;
     machine.repeatFirstStart();
     machine.crash({ why, losesPower });

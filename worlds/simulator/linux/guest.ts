@@ -61,6 +61,8 @@ export interface Program {
   hasChildProcesses?(): boolean;
   /** Returns the stacks of all threads, without running any of them. */
   dumpStacks?(): readonly ThreadStack[];
+  /** Returns the stack of the system call in progress, or no frame if there is none. It may end the program. */
+  readCallStack?(): readonly StackFrame[];
   /** Lets a debugger attach between two turns. It stops the cluster whenever it stops the program. */
   prepareDebugger?(): Debugger;
   kill(): void;

@@ -40,7 +40,7 @@ import { SlowParts } from './slow-parts.ts';
 import { type IncarnationState, Incarnations, type ProcessEnd } from './incarnations.ts';
 import { Storage, type StorageSettings } from './storage.ts';
 import type { DataFiles } from './disk/data-files.ts';
-import { type ThreadStack, groupStacks } from '../../../core/simulation/stacks.ts';
+import { type StackFrame, type ThreadStack, groupStacks } from '../../../core/simulation/stacks.ts';
 import { describeFailedCall } from '../../../core/simulation/failed-call.ts';
 import type { MachineEvent, MachineEventKind } from '../../../core/run/timeline.ts';
 import type { Debugger } from '../trace.ts';
@@ -371,6 +371,10 @@ export class LinuxMachine
     return Promise.resolve(stacks);
   }
 
+  readCallStack(): readonly StackFrame[] {
+    return this.#process?.readCallStack?.() ?? [];
+  }
+
   countKernelRequests(): number {
     return this.#process?.countRequests?.() ?? 0;
   }
@@ -422,7 +426,9 @@ export class LinuxMachine
       if (this.getStart() !== start || !disk.hasErrorForRestart()) return;
       if (this.#process === undefined || this.#incarnations.getLatest()?.isStopping === true)
         return;
-      this.#kill('killed (it has outlived a failed sync)');
+      const how = 'killed (it has outlived a failed sync)';
+      if (!this.#admit('disk', how)) return;
+      this.#kill(how);
       disk.dropFailedPages();
       this.boot();
     });
@@ -454,8 +460,13 @@ export class LinuxMachine
         ? (event.kind === 'send' || event.kind === 'reply') &&
           this.#storage.files.disk.hasUnsyncedData()
         : event.kind === 'synced';
-    if (isCritical && rng.float() < share)
+    if (!isCritical || rng.float() >= share) return;
+    if (this.#admit('power', `lost power (${describeEvent(event, 'after it')})`))
       this.crash({ why: describeEvent(event), losesPower: true });
+  }
+
+  #admit(kind: string, what: string): boolean {
+    return this.#options.time.admitAct({ kind, nodes: [this.id], text: `${this.id} ${what}` });
   }
 
   #createContext(incarnation: IncarnationState, rng: Rng): MachineContext {

@@ -66,7 +66,7 @@ export class CallAmbushes {
   observe(machine: Target, call: DataCall): boolean {
     const kind = this.kinds.record(machine.id, call);
     if (kind === undefined) return false;
-    if (call.isArmed && this.kinds.isErrorDue(kind, call)) {
+    if (call.isArmed && this.kinds.isErrorDue(kind, call) && this.#admitError(machine, call)) {
       this.kinds.recordHit(kind, 'error');
       machine.record({ kind: 'machine', ambushedCall: kind.name });
       this.#damaged = machine;
@@ -78,6 +78,17 @@ export class CallAmbushes {
     if (this.#mayHit(machine) && this.#isPowerLossDue(call, kind))
       this.#cutPower(machine, call, kind);
     return false;
+  }
+
+  #admitError({ id }: Target, { verb, path, error }: DataCall): boolean {
+    const text = `on ${id}, the ${verb} ${path} met ${error === 'EIO' ? 'an I/O error' : 'a full disk'}`;
+    return this.#options.time.admitAct({ kind: 'disk', nodes: [id], text });
+  }
+
+  #admitPowerLoss(machines: readonly Target[], why: string): boolean {
+    const nodes = machines.map(({ id }) => id);
+    const text = `${nodes.join(', ')} lost power (${why})`;
+    return this.#options.time.admitAct({ kind: 'ambush', nodes, text });
   }
 
   #mayHit(machine: Target): boolean {
@@ -96,10 +107,12 @@ export class CallAmbushes {
     const move = this.#move as AmbushMove;
     const hasSettled = this.#nowMs() >= this.#settledMs;
     const moment = `${call.isBeginning === true ? 'during' : 'after'} the ${call.verb} ${call.path}`;
+    const machines = move.hitsAll === true ? this.#machines : [source];
+    if (!this.#admitPowerLoss(machines, moment)) return;
     this.kinds.recordHit(kind, 'power');
     this.#interruptedStarts = kind.isDuringStart ? this.#interruptedStarts + 1 : 0;
     let downMs = 0;
-    for (const machine of move.hitsAll === true ? this.#machines : [source]) {
+    for (const machine of machines) {
       const why = machine === source ? moment : `${moment} on ${source.id}`;
       machine.record({ kind: 'machine', ambushedCall: kind.name });
       downMs = Math.max(downMs, actions.inject(move, machine, why));
@@ -119,6 +132,7 @@ export class CallAmbushes {
     actions.schedule(actions.drawMs('afterError'), () => {
       if (this.#failedCalls.get(machine) !== call || machine.getExit() !== undefined) return;
       const why = `some time after the failed ${call.verb} ${call.path}`;
+      if (!this.#admitPowerLoss([machine], why)) return;
       actions.inject(this.#move as AmbushMove, machine, why);
       onStep({ step: `${machine.id} lost power`, node: machine.id, action: 'power' });
     });

@@ -130,6 +130,9 @@ export class EventAmbushes {
 
   #makeMove(move: AmbushMove, source: Target, event: NodeEvent): void {
     const { time, electionMs } = this.#options;
+    const nodes = move.hitsAll === true ? this.#machines.map(({ id }) => id) : [source.id];
+    const text = `${nodes.join(', ')} ${outcomes[move.shape]} (${describeEvent(event, `after ${source.id}`)})`;
+    if (!time.admitAct({ kind: 'ambush', nodes, text })) return;
     const nowNs = time.nowNs();
     const isLast = ++this.#nextMove === this.#moves.length;
     this.#victim = source.id;

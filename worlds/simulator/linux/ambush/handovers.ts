@@ -51,8 +51,18 @@ export class Handovers {
     if (this.#options.time.nowNs() > this.#atRiskUntilNs || !this.#machines.has(machine)) return;
     const crash = this.#secondCrash;
     if (crash?.hit.node === machine.id && storageEvents.has(kind) && crash.callsLeft-- === 0)
-      machine.crash({ why: 'again after a handover', losesPower: crash.hit.action === 'power' });
+      this.#crashAgain(machine, crash.hit.action === 'power');
     if (kind === 'syncing') this.#delayRareSync(machine, name);
+  }
+
+  #crashAgain(machine: Target, losesPower: boolean): void {
+    const why = 'again after a handover';
+    if (this.#admit(machine, `${losesPower ? 'lost power' : 'killed'} (${why})`))
+      machine.crash({ why, losesPower });
+  }
+
+  #admit({ id }: Target, what: string): boolean {
+    return this.#options.time.admitAct({ kind: 'ambush', nodes: [id], text: `${id} ${what}` });
   }
 
   #changeQuorum({ leaving, staying, joining, joinAfterMs, bridgeMs }: QuorumChange): void {
@@ -134,6 +144,7 @@ export class Handovers {
     if (rng.split(kind).float() >= slowSyncs.share || rng.float() >= slowSyncs.chance) return;
     const { minElections, maxElections } = slowSyncs;
     const durationMs = electionMs * (minElections + (maxElections - minElections) * rng.float());
+    if (!this.#admit(machine, `stalled in a sync of ${path}`)) return;
     machine.note(`the sync of ${path} takes ${Math.round(durationMs)} ms`);
     machine.slowParts.begin({ part: 'sync', oneIn: 1, maxThreads: 1, durationMs, maxLagMs: 0 });
   }
