@@ -1,4 +1,5 @@
 import type { Cluster } from '../core/cluster/cluster.ts';
+import type { NodeId } from '../core/cluster/node-id.ts';
 import type { OpGenerator } from '../core/workload/generator.ts';
 import { rngOf } from '../core/math/rng.ts';
 import type { Workload } from '../core/workload/workload.ts';
@@ -86,6 +87,8 @@ export interface LongWait {
   readonly wasCutShort: boolean;
   /** The outages that have ended only with dtest's help: a restart, or further updates. */
   readonly outages: ObservedOutage[];
+  /** How long the last update through each node took to fail, while one is demanded. The history lacks these updates. */
+  readonly failedUpdateNs: Map<NodeId, number>;
   /**
    * Called by a phase whose own deadline has passed. Pauses for a growing time, and resolves with
    * whether the phase should try once more. `hasRecovered` is a cheap look that can end the pause early.

@@ -1,5 +1,8 @@
 import type { NodeId } from './node-id.ts';
 
+/** A node that does not report its status within this time counts as unresponsive. */
+export const statusDeadlineMs = 500;
+
 /**
  * The status that a node reports. `term` is the Raft term or the round of the Paxos ballot. If the
  * system has no leader or reports none, a node that serves clients is `equal`, and one that does

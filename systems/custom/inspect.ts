@@ -1,6 +1,7 @@
 import type { Node } from '../../core/cluster/cluster.ts';
 import type { Outcome } from '../../core/history/event.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
+import { statusDeadlineMs } from '../../core/cluster/node-status.ts';
 import type { Client, NodeStatus } from '../../core/system/system.ts';
 import type { StartHooks } from './after-start.ts';
 import { needsRule } from './clients/classify.ts';
@@ -17,9 +18,6 @@ import { probeNode } from './reachable.ts';
 import { countNodes } from './roles.ts';
 import { getClock } from './system-clock.ts';
 import { explainConnectionError, isOutOfPorts } from './tls.ts';
-
-/** A node that does not report its status within this time counts as unresponsive. */
-const deadlineMs = 500;
 
 export interface InspectorOptions {
   readonly definition: SystemDefinition<unknown>;
@@ -62,7 +60,7 @@ export function createInspector({
     if (isReady !== null) await runHook('ready', node, target.signal, () => isReady(target));
   };
   const inspect = async (node: Node): Promise<NodeStatus> => {
-    using deadline = createDeadline(getClock(node), deadlineMs);
+    using deadline = createDeadline(getClock(node), statusDeadlineMs);
     const { signal } = deadline;
     const target = createTarget(node, signal);
     const { role, queries = commonQueries } = roles.get(target.role ?? '') ?? {};
@@ -96,7 +94,7 @@ export function createInspector({
   };
   return {
     async assertReady(node) {
-      using deadline = createDeadline(getClock(node), deadlineMs);
+      using deadline = createDeadline(getClock(node), statusDeadlineMs);
       await assertReadyAt(node, createTarget(node, deadline.signal));
     },
     inspect: (node) =>

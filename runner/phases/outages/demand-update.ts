@@ -24,7 +24,7 @@ export async function demandUpdate(
   without: readonly NodeId[],
   onFailure?: (node: NodeId) => void,
 ): Promise<string | null> {
-  const { test, workers, earlyStop } = context;
+  const { test, workers, earlyStop, recorder, longWait } = context;
   const { plan, workload } = test;
   const { probe } = workload;
   if (probe === undefined || !canDemandUpdate(context)) return null;
@@ -41,9 +41,11 @@ export async function demandUpdate(
     for (const worker of all.filter((each) => !without.includes(workers.nodeOf(each)))) {
       const node = workers.nodeOf(worker);
       const { write } = probe(lastKey - (sent++ % keysPerStop), 1);
+      const sentNs = recorder.nowNs();
       // A failed read of the key would keep the update from being sent. Simulated data needs no such care.
       const outcome = await workers.send(worker, write, { isUnguarded: true });
       if (outcome.phase === 'ok') return null;
+      longWait?.failedUpdateNs.set(node, recorder.nowNs() - sentNs);
       onFailure?.(node);
       errors.set(node, `${node}: ${outcome.error}`);
     }
@@ -62,6 +64,7 @@ export async function demandUpdate(
     retryMs,
     signal: earlyStop.signal,
   });
+  longWait?.failedUpdateNs.clear();
   return earlyStop.signal.aborted ? null : error;
 }
 

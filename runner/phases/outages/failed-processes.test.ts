@@ -25,7 +25,8 @@ it('restarts a process that refuses connections, unless a check has stopped it',
     workers: { nodes: ['n1'] },
     observer: { ask: () => Promise.reject(new Error('connection refused')) },
   } as unknown as RunContext;
-  const restart = () => restartFailedProcesses(context, { isOver: false });
+  const restart = () =>
+    restartFailedProcesses(context, { isOver: false, failedUpdateNs: new Map() });
 
   await time.run(async () => {
     expect(await whileStopped(context, { node, why: 'for a check' }, restart)).toEqual([]);

@@ -24,7 +24,7 @@ interface FailedProcess extends Pick<OutageAfterDiskError, 'responses'> {
 /** Returns an outage for each process that needed a restart, whether or not it could get one. */
 export async function restartFailedProcesses(
   context: RunContext,
-  wait: Pick<LongWait, 'isOver'>,
+  wait: Pick<LongWait, 'isOver' | 'failedUpdateNs'>,
 ): Promise<ObservedOutage[]> {
   const failed = context.cluster.nodes.filter(
     (node) => node.getStart?.()?.failedCall !== undefined && !isStoppedForCheck(context, node),
@@ -33,7 +33,7 @@ export async function restartFailedProcesses(
   // A restart changes what the other nodes respond, so all are examined first.
   const examined: FailedProcess[] = [];
   for (const node of failed)
-    examined.push({ node, responses: await examineResponses(context, node) });
+    examined.push({ node, responses: await examineResponses(context, node, wait) });
   const refusing = examined.filter(({ responses }) => responses === 'errors');
   // The wait may have ended during that examination, so it is asked only now.
   const outages = new Map<Node, ObservedOutage>();

@@ -8,6 +8,7 @@
 // The wait ends early in two cases, both to save CPU time: the run has a violation already, or the
 // nodes are in a livelock. If dtest has slowed the links meanwhile (livelock-throttle.ts), the last
 // attempt is made on fast ones, so that dtest's own delay is not mistaken for an outage.
+import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { isRunViolated } from '../../live-check.ts';
 import type { LongWait, RunContext } from '../../run-context.ts';
 import { restartFailedProcesses } from './failed-processes.ts';
@@ -41,6 +42,7 @@ const looksPerPause = 12;
 
 export class RecoveryWait implements LongWait, Disposable {
   readonly outages: ObservedOutage[] = [];
+  readonly failedUpdateNs = new Map<NodeId, number>();
   wasCutShort = false;
   readonly #context: RunContext;
   readonly #isViolated: () => Promise<boolean>;

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
+import type { Node } from '../../../core/cluster/cluster.ts';
 import type { HistoryEvent } from '../../../core/history/event.ts';
-import { classifyFailures, listLastFailures } from './refusals.ts';
+import type { RunContext } from '../../run-context.ts';
+import { classifyFailures, examineResponses, listLastFailures } from './refusals.ts';
 
 type Step =
   | 'fault'
@@ -69,3 +71,29 @@ it.each<[string, string, Step[]]>([
 ])('the responses are %s if a node %s', (expected, _, steps) => {
   expect(classify(steps)).toBe(expected);
 });
+
+it.each([
+  ['errors', 'refuses to give its status', 5, undefined],
+  ['hangs', 'gives no status in time', 500, undefined],
+  ['hangs', 'refuses to give its status while updates hang', 5, 2000],
+  ['errors', 'refuses both', 5, 5],
+])(
+  'without operations, the responses are %s if a node %s',
+  async (expected, _, statusMs, updateMs) => {
+    let timeNs = 0;
+    const ask = () => {
+      timeNs += statusMs * 1e6;
+      return Promise.reject(new Error('no status'));
+    };
+    const context = {
+      test: { plan: { timeoutMs: 2000 } },
+      recorder: { nowNs: () => timeNs, history: () => ({ events: () => [] }) },
+      workers: { nodes: ['n1'] },
+      observer: { ask },
+    } as unknown as RunContext;
+    const failedUpdateNs = new Map(updateMs === undefined ? [] : [['n1', updateMs * 1e6]]);
+    expect(await examineResponses(context, { id: 'n1' } as Node, { failedUpdateNs })).toBe(
+      expected,
+    );
+  },
+);

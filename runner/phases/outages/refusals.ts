@@ -5,10 +5,11 @@
 // that a failure takes, and not by its words: a client or a proxy may turn a hang into any error.
 import type { Node } from '../../../core/cluster/cluster.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
+import { statusDeadlineMs } from '../../../core/cluster/node-status.ts';
 import { type HistoryEvent, type OpEvent, isFaultEvent } from '../../../core/history/event.ts';
 import { isError } from '../../../core/history/reason.ts';
 import type { ResponsesAfterDiskError } from '../../findings/observation.ts';
-import type { RunContext } from '../../run-context.ts';
+import type { LongWait, RunContext } from '../../run-context.ts';
 import { classifyReason } from '../../../diagnosis/failure-kind.ts';
 import { maxPromptNs } from '../node-service.ts';
 
@@ -25,16 +26,19 @@ export interface FailedRequest {
 export async function examineResponses(
   context: RunContext,
   node: Node,
+  { failedUpdateNs }: Pick<LongWait, 'failedUpdateNs'>,
 ): Promise<ResponsesAfterDiskError> {
   const { test, recorder, workers } = context;
   // A node without clients, such as a database, shows in the responses of those in front of it.
   const nodes = workers.nodes.includes(node.id) ? [node.id] : workers.nodes;
+  const hangNs = Math.min(maxPromptNs, test.plan.timeoutMs * 1e6);
+  if (nodes.some((id) => (failedUpdateNs.get(id) ?? 0) >= hangNs)) return 'hangs';
   const sinceNs = recorder.nowNs() - (node.getStart?.()?.firstFailedCallAgoMs ?? 0) * 1e6;
   const failures = [
     ...listLastFailures(recorder.history().events(), nodes, sinceNs),
     ...(await askForStatus(context, node)),
   ];
-  return classifyFailures(failures, Math.min(maxPromptNs, test.plan.timeoutMs * 1e6));
+  return classifyFailures(failures, hangNs);
 }
 
 /** Older failures count only if there is no other, as when the recovery check has sent no operation yet. */
@@ -85,7 +89,9 @@ async function askForStatus(
   node: Node,
 ): Promise<FailedRequest[]> {
   const startNs = recorder.nowNs();
-  const status = await observer.ask(node).catch(() => null);
-  if (status !== null && status.obstacle === undefined) return [];
-  return [{ durationNs: recorder.nowNs() - startNs, isRecent: true, isUsual: false }];
+  if ((await observer.ask(node).catch(() => null)) !== null) return [];
+  const elapsedNs = recorder.nowNs() - startNs;
+  // The request has a shorter deadline than an operation, and nothing shows when it would have ended.
+  const durationNs = elapsedNs >= statusDeadlineMs * 1e6 ? Infinity : elapsedNs;
+  return [{ durationNs, isRecent: true, isUsual: false }];
 }
