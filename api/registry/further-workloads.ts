@@ -1,5 +1,5 @@
-// Decides which workloads may test the operations that a system's first workload leaves unused. Nobody
-// asked for them, so each must check only what the system has declared, or what its other guarantees imply.
+// Decides which workloads may test the operations that a system's first workload leaves unused. The user
+// did not ask for them, so each must check only what the system has declared, or what its other guarantees imply.
 import type { OpName } from '../../core/history/event.ts';
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';

@@ -45,7 +45,7 @@ export class MalformedOperation extends Error {
 /** Splits the operations of one map, except those that failed. Throws `MalformedOperation`. */
 export function splitOperations(operations: readonly Operation[]): readonly SplitOperation[] {
   const possible = operations.filter((operation) => outcomeOf(operation) !== 'fail');
-  // An entry that nobody wrote is always absent, so a range need not include it.
+  // An entry that no client wrote is always absent, so a range need not include it.
   const names = [...new Set(possible.flatMap(({ invoke }) => listWrittenNames(invoke)))].sort();
   return possible.map((operation) => ({ operation, ...splitOperation(operation, names) }));
 }

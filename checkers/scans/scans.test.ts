@@ -30,7 +30,7 @@ it.each<[string, string, string]>([
   ['an entry twice', two + scan('[["a",1],["a",1],["b",2]]'), 'repeated'],
   ['too wide a scan', two + scan('[["a",1],["b",2]]', '{"first":"b","last":"c"}'), 'outsideRange'],
   ['an old value', two + put('a', 3) + scan('[["a",1],["b",2]]'), 'outdated'],
-  ['an entry that nobody wrote', two + scan('[["a",1],["b",2],["c",2]]'), 'unexpected'],
+  ['an entry that no client wrote', two + scan('[["a",1],["b",2],["c",2]]'), 'unexpected'],
   ['a survivor of a range', two + done('delete-range', all) + scan('[["b",2]]'), 'outdated'],
   [
     'a range whose indeterminate deletion took effect in part',

@@ -149,7 +149,7 @@ function describeWrongEntry(
   const found = `found ${formatValue(name)} with the value ${formatValue(value)}`;
   return wasWritten
     ? { kind: 'outdated', operation, what: `${found}, which had been deleted or replaced`, others }
-    : { kind: 'unexpected', operation, what: `${found}, which nobody had committed`, others };
+    : { kind: 'unexpected', operation, what: `${found}, which no client had committed`, others };
 }
 
 function describeMixedState({ culprit: { operation }, others }: Conflict): Violation {

@@ -54,7 +54,7 @@ it.each<[string, (stored: string) => string, Json]>([
   ['other bytes', () => `"${'x'.repeat(90)}"`, `90 foreign bytes: ${'x'.repeat(20)}`],
   ['a message', () => 'please come back later', 'fail'],
   ['a message that quotes the whole value', (stored) => `stale: ${stored}`, 'fail'],
-  ['an empty text that nobody wrote', () => '""', 'fail'],
+  ['an empty text that no client wrote', () => '""', 'fail'],
 ])('reads %s', async (_name, change, expected) => {
   const { send, bodies } = await openStore(300, change);
   expect(await send('write', 17)).toBe(17);
