@@ -33,6 +33,7 @@ beforeAll(() => {
   applyDiff(cwd, /```diff\n([^]*?)```/.exec(tutorial)![1]!);
   replaceInFile('main.go', '[*id], nil)', '[*id], plant(raft))');
   replaceInFile('storage.go', 'check(s.file.Sync())', 'syncLog(s.file)');
+  replaceInFile('storage.go', 'saveState() {', 'saveState() {\n\tsaveVote(s)');
 });
 
 /** Runs the corrected example with a defect. A short wait keeps the tests quick. */
@@ -133,6 +134,12 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('ambush:handover', () => {
     const explicit = createExplicitPlan({ ...execution, plan });
     expect(explicit.losses).toEqual([]);
     expect((await simulate(explicit.plan, { parts })).results.valid).toBe('invalid');
+  });
+
+  it('finds a defect that needs a crash during an election', async () => {
+    const { results } = await findFailure('leftover-file');
+    expect(results.valid).toBe('invalid');
+    expect(results.findings?.[0]?.summary).toContain('raft.jsonl.vote.tmp: file exists');
   });
 
   it('ends although the listed operations are over before its last fault', async () => {

@@ -22,6 +22,14 @@ export type HandoverHit = { readonly node: NodeId; readonly durationMs: number }
     }
 );
 
+/** An event of a node in the election that follows a handover. */
+export interface HitMoment {
+  /** The beginning or the end of a sync, or a message to another node. */
+  readonly event: 'syncing' | 'synced' | 'send';
+  /** The number of such events to let pass. */
+  readonly skipped: number;
+}
+
 /** A change of the connected majority of a role. Links to other roles and to clients stay intact. */
 export interface QuorumChange {
   /** The nodes of the old quorum that are cut off. */
@@ -41,6 +49,8 @@ export interface HandoverControl {
   /** Replaces the cut of the previous change. */
   changeQuorum(change: QuorumChange): void;
   hitNode(hit: HandoverHit): void;
+  /** Calls `act` once, in the instant of an event of a node. Returns a function that cancels this. */
+  watchNode(node: NodeId, moment: HitMoment, act: () => void): () => void;
   /** Heals the cut, and whatever is left of the hits. */
   endHandovers(): void;
 }

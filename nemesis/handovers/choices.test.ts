@@ -18,16 +18,26 @@ function drawMany(kind: HitKind, size: number) {
 it.each([3, 4, 5])(
   'among %d nodes, a handover connects a majority that has a node of the last one',
   (size) => {
-    for (const { leaving, staying, joining, hit } of kinds.flatMap((kind) =>
+    for (const { leaving, staying, joining, hit, moment } of kinds.flatMap((kind) =>
       drawMany(kind, size),
     )) {
       expect([...leaving, ...staying, ...joining].sort()).toEqual(nodeIds(size));
       expect(staying).toHaveLength(size === 4 ? 2 : 1);
       expect(2 * (staying.length + joining.length)).toBeGreaterThan(size);
-      expect(hit.node).toBe(hit.action === 'pause' ? leaving[0] : staying[0]);
+      const atCut = hit.action === 'pause' ? leaving[0] : staying[0];
+      expect(moment === undefined ? [atCut] : [staying[0], joining[0]]).toContain(hit.node);
     }
   },
 );
+
+it.each(kinds)('a hit of the kind %s waits for an election only if it is a plain crash', (kind) => {
+  const late = drawMany(kind, 3).filter(({ moment }) => moment !== undefined);
+  const targets = new Set(late.map(({ hit, moment }) => `${hit.node} ${moment?.event}`));
+  // The pivot or the node that joins, at one of three events.
+  expect(targets.size).toBe(kind === 'kill' || kind === 'power' ? 6 : 0);
+  expect(late.length).toBeLessThan(seeds.length / 2);
+  for (const { leaving } of late) expect(leaving).toEqual(['n1']);
+});
 
 it('the leader usually leaves, but is often the node whose disk hangs', () => {
   const countStays = (kind: HitKind) =>

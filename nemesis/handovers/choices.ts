@@ -4,7 +4,7 @@
 // rate at which it is found. The numbers are heuristics, and no verdict depends on them.
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { SlowPart } from '../../core/faults/ambush.ts';
-import type { HandoverHit, QuorumChange } from '../../core/faults/handover.ts';
+import type { HandoverHit, HitMoment, QuorumChange } from '../../core/faults/handover.ts';
 import type { Rng } from '../../core/math/rng.ts';
 
 /** `hung-disk` is a power loss after a time in which no sync has finished. */
@@ -43,7 +43,12 @@ export interface HandoverOptions {
 
 export interface Handover extends QuorumChange {
   readonly hit: HandoverHit;
+  /** Present if the hit waits for the election. Otherwise it comes with the cut. */
+  readonly moment?: HitMoment;
 }
+
+/** The other crashes come with the cut, which finds what the pivot forgets of the old leader. */
+const shareOfLateCrashes = 1 / 3;
 
 export function drawHandover(kind: HitKind, options: HandoverOptions, rng: Rng): Handover {
   const { quorum, outside, leader, cutSize, electionMs } = options;
@@ -58,7 +63,7 @@ export function drawHandover(kind: HitKind, options: HandoverOptions, rng: Rng):
   // A pivot that has restarted must not hear the old leader, which would remind it of what it has
   // forgotten. A slow one must still reach that leader, or its late answers would do no harm.
   const isBridged = rng.float() < (isCrash(kind) ? 0.15 : 0.7);
-  return {
+  const handover = {
     leaving,
     staying,
     joining: outside,
@@ -67,6 +72,17 @@ export function drawHandover(kind: HitKind, options: HandoverOptions, rng: Rng):
     bridgeMs: isBridged ? hit.durationMs + 0.2 * electionMs : 0,
     hit,
   };
+  // An election is certain only if the leader leaves.
+  const mayWait = (kind === 'kill' || kind === 'power') && !isLeaderPivot;
+  if (!mayWait || rng.float() >= shareOfLateCrashes) return handover;
+  const node = rng.pick([hit.node, ...outside.slice(0, 1)]);
+  return { ...handover, hit: { ...hit, node }, moment: drawMoment(rng) };
+}
+
+/** A node saves a term and a vote with its first few syncs, but repeats its messages until it is answered. */
+function drawMoment(rng: Rng): HitMoment {
+  const event = rng.pick(['syncing', 'synced', 'send'] as const);
+  return { event, skipped: rng.int(0, event === 'send' ? 5 : 2) };
 }
 
 function isCrash(kind: HitKind): boolean {

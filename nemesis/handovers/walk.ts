@@ -5,7 +5,12 @@
 // Everything now depends on the votes, promises and entries that n2 has kept.
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { AmbushStep } from '../../core/faults/ambush.ts';
-import type { HandoverControl, HandoverHit, QuorumChange } from '../../core/faults/handover.ts';
+import type {
+  HandoverControl,
+  HandoverHit,
+  HitMoment,
+  QuorumChange,
+} from '../../core/faults/handover.ts';
 import type { RunControl } from '../../core/faults/run-control.ts';
 import type { Rng } from '../../core/math/rng.ts';
 import { defaultElectionMs } from '../../core/simulation/environment.ts';
@@ -34,6 +39,8 @@ const lengths = {
   quiet: 1.5,
   /** A hung disk outlasts the usual timeouts between nodes, after which they repeat their requests. */
   hungDisk: 2.5,
+  /** The longest wait for the moment of a hit, which may have to outlast a split vote. */
+  election: 3,
   poll: 0.05,
 } as const;
 
@@ -69,27 +76,28 @@ export class QuorumWalk {
       try {
         if (isQuiet) await this.#cutOffQuietly();
         if (signal.aborted) return handovers;
-        const settlingMs = await this.#handOver();
-        run.clients.resume();
-        await this.#options.clock.sleep(settlingMs, run.signal);
+        await this.#handOver();
       } finally {
         run.clients.resume();
       }
     }
   }
 
-  /** Resolves with the time until the new cut is complete. */
-  async #handOver(): Promise<number> {
-    const { rng, hits, cutSize } = this.#options;
+  /** Resolves when the new cut is complete, and no hit is left to come. */
+  async #handOver(): Promise<void> {
+    const { run, clock, rng, hits, cutSize } = this.#options;
     const kind = rng.pick(hits);
     const leader = await this.#findLeader();
     const sides = { quorum: this.#listQuorum(), outside: this.#outside };
     const options = { ...sides, leader, cutSize, electionMs: this.#electionMs };
-    const { hit, ...change } = drawHandover(kind, options, rng);
+    const { hit, moment, ...change } = drawHandover(kind, options, rng);
     if (kind === 'hung-disk') await this.#hangDisk(hit.node);
     this.#changeQuorum(change);
-    this.#hit(hit);
-    return Math.max(change.joinAfterMs, change.bridgeMs);
+    if (moment === undefined) this.#hit(hit);
+    const lateHit = moment && this.#hitAt(moment, hit);
+    run.clients.resume();
+    await clock.sleep(Math.max(change.joinAfterMs, change.bridgeMs), run.signal);
+    await lateHit;
   }
 
   /**
@@ -149,6 +157,18 @@ export class QuorumWalk {
     if (!this.#admit([node], outcomes[action])) return;
     this.#options.cluster.hitNode(hit);
     this.#record({ step: `${node} ${outcomes[action]}`, node, action });
+  }
+
+  /** Gives up if the node has no such event, as one without data files never syncs. */
+  async #hitAt(moment: HitMoment, hit: HandoverHit): Promise<void> {
+    const { cluster, clock, signal } = this.#options;
+    let endNs = clock.nowNs() + 1e6 * lengths.election * this.#electionMs;
+    const cancel = cluster.watchNode(hit.node, moment, () => {
+      this.#hit(hit);
+      endNs = clock.nowNs();
+    });
+    while (clock.nowNs() < endNs && !signal.aborted) await this.#sleep(lengths.poll);
+    cancel();
   }
 
   #admit(nodes: readonly NodeId[], what: string): boolean {

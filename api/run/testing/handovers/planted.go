@@ -21,6 +21,22 @@ func syncLog(file *os.File) {
 	check(file.Sync())
 }
 
+// saveVote lets a node with the defect "leftover-file" replace a file of votes, which it cannot do again
+// after a crash has left the temporary file behind. It runs only when a term or a vote changes.
+func saveVote(s *Storage) {
+	if defect != "leftover-file" {
+		return
+	}
+	path := s.file.Name() + ".vote"
+	file, err := os.OpenFile(path+".tmp", os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o644)
+	check(err)
+	_, err = file.WriteString(s.VotedFor)
+	check(err)
+	check(file.Sync())
+	check(file.Close())
+	check(os.Rename(path+".tmp", path))
+}
+
 // plant returns the node's handler. With "needs-n1", no write succeeds while the first node is silent.
 // With "waits-for-n1", that holds only for a process that has heard from it, so a restart helps.
 // With "needs-refusal", a node hears no candidate while a peer neither accepts nor refuses connections.

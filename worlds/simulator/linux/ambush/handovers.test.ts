@@ -90,6 +90,29 @@ it.each([
   expect(crashes).toEqual(expected);
 });
 
+it('a hit at a moment waits for that event of its node, and comes once', () => {
+  const { control, crashes, sync } = setUp();
+  const hit = { action: 'kill', node: 'n3', durationMs: 0 } as const;
+  control.changeQuorum(change);
+  control.watchNode('n3', { event: 'synced', skipped: 1 }, () => control.hitNode(hit));
+  for (const at of [1, 1, 2, 0]) sync(at);
+  expect(crashes).toEqual([]);
+  for (const at of [2, 2, 2]) sync(at);
+  expect(crashes).toEqual(['n3']);
+});
+
+it.each(['is canceled', 'outlasts its fault'])('a hit that %s never comes', (how) => {
+  const { control, crashes, sync } = setUp();
+  const hit = { action: 'power', node: 'n2', durationMs: 0 } as const;
+  const cancel = control.watchNode('n2', { event: 'synced', skipped: 0 }, () =>
+    control.hitNode(hit),
+  );
+  if (how === 'is canceled') cancel();
+  else control.endHandovers();
+  sync(1);
+  expect(crashes).toEqual([]);
+});
+
 it('a disk that hangs until a power loss does not hold the next process', () => {
   const { control, machines } = setUp();
   const stall = { part: 'sync', oneIn: 1, maxThreads: Infinity, durationMs: 300 } as const;

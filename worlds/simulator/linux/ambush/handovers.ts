@@ -1,10 +1,11 @@
-// Carries out the handovers that nemesis/handovers.ts draws. Only the simulator can change the links
+// Carries out the handovers that nemesis/handovers/ draws. Only the simulator can change the links
 // and hit a node in the same instant, and only it sees the storage calls of the start that follows.
 import type { NodeId } from '../../../../core/cluster/node-id.ts';
 import { slowParts } from '../../../../core/faults/ambush.ts';
 import type {
   HandoverControl,
   HandoverHit,
+  HitMoment,
   QuorumChange,
 } from '../../../../core/faults/handover.ts';
 import type { NodeEvent } from '../node-event.ts';
@@ -20,6 +21,13 @@ const slowSyncs = { share: 0.15, chance: 0.5, rarity: 10, minElections: 0.5, max
 const electionsAtRisk = 4;
 const storageEvents = new Set<NodeEvent['kind']>(['syncing', 'synced', 'file', 'write']);
 
+interface Watch {
+  readonly node: NodeId;
+  readonly event: HitMoment['event'];
+  readonly act: () => void;
+  eventsLeft: number;
+}
+
 export class Handovers {
   readonly #options: AmbushOptions;
   readonly #cancelTimers: (() => void)[] = [];
@@ -29,6 +37,7 @@ export class Handovers {
   #cutOff: readonly NodeId[] = [];
   #atRiskUntilNs = -Infinity;
   #secondCrash: { readonly hit: HandoverHit; callsLeft: number } | undefined;
+  #watch: Watch | undefined;
 
   constructor(options: AmbushOptions) {
     this.#options = options;
@@ -43,11 +52,20 @@ export class Handovers {
         this.#changeQuorum(change);
       },
       hitNode: (hit) => this.#hit(find(hit.node), hit),
+      watchNode: (node, { event, skipped }, act) => {
+        this.#watch = { node, event, act, eventsLeft: skipped };
+        return () => (this.#watch = undefined);
+      },
       endHandovers: () => this.#end(),
     };
   }
 
   observe(machine: Target, { kind, name }: NodeEvent): void {
+    const watch = this.#watch;
+    if (watch?.node === machine.id && watch.event === kind && watch.eventsLeft-- === 0) {
+      watch.act();
+      return;
+    }
     if (this.#options.time.nowNs() > this.#atRiskUntilNs || !this.#machines.has(machine)) return;
     const crash = this.#secondCrash;
     if (crash?.hit.node === machine.id && storageEvents.has(kind) && crash.callsLeft-- === 0)
@@ -130,6 +148,7 @@ export class Handovers {
     this.#note(this.#cutOff, 'reconnected');
     this.#cutOff = [];
     this.#machines.clear();
+    this.#watch = undefined;
     this.#atRiskUntilNs = -Infinity;
     this.#options.backlog.flush();
   }
