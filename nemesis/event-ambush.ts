@@ -79,9 +79,10 @@ export function chooseEventAmbush(variant: Action, scope: Scope): Fault {
 const shareOfCalls = 0.6;
 
 function drawMoves(shape: Action, setting: Setting): AmbushMove[] {
-  const { rng, hasPeers } = setting;
+  const { rng, hasPeers, activity } = setting;
   if (shape !== 'kill' && shape !== 'power') return [drawDelay(shape, setting)];
-  if (shape === 'kill' || !canOccur('call', setting) || rng.float() >= shareOfCalls)
+  const share = activity?.isSweep === true ? 1 : shareOfCalls;
+  if (shape === 'kill' || !canOccur('call', setting) || rng.float() >= share)
     return drawCrashes(shape, setting);
   const hitsAll = hasPeers && rng.float() < 0.2;
   // A healthy replica would repair what one node loses, unless the other replicas have fallen behind.

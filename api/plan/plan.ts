@@ -38,6 +38,7 @@ import {
 } from '../worlds/compatibility.ts';
 import { planAge } from './plan-age.ts';
 import { planHandovers } from './plan-handovers.ts';
+import { isSweepSeed, planSweep } from './plan-sweep.ts';
 import { planDate, planProgram } from './program.ts';
 import type { ProgramProfile } from './program-profile.ts';
 import { listProgramRanges } from './program-ranges.ts';
@@ -179,6 +180,7 @@ function chooseSwarm(
         nemesis: options.nemesis,
         hasCostlyStarts: options.hasCostlyStarts,
         hasNoDataFiles: options.hasNoDataFiles,
+        isSweep: isSweepSeed(seed),
       }),
   });
 }
@@ -232,6 +234,7 @@ function planSimulation(
     ...(launch.isUserProgram && randomGoroutines(seed, electionMs ?? defaultElectionMs)),
     ...(launch.isUserProgram && randomBursts(seed, electionMs ?? defaultElectionMs)),
     ...(launch.isUserProgram && planAge({ seed, faults, nodes, roles: traits?.roles })),
+    ...(launch.isUserProgram && planSweep({ seed, faults })),
   };
   return {
     mode,

@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
+import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { Role } from '../../core/system/roles.ts';
 import type { System } from '../../core/system/system.ts';
 import { ambush } from '../../nemesis/ambush.ts';
 import { disk } from '../../nemesis/disk.ts';
+import { stop } from '../../nemesis/stop.ts';
 import { type ProgramRangeOptions, listProgramRanges } from './program-ranges.ts';
 
 /** Returns the mean length of a seed, and the fraction of seeds in which a fault may restart nodes again and again. */
@@ -47,6 +49,34 @@ it.each([1, 3])('plans no disk fault for %d nodes without data files', (nodes) =
     ).length;
   expect(countWithDisk(false)).toBeGreaterThan(0);
   expect(countWithDisk(true)).toBe(0);
+});
+
+const compact = { name: 'compact' } as Nemesis;
+const withAction = { driver: {}, extensions: { nemeses: [compact] } } as unknown as System;
+
+it.each([1, 3])("an operator's action on %d nodes meets crashes, stalls and stops", (nodes) => {
+  const ranges = listProgramRanges(withAction, { nodes, electionMs: 500 });
+  const partners = ranges
+    .filter(({ fewFaults }) => fewFaults?.[0]?.(compact, 'cluster') === true)
+    .flatMap(({ fewFaults = [] }) => fewFaults);
+  const meets = (nemesis: Nemesis, variant: string): boolean =>
+    partners.some((fits) => fits(nemesis, variant));
+  expect([meets(ambush, 'kill'), meets(ambush, 'stall'), meets(stop, 'one')]).not.toContain(false);
+});
+
+it.each<[string, Partial<ProgramRangeOptions>, boolean]>([
+  ['all faults', {}, true],
+  ['no data files', { hasNoDataFiles: true }, false],
+  ['faults by name', { nemesis: 'kill' }, false],
+])("with %s, a sweep's seed has only power losses and actions: %s", (_, options, expected) => {
+  const common = { nodes: 3, electionMs: 500, isSweep: true };
+  const isSweep = listProgramRanges(withAction, { ...common, ...options }).every(
+    ({ fewFaults: [first, second, ...others] = [] }) =>
+      first?.(ambush, 'power') === true &&
+      second?.(compact, 'cluster') === true &&
+      others.length === 0,
+  );
+  expect(isSweep).toBe(expected);
 });
 
 const role = { nodeNames: [], dependsOn: [], hasClients: true, hasFaults: true };

@@ -12,7 +12,7 @@ import { isScripted } from '../../core/faults/ambush.ts';
 import { handoverVariant } from '../../core/faults/handover.ts';
 import type { Nemesis } from '../../core/faults/nemesis.ts';
 import type { System } from '../../core/system/system.ts';
-import { namesFault } from './nemesis-choice.ts';
+import { isAllFaults, namesFault } from './nemesis-choice.ts';
 import { countClientNodes, echoClientsPerNode, hasDefaultHandovers } from './plan-handovers.ts';
 import { type SwarmRange, anyOf, narrowRange } from './swarm-ranges.ts';
 
@@ -55,6 +55,8 @@ export interface ProgramRangeOptions {
   readonly hasCostlyStarts?: boolean | undefined;
   /** Whether the program makes no storage call at which a fault could be injected. Default: false. */
   readonly hasNoDataFiles?: boolean | undefined;
+  /** Whether it is the seed's turn to sweep the kinds of storage calls. Default: false. */
+  readonly isSweep?: boolean | undefined;
 }
 
 /** Lists the kinds of seeds that can affect a system. One that is listed twice is drawn twice as often. */
@@ -65,6 +67,8 @@ export function listProgramRanges(
   const { nodes, nemesis = 'all', hasCostlyStarts = false } = options;
   const handovers = createHandoverRange(system, options);
   if (namesFault(nemesis, 'ambush:handover')) return [handovers];
+  if (options.isSweep === true && options.hasNoDataFiles !== true && isAllFaults(nemesis))
+    return [createSweepRange(system, options)];
   const others = listOtherRanges(system, options);
   if (!hasDefaultHandovers(system, nodes, nemesis)) return others;
   // A quarter of the seeds, or an eighth if their many restarts are costly.
@@ -72,14 +76,11 @@ export function listProgramRanges(
   return [...others, ...Array.from({ length: count }, () => handovers)];
 }
 
-function listOtherRanges(
-  { driver, extensions }: System,
-  options: ProgramRangeOptions,
-): readonly SwarmRange[] {
+function listOtherRanges(system: System, options: ProgramRangeOptions): readonly SwarmRange[] {
+  const { driver } = system;
   const { nodes, electionMs, nemesis = 'all', hasCostlyStarts = false, hasNoDataFiles } = options;
-  const { toMs } = createScale(electionMs);
-  const timeMs = Math.max(minTimeMs, toMs(electionsPerRun));
-  const mixed = createMixedRange(driver, options, timeMs);
+  const { toMs, timeMs } = createScale(electionMs);
+  const mixed = createMixedRange(driver, options);
   // The second fault causes the elections and the catching up that the first one interrupts.
   const crashes: SwarmRange = {
     ...mixed,
@@ -98,19 +99,7 @@ function listOtherRanges(
     intervalsMs: [toMs(1)],
     fewFaults: [anyOf(nodes === 1 ? 'ambush:stall' : 'ambush:isolate'), anyOf('ambush:stall')],
   };
-  // Enough writes for a program's default snapshots and log rotation, and for a follower to miss one.
-  const long: SwarmRange = {
-    ...mixed,
-    timeMs: 2 * timeMs,
-    intervalsMs: [2, 5].map(toMs),
-    fewFaults: [isCrash, anyOf('ambush:stall'), anyOf('kill:one', 'partition:isolate-leader')],
-    load: (rng) => ({
-      concurrency: 15,
-      rate: Math.ceil((1000 * rng.pick([2000, 3000, 4000, 12_000])) / (2 * timeMs)),
-      keys: rng.pick([5, 50]),
-      readRatio: 0.2,
-    }),
-  };
+  const long = createLongRange(mixed, electionMs);
   const [calls, failedCalls] = listStorageRanges(long, electionMs);
   // Frequent restarts keep some programs from their snapshots, and a power loss would reach the steps of one
   // before an error does. Without any kill, a store that refuses writes after an error would not be restarted.
@@ -150,7 +139,7 @@ function listOtherRanges(
       ? listClusterRanges(lengthen(mixed), electionMs, holdsElections)
       : [failedSnapshots]),
   );
-  const declared = extensions?.nemeses?.map(({ name }) => name) ?? [];
+  const declared = listDeclaredFaults(system);
   if (declared.length > 0) ranges.push(...listOperatorRanges(mixed, electionMs, declared, nodes));
   const storageRanges = hasNoDataFiles === true ? [disks, calls, failedCalls, failedSnapshots] : [];
   return ranges.filter((range) => !storageRanges.includes(range));
@@ -159,9 +148,8 @@ function listOtherRanges(
 function createMixedRange(
   driver: System['driver'],
   { nodes, electionMs, hasNoDataFiles = false }: ProgramRangeOptions,
-  timeMs: number,
 ): SwarmRange {
-  const { toMs, toRate } = createScale(electionMs);
+  const { toMs, toRate, timeMs } = createScale(electionMs);
   return {
     ...narrowRange,
     timeMs,
@@ -180,6 +168,42 @@ function createMixedRange(
       keys: rng.pick([1, 2, 5, 20]),
       readRatio: rng.pick([0.2, 0.5, 0.8]),
     }),
+  };
+}
+
+/** Has enough writes for a program's default snapshots and log rotation, and for a follower to miss one. */
+function createLongRange(mixed: SwarmRange, electionMs: number): SwarmRange {
+  const { toMs, timeMs } = createScale(electionMs);
+  return {
+    ...mixed,
+    timeMs: 2 * timeMs,
+    intervalsMs: [2, 5].map(toMs),
+    fewFaults: [isCrash, anyOf('ambush:stall'), anyOf('kill:one', 'partition:isolate-leader')],
+    load: createWriteLoad([2000, 3000, 4000, 12_000], 2 * timeMs),
+  };
+}
+
+/** Spreads one of these numbers of operations, mostly updates, over a run. */
+function createWriteLoad(counts: readonly number[], timeMs: number): SwarmRange['load'] {
+  return (rng) => ({
+    concurrency: 15,
+    rate: Math.ceil((1000 * rng.pick(counts)) / timeMs),
+    keys: rng.pick([5, 50]),
+    readRatio: 0.2,
+  });
+}
+
+/** Any other crash would keep the program from its rare calls. Some of those need an operator's action. */
+function createSweepRange(system: System, options: ProgramRangeOptions): SwarmRange {
+  const { toMs, timeMs } = createScale(options.electionMs);
+  return {
+    ...createMixedRange(system.driver, options),
+    timeMs: 2 * timeMs,
+    // The first ambush must begin before the first snapshot, which often differs from the later ones.
+    intervalsMs: [toMs(1)],
+    opsPerKey: [5, 5, 200],
+    fewFaults: [anyOf('ambush:power'), anyOf(...listDeclaredFaults(system))],
+    load: createWriteLoad([2000, 3000], 2 * timeMs),
   };
 }
 
@@ -238,6 +262,10 @@ function createHandoverRange(
   };
 }
 
+function listDeclaredFaults({ extensions }: System): string[] {
+  return extensions?.nemeses?.map(({ name }) => name) ?? [];
+}
+
 /** An ambush interrupts what an operator has asked for, such as a transfer or a compaction. */
 function listOperatorRanges(
   mixed: SwarmRange,
@@ -245,7 +273,7 @@ function listOperatorRanges(
   declared: readonly string[],
   nodes: number,
 ): SwarmRange[] {
-  const { toMs } = createScale(electionMs);
+  const { toMs, timeMs } = createScale(electionMs);
   const operator: SwarmRange = {
     ...mixed,
     isFocused: true,
@@ -265,7 +293,19 @@ function listOperatorRanges(
       anyOf('ambush:isolate', 'ambush:pause'),
     ],
   };
-  return [operator, operator, operator, ...(nodes > 1 ? [blockedOperator, blockedOperator] : [])];
+  // Computation takes no virtual time, so only a stall lets updates overtake a compaction, which needs data.
+  const stalledOperator: SwarmRange = {
+    ...operator,
+    fewFaults: [anyOf(...declared), anyOf('ambush:stall')],
+    load: createWriteLoad([1000, 2000, 3000], timeMs),
+  };
+  // The stall keeps the action's background work going until the shutdown, which must wait for it.
+  const stoppedOperator: SwarmRange = {
+    ...stalledOperator,
+    fewFaults: [anyOf(...declared), anyOf('ambush:stall'), anyOf('stop:one')],
+  };
+  const bySize = nodes > 1 ? [blockedOperator, blockedOperator] : [stalledOperator];
+  return [operator, operator, operator, stalledOperator, stoppedOperator, ...bySize];
 }
 
 function listClusterRanges(
@@ -302,9 +342,16 @@ function listClusterRanges(
   return [staleNodes, staleNodes, ...(holdsElections ? [elections, elections, elections] : [])];
 }
 
-function createScale(electionMs: number): Record<'toMs' | 'toRate', (amount: number) => number> {
+interface Scale {
+  readonly toMs: (elections: number) => number;
+  readonly toRate: (opsPerElection: number) => number;
+  /** The length of a usual run. */
+  readonly timeMs: number;
+}
+
+function createScale(electionMs: number): Scale {
   const toMs = (elections: number): number => 50 * Math.ceil((elections * electionMs) / 50);
   const toRate = (opsPerElection: number): number =>
     Math.min(rates.max, Math.max(rates.min, Math.round((1000 * opsPerElection) / electionMs)));
-  return { toMs, toRate };
+  return { toMs, toRate, timeMs: Math.max(minTimeMs, toMs(electionsPerRun)) };
 }

@@ -109,6 +109,8 @@ export interface AmbushStep {
 
 /** What some nodes of a simulated program can be ambushed with, as far as the run has shown. */
 export interface NodeActivity {
+  /** Set if the run sweeps the kinds of storage calls, for which every ambush of the power must wait. */
+  readonly isSweep?: true;
   /** The triggers whose events have occurred on one of them. */
   readonly events: readonly AmbushEvent[];
   /** The parts that one of them has, or may have because no stall has tried them yet. */

@@ -1,3 +1,5 @@
+import type { Sweep } from './storage-calls.ts';
+
 /** An inclusive range of milliseconds to sample from. */
 export type RangeMs = readonly [low: number, high: number];
 
@@ -17,6 +19,8 @@ export interface SimulatedEnvironment {
   readonly isStartSaved?: true;
   /** Present if the first node of a program crashes during its very first start. */
   readonly firstStartCrash?: FirstStartCrash;
+  /** Present if the power losses of a program's ambushes aim at a share of its kinds of storage calls. */
+  readonly sweep?: Sweep;
 }
 
 export interface FirstStartCrash {

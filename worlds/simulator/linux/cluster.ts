@@ -43,8 +43,9 @@ export async function startLinuxCluster(
   const network = createLinks(time, conditions.network, rng.split('links'));
   const backlog = new Backlog(time);
   const hold = new SimulatedHold(time.clock);
-  const ambushes = new EventAmbushes({ time, backlog, electionMs, seed, rng: rng.split('events') });
-  const handovers = new Handovers({ time, backlog, electionMs, seed, rng: rng.split('handovers') });
+  const ambushOptions = { time, backlog, electionMs, seed, sweep: conditions.sweep };
+  const ambushes = new EventAmbushes({ ...ambushOptions, rng: rng.split('events') });
+  const handovers = new Handovers({ ...ambushOptions, rng: rng.split('handovers') });
   const created = createLinuxMachines({
     time,
     nodes,

@@ -1,5 +1,6 @@
 import { type AmbushMove, type SlowPart, slowParts } from '../../../../core/faults/ambush.ts';
 import type { Rng } from '../../../../core/math/rng.ts';
+import type { Sweep } from '../../../../core/simulation/storage-calls.ts';
 import type { Simulation } from '../../virtual-time.ts';
 import type { LinuxMachine } from '../machine.ts';
 import type { Backlog } from '../network/backlog.ts';
@@ -11,6 +12,7 @@ export interface AmbushOptions {
   readonly rng: Rng;
   readonly electionMs: number;
   readonly seed: number;
+  readonly sweep?: Sweep | undefined;
 }
 
 export type Target = Pick<

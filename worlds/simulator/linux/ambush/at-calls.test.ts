@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { AmbushMove } from '../../../../core/faults/ambush.ts';
 import { rngOf } from '../../../../core/math/rng.ts';
 import { toPathPattern } from '../../../../core/simulation/path-pattern.ts';
+import type { Sweep } from '../../../../core/simulation/storage-calls.ts';
 import { createSimulation } from '../../virtual-time.ts';
 import type { DataCall } from '../disk/data-files.ts';
 import { Backlog } from '../network/backlog.ts';
@@ -13,11 +14,11 @@ const electionMs = 100;
 const snapshotSteps = ['creation of', 'append to', 'sync of', 'rename to', 'removal of'] as const;
 
 /** Creates a cluster whose nodes have served for a while. The test makes their calls. */
-function setUp(seed: number, nodes = 1, isInSeries = false) {
+function setUp(seed: number, nodes = 1, isInSeries = false, sweep?: Sweep) {
   const time = createSimulation();
   const rng = rngOf(seed);
   const backlog = new Backlog(time);
-  const ambushes = new EventAmbushes({ time, rng, backlog, electionMs, seed });
+  const ambushes = new EventAmbushes({ time, rng, backlog, electionMs, seed, sweep });
   const crashes: string[] = [];
   const machines = Array.from({ length: nodes }, (_, at) => ({
     id: `n${at + 1}`,
@@ -104,6 +105,45 @@ it('one run goes through every step of a sequence that is repeated', () => {
     }
     const rare = cluster.ambushes.calls.kinds.list().filter(({ kind }) => kind.includes('snap'));
     expect(rare.map(({ powerLosses }) => powerLosses)).toEqual([1, 1, 1, 1, 1]);
+  }
+});
+
+/** The 40 steps of a compaction, each on a file of its own. */
+const longSequence = ['g', 'h', 'i', 'j', 'k', 'l', 'm', 'n'].flatMap((file) =>
+  snapshotSteps.map((verb) => [verb, `/data/${file}`] as const),
+);
+
+/** Begins that sequence 15 times, and returns the steps at which the power failed. */
+function repeatLongSequence(seed: number, sweep?: Sweep): string[] {
+  const { crashes, call, wait, begin } = setUp(seed, 1, false, sweep);
+  for (let count = 0; count < 15; count++) {
+    const before = crashes.length;
+    wait(electionMs / 2);
+    begin();
+    for (const [verb, path] of longSequence) if (crashes.length === before) call(verb, path);
+  }
+  return crashes;
+}
+
+it.each([0, 1, 2])('the sweeps of round %d reach every step of a long sequence', (round) => {
+  const shares = [0, 1, 2, 3, 4, 5, 6];
+  const bySweeps = shares.flatMap((share) =>
+    repeatLongSequence(share, { round, share, shares: shares.length }),
+  );
+  const byOtherRuns = shares.flatMap((seed) => repeatLongSequence(seed));
+  expect(new Set(bySweeps).size).toBe(longSequence.length);
+  expect(new Set(byOtherRuns).size).toBeLessThanOrEqual(longSequence.length / 2);
+});
+
+it('a sweep cuts the power of a program with one kind of call, whichever share it has', () => {
+  for (let share = 0; share < 7; share++) {
+    const { crashes, call, wait, begin } = setUp(0, 1, false, { round: 0, share, shares: 7 });
+    begin();
+    for (let count = 0; count < 20; count++) {
+      wait(electionMs / 4);
+      call('sync of', '/data/log');
+    }
+    expect(crashes).toEqual(['after the sync of /data/log']);
   }
 });
 

@@ -94,7 +94,11 @@ export class EventAmbushes {
       part === 'connection'
         ? events.includes('send') || events.includes('receive')
         : machines.some((machine) => machine.slowParts.mayReach(part));
-    return { events, slowParts: (Object.keys(slowParts) as SlowPart[]).filter(mayBeSlow) };
+    return {
+      events,
+      slowParts: (Object.keys(slowParts) as SlowPart[]).filter(mayBeSlow),
+      ...(this.#options.sweep && { isSweep: true }),
+    };
   }
 
   observe(machine: Target, event: NodeEvent): void {

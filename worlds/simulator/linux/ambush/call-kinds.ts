@@ -2,9 +2,13 @@
 // calls are appends to a log and their syncs, so a fault at a random call would hardly ever meet the
 // sync of a snapshot. A run therefore gives every rare kind one fault of each sort as soon as it can,
 // and the other kinds wait for longer the more often they were hit.
+//
+// That reaches only the first steps of a long sequence, because each power loss makes the program begin
+// again. A run that is a sweep therefore passes over all kinds except its own share, and other runs have
+// the other shares. A hash of its name assigns a kind, so no run needs a list of them.
 import type { NodeId } from '../../../../core/cluster/node-id.ts';
-import type { Rng } from '../../../../core/math/rng.ts';
-import type { CallKindCoverage } from '../../../../core/simulation/storage-calls.ts';
+import { type Rng, rngOf } from '../../../../core/math/rng.ts';
+import type { CallKindCoverage, Sweep } from '../../../../core/simulation/storage-calls.ts';
 import type { Simulation } from '../../virtual-time.ts';
 import type { DataCall } from '../disk/data-files.ts';
 import type { NodeEvent } from '../node-event.ts';
@@ -14,6 +18,8 @@ export type CallFault = 'power' | 'error';
 export interface CallKind {
   readonly name: string;
   readonly isDuringStart: boolean;
+  /** Whether the run is a sweep whose share has this kind. */
+  readonly isInShare: boolean;
   readonly hits: Record<CallFault, number>;
   count: number;
   /** How a bad disk can make such a call fail. */
@@ -25,6 +31,7 @@ export interface CallKindOptions {
   readonly rng: Rng;
   readonly electionMs: number;
   readonly seed: number;
+  readonly sweep?: Sweep | undefined;
 }
 
 /**
@@ -52,6 +59,11 @@ const powerWait = { elections: 0.1, maxHits: 10 };
 const calmWaitFactor = 15;
 /** If every call that is due got the fault, it would always be the first of the calls that one commit makes. */
 const oddsOfCall = 0.5;
+/**
+ * A sweep hits any kind after this many elections without a power loss, because its share may be empty,
+ * or may occur only in a start. With a shorter wait, the program would not get to its rarest calls.
+ */
+const maxIdleElections = 8;
 
 export class CallKinds {
   readonly #options: CallKindOptions;
@@ -70,6 +82,7 @@ export class CallKinds {
   #turn: number;
   /** Until when no error goes to a common kind that has already had one. */
   #restEndMs = 0;
+  #lastPowerLossMs = -Infinity;
 
   constructor(options: CallKindOptions) {
     this.#options = options;
@@ -106,6 +119,7 @@ export class CallKinds {
     const kind = this.#kinds.get(name) ?? {
       name,
       isDuringStart,
+      isInShare: isInShare(name, this.#options.sweep),
       hits: { power: 0, error: 0 },
       count: 0,
       error,
@@ -119,8 +133,11 @@ export class CallKinds {
 
   /** Whether the latest call of a kind gets a power loss, which has been waiting for this long. */
   isPowerLossDue(kind: CallKind, waitedMs: number): boolean {
+    const { rng, electionMs, sweep } = this.#options;
+    if (kind.isInShare && kind.hits.power === 0) return true;
+    const idleMs = this.#nowMs() - this.#lastPowerLossMs;
+    if (sweep !== undefined && idleMs < maxIdleElections * electionMs) return false;
     if (this.#isUntried(kind, 'power')) return this.#isNextInTurn(kind, 'power');
-    const { rng, electionMs } = this.#options;
     const hits = Math.min(kind.hits.power, powerWait.maxHits);
     const factor = hits > 0 && this.#isCalm ? calmWaitFactor : 1;
     const share = kind.count / this.#maxCount;
@@ -144,6 +161,7 @@ export class CallKinds {
 
   recordHit(kind: CallKind, fault: CallFault): void {
     kind.hits[fault]++;
+    if (fault === 'power') this.#lastPowerLossMs = this.#nowMs();
     if (kind.isDuringStart && fault === 'power') this.#interruptedStarts++;
     if (fault === 'error' && !kind.isDuringStart) this.#planRest(kind);
     this.#passedMs[fault].clear();
@@ -207,4 +225,8 @@ export class CallKinds {
   #nowMs(): number {
     return this.#options.time.nowNs() / 1e6;
   }
+}
+
+function isInShare(name: string, sweep: Sweep | undefined): boolean {
+  return sweep !== undefined && rngOf(sweep.round, name).int(0, sweep.shares - 1) === sweep.share;
 }
