@@ -99,6 +99,13 @@ function listOtherRanges(system: System, options: ProgramRangeOptions): readonly
     intervalsMs: [toMs(1)],
     fewFaults: [anyOf(nodes === 1 ? 'ambush:stall' : 'ambush:isolate'), anyOf('ambush:stall')],
   };
+  // Readers share a store's caches, which matters once its data fills several blocks. An update that
+  // waits for a stalled reader often keeps out all others, so there are few.
+  const readers: SwarmRange = {
+    ...stalls,
+    needsTexts: true,
+    load: () => ({ concurrency: 15, rate: rates.max, keys: 200, readRatio: 0.8 }),
+  };
   const long = createLongRange(mixed, electionMs);
   const [calls, failedCalls] = listStorageRanges(long, electionMs);
   // Frequent restarts keep some programs from their snapshots, and a power loss would reach the steps of one
@@ -126,7 +133,8 @@ function listOtherRanges(system: System, options: ProgramRangeOptions): readonly
     { range: sparse, usual: 0, ifCostly: 5 },
     { range: crashes, usual: 2, ifCostly: 1 },
     { range: disks, usual: 1, ifCostly: 1 },
-    { range: lengthen(stalls), usual: 2, ifCostly: 2 },
+    { range: lengthen(stalls), usual: 1, ifCostly: 1 },
+    { range: lengthen(nodes === 1 ? readers : stalls), usual: 1, ifCostly: 1 },
     { range: long, usual: 1, ifCostly: 0 },
     { range: calls, usual: 1, ifCostly: 1 },
     { range: failedCalls, usual: 2, ifCostly: 1 },
@@ -297,7 +305,8 @@ function listOperatorRanges(
   const stalledOperator: SwarmRange = {
     ...operator,
     fewFaults: [anyOf(...declared), anyOf('ambush:stall')],
-    load: createWriteLoad([1000, 2000, 3000], timeMs),
+    needsTexts: true,
+    load: (rng) => ({ ...createWriteLoad([1000, 2000, 3000], timeMs)(rng), keys: 50 }),
   };
   // The stall keeps the action's background work going until the shutdown, which must wait for it.
   const stoppedOperator: SwarmRange = {

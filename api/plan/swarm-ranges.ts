@@ -41,6 +41,8 @@ export interface SwarmRange {
   readonly changesMembers?: boolean;
   /** Whether the system runs with its least redundancy. Default: false. */
   readonly hasMinimalRedundancy?: boolean;
+  /** Whether every seed writes texts if the program takes them, and not only some. Default: false. */
+  readonly needsTexts?: boolean;
   load(rng: Rng): Load;
   /** Chooses one of the candidate values, or undefined for the default. */
   setting(values: readonly string[], rng: Rng, name: string): string | undefined;

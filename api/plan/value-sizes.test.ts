@@ -24,6 +24,12 @@ it('lets seeds choose between numbers and several limits of the accepted sizes',
   expect(new Set(drawn)).toEqual(new Set([undefined, '0,16', '0,16,300', '0,16,300,5000']));
 });
 
+it('gives texts to every seed of a range that needs them', () => {
+  const choices = { swarm: 'wide', acceptedSizes: [0, 16, 300, 5000], needsTexts: true };
+  for (let seed = 0; seed < 40; seed++)
+    expect(planValueSizes(createParts('rw'), { ...choices, seed }).valueSizes).toContain(16);
+});
+
 it('uses measured sizes only in a swarm, so that the command of a seed without texts sends none', () => {
   expect(planValueSizes(createParts('rw'), { seed: 1, acceptedSizes: [0, 16] })).toEqual({});
 });

@@ -16,17 +16,19 @@ interface SizeChoices {
   readonly acceptedSizes?: readonly number[] | undefined;
   readonly swarm?: string | undefined;
   readonly seed: number;
+  /** See `SwarmRange.needsTexts`. */
+  readonly needsTexts?: boolean | undefined;
 }
 
 /** Plans the sizes of `--value-sizes`, or else those that the system declares or has accepted. */
 export function planValueSizes(
   { workload, system }: Parts,
-  { valueSizes: given, acceptedSizes = [], swarm, seed }: SizeChoices,
+  { valueSizes: given, acceptedSizes = [], swarm, seed, needsTexts }: SizeChoices,
 ): Pick<Plan, 'valueSizes'> {
   // The command of a seed has no swarm, and names its sizes only if they differ from the declared ones.
   const measured = swarm === 'wide' ? acceptedSizes : [];
   const available = takesTexts(workload) ? (system.traits?.valueSizes ?? measured) : [];
-  const chosen = swarm === 'wide' ? drawSizes(available, seed) : available;
+  const chosen = swarm === 'wide' ? drawSizes(available, seed, needsTexts) : available;
   const valueSizes = given === undefined ? chosen : parseSizes(given, workload);
   return valueSizes.length === 0 ? {} : { valueSizes };
 }
@@ -53,9 +55,14 @@ function takesTexts({ name }: Pick<Workload, 'name'>): boolean {
 }
 
 /** The largest values fill every buffer at once, and so would hide what happens to those in between. */
-function drawSizes(available: readonly number[], seed: number): readonly number[] {
+function drawSizes(
+  available: readonly number[],
+  seed: number,
+  needsTexts = false,
+): readonly number[] {
   const rng = rngOf(seed, 'value sizes');
-  if (available.length === 0 || rng.float() >= fractionOfSeeds) return [];
+  const hasTexts = rng.float() < fractionOfSeeds || needsTexts;
+  if (available.length === 0 || !hasTexts) return [];
   const limit = rng.pick(available.toSorted((one, other) => one - other).slice(-3));
   return available.filter((size) => size <= limit);
 }
