@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { compile } from './compile.js';
 import { findEntryPoints } from './entry-points.js';
 import { verifyImageContents } from './image-contents.js';
-import { prebuildGuest } from './native-guest.js';
+import { prebuildGuests } from './native-guest.js';
 import { bundlePackages } from './packages.js';
 import { bundleProgram } from './program.js';
 import { verifyReplacements } from './replacements.js';
@@ -34,7 +34,7 @@ for (const directory of data) {
     filter: (source) => !source.endsWith('.ts') && basename(source) !== 'testing',
   });
 }
-prebuildGuest(join(dist, nativeGuest));
+prebuildGuests(join(dist, nativeGuest));
 const { name, version, exports, dependencies } = JSON.parse(
   readFileSync(join(root, 'package.json'), 'utf8'),
 );

@@ -15,10 +15,12 @@ import { dirname, join } from 'node:path';
 import { execaSync } from 'execa';
 import { UsageError } from '../../../core/failure.ts';
 import { getCacheDirectory } from '../../../core/host/platform.ts';
+import type { Processor } from './processor.ts';
+import { processor, processors } from './processors.ts';
 import { whyMachineUnsupported } from './support.ts';
 
 const sourceDirectory = join(import.meta.dirname, 'guest');
-const prebuiltPath = join(sourceDirectory, 'dtest-guest');
+const prebuiltPath = join(sourceDirectory, processor.name, 'dtest-guest');
 
 let built: string | undefined;
 
@@ -46,27 +48,42 @@ export function buildGuest(): string {
   return path;
 }
 
-export function listSources(pattern: RegExp): string[] {
+/** Lists the files that all processors share, and those of one of them. */
+export function listSources(pattern: RegExp, target: Processor = processor): string[] {
+  const others = Object.values(processors).filter((each) => each !== target);
   return readdirSync(sourceDirectory, { recursive: true, encoding: 'utf8' })
-    .filter((name) => pattern.test(name))
+    .filter((path) => pattern.test(path) && others.every(({ name }) => dirname(path) !== name))
     .sort()
-    .map((name) => join(sourceDirectory, name));
+    .map((path) => join(sourceDirectory, path));
 }
 
-export function compileGuest(output: string, flags: readonly string[] = []): void {
+export interface CompileOptions {
+  /** Default: the processor of this machine. */
+  readonly target?: Processor;
+  /** Default: `cc`. */
+  readonly compiler?: string;
+  readonly flags?: readonly string[];
+}
+
+/** scripts/build/native-guest.js does the same for the package. */
+export function compileGuest(
+  output: string,
+  { target = processor, compiler = 'cc', flags = [] }: CompileOptions = {},
+): void {
+  const flagFiles = ['@compile_flags.txt', '@link_flags.txt', `@${target.name}/flags.txt`];
   const { exitCode, stderr } = execaSync(
-    'cc',
-    ['@compile_flags.txt', '@link_flags.txt', ...flags, ...listSources(/\.[cS]$/), '-o', output],
+    compiler,
+    [...flagFiles, ...flags, ...listSources(/\.[cS]$/, target), '-o', output],
     { cwd: sourceDirectory, reject: false },
   );
   const remedy =
     'install GCC 11 or newer with the C headers (on Debian or Ubuntu: apt install gcc libc6-dev), or use --world local';
   if (exitCode === undefined)
     throw new UsageError(
-      `expected \`cc\` on the PATH, to build the simulator's guest once; ${remedy}`,
+      `expected \`${compiler}\` on the PATH, to build the simulator's guest once; ${remedy}`,
     );
   if (exitCode !== 0)
     throw new Error(
-      `expected \`cc\` to build the simulator's guest; ${remedy}. It printed:\n${stderr}`,
+      `expected \`${compiler}\` to build the simulator's guest; ${remedy}. It printed:\n${stderr}`,
     );
 }

@@ -286,7 +286,7 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
   });
 
   it('compiles without warnings', () => {
-    expect(() => compileGuest(join(cwd, 'guest'), ['-Werror'])).not.toThrow();
+    expect(() => compileGuest(join(cwd, 'guest'), { flags: ['-Werror'] })).not.toThrow();
   });
 
   it.skipIf(!isInstalled('clang-format') || !isInstalled('clang-tidy'))(

@@ -22,6 +22,8 @@ export const symbolNames = [
   'waitPoint',
   'crashPoint',
   'isDebugged',
+  // The size of a page of the real kernel.
+  'pageBytes',
 ] as const;
 
 export type Symbols = Readonly<Record<(typeof symbolNames)[number], number>>;

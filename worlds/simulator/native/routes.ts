@@ -1,6 +1,7 @@
 // How the guest treats each system call: whether it answers the call itself, and what it sends to the kernel otherwise.
 import { epollEventBytes } from '../linux/abi.ts';
 import { getCallName } from '../linux/calls/numbers.ts';
+import { processor } from './processors.ts';
 import { maxCalls, routeFlags } from './protocol.ts';
 
 const split = (names: string): string[] => names.trim().split(/\s+/);
@@ -25,9 +26,10 @@ const routed: Readonly<Record<keyof typeof routeFlags, readonly string[]>> = {
   // They are deferred if their descriptor is a blocking stream.
   reads: split('read readv recvfrom recvmsg accept accept4'),
   // Other threads and nodes can observe their order.
-  stalls: split(
-    'futex write writev pwrite64 pread64 sendto sendmsg fsync fdatasync msync rename unlink',
-  ),
+  stalls: [
+    ...split('futex write writev pwrite64 pread64 sendto sendmsg fsync fdatasync msync'),
+    ...processor.renameAndUnlink,
+  ],
   hasPath: [...withFirstPath, ...withSecondPath],
 };
 

@@ -142,7 +142,10 @@ function load(process: Process, launch: Launch): void {
   const stackBytes =
     limit < 0
       ? maxStackBytes
-      : alignUp(Math.min(Math.max(limit, defaultStackBytes), maxStackBytes));
+      : alignUp(
+          Math.min(Math.max(limit, defaultStackBytes), maxStackBytes),
+          image.memory.pageBytes,
+        );
   kernel.loader.load(image, { ...launch, pid, stackBytes, rng });
   process.executable = executable;
   process.threads.set(pid, executable.program.file.name.slice(0, maxThreadNameBytes));

@@ -11,14 +11,14 @@ import type { Debugger } from '../../trace.ts';
 import { analyzeBinary } from '../loader/binaries.ts';
 import { segmentTypes } from '../loader/elf.ts';
 import type { Image } from '../loader/image.ts';
+import { processor } from '../processors.ts';
 import { maxCalls } from '../protocol.ts';
 
 /** The offsets in a `Thread` of guest/guest.h. */
 const threadFields = { state: 0, id: 4, frame: 8, call: 16 } as const;
 /** `CALL_SPIN` in guest/guest.h. */
 const spinCall = maxCalls + 3;
-/** The offsets in a `Frame` of guest/x86-64/processor.h. */
-const frameFields = { stackPointer: 160, programCounter: 168 } as const;
+const { frameOffsets } = processor;
 const liveState = 1;
 const executableFlag = 1;
 
@@ -57,30 +57,30 @@ export function listThreads({ memory, symbols }: Image): GuestThread[] {
 export function readShownRegisters({
   memory,
   symbols,
-}: Image): Record<keyof typeof frameFields, number> {
+}: Image): Record<keyof typeof frameOffsets, number> {
   const read = (address: number): number => readLong(memory.load(address, 8), 0);
   const frame = read(read(symbols.shownThread) + threadFields.frame);
   // A signal can end a process before its first trap.
   if (frame === 0) return { stackPointer: 0, programCounter: 0 };
   return {
-    stackPointer: read(frame + frameFields.stackPointer),
-    programCounter: read(frame + frameFields.programCounter),
+    stackPointer: read(frame + frameOffsets.stackPointer),
+    programCounter: read(frame + frameOffsets.programCounter),
   };
 }
 
 /** Returns the commands that load the symbols of the program and its libraries. */
-export function listSymbolCommands({ regions }: Image): string[] {
+export function listSymbolCommands({ regions, memory: { pageBytes } }: Image): string[] {
   const commands = regions.flatMap(({ file, from, offset }) => {
     if (file === undefined || file.isReleased()) return [];
     const segment = analyzeBinary(file)?.segments.find(
       (each) =>
         each.type === segmentTypes.load &&
         (each.flags & executableFlag) !== 0 &&
-        alignDown(each.offset) === offset,
+        alignDown(each.offset, pageBytes) === offset,
     );
     if (segment === undefined) return [];
     const path = JSON.stringify(file.content.getOriginalPath() ?? file.content.getPath());
-    return `with language c -- add-symbol-file ${path} -o ${from - alignDown(segment.address)}`;
+    return `with language c -- add-symbol-file ${path} -o ${from - alignDown(segment.address, pageBytes)}`;
   });
   return [...new Set(commands)];
 }

@@ -126,7 +126,7 @@ static const struct robust_list *get_next(const struct robust_list *entry) {
 }
 
 static bool is_mapped(const void *address) {
-  return KERNEL(msync, (long)address & -PAGE_BYTES, 1, 0) == 0;
+  return KERNEL(msync, (long)address & -page_bytes, 1, 0) == 0;
 }
 
 // Tells those who wait for an ending thread, or for one of its robust mutexes.

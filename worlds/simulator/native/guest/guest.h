@@ -42,8 +42,22 @@ typedef struct {
 // Signal n is bit n - 1.
 typedef uint64_t SignalSet;
 
+#include "processor.h"
 #include "protocol.h"
-#include "x86-64/processor.h"
+
+// The smallest page of any kernel. `page_bytes` is that of the real one.
+#define PAGE_BYTES 4096L
+
+// The address space, which has 47 bits. ../loader/layout.ts has the parts that the host maps.
+#define LOWEST_ADDRESS 0x10000L
+#define SHARED_START 0x200000000000L
+#define SHARED_END 0x3f0000000000L
+#define GUEST_START 0x400000000000L
+#define TRAP_STACKS_START 0x400100000000L
+#define TRAP_STACKS_END 0x400110000000L
+#define HEAP_START 0x401000000000L
+#define PRIVATE_START 0x410000000000L
+#define PRIVATE_END 0x6f0000000000L
 
 #define MICROSECOND 1000L
 #define MILLISECOND 1000000L
@@ -69,7 +83,7 @@ enum { CALL_PREEMPT = MAX_CALLS, CALL_STALL, CALL_HOLD };
 // Stands for the latest call of a thread that spins.
 enum { CALL_SPIN = CALL_HOLD + 1 };
 
-// Debuggers read the first four fields: see ../debugging/gdb.ts and x86-64/entry.S.
+// Debuggers read the first four fields: see ../debugging/gdb.ts and each entry.S.
 typedef struct {
   // The threads of a parent are frozen while its child of vfork uses the memory.
   enum { THREAD_FREE, THREAD_LIVE, THREAD_FROZEN } state;
@@ -107,6 +121,8 @@ typedef struct {
 // start.c
 extern Setup setup;
 extern char scratch[PAGE_BYTES];
+extern long page_bytes;
+long get_auxiliary_value(long type);
 uint64_t mix_bits(uint64_t bits);
 uint64_t draw_random(void);
 

@@ -16,7 +16,7 @@ static long fixed_shared_start = LONG_MAX;
 static long fixed_shared_end;
 
 static long align_up(long length) {
-  return (length + PAGE_BYTES - 1) & -PAGE_BYTES;
+  return (length + page_bytes - 1) & -page_bytes;
 }
 
 bool may_be_shared(long address, long length) {
@@ -87,7 +87,7 @@ static long map(const Call *call) {
   if (flags & MAP_32BIT) return map_low(call);
   const bool is_usable = wanted >= LOWEST_ADDRESS &&
                          wanted + length <= (wanted < PRIVATE_START ? SHARED_START : next_address);
-  long result = is_usable ? map_at(*call, wanted & -PAGE_BYTES, MAP_FIXED_NOREPLACE) : -EEXIST;
+  long result = is_usable ? map_at(*call, wanted & -page_bytes, MAP_FIXED_NOREPLACE) : -EEXIST;
   while (result == -EEXIST) result = map_at(*call, take_addresses(length), MAP_FIXED_NOREPLACE);
   return result;
 }
@@ -141,7 +141,7 @@ static long advise(const Call *call) {
 // The machine has no swap, so every mapped page is resident.
 static long list_resident_pages(const Call *call) {
   const long result = call_kernel(call);
-  if (result == 0) memset(call->args[2].pointer, 1, align_up(call->args[1].value) / PAGE_BYTES);
+  if (result == 0) memset(call->args[2].pointer, 1, align_up(call->args[1].value) / page_bytes);
   return result;
 }
 

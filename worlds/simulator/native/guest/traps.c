@@ -32,7 +32,7 @@ static void on_system_call(int, siginfo_t *info, Frame *frame) {
 }
 
 static void on_fault(int number, siginfo_t *info, Frame *frame) {
-  if (number == SIGTRAP && info->si_code == TRAP_TRACE && continue_probe(frame)) return;
+  if (handle_step(info, frame)) return;
   end_probe(frame);
   const long stack_pointer = get_stack_pointer(frame);
   if (stack_pointer >= TRAP_STACKS_START && stack_pointer < TRAP_STACKS_END)

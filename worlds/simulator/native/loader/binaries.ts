@@ -1,13 +1,14 @@
 // What the simulator must know about a program or a library. A real file is analyzed only once.
 import { hash } from 'node:crypto';
 import type { RegularFile } from '../../linux/files/inodes.ts';
+import type { Patch } from '../processor.ts';
+import { processor } from '../processors.ts';
 import { lockFunctions } from '../protocol.ts';
-import { type Patch, findPatches } from '../x86-64/patches.ts';
 import {
   type Elf,
   type ElfSymbol,
-  listFunctions,
   listSymbols,
+  mapCode,
   parseElf,
   readString,
   toOffset,
@@ -43,7 +44,7 @@ function analyze(file: Buffer, name: string): Binary | undefined {
   const exported = mayDefineLocks(name) ? listSymbols(file, '.dynsym') : [];
   return {
     ...elf,
-    patches: findPatches(file, listFunctions(file, elf)),
+    patches: processor.findPatches(file, mapCode(file, elf)),
     locks: lockFunctions.map((lock) =>
       exported.filter(({ nameOffset }) => readString(file, nameOffset) === lock),
     ),

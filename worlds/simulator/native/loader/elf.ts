@@ -1,7 +1,7 @@
 // Reads 64-bit ELF files: their segments, symbols and functions.
-import { readLong } from '../../linux/abi.ts';
-import { elfMachine } from '../x86-64/layout.ts';
-import type { Range } from '../x86-64/patches.ts';
+import { hasFlag, readLong } from '../../linux/abi.ts';
+import type { CodeMap, Range } from '../processor.ts';
+import { processor } from '../processors.ts';
 
 export const elfMagic = '\u007FELF';
 export const segmentTypes = { load: 1, dynamic: 2, interpreter: 3 } as const;
@@ -34,14 +34,16 @@ export interface ElfSymbol {
   readonly nameOffset: number;
 }
 
-type Section = Readonly<Record<'nameOffset' | 'address' | 'offset' | 'size' | 'link', number>>;
+type Section = Readonly<
+  Record<'nameOffset' | 'flags' | 'address' | 'offset' | 'size' | 'link', number>
+>;
 
 /** Returns undefined unless the file is for the simulated processor. */
 export function parseElf(file: Buffer): Elf | undefined {
   if (
     file.length < recordBytes.header ||
     file.toString('latin1', 0, 5) !== `${elfMagic}\u0002` ||
-    file.readUInt16LE(18) !== elfMachine
+    file.readUInt16LE(18) !== processor.elfMachine
   )
     return undefined;
   const segmentsOffset = readLong(file, 32);
@@ -83,6 +85,7 @@ function listSections(file: Buffer): Section[] {
   return listRecords(file, readLong(file, 40), file.readUInt16LE(60), recordBytes.section).map(
     (at) => ({
       nameOffset: file.readUInt32LE(at),
+      flags: readLong(file, at + 8),
       address: readLong(file, at + 16),
       offset: readLong(file, at + 24),
       size: readLong(file, at + 32),
@@ -150,8 +153,19 @@ export function toOffset({ segments }: Elf, wanted: number): number | undefined 
   return segment && wanted - segment.address + segment.offset;
 }
 
+/** `SHF_EXECINSTR` */
+const executableSection = 4;
+
+export function mapCode(file: Buffer, elf: Elf): CodeMap {
+  const sections = listSections(file)
+    .filter(({ flags }) => hasFlag(flags, executableSection))
+    .map(({ offset, size }): Range => [offset, Math.min(offset + size, file.length)])
+    .sort((one, other) => one[0] - other[0]);
+  return { sections, functions: listFunctions(file, elf) };
+}
+
 /** Lists the code of all known functions, in order. */
-export function listFunctions(file: Buffer, elf: Elf): Range[] {
+function listFunctions(file: Buffer, elf: Elf): Range[] {
   const ends = new Map<number, number>();
   for (const { address, size } of [...listSymbols(file, '.symtab'), ...listUnwindEntries(file)]) {
     const offset = toOffset(elf, address);

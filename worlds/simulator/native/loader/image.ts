@@ -16,9 +16,9 @@ import type { Channel, Launcher } from '../../linux/launcher.ts';
 import { type Arguments, Message } from '../../linux/protocol.ts';
 import type { ProcessImage, Region } from '../../linux/processes/loader.ts';
 import type { Process } from '../../linux/processes/state.ts';
+import type { Patch } from '../processor.ts';
 import type { ProgramFiles } from '../program-files.ts';
 import { type Symbols, symbolNames } from '../protocol.ts';
-import type { Patch } from '../x86-64/patches.ts';
 import { analyzeBinary, findFunctionName, mayDefineLocks } from './binaries.ts';
 
 export interface ImageOptions {
@@ -53,6 +53,7 @@ export class Image implements ProcessImage {
     this.symbols = symbols;
     this.memory = new GuestMemory(channel, this.message);
     this.memory.scratch = symbols.scratch;
+    this.memory.pageBytes = symbols.pageBytes;
     this.addressSpace = new AddressSpace(this.memory, options.disk);
   }
 
@@ -111,7 +112,7 @@ export class Image implements ProcessImage {
   /** Maps a file at a fixed address, and patches its code. */
   mapPrivately(file: RegularFile, [from, length, protection, flags, , offset]: Arguments): number {
     const { memory } = this;
-    const region = { from, to: alignUp(from + length), offset, protection, file };
+    const region = { from, to: alignUp(from + length, memory.pageBytes), offset, protection, file };
     const isCode = hasFlag(protection, protections.execute);
     const patches = this.#listPatches(region).filter(
       (patch) => patch.offset >= offset && patch.offset + patch.bytes.length <= offset + length,

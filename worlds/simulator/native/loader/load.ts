@@ -1,13 +1,14 @@
 // Does the work of `execve` in a new guest, with fixed addresses and seeded random bytes.
 import type { Rng } from '../../../../core/math/rng.ts';
-import { alignDown, alignUp, encodeLongs, hasFlag, pageBytes, userId } from '../../linux/abi.ts';
+import { alignDown, alignUp, encodeLongs, hasFlag, userId } from '../../linux/abi.ts';
 import { mapFlags, protections } from '../../linux/address-space.ts';
 import { refuse } from '../../linux/errors.ts';
 import { drawBytes } from '../../linux/files/devices.ts';
-import { addresses, hardwareCapabilities, platformName } from '../x86-64/layout.ts';
+import { processor } from '../processors.ts';
 import { type Segment, recordBytes, segmentTypes } from './elf.ts';
 import type { BinaryFile, ElfExecutable } from './executable.ts';
 import type { Image } from './image.ts';
+import { addresses } from './layout.ts';
 import { createVdso } from './vdso.ts';
 
 interface ProgramLayout extends ElfExecutable {
@@ -51,7 +52,7 @@ export function loadProgram(
     interpreter === undefined
       ? base + program.binary.entry
       : mapBinary(image, interpreter, addresses.interpreter) + interpreter.binary.entry;
-  mapZeros(image, addresses.vdso, addresses.vdso + pageBytes);
+  mapZeros(image, addresses.vdso, addresses.vdso + image.memory.pageBytes);
   image.memory.store(addresses.vdso, createVdso(image.symbols));
   mapZeros(image, addresses.stackEnd - stackBytes, addresses.stackEnd);
   image.regions.push({
@@ -74,19 +75,24 @@ function mapZeros({ memory }: Image, from: number, to: number): void {
 
 /** Returns what was added to the file's addresses. */
 function mapBinary(image: Image, { file, binary }: BinaryFile, place: number): number {
+  const { pageBytes } = image.memory;
   const base = binary.isRelocatable ? place : 0;
   for (const segment of binary.segments.filter(({ type }) => type === segmentTypes.load)) {
     const { address, offset, fileBytes, memoryBytes } = segment;
-    const from = alignDown(base + address);
+    const from = alignDown(base + address, pageBytes);
     const fileEnd = fileBytes === 0 ? from : base + address + fileBytes;
+    const pageEnd = alignUp(fileEnd, pageBytes);
+    const pageOffset = alignDown(offset, pageBytes);
     const protection = getProtection(segment);
-    if (fileBytes > 0)
-      check(
-        image.mapPrivately(file, [from, fileEnd - from, protection, fixed, 0, alignDown(offset)]),
+    if (fileBytes > 0 && (address - offset) % pageBytes !== 0)
+      refuse(
+        `a program that is linked for smaller pages than the ${pageBytes / 1024} KiB of this kernel`,
       );
+    if (fileBytes > 0)
+      check(image.mapPrivately(file, [from, fileEnd - from, protection, fixed, 0, pageOffset]));
     if (memoryBytes > fileBytes && hasFlag(protection, protections.write))
-      image.memory.store(fileEnd, new Uint8Array(alignUp(fileEnd) - fileEnd));
-    mapZeros(image, alignUp(fileEnd), base + address + memoryBytes);
+      image.memory.store(fileEnd, new Uint8Array(pageEnd - fileEnd));
+    mapZeros(image, pageEnd, base + address + memoryBytes);
   }
   return base;
 }
@@ -105,7 +111,7 @@ function fillStack(
 ): number {
   const strings = [
     Buffer.from(drawBytes(16, rng)).toString('latin1'),
-    platformName,
+    processor.platformName,
     program.file.getPath(),
     ...args,
     ...environment,
@@ -130,7 +136,7 @@ function fillStack(
     segments: base + address + segmentsOffset - offset,
     segmentBytes: recordBytes.segment,
     segmentCount: segments.length,
-    pageBytes,
+    pageBytes: memory.pageBytes,
     interpreter: interpreter === undefined ? 0 : addresses.interpreter,
     entry: base + entry,
     user: userId,
@@ -138,7 +144,7 @@ function fillStack(
     group: userId,
     effectiveGroup: userId,
     platform,
-    capabilities: hardwareCapabilities,
+    capabilities: processor.getHardwareCapabilities(),
     ticksPerSecond: 100,
     isSecure: 0,
     random,

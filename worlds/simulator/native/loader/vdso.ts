@@ -1,18 +1,20 @@
 // The least shared object that glibc, musl and Go accept as a vDSO. It has no code: its symbols point
 // into the guest, so that a program reads the virtual clock without a trap.
 import { encodeIntegers, encodeLongs, pageBytes } from '../../linux/abi.ts';
+import { processor } from '../processors.ts';
 import type { Symbols } from '../protocol.ts';
-import { addresses, elfMachine } from '../x86-64/layout.ts';
 import { elfMagic, recordBytes, segmentTypes, sharedObjectType } from './elf.ts';
+import { addresses } from './layout.ts';
 
 const functions = ['clock_gettime', 'gettimeofday', 'time'] as const;
 const libraryName = 'linux-vdso.so.1';
-const version = { name: 'LINUX_2.6', hash: 0x3ae75f6, index: 2 } as const;
+const { prefix } = processor.vdso;
+const version = { ...processor.vdso.version, index: 2 } as const;
 const names = [
   '',
   version.name,
   libraryName,
-  ...functions.map((name) => `__vdso_${name}`),
+  ...functions.map((name) => `${prefix}${name}`),
   '',
 ].join('\0');
 
@@ -54,7 +56,7 @@ export function createVdso(symbols: Symbols): Buffer {
   put(
     0,
     Buffer.from(`${elfMagic}\u0002\u0001\u0001`.padEnd(16, '\0')),
-    encodeShorts(sharedObjectType, elfMachine, 1, 0),
+    encodeShorts(sharedObjectType, processor.elfMachine, 1, 0),
     encodeLongs(0, recordBytes.header, 0),
     encodeShorts(0, 0, recordBytes.header, recordBytes.segment, 2, 0, 0, 0),
     encodeSegment(segmentTypes.load, 0, pageBytes),
@@ -76,7 +78,7 @@ export function createVdso(symbols: Symbols): Buffer {
   for (const [index, name] of functions.entries()) {
     put(
       offsets.symbols + (index + 1) * recordBytes.symbol,
-      encodeIntegers(names.indexOf(`__vdso_${name}`)),
+      encodeIntegers(names.indexOf(`${prefix}${name}`)),
       encodeShorts(globalFunction, 1),
       encodeLongs(symbols[name] - addresses.vdso, 1),
     );

@@ -2,15 +2,8 @@
 //
 // Their bytes also occur inside other instructions and in data. So a match counts only if its whole
 // function decodes, and it is one of that function's instructions.
+import type { Patch, Range } from '../processor.ts';
 import { type Instruction, decodeInstruction } from './decode.ts';
-
-/** Offsets in a file. */
-export type Range = readonly [from: number, to: number];
-
-export interface Patch {
-  readonly offset: number;
-  readonly bytes: Uint8Array;
-}
 
 /** Each gets an invalid opcode of the same length. `random` is rdrand, rdseed and rdpid. */
 const opcodes = {

@@ -39,7 +39,7 @@ function map(process: Process, args: Arguments): Outcome {
   const inode = hasFlag(flags, mapFlags.anonymous) ? undefined : getOpen(process, fd).target.inode;
   if (inode === undefined || (inode.type === fileTypes.device && inode.name === 'zero')) {
     return isShared
-      ? mapShared(process, createUnnamedFile(process, alignUp(length)), [
+      ? mapShared(process, createUnnamedFile(process, alignUp(length, image.memory.pageBytes)), [
           address,
           length,
           protection,

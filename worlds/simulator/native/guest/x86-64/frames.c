@@ -1,6 +1,4 @@
-// The registers of a trapped thread. The kernel saves them in a signal frame, and loads them from
-// it when the trap returns. A copy of that frame starts a thread, or suspends one for a signal
-// handler.
+// The registers of a trapped thread.
 #include "../guest.h"
 
 Call get_call(const Frame *frame) {
@@ -66,7 +64,6 @@ static Frame *copy_frame(const Frame *frame, long top, long return_address) {
   return copy;
 }
 
-// The coroutine begins by returning from the trap, which also makes `stack` the real signal stack.
 Frame *start_coroutine(Coroutine *coroutine, const Frame *parent, stack_t stack) {
   // What `switch_coroutine` pops: six registers and the return address.
   enum { SAVED_BYTES = 7 * sizeof(long) };
@@ -78,8 +75,6 @@ Frame *start_coroutine(Coroutine *coroutine, const Frame *parent, stack_t stack)
   return frame;
 }
 
-// Makes the trap return into a handler. Returns the saved registers, which are on the program's
-// stack.
 Frame *push_signal_frame(Frame *frame, long top, const SignalAction *action,
                          const siginfo_t *info) {
   enum { DIRECTION_FLAG = 0x400 };

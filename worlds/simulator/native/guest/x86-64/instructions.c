@@ -29,14 +29,9 @@ static bool is_escape(uint8_t first_byte) {
   return first_byte == ESCAPE || first_byte == BREAKPOINT;
 }
 
-void check_processor(const long *initial_stack) {
-  // The auxiliary vector follows the arguments and the environment.
-  const long *entry = initial_stack + initial_stack[0] + 2;
-  while (*entry != 0) entry++;
-  for (entry++; entry[0] != AT_NULL; entry += 2) {
-    if (entry[0] == AT_HWCAP2 && (entry[1] & HWCAP2_FSGSBASE)) return;
-  }
-  refuse("a machine without FSGSBASE (Linux 5.9 or newer)");
+void prepare_processor(void) {
+  if (!(get_auxiliary_value(AT_HWCAP2) & HWCAP2_FSGSBASE))
+    refuse("a machine without FSGSBASE (a kernel before Linux 5.9, or an emulator of x86-64)");
 }
 
 void trap_cycle_counter(void) {
@@ -122,7 +117,6 @@ static bool emulate_cycle_counter(long *registers, const uint8_t *code) {
   return true;
 }
 
-// Returns false if the fault is the program's own.
 bool emulate_instruction(int signal_number, Frame *frame) {
   enum { PROTECTION_FAULT = 13 };
   long *registers = frame->registers;

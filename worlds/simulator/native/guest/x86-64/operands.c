@@ -138,7 +138,6 @@ static unsigned long compute_address(const Opcode *opcode, const long *registers
   return address + (mode == 1 ? scale * *(const int8_t *)next : *(const int *)next);
 }
 
-// Returns the number of ranges, or 0 if the instruction is unknown.
 int list_accesses(const Frame *frame, Range ranges[MAX_ACCESSES]) {
   // The widest operand is a vector of AVX-512. The longest immediate adds 4 bytes of uncertainty.
   enum { MAX_OPERAND_BYTES = 64 + 4, STACK_MARGIN_BYTES = 16 };
@@ -159,14 +158,16 @@ int list_accesses(const Frame *frame, Range ranges[MAX_ACCESSES]) {
   return count;
 }
 
-// While it is set, the thread gets SIGTRAP after each instruction.
 void set_stepping(Frame *frame, bool is_stepping) {
   frame->registers[REG_EFL] &= ~STEP_FLAG;
   if (is_stepping) frame->registers[REG_EFL] |= STEP_FLAG;
 }
 
-// The kernel repeats the number of the latest trap in every frame. That would tell a program's
-// signal handler whether the thread has been stepped, which depends on real time.
+bool handle_step(const siginfo_t *info, Frame *frame) {
+  return info->si_signo == SIGTRAP && info->si_code == TRAP_TRACE && continue_probe(frame);
+}
+
+// The kernel repeats the number of the latest trap in every frame.
 void hide_latest_trap(Frame *frame) {
   frame->registers[REG_TRAPNO] = 0;
   frame->registers[REG_ERR] = 0;

@@ -1,4 +1,4 @@
-/* Puts the guest at GUEST_START, with the system calls of entry.S alone in its first page. */
+/* Puts the guest at GUEST_START, with the system calls of entry.S alone in its first PAGE_BYTES. */
 /* It keeps unwind information for debuggers, but no symbols, which would hide the program's. */
 ENTRY(_start)
 SECTIONS {
@@ -10,7 +10,7 @@ SECTIONS {
     *(.rodata*)
   }
   .eh_frame : { *(.eh_frame) }
-  . = ALIGN(4096);
+  . = ALIGN(CONSTANT(MAXPAGESIZE));
   .data : { *(.data*) *(.got*) }
   .bss : { *(.bss*) }
   /DISCARD/ : { *(.note*) *(.comment) }
