@@ -20,6 +20,7 @@ import { type Engine, withAbortSignal } from './engine.ts';
 import { type ReadyImages, ensureImages, ensurePulled } from './images/index.ts';
 import { toLabels, resourceName } from './labels.ts';
 import { type PacketNetwork, createPacketNetwork } from '../worlds/links/packet-network.ts';
+import { getScriptTimeoutMs } from '../worlds/links/shell.ts';
 import { type MountPlan, planMounts } from './mount-plan.ts';
 import { prepareMounts } from './mounts.ts';
 import { joinNetwork } from './own-container.ts';
@@ -198,6 +199,7 @@ function createPodSpec(
     reach: at.reach,
     helperImage: images.helper.reference,
     hasDistances: options.hasDistances,
+    scriptTimeoutMs: getScriptTimeoutMs(options.system.traits),
   };
 }
 

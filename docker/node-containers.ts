@@ -38,6 +38,8 @@ export interface PodSpec {
   readonly reach: Reach;
   readonly helperImage: string;
   readonly hasDistances?: boolean | undefined;
+  /** The deadline of each script in the holder. Default: 10 s. */
+  readonly scriptTimeoutMs?: number;
 }
 
 /**
@@ -90,7 +92,7 @@ export async function startHolder({ docker, streams }: Engine, spec: PodSpec): P
     id: spec.id,
     address: spec.address,
     container,
-    shell: createShell(streams.getContainer(container.id), spec.name),
+    shell: createShell(streams.getContainer(container.id), spec.name, spec.scriptTimeoutMs),
     addresses,
     ...(at === undefined ? {} : { forClients: { ports, at } }),
   };

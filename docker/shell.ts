@@ -13,11 +13,16 @@ import { withDeadline } from '../worlds/shared/wait.ts';
  * Creates a persistent shell in a container, which saves 60 ms per script. It connects on first use,
  * and reconnects after a lost connection.
  */
-export function createShell(container: Docker.Container, name: string): Shell {
+export function createShell(
+  container: Docker.Container,
+  name: string,
+  timeoutMs = scriptTimeoutMs,
+): Shell {
   let session: Promise<Session> | undefined;
   return {
+    timeoutMs,
     run: async (script) => {
-      session ??= openSession(container, name);
+      session ??= openSession(container, name, timeoutMs);
       const current = session;
       try {
         return await (await current).run(script);
@@ -40,18 +45,26 @@ export function createShell(container: Docker.Container, name: string): Shell {
   };
 }
 
-function openSession(container: Docker.Container, name: string): Promise<Session> {
-  const opening = openStream(container, name);
-  return withDeadline(opening, scriptTimeoutMs, () => {
+function openSession(
+  container: Docker.Container,
+  name: string,
+  timeoutMs: number,
+): Promise<Session> {
+  const opening = openStream(container, name, timeoutMs);
+  return withDeadline(opening, timeoutMs, () => {
     opening.then(
       (opened) => opened.close(),
       () => undefined,
     );
-    return timeoutError(name, 'opening the shell');
+    return timeoutError(name, 'opening the shell', timeoutMs);
   });
 }
 
-async function openStream(container: Docker.Container, name: string): Promise<Session> {
+async function openStream(
+  container: Docker.Container,
+  name: string,
+  timeoutMs: number,
+): Promise<Session> {
   const exec = await container.exec({
     Cmd: ['bash', '--norc', '--noprofile'],
     AttachStdin: true,
@@ -61,5 +74,5 @@ async function openStream(container: Docker.Container, name: string): Promise<Se
   const stream = await exec.start({ hijack: true, stdin: true });
   const stdout = new PassThrough();
   (container.modem as Docker['modem']).demuxStream(stream, stdout, stdout);
-  return createSession(stream, stdout, name);
+  return createSession(stream, stdout, name, timeoutMs);
 }

@@ -14,6 +14,7 @@ import type { Lifecycle } from './lifecycle.ts';
 import type { Workload } from './manifest.ts';
 import type { PodEnd, PodNetwork } from './network.ts';
 import { type Pod, isContainerRunning, isTerminating } from './resources.ts';
+import { getScriptTimeoutMs } from '../links/shell.ts';
 import { type Sidecar, connectToSidecar } from './sidecar.ts';
 
 /** What is known about one pod. */
@@ -137,7 +138,11 @@ async function reconcilePod(node: NodeState, state: PodState, context: NodeConte
       `expected pod/${node.podName} to have an IPv4 address, got ${address}; dtest does not support IPv6 clusters`,
     );
   }
-  const sidecar = await connectToSidecar(state.pod.metadata.name, lifecycle);
+  const sidecar = await connectToSidecar(
+    state.pod.metadata.name,
+    lifecycle,
+    getScriptTimeoutMs(context),
+  );
   const isGone = (): boolean => state.isDeleted || !sidecar.shell.alive();
   try {
     context.onAddress(node, address);

@@ -64,11 +64,15 @@ kill_new_processes() {
 const connectTimeoutMs = 60_000;
 
 /** Opens a shell in the running sidecar of a pod. */
-export async function connectToSidecar(pod: string, lifecycle: Lifecycle): Promise<Sidecar> {
+export async function connectToSidecar(
+  pod: string,
+  lifecycle: Lifecycle,
+  scriptTimeoutMs: number,
+): Promise<Sidecar> {
   const command = ['bash', '-c', 'echo; exec bash --norc --noprofile'];
   const child = lifecycle.spawn(['exec', '-i', pod, '-c', sidecarName, '--', ...command]);
   const { stdin, stdout, ended } = child;
-  const shell = createSession(stdin, stdout, `the sidecar of pod/${pod}`);
+  const shell = createSession(stdin, stdout, `the sidecar of pod/${pod}`, scriptTimeoutMs);
   let hasResponded = false;
   stdout.once('data', () => (hasResponded = true));
   stdin.once('close', () => child.stop());

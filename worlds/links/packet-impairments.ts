@@ -4,6 +4,7 @@ import { messageOf } from '../../core/message-of.ts';
 import { type Tally, sumTallies } from '../../core/cluster/real-node.ts';
 import { settleAll } from '../../core/concurrent/settle-all.ts';
 import type { ImpairmentMechanism, OutboundCounts, PeerImpairments } from './link-impairments.ts';
+import { ScriptFailure } from './shell.ts';
 import type { LinkEnd } from './link-end.ts';
 
 /** The impairments of all links between network namespaces. The caller must serialize changes. */
@@ -160,6 +161,7 @@ async function findWorkingMechanisms(
       await settleAll(ends.map((end) => end.shell.run(candidate.prepare)));
       found.push(candidate);
     } catch (error) {
+      if (!(error instanceof ScriptFailure)) throw error;
       reasons.push(`${candidate.name}: ${messageOf(error)}`);
     }
   }

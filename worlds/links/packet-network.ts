@@ -15,6 +15,7 @@ import { messageOf } from '../../core/message-of.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { settleAll } from '../../core/concurrent/settle-all.ts';
 import { probePortState } from './port-probe.ts';
+import { ScriptFailure, type Shell } from './shell.ts';
 import type { LinkEnd } from './link-end.ts';
 import { type ImpairmentMechanism, impairmentMechanisms } from './link-impairments.ts';
 import {
@@ -43,9 +44,12 @@ export interface PacketNetwork extends Network, ImpairableNetwork, ClientCuts {
   close(): void;
 }
 
-/** The deadline for probes to confirm a state. On a working link they take a few milliseconds. */
-const verifyTimeoutMs = 5000;
 const pollIntervalMs = 5;
+
+/** Returns the deadline for probes to confirm a state. On a working link they take a few milliseconds. */
+function getVerifyTimeoutMs(shells: readonly Shell[]): number {
+  return Math.max(0, ...shells.map(({ timeoutMs }) => timeoutMs)) / 2;
+}
 
 /** The desired state of the links, excluding impairments. */
 interface DesiredState extends LinkState {
@@ -188,7 +192,7 @@ async function verifyClients(
   const isDropped = async (): Promise<boolean> =>
     mechanism.counts(await shell.run(mechanism.read)).fromClients > 0;
   const target = { address: forClients.at, isClosed, isDropped };
-  if (await probePortState(target, verifyTimeoutMs)) return;
+  if (await probePortState(target, getVerifyTimeoutMs([shell]))) return;
   throw new Error(
     `Expected clients to be ${isClosed ? 'cut off from' : 'able to reach'} ${id}, but they are not.`,
   );
@@ -205,6 +209,7 @@ async function chooseMechanism(
       await Promise.all(ends.map((end) => prepare(end, ends, candidate)));
       return candidate;
     } catch (error) {
+      if (!(error instanceof ScriptFailure)) throw error;
       reasons.push(`${candidate.name}: ${messageOf(error)}`);
     }
   }
@@ -278,13 +283,14 @@ async function verify(
   state: LinkState,
 ): Promise<number> {
   const all = listProbes(ends, state);
-  const deadlineMs = performance.now() + verifyTimeoutMs;
+  const timeoutMs = getVerifyTimeoutMs(ends.map(({ shell }) => shell));
+  const deadlineMs = performance.now() + timeoutMs;
   for (let open = all; ;) {
     await sendProbes(open);
     const counts = await readCounts(ends, mechanism);
     open = open.filter((probe) => !isConfirmed(probe, counts.get(probe.to)));
     if (open.length === 0) return all.length;
-    if (performance.now() > deadlineMs) throw createUnconfirmedError(open);
+    if (performance.now() > deadlineMs) throw createUnconfirmedError(open, timeoutMs);
     // Only the first packet can take longer than a round, because it waits for an ARP reply.
     await new Promise((resolve) => setTimeout(resolve, pollIntervalMs));
   }
@@ -328,13 +334,13 @@ function isConfirmed({ from, to, cut }: Probe, counts: InboundCounts | undefined
   return cut ? blocked > 0 : arrived > 0;
 }
 
-function createUnconfirmedError(open: readonly Probe[]): Error {
+function createUnconfirmedError(open: readonly Probe[], timeoutMs: number): Error {
   const links = open.map(
     ({ from, to, cut }) =>
       `${formatLink({ from: from.id, to: to.id })} (${cut ? 'cut' : 'healthy'})`,
   );
   return new Error(
-    `Expected a probe on every link within ${String(verifyTimeoutMs / 1000)} s, ` +
+    `Expected a probe on every link within ${String(timeoutMs / 1000)} s, ` +
       `saw none on ${links.join(', ')}. Do the containers or network namespaces of these nodes still exist?`,
   );
 }

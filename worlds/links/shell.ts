@@ -1,10 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import type { Readable, Writable } from 'node:stream';
+import type { SystemTraits } from '../../core/system/system.ts';
 
 /** A persistent bash in a container or a network namespace. A script takes about 1 ms. */
 export interface Shell {
   /** Queues a script. Resolves with its output, and rejects if it fails. */
   run(script: string): Promise<string>;
+  /** The deadline of each script. The deadlines of work that consists of scripts derive from it. */
+  readonly timeoutMs: number;
   close(): void;
 }
 
@@ -14,6 +17,20 @@ export interface Session extends Shell {
 }
 
 export const scriptTimeoutMs = 10_000;
+
+/** A machine on which the nodes start slowly also runs dtest's own helpers slowly. */
+export function getScriptTimeoutMs({
+  startTimeoutMs = 0,
+}: Pick<SystemTraits, 'startTimeoutMs'> = {}): number {
+  return Math.max(scriptTimeoutMs, startTimeoutMs);
+}
+
+/**
+ * A script has ended with an error. Only this can show that a machine lacks something: after a timeout
+ * or the end of the shell, the script might have worked.
+ */
+export class ScriptFailure extends Error {}
+
 const tickMs = 1000;
 /** More than any of dtest's scripts prints. A shell that exceeds it is broken. */
 const maxOutputLength = 4 << 20;
@@ -22,7 +39,12 @@ const maxOutputLength = 4 << 20;
 type Settle = (result: ScriptResult | Error) => void;
 
 /** Runs scripts in a bash that reads from `stream` and writes to `stdout`. */
-export function createSession(stream: Writable, stdout: Readable, name: string): Session {
+export function createSession(
+  stream: Writable,
+  stdout: Readable,
+  name: string,
+  timeoutMs = scriptTimeoutMs,
+): Session {
   const marker = `dtest-${randomBytes(8).toString('hex')}`;
   const waiting: Settle[] = [];
   let broken: Error | undefined;
@@ -51,7 +73,7 @@ export function createSession(stream: Writable, stdout: Readable, name: string):
       let waitedMs = 0;
       const timer = setInterval(() => {
         waitedMs += tickMs;
-        if (waitedMs >= scriptTimeoutMs) fail(timeoutError(name, script));
+        if (waitedMs >= timeoutMs) fail(timeoutError(name, script, timeoutMs));
       }, tickMs);
       waiting.push((result) => {
         clearInterval(timer);
@@ -61,6 +83,7 @@ export function createSession(stream: Writable, stdout: Readable, name: string):
       stream.write(frameScript(script, marker));
     });
   return {
+    timeoutMs,
     alive: () => broken === undefined,
     close: () => fail(new Error(`The shell in ${name} was closed.`)),
     run: async (script) => {
@@ -104,14 +127,16 @@ export function createResultReader(marker: string) {
 }
 
 /** Creates the error for a script that missed its deadline. */
-export function timeoutError(name: string, script: string): Error {
-  const seconds = String(scriptTimeoutMs / 1000);
-  return new Error(`A script in ${name} did not finish within ${seconds} s: ${firstLine(script)}`);
+export function timeoutError(name: string, script: string, timeoutMs: number): Error {
+  return new Error(
+    `A script in ${name} did not finish within ${String(timeoutMs / 1000)} s: ${firstLine(script)}\n` +
+      'If this machine is slow or busy, raise `startTimeoutMs` in the system file.',
+  );
 }
 
 function scriptError(name: string, script: string, { output, code }: ScriptResult): Error {
   const tail = output.trim().slice(-2000);
-  return new Error(
+  return new ScriptFailure(
     `A script in ${name} exited with code ${String(code)}: ${firstLine(script)}\n${tail}`,
   );
 }

@@ -1,5 +1,6 @@
 import type { Link, Release, TrafficHold } from '../../core/cluster/cluster.ts';
 import { settleAll } from '../../core/concurrent/settle-all.ts';
+import { ScriptFailure } from './shell.ts';
 import type { LinkEnd } from './link-end.ts';
 import { queue, ruleFor } from './link-impairments.ts';
 
@@ -63,6 +64,7 @@ async function prepareEnds(ends: readonly LinkEnd[]): Promise<void> {
   try {
     await settleAll(ends.map(({ shell }) => shell.run(script)));
   } catch (cause) {
+    if (!(cause instanceof ScriptFailure)) throw cause;
     throw new Error(
       'traffic cannot be held here, which needs Perl, iptables and a kernel with NFQUEUE (modprobe nfnetlink_queue)',
       { cause },

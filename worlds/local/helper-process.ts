@@ -39,6 +39,8 @@ export interface HelperOptions {
   /** Whether the helper outlives this process. */
   readonly keep: boolean;
   readonly logPath: string;
+  /** The deadline of each request. The first one includes the start of Node.js. Default: 10 s. */
+  readonly timeoutMs?: number | undefined;
 }
 
 const requestTimeoutMs = 10_000;
@@ -86,7 +88,7 @@ interface PendingRequest {
 
 function createRpcClient<Request extends { readonly kind: string }>(
   child: ChildProcess,
-  { name, logPath }: HelperOptions,
+  { name, logPath, timeoutMs = requestTimeoutMs }: HelperOptions,
 ): HelperProcess<Request>['send'] {
   const waiting = new Map<number, PendingRequest>();
   let lastId = 0;
@@ -115,8 +117,8 @@ function createRpcClient<Request extends { readonly kind: string }>(
     const id = (lastId += 1);
     const { promise, resolve, reject } = Promise.withResolvers<HelperReply>();
     const timer = setTimeout(
-      () => void fail(`there was none to \`${request.kind}\` within ${requestTimeoutMs} ms`),
-      requestTimeoutMs,
+      () => void fail(`there was none to \`${request.kind}\` within ${timeoutMs} ms`),
+      timeoutMs,
     );
     waiting.set(id, { resolve, reject });
     const onSent = (error: Error | null): void => {

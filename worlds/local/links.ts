@@ -12,6 +12,7 @@ import {
 import { mutex } from '../../core/concurrent/mutex.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { System } from '../../core/system/system.ts';
+import { getScriptTimeoutMs } from '../links/shell.ts';
 import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';
 import type { NamespaceProblem } from './namespaces/support.ts';
 import { adviseOnProblem } from './network-mode.ts';
@@ -28,7 +29,8 @@ export async function startProxiedNetwork(
 ): Promise<ClusterNetwork> {
   const { nodes, keep, system, clientFaults } = options;
   await using undo = new AsyncDisposableStack();
-  const proxies = undo.use(await startProxies({ mark, keep, directory }));
+  const timeoutMs = getScriptTimeoutMs(system.traits);
+  const proxies = undo.use(await startProxies({ mark, keep, directory, timeoutMs }));
   options.onProgress?.('opening a proxy for every link');
   const fallbackFacts = fallback && {
     networkFallback: fallback.reason,

@@ -16,16 +16,24 @@ export interface ProxiesOptions {
   readonly keep: boolean;
   /** An existing directory for their log. */
   readonly directory: string;
+  /** The deadline of each request. Default: 10 s. */
+  readonly timeoutMs?: number;
 }
 
 /** Starts the process that runs the network proxies of a run. */
-export async function startProxies({ mark, keep, directory }: ProxiesOptions): Promise<Proxies> {
+export async function startProxies({
+  mark,
+  keep,
+  directory,
+  timeoutMs,
+}: ProxiesOptions): Promise<Proxies> {
   const helper = await startHelperProcess<ProxyRequest>({
     name: 'proxies',
     entry: entryUrl('worlds/local/proxy/main.ts'),
     mark,
     keep,
     logPath: join(directory, 'proxies.log'),
+    timeoutMs,
   });
   const send = async <Kind extends ProxyRequest['kind']>(
     request: ProxyRequest & { readonly kind: Kind },

@@ -11,6 +11,7 @@ import { type StatementRoute, clientCaller } from '../../core/system/statement.t
 import { listStatementRoutes } from '../../core/system/statement-routes.ts';
 import type { NodeConfig } from '../../core/system/system.ts';
 import type { WorldOptions } from '../../core/cluster/world.ts';
+import { getScriptTimeoutMs } from '../links/shell.ts';
 import { type ProxySet, createProxySet, listenOn } from '../statements/proxies.ts';
 import type { ClusterNetwork, NetworkContext } from './cluster-network.ts';
 import type { HelperProcess } from './helper-process.ts';
@@ -121,7 +122,7 @@ function listCalleeAddresses(
 
 /** Starts a relay in the namespace of each caller that has one. */
 async function startRelays(
-  { mark, directory, runFile }: NetworkContext,
+  { mark, directory, runFile, options: { system } }: NetworkContext,
   { namespaces }: ClusterNetwork,
   routes: readonly StatementRoute[],
   undo: AsyncDisposableStack,
@@ -129,7 +130,13 @@ async function startRelays(
   const callers = [...(namespaces ?? [])].filter(([id]) =>
     routes.some(({ caller }) => caller === id),
   );
-  const options = { mark, keep: false, directory, runFile };
+  const options = {
+    mark,
+    keep: false,
+    directory,
+    runFile,
+    timeoutMs: getScriptTimeoutMs(system.traits),
+  };
   const started = callers.map(
     async ([id, { enter }]) => [id, await startRelay(id, enter, options, undo)] as const,
   );

@@ -17,6 +17,7 @@ export async function startHolder(
   prefix: readonly string[],
   name: string,
   mark: string,
+  timeoutMs: number,
 ): Promise<Holder> {
   const [file, ...args] = [...prefix, 'bash', '--norc', '--noprofile'];
   const child = execa(file, args, {
@@ -28,7 +29,7 @@ export async function startHolder(
     buffer: { stdout: false },
     reject: false,
   });
-  const shell = createSession(child.stdin, child.stdout, name);
+  const shell = createSession(child.stdin, child.stdout, name, timeoutMs);
   const stop = async (): Promise<void> => {
     shell.close();
     await child;

@@ -7,6 +7,7 @@ import type { WorldOptions } from '../../../core/cluster/world.ts';
 import type { LinkEnd } from '../../links/link-end.ts';
 import { probePort } from '../../links/link-rules.ts';
 import { type PacketNetwork, createPacketNetwork } from '../../links/packet-network.ts';
+import { getScriptTimeoutMs } from '../../links/shell.ts';
 import type { ClusterNetwork, NetworkContext } from '../cluster-network.ts';
 import { canFallBackToProxies } from '../network-mode.ts';
 import { type PortsByNode, selectPorts } from '../node-config.ts';
@@ -40,13 +41,14 @@ export async function startNamespaces(
     addressing === 'loopback'
       ? { listens: reserved, onHost: reserved }
       : await assignUsualPorts(subnet, options.system.launch.ports, reserved);
+  const timeoutMs = getScriptTimeoutMs(options.system.traits);
   const hold = async (prefix: readonly string[], name: string): Promise<Holder> =>
-    undo.use(await startHolder(prefix, name, mark));
+    undo.use(await startHolder(prefix, name, mark, timeoutMs));
 
   const hub = await hold(createUnshareCommand(tools), 'the network namespace of the hub');
   const enterHub = createEnterCommand(tools, hub);
   const relays = undo.use(
-    await startRelays({ mark, keep: options.keep, directory, enterHub, runFile }),
+    await startRelays({ mark, keep: options.keep, directory, enterHub, runFile, timeoutMs }),
   );
   const host = await hold([], 'the network namespace of the host');
   const nodes = await settleAll(

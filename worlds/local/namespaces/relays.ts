@@ -24,7 +24,7 @@ export interface Relays extends AsyncDisposable {
   abandon(): void;
 }
 
-export interface RelayOptions extends Pick<HelperOptions, 'mark' | 'keep'> {
+export interface RelayOptions extends Pick<HelperOptions, 'mark' | 'keep' | 'timeoutMs'> {
   /** An existing directory for their logs. */
   readonly directory: string;
   /** The command prefix that enters the hub. */
@@ -76,12 +76,12 @@ export async function startRelays(options: RelayOptions): Promise<Relays> {
 export async function startRelay(
   name: string,
   prefix: readonly string[],
-  { mark, keep, directory, runFile }: Omit<RelayOptions, 'enterHub'>,
+  { mark, keep, directory, runFile, timeoutMs }: Omit<RelayOptions, 'enterHub'>,
   undo: AsyncDisposableStack,
 ): Promise<HelperProcess<RelayRequest>> {
   const entry = entryUrl('worlds/local/namespaces/relay-main.ts');
   const logPath = join(directory, `${name}.log`);
-  const options = { name: 'relays', entry, prefix, mark, keep, logPath };
+  const options = { name: 'relays', entry, prefix, mark, keep, logPath, timeoutMs };
   const relay = undo.use(await startHelperProcess<RelayRequest>(options));
   await runFile.add(`${name} relay`, relay.process);
   return relay;

@@ -128,6 +128,10 @@ function probeNamespaces(): NamespaceSupport {
     { env, extendEnv: false, stdin: 'ignore', timeout: probeTimeoutMs, reject: false },
   );
   if (!result.failed) return { tools: { ...tools, iptables: result.stdout.trim() } };
+  if (result.timedOut) {
+    const reason = `the test of network namespaces did not finish within ${probeTimeoutMs / 1000} s`;
+    return { problem: { reason, remedy: 'try again when this machine is less busy' } };
+  }
   const detail = (result.originalMessage ?? result.stderr).trim().split('\n')[0] ?? '';
   return { problem: describeDenial(detail) };
 }
