@@ -35,13 +35,14 @@ import type { Launcher } from './launcher.ts';
 import type { IpHost } from './network/ip.ts';
 import { NodeLog } from './node-log.ts';
 import { type NodeEvent, describeEvent } from './node-event.ts';
-import { createStalls } from './stalls.ts';
+import { createDiskDelays } from './disk-delays.ts';
+import { waitForSlowStop } from './slow-stop.ts';
+import { StorageErrors } from './storage-errors.ts';
 import { SlowParts } from './slow-parts.ts';
 import { type IncarnationState, Incarnations, type ProcessEnd } from './incarnations.ts';
 import { Storage, type StorageSettings } from './storage.ts';
 import type { DataFiles } from './disk/data-files.ts';
 import { type StackFrame, type ThreadStack, groupStacks } from '../../../core/simulation/stacks.ts';
-import { describeFailedCall } from '../../../core/simulation/failed-call.ts';
 import type { MachineEvent, MachineEventKind } from '../../../core/run/timeline.ts';
 import type { Debugger } from '../trace.ts';
 import type { RecentEvents } from './recent-events.ts';
@@ -71,11 +72,7 @@ export interface CrashOptions {
 const bootMs = [1, 20] as const;
 /** The monotonic clock of a machine whose power is back. */
 const uptimeMs = [5000, 30_000] as const;
-/** A process that outlives a failed sync needs this long to finish its snapshot, and to acknowledge more writes. */
-const afterFailedSyncMs = [100, 800] as const;
 const sigterm = 15;
-/** More than systemd or Kubernetes allow by default. The load goes on meanwhile, so a longer wait costs CPU time. */
-const maxSlowStopMs = 120_000;
 
 /** A simulated machine that runs one program. */
 export class LinuxMachine
@@ -102,6 +99,7 @@ export class LinuxMachine
   /** Whether nothing else disturbs the cluster, so that a shutdown has no reason not to end. */
   mayStopSlowly = false;
   readonly #storage: Storage;
+  readonly #storageErrors: StorageErrors;
   readonly #options: LinuxMachineOptions;
   readonly #clock: LocalClock;
   readonly #log: NodeLog;
@@ -130,6 +128,17 @@ export class LinuxMachine
       install: (files) => guest.install(files, { ...installation, hostname: id }),
       getWallMs: () => this.#clock.nowMs() + this.#getWallOffsetMs(),
       onChange: (name) => this.observe({ kind: 'file', name }),
+    });
+    this.#storageErrors = new StorageErrors({
+      time,
+      storage: this.#storage,
+      log: this.#log,
+      record: (event) => this.record(event),
+      isRunning: (incarnation) =>
+        this.#process !== undefined && this.#incarnations.getLatest() === incarnation,
+      admit: (how) => this.#admit('disk', how),
+      kill: (how) => this.#kill(how),
+      boot: () => this.boot(),
     });
     this.data = this.#storage.data;
     time.trace?.onMachine?.(this);
@@ -178,7 +187,7 @@ export class LinuxMachine
           return;
         }
         this.#recordEnd(`exited with code ${code}`, 'exit', { code, stack });
-        if (!incarnation.isStopping) time.soon(() => this.#restartAfterError());
+        if (!incarnation.isStopping) time.soon(() => this.#storageErrors.restartAfterExit());
       },
     });
     this.observe({ kind: 'start', name: '', isFirst: start.kind === 'first' });
@@ -277,7 +286,14 @@ export class LinuxMachine
     this.note('sent SIGTERM');
     this.#process.signal(sigterm);
     await this.#options.time.clock.sleep(stopGraceMs, incarnation.ended.signal);
-    if (this.mayStopSlowly) await this.#waitForSlowStop(incarnation);
+    if (this.mayStopSlowly) {
+      const dumpStacks = (): Promise<unknown> => this.dumpStacks();
+      await waitForSlowStop(incarnation, {
+        ...this.#options,
+        all: this.#incarnations.all,
+        dumpStacks,
+      });
+    }
     if (incarnation.ended.signal.aborted) return true;
     this.#kill('killed');
     return false;
@@ -393,47 +409,6 @@ export class LinuxMachine
     yield* this.#storage.readLogFiles();
   }
 
-  /** Tells a slow shutdown from one that never ends. A program may refuse to end while it cannot save its data. */
-  async #waitForSlowStop(incarnation: IncarnationState): Promise<void> {
-    const { time, host } = this.#options;
-    const { signal } = incarnation.ended;
-    const isKnown = this.#incarnations.all.some((each) => each.hasEndlessShutdown());
-    if (isKnown || incarnation.start.failedCall !== undefined) return;
-    for (let waitedMs = stopGraceMs; waitedMs < maxSlowStopMs; waitedMs += stopGraceMs) {
-      if (signal.aborted) return;
-      // Some servers, such as PostgreSQL, wait until their clients have left.
-      host.resetClientConnections();
-      await time.clock.sleep(stopGraceMs, signal);
-    }
-    if (signal.aborted) return;
-    await this.dumpStacks();
-    incarnation.recordEndlessShutdown(maxSlowStopMs);
-  }
-
-  /** Acts as a supervisor while the disk fault has an error left for the recovery. */
-  #restartAfterError(): void {
-    if (this.#storage.files.disk.hasErrorForRestart()) this.boot();
-  }
-
-  /**
-   * Ends a process that outlives a failed sync, and evicts the pages of that sync, as the remount of a real
-   * volume does. If the process has ignored the error, a later snapshot would otherwise hide the loss.
-   */
-  #killAfterFailedSync(start: IncarnationStart, rng: Rng): void {
-    const { disk } = this.#storage.files;
-    if (disk.fault.mayKill !== true || !disk.hasErrorForRestart()) return;
-    this.#options.time.after(1e6 * sampleMs(afterFailedSyncMs, rng), () => {
-      if (this.getStart() !== start || !disk.hasErrorForRestart()) return;
-      if (this.#process === undefined || this.#incarnations.getLatest()?.isStopping === true)
-        return;
-      const how = 'killed (it has outlived a failed sync)';
-      if (!this.#admit('disk', how)) return;
-      this.#kill(how);
-      disk.dropFailedPages();
-      this.boot();
-    });
-  }
-
   #setSuspended(isSuspended: boolean): void {
     this.#process?.setPaused('ambush', isSuspended);
     this.#suspended = isSuspended ? this.#process : undefined;
@@ -470,37 +445,21 @@ export class LinuxMachine
   }
 
   #createContext(incarnation: IncarnationState, rng: Rng): MachineContext {
-    const { start } = incarnation;
     const { time, host, conditions } = this.#options;
     const { slowParts } = this;
-    const drawStallMs = createStalls(time, conditions.goroutines, rng.split('stalls'));
+    const storage = this.#storage;
     return {
       slowParts,
       hostname: this.id,
       host,
       rng,
-      files: this.#storage.files,
-      logs: this.#storage.logCopies,
-      drawSyncMs: () => {
-        const { slowMs } = this.#storage.files.disk.fault;
-        if (slowMs > 0) this.#storage.tally.slowCalls++;
-        return sampleMs(conditions.disk.syncMs, rng) + slowMs + slowParts.drawHoldMs('sync');
-      },
-      drawStallMs: (change) =>
-        (slowParts.isCalm ? 0 : drawStallMs(change)) + slowParts.drawHoldMs('file'),
-      // A start may read all of the data, and has no requests that could race.
-      drawReadStallMs: () =>
-        slowParts.isCalm || start.respondedMs === undefined ? 0 : drawStallMs('read'),
+      files: storage.files,
+      logs: storage.logCopies,
+      ...createDiskDelays({ time, conditions, storage, slowParts, start: incarnation.start, rng }),
       onEvent: (event) => this.observe(event),
       onFailedCall: (failedCall) => {
-        const description = describeFailedCall(failedCall);
-        // A full disk can fail thousands of calls, which would bury the program's own lines.
-        if (start.failedCall === undefined) this.#log.note(`injected error: ${description}`);
-        this.record({ kind: 'machine', failedCall });
-        incarnation.recordFailedCall(description);
         this.hasMetStorageFault = true;
-        this.#storage.tally.failedCalls++;
-        if (failedCall.error === 'EIO') this.#killAfterFailedSync(start, rng);
+        this.#storageErrors.handle(failedCall, incarnation, rng);
       },
     };
   }
