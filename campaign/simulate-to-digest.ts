@@ -4,7 +4,7 @@ import { sameData } from '../core/collections/same-data.ts';
 import { UnsupportedUse } from '../core/simulation/unsupported-use.ts';
 import { messageOf } from '../core/failure.ts';
 import { simulate } from '../api/plan/simulate.ts';
-import { verifyPlan } from '../api/run/verify.ts';
+import { addUncontrolled, verifyPlan } from '../api/run/verify.ts';
 import { findFocus, needsTimeline } from '../diagnosis/focus.ts';
 import { formatDifference } from '../worlds/simulator/run-twice.ts';
 import {
@@ -33,7 +33,7 @@ export async function repeatFailure(plan: Plan, digest: Digest): Promise<Digest>
 
 /** Creates the digest of a failure that did not repeat. */
 export async function retractFailure(plan: Plan, digest: Digest): Promise<Digest> {
-  return createNondeterminismDigest(digest, await findDivergence(plan));
+  return createNondeterminismDigest(digest, addUncontrolled(await findDivergence(plan), plan));
 }
 
 async function findDivergence(plan: Plan): Promise<string> {

@@ -1,6 +1,7 @@
 import { readPackageJson } from '../package-root.ts';
 import { isFinished } from '../run/open-run.ts';
 import type { RunResult } from '../run/run-result.ts';
+import { addUncontrolled } from '../run/verify.ts';
 import { compareHistories } from './compare-histories.ts';
 import { describeCommits, listInputDifferences } from './compare-inputs.ts';
 import type { ReplaySource } from './saved-source.ts';
@@ -30,7 +31,10 @@ export function compareWithSaved(
   const isSameVersion = facts.dtest === readPackageJson().version;
   const hasOwnChange = hasFileChanged === true || inputs.length > 0;
   const guess = isSameVersion
-    ? 'no input that dtest records has changed, so the simulation may not be deterministic (dtest run --verify checks that)'
+    ? addUncontrolled(
+        'no input that dtest records has changed, so the simulation may not be deterministic (dtest run --verify checks that)',
+        seeded,
+      )
     : `${version} saved that run`;
   return {
     isSame,

@@ -6,6 +6,7 @@ import {
   formatDifference,
   runTwice,
 } from '../../worlds/simulator/run-twice.ts';
+import { processor } from '../../worlds/simulator/native/processors.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { simulate } from '../plan/simulate.ts';
@@ -25,6 +26,12 @@ export function verifyPlan(plan: Plan): Promise<DeterminismResult> {
   });
 }
 
+/** Adds what the simulator cannot control on this machine to the description of a run that did not repeat. */
+export function addUncontrolled(description: string, { hasOpaqueNodes }: Plan): string {
+  const reasons = hasOpaqueNodes === true ? processor.listUncontrolled() : [];
+  return reasons.length === 0 ? description : `${reasons.join('; ')}; ${description}`;
+}
+
 /** Throws `UsageError` unless the world is the simulator, which `--verify` requires. */
 export function assertVerifiable(world: string): void {
   if (isWorldName(world) && worldTraits[world].isDeterministic) return;
@@ -42,7 +49,9 @@ export async function verifyRun({ plan, history }: Run): Promise<string> {
     for (const event of execution.history.events()) repeated.push(event);
   });
   if (difference !== null) {
-    throw new Error(`two runs of seed ${plan.seed} differ: ${formatDifference(difference)}`);
+    throw new Error(
+      `two runs of seed ${plan.seed} differ: ${addUncontrolled(formatDifference(difference), plan)}`,
+    );
   }
   assertSameEvents(repeated, history.events());
   return `verified  two runs had the same ${events} events and ${draws} random draws`;

@@ -6,6 +6,7 @@ import { dirname } from 'node:path';
 /** The directory of each processor, and Debian's name for its cross-compiler. */
 const processors = {
   x64: { directory: 'x86-64', crossCompiler: 'x86_64-linux-gnu-gcc' },
+  arm64: { directory: 'arm64', crossCompiler: 'aarch64-linux-gnu-gcc' },
 };
 
 /** An installation from git runs this too, and must not fail. The first use then tries again, and says what is missing. */

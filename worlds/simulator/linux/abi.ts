@@ -3,12 +3,12 @@ import { getArch } from '../../../core/host/platform.ts';
 
 export const isArm64 = getArch() === 'arm64';
 
-/** The size of a page of memory, and of a block of the file system. */
+/** The size of a block of the file system, and of the smallest page. `GuestMemory` has that of the real kernel. */
 export const pageBytes = 4096;
 /** The only user, who owns every file. It is also the ID of its group. */
 export const userId = 1000;
-/** `epoll_event` is packed on x86-64, the only architecture whose programs can use `epoll`. */
-export const epollEventBytes = 12;
+/** `epoll_event` is packed only on x86-64. */
+export const epollEventBytes = isArm64 ? 16 : 12;
 
 export const openFlags = {
   writeOnly: 1,

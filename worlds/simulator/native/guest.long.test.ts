@@ -8,12 +8,14 @@ import { type StackFrame, type ThreadStack, groupStacks } from '../../../core/si
 import { isInstalled } from '../../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../../core/testing/temporary-directory.ts';
 import { defaultEnvironment } from '../environment.ts';
+import { isArm64 } from '../linux/abi.ts';
 import type { Guest, Program } from '../linux/guest.ts';
 import { runAlone } from '../linux/run-alone.ts';
 import { sequences } from '../linux/testing/call-scripts.ts';
 import { compareWithLinux } from '../linux/testing/compare-with-linux.ts';
 import { compileGuest, listSources } from './build.ts';
 import { createNativeGuest } from './guest.ts';
+import { processors } from './processors.ts';
 import { ProgramFiles, listChangedFiles } from './program-files.ts';
 import { whyMachineUnsupported } from './support.ts';
 
@@ -23,6 +25,16 @@ const idioms = join(import.meta.dirname, '../linux/testing/idioms');
 const idiomFiles = readdirSync(idioms).map((name) => join(idioms, name));
 const getSource = (name: string): string => join(import.meta.dirname, `testing/${name}.c`);
 const goroutines = { stallingLocks: 1, maxStallMs: 1 };
+/** An emulated processor gets fewer, because it is 30 times slower. */
+const sequenceCount = process.env.DTEST_EMULATED === undefined ? 60 : 6;
+/** What `unusual entropy` prints about the processor, one of its features, and the signal of `__builtin_trap`. */
+const expected = isArm64
+  ? {
+      processor: 'model f0000, 1000000000 Hz, capabilities 1fb, signed 1234',
+      feature: 'asimd',
+      trap: 5,
+    }
+  : { processor: 'core 0, rdrand 0', feature: 'sse2', trap: 4 };
 
 /** Even seeds have a random schedule, with stalls. */
 function simulate(command: readonly string[], seed = 1) {
@@ -77,7 +89,7 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
     'gives random system calls the results of Linux: %s',
     (kind) => {
       const first = 100 * Number(process.env.DTEST_PROPERTY_SEED ?? 0);
-      const seeds = Array.from({ length: 60 }, (_, index) => first + index);
+      const seeds = Array.from({ length: sequenceCount }, (_, index) => first + index);
       const executable = join(cwd, 'calls');
       const interpreter = { executable, guest: createNativeGuest({ executable }), canPoll: true };
       expect(compareWithLinux(interpreter, kind, seeds)[0]).toBeUndefined();
@@ -99,7 +111,7 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
   ])('runs the script %s', (script) => expectSameAsLinux('bash', '-c', script));
 
   it.each(['./unusual', './static'])('takes all entropy of %s from the seed', (program) => {
-    expect(expectRepeatable(program, 'entropy')).toContain('core 0, rdrand 0');
+    expect(expectRepeatable(program, 'entropy')).toContain(expected.processor);
   });
 
   it('repeats Node.js', () => {
@@ -176,7 +188,8 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
     writeFileSync(join(cwd, 'start.sh'), './unusual race');
     runAlone(createNativeGuest({ programFiles }), 1, { cwd, command: () => ['sh', 'start.sh'] });
     const facts = programFiles.toFacts();
-    expect(JSON.stringify(facts)).toMatch(/"unusual":"[\da-f]{64}".*sse2/);
+    expect(JSON.stringify(facts)).toMatch(/"unusual":"[\da-f]{64}"/);
+    expect(facts.processorFeatures).toContain(expected.feature);
     expect(JSON.stringify(facts)).toContain('libc.so');
     expect(listChangedFiles(facts, cwd)).toEqual([]);
     writeFileSync(join(cwd, 'start.sh'), '');
@@ -198,8 +211,8 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
 
   it('says where a program has crashed', () => {
     const { code, log } = simulate(['./unusual', 'crash']);
-    expect(code).toBe(128 + 4);
-    expect(log).toContain('signal 4 in main');
+    expect(code).toBe(128 + expected.trap);
+    expect(log).toContain(`signal ${expected.trap} in main`);
   });
 
   describe.skipIf(!isInstalled('gdb'))('with GDB', () => {
@@ -293,7 +306,8 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
     'passes clang-format and clang-tidy',
     async () => {
       const sources = [
-        ...listSources(/\.[ch]$/),
+        ...new Set(Object.values(processors).flatMap((each) => listSources(/\.[ch]$/, each))),
+        join(import.meta.dirname, 'testing/instructions.h'),
         ...[...programs, 'libaio'].map(getSource),
         ...idiomFiles,
       ];

@@ -36,4 +36,6 @@ export interface Processor {
   readonly renameAndUnlink: readonly string[];
   /** Finds the instructions that the guest emulates and that no kernel traps, and replaces them with ones that fault. */
   findPatches(file: Buffer, code: CodeMap): Patch[];
+  /** Lists what the guest cannot control on this machine, as clauses that say why a seed may not repeat. */
+  listUncontrolled(): string[];
 }

@@ -1,9 +1,9 @@
 import { getArch, getOs, isLinux } from '../../../core/host/platform.ts';
 import { processors } from './processors.ts';
 
-/** Why the native guest cannot run on this machine, as a clause; null if it can. */
+/** Why the simulator cannot run programs on this machine, as a clause; null if it can. */
 export function whyMachineUnsupported(): string | null {
   return isLinux() && getArch() in processors
     ? null
-    : `the simulator runs external programs only on Linux for x86-64, not on ${getOs()} for ${getArch()}; use --world local or docker`;
+    : `the simulator runs programs only on Linux for x86-64 and arm64, not on ${getOs()} for ${getArch()}`;
 }

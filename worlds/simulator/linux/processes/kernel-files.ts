@@ -13,7 +13,7 @@ import { OpenFile } from '../files/open-file.ts';
 import { maxFds } from '../protocol.ts';
 import type { Process } from './state.ts';
 import type { Region } from './loader.ts';
-import { readProcessorFeatures } from '../processor.ts';
+import { featuresField, readProcessorFeatures } from '../processor.ts';
 import { formatSocketTable, socketTableNames } from './socket-tables.ts';
 
 const statFields = Array.from({ length: 52 }, (_, index) => index + 1);
@@ -167,7 +167,7 @@ function describeProcessor(): string {
     siblings: 1,
     'core id': 0,
     'cpu cores': 1,
-    flags: readProcessorFeatures(),
+    [featuresField]: readProcessorFeatures(),
   };
   return `${formatFields(fields, '\t: ')}\n`;
 }

@@ -163,7 +163,10 @@ function listSocketActions(script: Script, rng: Rng, minLength = 0): ((fd: numbe
 function addPoll(script: Script): void {
   const events = pollEvents.input | pollEvents.output | pollEvents.inputEnded;
   const entries = encodeIntegers(...slots.flatMap((fd) => [fd, events]));
-  script.add('poll', `=${entries.toString('hex')}`, slots.length, 0);
+  const descriptors = [`=${entries.toString('hex')}`, slots.length];
+  // arm64 has only the newer call, whose timeout is a `timespec`.
+  if (isArm64) script.add('ppoll', ...descriptors, integers(0, 0, 0, 0), 0, 8);
+  else script.add('poll', ...descriptors, 0);
 }
 
 /** Binds a socket to a free port, and returns its address. The scripts send only to ports that they hold. */

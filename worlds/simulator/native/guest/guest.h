@@ -53,6 +53,8 @@ typedef uint64_t SignalSet;
 #define SHARED_START 0x200000000000L
 #define SHARED_END 0x3f0000000000L
 #define GUEST_START 0x400000000000L
+// For a processor that steps through copies of instructions.
+#define STEP_PAGE 0x4000f0000000L
 #define TRAP_STACKS_START 0x400100000000L
 #define TRAP_STACKS_END 0x400110000000L
 #define HEAP_START 0x401000000000L

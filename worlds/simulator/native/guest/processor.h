@@ -9,7 +9,11 @@
 //   Registers           the general registers, the program counter and the flags, as `values`
 #pragma once
 
+#ifdef __aarch64__
+#include "arm64/layout.h"
+#else
 #include "x86-64/layout.h"
+#endif
 
 // The kernel's `sigaction`.
 typedef struct {

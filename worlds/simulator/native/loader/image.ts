@@ -68,7 +68,7 @@ export class Image implements ProcessImage {
     if (request?.op !== 'start')
       refuse(
         request?.data.toString() ??
-          `a machine on which ${options.guestPath} cannot start (status ${channel.close()})`,
+          `a machine on which ${options.guestPath} cannot start (status ${channel.close()}), such as one whose kernel has addresses of fewer than 47 bits`,
       );
     const symbols = symbolNames.map((name, index) => [name, readLong(request.data, 8 * index)]);
     return new Image(options, channel, Object.fromEntries(symbols) as Symbols);

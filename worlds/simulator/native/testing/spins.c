@@ -47,7 +47,14 @@ static void rotate(int round) {
 static void count_in_memory(int) {
   static long count;
   count = 0;
+#ifdef __aarch64__
+  __asm__ volatile("1: ldr x9, %0; add x9, x9, 1; str x9, %0; cmp x9, %1; mov x9, 0; b.ne 1b"
+                   : "+Q"(count)
+                   : "r"(30000000L)
+                   : "x9", "cc");
+#else
   __asm__ volatile("1: incq %0; cmpq $30000000, %0; jne 1b" : "+m"(count));
+#endif
 }
 
 static void load_thread_local(int round) {

@@ -1,5 +1,6 @@
 // Usage: unusual NAME. Does what the simulator must make repeatable, or refuse.
-#include <cpuid.h>
+#include "instructions.h"
+
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
@@ -12,19 +13,16 @@
 #include <sys/random.h>
 #include <sys/syscall.h>
 #include <unistd.h>
-#include <x86intrin.h>
 
-__attribute__((target("rdrnd"))) static void print_entropy(void) {
+static void print_entropy(void) {
   unsigned long long drawn[2];
-  unsigned registers[4];
   struct timespec now;
-  _rdrand64_step(&drawn[0]);
+  drawn[0] = read_random();
   getrandom(&drawn[1], sizeof drawn[1], 0);
-  __cpuid(1, registers[0], registers[1], registers[2], registers[3]);
   clock_gettime(CLOCK_REALTIME, &now);
-  printf("%llx %llx %llx %lx\n", drawn[0], drawn[1], __rdtsc(), *(long *)getauxval(AT_RANDOM));
+  printf("%llx %llx %llx %lx\n", drawn[0], drawn[1], read_counter(), *(long *)getauxval(AT_RANDOM));
   printf("%p %p %p %d %ld\n", (void *)&now, malloc(1), malloc(1 << 24), getpid(), now.tv_nsec);
-  printf("core %u, rdrand %u\n", registers[1] >> 24, registers[2] & bit_RDRND);
+  print_processor();
 }
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
@@ -52,7 +50,7 @@ static void race(void) {
 
 static void print_cycles(void) {
   const int length = printf("cycles:\n");
-  printf("%llu\n", __rdtsc() + length);
+  printf("%llu\n", read_counter() + length);
 }
 
 static void wait_with_lock(void) {
@@ -71,7 +69,7 @@ static void spin_forever(void) {
 static void print_backoff_ms(void) {
   struct timespec times[2];
   clock_gettime(CLOCK_MONOTONIC, &times[0]);
-  for (int round = 0; round < 5000; round++) _mm_pause();
+  for (int round = 0; round < 5000; round++) pause_briefly();
   clock_gettime(CLOCK_MONOTONIC, &times[1]);
   printf("%ld\n", (times[1].tv_sec - times[0].tv_sec) * 1000 +
                       (times[1].tv_nsec - times[0].tv_nsec) / 1000000);

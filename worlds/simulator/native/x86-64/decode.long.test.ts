@@ -1,10 +1,11 @@
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { isInstalled } from '../../../../core/testing/programs.ts';
+import { isArm64 } from '../../linux/abi.ts';
 import { whyMachineUnsupported } from '../support.ts';
 import { decodeInstruction } from './decode.ts';
 
-it.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))(
+it.skipIf(whyMachineUnsupported() !== null || isArm64 || !isInstalled('cc'))(
   'every instruction of the C library has the length that objdump finds',
   async () => {
     const { stdout: library } = await execa('cc', ['-print-file-name=libc.so.6']);

@@ -11,4 +11,5 @@ export const x86: Processor = {
   frameOffsets: { stackPointer: 160, programCounter: 168 },
   renameAndUnlink: ['rename', 'unlink'],
   findPatches: (file, { functions }) => findPatches(file, functions),
+  listUncontrolled: () => [],
 };

@@ -17,12 +17,30 @@ IDIOM(shared_memory) {
   SHOW(*value);
 }
 
+// A mapping ends at a page of the real kernel, and so does what a child shares of it.
+IDIOM(whole_pages) {
+  const size_t page = getpagesize();
+  char *shared = mmap(NULL, 1, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  char *own = mmap(NULL, page + 1, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  unsigned char resident[3] = {0};
+  SHOW(page);
+  SHOW(mincore(own, 2 * page, resident));
+  SHOW(resident[2]);
+  SHOW(mprotect(own + page / 2, 1, PROT_READ));
+  if (fork() == 0) _exit(shared[page - 1] = 5);
+  show_child();
+  SHOW(shared[page - 1]);
+}
+
 IDIOM(unusual_mappings) {
   const int flags = MAP_PRIVATE | MAP_ANONYMOUS;
+  const size_t page = getpagesize();
+#ifdef MAP_32BIT
   SHOW((long)mmap(NULL, 1, PROT_READ, flags | MAP_32BIT, -1, 0) >> 31);
+#endif
   SHOW(mmap(NULL, 9L << 40, PROT_NONE, flags, -1, 0) == MAP_FAILED);
-  char *pages = mmap(NULL, 3 << 12, PROT_READ, flags, -1, 0);
-  munmap(pages, 1 << 12);
-  SHOW(mremap(pages + (1 << 12), 1 << 12, 2 << 12, 0));
-  SHOW(mremap(pages, 1 << 12, 2 << 12, 0));
+  char *pages = mmap(NULL, 3 * page, PROT_READ, flags, -1, 0);
+  munmap(pages, page);
+  SHOW(mremap(pages + page, page, 2 * page, 0));
+  SHOW(mremap(pages, page, 2 * page, 0));
 }

@@ -52,7 +52,11 @@ static void *count_slowly(void *) {
 
 IDIOM(spins) {
   start(count_slowly);
+#ifdef __aarch64__
+  while (flag < 1) __asm__ volatile("yield");
+#else
   while (flag < 1) __builtin_ia32_pause();
+#endif
   while (flag < 2) time(NULL);
   while (flag < 3) {
     pthread_mutex_lock(&mutex);
