@@ -28,3 +28,12 @@ it('a fact that an older run lacks is no difference', () => {
   expect(describeCommits({}, { commit: 'abc' })).toEqual([]);
   expect(describeCommits({ commit: 'abc' }, { commit: 'def' }).join()).toMatch(/abc.*def/);
 });
+
+it('another kind of processor is the only difference that is named, and only for a program', () => {
+  const onArm = { ...saved, platform: 'linux arm64' };
+  const onIntel = { programFiles: { '/opt/a/kv': '7' }, platform: 'linux x64' };
+  expect(listInputDifferences(onArm, onIntel)).toEqual([
+    'that run was made on arm64 and this one on x86-64, where its seed gives another run',
+  ]);
+  expect(listInputDifferences({ platform: 'darwin arm64' }, { platform: 'linux x64' })).toEqual([]);
+});

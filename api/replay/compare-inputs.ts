@@ -9,6 +9,8 @@ const maxDifferences = 3;
  * files once it has diverged, so a file that only one of them read comes after those that changed.
  */
 export function listInputDifferences(saved: JsonObject, replayed: JsonObject): string[] {
+  const otherProcessor = describeOtherProcessor(saved, replayed);
+  if (otherProcessor !== undefined) return [otherProcessor];
   const programs = compareHashes(saved.programFiles, replayed.programFiles);
   const others = compareHashes(saved.otherFiles, replayed.otherFiles);
   const listings = compareHashes(saved.listedDirectories, replayed.listedDirectories);
@@ -29,6 +31,24 @@ export function listInputDifferences(saved: JsonObject, replayed: JsonObject): s
       .slice(0, 1)
       .map((path) => `that run read ${path}, but this replay did not`),
   ].slice(0, maxDifferences);
+}
+
+/**
+ * Says that a program's run was made on another kind of processor, if it was. Every binary then differs
+ * too, which is no edit. A simulated protocol has the same run everywhere.
+ */
+export function describeOtherProcessor(saved: JsonObject, now: JsonObject): string | undefined {
+  const [before, after] = [saved, now].map(nameProcessor);
+  const hasProgram = saved.go !== undefined || saved.programFiles !== undefined;
+  if (!hasProgram || before === undefined || after === undefined || before === after)
+    return undefined;
+  return `that run was made on ${before} and this one on ${after}, where its seed gives another run`;
+}
+
+/** `platform` is like `linux x64`. */
+function nameProcessor({ platform }: JsonObject): string | undefined {
+  const arch = typeof platform === 'string' ? platform.split(' ')[1] : undefined;
+  return arch === 'x64' ? 'x86-64' : arch;
 }
 
 /** Names the commits of two runs, if both have one and they differ. */

@@ -15,6 +15,7 @@ import type { MeasuredPlan } from '../bugs/measured-plan.ts';
 import { readProjectBugs } from '../bugs/project-bugs.ts';
 import { addLogLines, findScope, parseBugAddress, selectBug } from '../bugs/saved-bug.ts';
 import type { SeedPlanner } from '../bugs/seed-plan.ts';
+import { describeMachine } from '../machine-facts.ts';
 import { assertValuesTrusted, queueOrigin } from '../saved-data/trust.ts';
 import { unmaskPlan, upgradePrefix } from '../plan/masked-settings.ts';
 import { parseGeography } from '../plan/geography.ts';
@@ -24,6 +25,7 @@ import { type SavedRun, isFinished, openRun } from '../run/open-run.ts';
 import { admitPlan } from '../saved-data/saved-paths.ts';
 import { assertWorldSupported, whyWorldUnsupported } from '../worlds/compatibility.ts';
 import { type WorldChooser, chooseWorld } from '../worlds/worlds.ts';
+import { describeOtherProcessor } from './compare-inputs.ts';
 import { type Drop, moveToSystem, moveToWorld, removeUnsupportedFaults } from './convert-plan.ts';
 import { type ReplayChoices, rejectHistoryOptions } from './options.ts';
 import { countMainOperations, planRepetition, readRecordedRun } from './repetition.ts';
@@ -64,6 +66,7 @@ export interface ReplaySource extends Repetition {
   readonly isChanged?: boolean;
   /** Whether flags changed more than settings, so that no other saved plan has the same changes. */
   readonly isConverted?: boolean;
+  /** Whether the programs are other files, after an edit or on another kind of processor. */
   readonly hasFileChanged?: boolean;
 }
 
@@ -113,12 +116,20 @@ export async function openSaved(
   if (isOtherSystem) changes.unshift(system.name);
   const notes = changes.length > 0 ? [maskSecrets(`changed to ${changes.join(', ')}`)] : [];
   await buildWithProgress(system, world.name, onNote);
-  const edited = isOtherSystem ? [] : listEdits(plan, system, world.name);
   const facts = world.name === old.world && !isOtherSystem ? { ...saved.test.facts } : {};
-  edited.push(...listChangedFiles(facts, system.launch.cwd));
-  if (hasProcessorChanged(facts))
-    notes.push('this processor has other features than the one of that run');
-  const hasFileChanged = edited.length > 0;
+  const otherProcessor = describeOtherProcessor(facts, describeMachine());
+  const edited = isOtherSystem ? [] : listEditedSystemFile(plan, system);
+  if (otherProcessor !== undefined) {
+    notes.push(otherProcessor);
+  } else if (!isOtherSystem) {
+    edited.push(
+      ...listRebuilt(plan, system, world.name),
+      ...listChangedFiles(facts, system.launch.cwd),
+    );
+    if (hasProcessorChanged(facts))
+      notes.push('this processor has other features than the one of that run');
+  }
+  const hasFileChanged = edited.length > 0 || otherProcessor !== undefined;
   notes.push(...edited.map((what) => `${what} has changed since that run`));
   if (!isFinished(saved))
     notes.push('the saved run was aborted; this verdict is only that of the replay');
@@ -162,17 +173,18 @@ async function followBug(
   return { bug: followed, remembered, campaignRate: findOwnRate(rates), coveringFile };
 }
 
-/** Names the parts of a system that differ from those that a plan recorded. */
-function listEdits(plan: Plan, system: System, world: Plan['world']): string[] {
+function listEditedSystemFile({ systemFile }: Plan, { file }: System): string[] {
+  return systemFile?.sha256 === file?.sha256 ? [] : [String(file?.path)];
+}
+
+/** Names the program that dtest builds, if it differs from the one that a plan recorded. */
+function listRebuilt(plan: Plan, system: System, world: Plan['world']): string[] {
   // Each world has its own build.
   const isRebuilt =
     world === plan.world && planProgram(system, world).programSha256 !== plan.programSha256;
-  return [
-    ...(plan.systemFile?.sha256 === system.file?.sha256 ? [] : [String(system.file?.path)]),
-    ...(isRebuilt
-      ? ['the Go program (its source, its build flags, or the version of Go or dtest)']
-      : []),
-  ];
+  return isRebuilt
+    ? ['the Go program (its source, its build flags, or the version of Go or dtest)']
+    : [];
 }
 
 function changeSettings(plan: Plan, system: System, options: ReplayChoices, drop: Drop): Plan {

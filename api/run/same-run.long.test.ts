@@ -104,6 +104,19 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a seed'
     expect(text).not.toContain('may not be deterministic');
   });
 
+  it('from another kind of processor has a replay that blames only the processor', async () => {
+    const nemesis = [{ fault: 'kill', at: '500ms', for: '100ms' }];
+    const system = writeSystem('travelling', {});
+    const { path } = await run({ ...load, system, world: 'sim', nemesis, seed: 1 });
+    const saved = JSON.parse(readFileSync(join(path, 'test.json'), 'utf8')) as { facts: object };
+    const platform = process.arch === 'x64' ? 'linux arm64' : 'linux x64';
+    const facts = { ...saved.facts, platform, programFiles: { store: 'another build' } };
+    writeFileSync(join(path, 'test.json'), JSON.stringify({ ...saved, facts }));
+    const notes = (await replay({ run: path, store, system })).notes.join('\n');
+    expect(notes).toMatch(/made on (arm64 and this one on x86-64|x86-64 and this one on arm64)/);
+    expect(notes).not.toContain('has changed');
+  });
+
   it('that is valid is simulated once in a campaign, also if it has an excused exit', async () => {
     const setups = join(store, 'setups.txt');
     const systems = writeSystem('counted', {
