@@ -6,6 +6,7 @@ const outside = [
   'core/cluster/incarnation-start.ts',
   'core/host/go-build.ts',
   'core/host/go-command.ts',
+  'core/host/handover.ts',
   'core/host/open-file.ts',
   'core/host/platform.ts',
   'core/host/watchdog.ts',

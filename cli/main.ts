@@ -4,6 +4,7 @@ import { exitCodeAfterFailedWrite, exitCodes } from '../core/verdict/exit-codes.
 import { formatParseError } from './shared/parse-errors.ts';
 import { exitAfterHealing, exitWhenIdle } from '../api/exit-after-healing.ts';
 import { messageOf } from '../core/failure.ts';
+import { tellHost } from '../core/host/handover.ts';
 import { commands } from './commands.ts';
 import { dispatch } from './dispatch.ts';
 import { getErrorExitCode } from './shared/errors.ts';
@@ -25,6 +26,7 @@ export async function main(args: readonly string[]): Promise<void> {
     reportError(error, null);
     exitAfterHealing(exitCodes.error);
   });
+  process.on('exit', () => tellHost({ kind: 'exit' }));
   await runCommandLine(args);
   const [outputError] = outputErrors;
   if (outputError !== undefined) {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { lstatSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
+import { askHost, tellHost } from '../core/host/handover.ts';
 import { tryWriteArtifacts } from './run-directory.ts';
 
 /** Holds the fingerprint of a plan's file as dtest wrote it. */
@@ -11,12 +12,17 @@ const markFile = '.local';
  * the file counts as a download.
  */
 export async function markAsLocal(directory: string, file: string): Promise<void> {
+  tellHost({ kind: 'mark', directory: resolve(directory), file });
   const content = computeFingerprint(join(directory, file));
   if (content !== null) await tryWriteArtifacts({ path: directory }, [{ path: markFile, content }]);
 }
 
 /** Whether a file is the one that `markAsLocal` saw, and not a copy or an edited version. */
 export function isMarkedAsLocal(directory: string, file: string): boolean {
+  return askHost(['is marked', resolve(directory, file)], () => hasValidMark(directory, file));
+}
+
+function hasValidMark(directory: string, file: string): boolean {
   const mark = join(directory, markFile);
   try {
     if (!lstatSync(mark).isFile()) return false;

@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { UsageError } from '../../core/failure.ts';
 import { nodeIds } from '../../core/cluster/node-id.ts';
+import { hasHost } from '../../core/host/handover.ts';
 import { procPath } from '../../core/host/platform.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { createNodeNamer } from '../../reports/node-names.ts';
@@ -109,8 +110,12 @@ const pollIntervalMs = 2;
 /** Blocks until the debugger controls the process, since virtual time cannot wait for a promise. */
 function attach({ pid, command: [program, ...args], installation }: Debugger): Promise<unknown> {
   const child = spawn(program, args, { stdio: 'inherit' }).on('error', () => undefined);
-  if (child.pid === undefined)
-    throw new UsageError(`expected ${program} on the PATH; install it with "${installation}"`);
+  if (child.pid === undefined) {
+    const place = hasHost() ? " in the system's `image`" : '';
+    throw new UsageError(
+      `expected ${program} on the PATH; install it${place} with "${installation}"`,
+    );
+  }
   const never = new Int32Array(new SharedArrayBuffer(4));
   while (readStatus(pid).includes('TracerPid:\t0\n')) {
     if (readStatus(child.pid).includes('State:\tZ'))

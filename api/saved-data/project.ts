@@ -2,6 +2,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, join, relative, sep } from 'node:path';
 import { execaSync } from 'execa';
 import { containsPath } from '../../core/host/contains-path.ts';
+import { askHost } from '../../core/host/handover.ts';
 import { isFile } from '../../results/kinds.ts';
 
 /** The root of the repository that contains a directory, or else of the nearest package. */
@@ -50,6 +51,10 @@ export function describeCommit(): { readonly commit?: string } {
 
 function askGit(project: string, command: readonly string[]): string | undefined {
   if (!existsSync(join(project, '.git'))) return undefined;
+  return askHost(['git', project, ...command], () => runGit(project, command)) ?? undefined;
+}
+
+function runGit(project: string, command: readonly string[]): string | null {
   // A repository's configuration can name programs to run, for watching files and for fetching.
   const options = ['-c', 'core.fsmonitor=false', '--literal-pathspecs'];
   const env = { GIT_ALLOW_PROTOCOL: '' };
@@ -59,10 +64,10 @@ function askGit(project: string, command: readonly string[]): string | undefined
     timeout: 30_000,
     reject: false,
   });
-  return failed ? undefined : stdout;
+  return failed ? null : stdout;
 }
 
 /** A directory and its ancestors, nearest first. */
-function listAncestors(start: string): readonly string[] {
+export function listAncestors(start: string): readonly string[] {
   return dirname(start) === start ? [start] : [start, ...listAncestors(dirname(start))];
 }

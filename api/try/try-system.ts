@@ -26,7 +26,7 @@ import { removeLeftovers } from '../worlds/clean-worlds.ts';
 import {
   assertValidSettings,
   assertWorldSupported,
-  whyWorldUnsupported,
+  whyNotSimulatedByCommand,
 } from '../worlds/compatibility.ts';
 import { type WorldChooser, guessWorld } from '../worlds/worlds.ts';
 import { loadChanged, proposeEdits } from './edits.ts';
@@ -93,7 +93,7 @@ async function tryInWorld(call: TryOptions, chooseWorld: WorldChooser): Promise<
   const nodes = options.nodes ?? getDefaultNodes(system);
   const { warnings = [], traits: { roles } = {} } = system;
   const scenarios = await listScenarios(system);
-  const notSimulated = whyWorldUnsupported(system, 'sim');
+  const notSimulated = await whyNotSimulatedByCommand(system);
   const common = {
     ...(notSimulated === null ? {} : { notSimulated }),
     ...(scenarios.length === 0 ? {} : { scenarios }),

@@ -9,11 +9,9 @@ import { adviseOnProblem, findNamespaceSupport } from '../../worlds/local/networ
 import { UsageError } from '../../core/failure.ts';
 import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { nemeses } from '../../nemesis/index.ts';
-import {
-  whyOsUnsupported,
-  whySimulatedFaultUnsupported,
-} from '../../worlds/simulator/go/support.ts';
+import { whySimulatedFaultUnsupported } from '../../worlds/simulator/go/support.ts';
 import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
+import { NeedsLinux, needsLinux, whyNoContainer } from './needs-linux.ts';
 
 /** Why a system cannot run in a world, as a clause; null if it can. */
 export function whyWorldUnsupported(system: System, world: WorldName): string | null {
@@ -24,22 +22,39 @@ export function whyWorldUnsupported(system: System, world: WorldName): string | 
   if (world === 'kubernetes' && system.kubernetes === undefined) {
     return 'it needs a system file with `kubernetes: { manifest, nodes }`';
   }
-  if (world === 'sim' && system.launch.go !== undefined)
-    return whyOsUnsupported() ?? system.constraints?.checkWorld?.(world) ?? null;
   if (world === 'sim' && system.launch.isUserProgram)
-    return system.constraints?.checkWorld?.(world) ?? whyMachineUnsupported();
+    return system.constraints?.checkWorld?.(world) ?? whyMachineUnsuitable(system);
   if (world === 'sim' && system.simulation?.createProtocol === undefined) {
     return 'its built-in client cannot be simulated; use --world docker or local, or write a system file for it';
   }
   return system.constraints?.checkWorld?.(world) ?? null;
 }
 
+function whyMachineUnsuitable(system: System): string | null {
+  const reason = whyMachineUnsupported();
+  if (reason === null) return null;
+  const worlds = (['local', 'docker'] as const).filter(
+    (world) => whyWorldUnsupported(system, world) === null,
+  );
+  const remedies = [
+    ...(needsLinux(system) ? ['use the dtest command, which starts a Linux container'] : []),
+    ...(worlds.length > 0 ? [`use --world ${worlds.join(' or ')}`] : []),
+  ];
+  return remedies.length === 0 ? reason : `${reason}; ${remedies.join(', or ')}`;
+}
+
+/** Why a command of dtest cannot simulate a system, neither here nor in a container, as a clause; null if it can. */
+export async function whyNotSimulatedByCommand(system: System): Promise<string | null> {
+  return needsLinux(system) ? await whyNoContainer(system) : whyWorldUnsupported(system, 'sim');
+}
+
 export function assertWorldSupported(system: System, world: WorldName): void {
   const reason = whyWorldUnsupported(system, world);
   if (reason === null) return;
-  throw new UsageError(
-    `the system "${system.name}" cannot run in --world ${formatWorld(world)}: ${reason}`,
-  );
+  const message = `the system "${system.name}" cannot run in --world ${formatWorld(world)}: ${reason}`;
+  throw world === 'sim' && needsLinux(system)
+    ? new NeedsLinux(message, system)
+    : new UsageError(message);
 }
 
 /**

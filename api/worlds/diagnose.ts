@@ -8,9 +8,10 @@ import { readPackageJson } from '../package-root.ts';
 import type { MachineCheck } from './machine-check.ts';
 import { loadWorld } from './worlds.ts';
 import { findToolchain } from '../../core/host/go-build.ts';
-import { whyOsUnsupported, whyToolchainUnsupported } from '../../worlds/simulator/go/support.ts';
+import { whyToolchainUnsupported } from '../../worlds/simulator/go/support.ts';
 import { runAlone } from '../../worlds/simulator/linux/run-alone.ts';
 import { createNativeGuest } from '../../worlds/simulator/native/guest.ts';
+import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
 
 /**
  * Reports what works on this machine: worlds, images, and mechanisms for link, disk and clock
@@ -26,8 +27,7 @@ export async function diagnoseMachine({
   }
   return [
     ...machine(),
-    describeSimulator(),
-    describeGo(),
+    ...(await describeSimulation()),
     ...(await describeLocalWorld()),
     ...(await describeDocker()),
   ];
@@ -44,6 +44,18 @@ function machine(): MachineCheck[] {
       found: `${getOs()} ${getArch()}, ${availableParallelism()} cores, ${gib} GiB`,
     },
   ];
+}
+
+async function describeSimulation(): Promise<MachineCheck[]> {
+  if (getOs() !== 'darwin') return [describeSimulator(), describeGo(whyMachineUnsupported())];
+  const { connectLocalEngine } = await import('../../docker/command-container.ts');
+  const help = await connectLocalEngine().then(() => null, messageOf);
+  const what = 'simulator';
+  const simulator: MachineCheck =
+    help === null
+      ? { what, state: 'good', found: 'programs run in a Linux container, which dtest starts' }
+      : { what, state: 'info', found: 'cannot run the command of a system file', help };
+  return [simulator, describeGo(help === null ? null : 'the simulator needs a Docker engine')];
 }
 
 function describeSimulator(): MachineCheck {
@@ -64,11 +76,11 @@ function describeSimulator(): MachineCheck {
   }
 }
 
-function describeGo(): MachineCheck {
+function describeGo(machineProblem: string | null): MachineCheck {
   const what = 'Go';
   try {
     const toolchain = findToolchain({ directory: process.cwd(), path: '.' });
-    const help = whyOsUnsupported() ?? whyToolchainUnsupported(toolchain);
+    const help = machineProblem ?? whyToolchainUnsupported(toolchain);
     if (help !== null) return { what, state: 'info', found: toolchain.version, help };
     return {
       what,

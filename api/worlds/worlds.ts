@@ -23,18 +23,23 @@ const loaders: Readonly<Record<string, (options: KubernetesOptions) => Promise<W
 
 /** Has the watchdog remove each cluster that is not kept, if this process ends without doing so. */
 function withWatchdog(world: World): World {
-  const cleaner = [process.execPath, fileURLToPath(entryUrl('api/worlds/clean-main.ts'))];
   return {
     ...world,
     async start(options) {
       if (options.keep) return world.start(options);
       await using undo = new AsyncDisposableStack();
-      undo.use(runAfterExit([...cleaner, world.name, options.owner, options.runId]));
+      undo.use(cleanAfterExit(world.name, options.owner, options.runId));
       const cluster = undo.use(await world.start(options));
       const rest = undo.move();
       return { ...cluster, [Symbol.asyncDispose]: () => rest.disposeAsync() };
     },
   };
+}
+
+/** Has the watchdog remove what a run has created in a world, unless the result is disposed of before this process ends. */
+export function cleanAfterExit(world: WorldName, owner: string, runId: string): Disposable {
+  const cleaner = fileURLToPath(entryUrl('api/worlds/clean-main.ts'));
+  return runAfterExit([process.execPath, cleaner, world, owner, runId]);
 }
 
 /** Returns the local name of the helper image, which Docker and Kubernetes share. */

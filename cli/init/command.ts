@@ -101,9 +101,9 @@ export default class Init extends BaseCommand {
 
 async function findSimulationObstacle(file: string): Promise<{ readonly notSimulated?: string }> {
   const { findSystem } = await import('../../api/registry/find-system.ts');
-  const { whyWorldUnsupported } = await import('../../api/worlds/compatibility.ts');
+  const { whyNotSimulatedByCommand } = await import('../../api/worlds/compatibility.ts');
   const reason = await findSystem(`./${file}`).then(
-    (system) => whyWorldUnsupported(system, 'sim'),
+    whyNotSimulatedByCommand,
     // A file with open items need not load yet. `dtest try` reports the error in full.
     () => 'it does not load yet; dtest try says why',
   );

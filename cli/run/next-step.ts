@@ -1,5 +1,5 @@
 import { findSystem } from '../../api/registry/find-system.ts';
-import { whyWorldUnsupported } from '../../api/worlds/compatibility.ts';
+import { whyNotSimulatedByCommand } from '../../api/worlds/compatibility.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import type { Run } from '../../core/run/run.ts';
 import { oneLine } from '../../reports/markup/one-line.ts';
@@ -31,7 +31,7 @@ export async function listNextStep({ plan, results }: Run, given: GivenTest): Pr
   // The file may have been moved during the run, which must not cost the verdict.
   const system = await findSystem(given.system).catch(() => null);
   if (system === null) return [];
-  if (whyWorldUnsupported(system, 'sim') === null)
+  if ((await whyNotSimulatedByCommand(system)) === null)
     return format('campaign', [...workload, '--time-limit', '10m'], 'many seeds, in the simulator');
   if (plan.world !== 'local' && plan.world !== 'docker') return [];
   return format('campaign', [...workload, '--world', plan.world, '--seeds', '1..10'], 'more seeds');

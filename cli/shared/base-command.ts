@@ -1,4 +1,5 @@
 import { Command, ux } from '@oclif/core';
+import { getOs } from '../../core/host/platform.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import { escapeOutput } from '../../reports/markup/terminal.ts';
 import { exitCodeAfterFailedWrite } from '../../core/verdict/exit-codes.ts';
@@ -6,6 +7,9 @@ import { maskSecrets } from '../../core/secrets/mask.ts';
 import { wantsColor } from './color.ts';
 import { repeatListFlags } from './list-flags.ts';
 import { type CommandOutcome, formatJson } from './outcome.ts';
+
+/** The flags of simulating commands that name a file or a directory, besides the system. */
+const pathFlags = ['store', 'resume', 'nemesis-file', 'junit', 'markdown', 'html'];
 
 /**
  * The base class of all commands. With `--json`, standard output has only the result of `run`.
@@ -53,7 +57,31 @@ export abstract class BaseCommand extends Command {
     return ['dtest', this.id ?? '', ...args].join(' ');
   }
 
-  protected override catch(error: Error): Promise<never> {
-    return Promise.reject(error);
+  /** Rethrows an error, unless it only says that the command needs Linux. A container then runs the command, and prints its outcome. */
+  protected override async catch(error: unknown): Promise<null> {
+    if (getOs() !== 'darwin') throw error;
+    const { NeedsLinux } = await import('../../api/worlds/needs-linux.ts');
+    if (!(error instanceof NeedsLinux)) throw error;
+    const { moveToContainer } = await import('./container/move.ts');
+    const { args, flags } = await this.parse<
+      Record<string, unknown>,
+      object,
+      Record<string, unknown>
+    >(this.ctor);
+    const paths = [
+      ...Object.values(args),
+      ...pathFlags.map((name) => flags[name]),
+      process.env.GITHUB_STEP_SUMMARY,
+    ];
+    const warn = (line: string): void => void process.stderr.write(`${escapeOutput(line)}\n`);
+    process.exitCode = await moveToContainer({
+      argv: [this.id ?? '', ...this.argv],
+      systems: error.listSystems(),
+      paths: paths.filter((path) => typeof path === 'string'),
+      isInteractive: flags.debug !== undefined,
+      warn,
+      onNote: flags.quiet === true || this.jsonEnabled() ? () => undefined : warn,
+    });
+    return null;
   }
 }

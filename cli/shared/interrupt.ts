@@ -4,7 +4,7 @@ import { Termination } from '../../core/concurrent/termination.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 
 /** The conventional exit code after SIGINT. */
-const interruptedCode = 130;
+export const interruptedCode = 130;
 
 /** CI systems send SIGKILL about 10 s after their first signal. The last reports and the exit take some of that. */
 const terminationDeadlineMs = 7000;

@@ -21,7 +21,10 @@ export abstract class TestCommand extends BaseCommand {
       isJson: this.jsonEnabled(),
       printJson: (json) => this.logJson(json),
     });
-    await publisher.publish(() => this.test(publisher));
+    // If a container takes over, it publishes the outcome. If it cannot, that is the outcome.
+    await publisher.publish(() =>
+      this.test(publisher).catch((error: unknown) => this.catch(error)),
+    );
   }
 
   /** Finds the paths of the reports for a command that has failed before it could parse its flags. */

@@ -46,7 +46,11 @@ export async function ensureImages(
   return { helper, system: await ensureSystem(docker, spec, report) };
 }
 
-async function ensureSystem(docker: Docker, spec: ImageSpec, report: Report): Promise<ReadyImage> {
+export async function ensureSystem(
+  docker: Docker,
+  spec: ImageSpec,
+  report: Report,
+): Promise<ReadyImage> {
   switch (spec.kind) {
     case 'bundled':
       return ensureBundled(docker, report);
@@ -86,12 +90,15 @@ function ensureOnDebian(docker: Docker, recipe: Recipe, report: Report): Promise
 async function ensureBundled(docker: Docker, report: Report): Promise<ReadyImage> {
   const recipe = await bundledContext();
   return ensureBuilt(docker, recipe.tag, async () => {
-    const base = await chooseBaseImage(docker, publicBase.bundled, report, () =>
-      ensureNode(docker, report),
-    );
+    const base = await ensureNodeBase(docker, report);
     await build(docker, { ...recipe, base }, report);
     await removeOldBundles(docker);
   });
+}
+
+/** Resolves with the reference of an image that has Node.js as /usr/local/bin/node. */
+export function ensureNodeBase(docker: Docker, report: Report): Promise<string> {
+  return chooseBaseImage(docker, publicBase.bundled, report, () => ensureNode(docker, report));
 }
 
 const hourSeconds = 3600;

@@ -93,6 +93,7 @@ export const beyondGate: readonly string[] = [
     'cli/bench/bench',
     'cli/first-run',
     'cli/run/run',
+    'cli/shared/container/move',
     'docker/compose',
     'docker/doctor',
     'docker/faketime-survey',

@@ -1,5 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { UsageError } from '../../../core/failure.ts';
+import { hasHost } from '../../../core/host/handover.ts';
 import { runGo } from '../../../core/host/go-command.ts';
 import type { GoPackage } from '../../../core/system/system.ts';
 import type { Debugger } from '../trace.ts';
@@ -19,6 +21,11 @@ export function prepareDelve(
   pid: number,
   directory: string,
 ): Debugger {
+  if (hasHost()) {
+    throw new UsageError(
+      'expected Go and Delve for --debug, but the container that dtest starts on a Mac has neither; run dtest in a Linux container that has both',
+    );
+  }
   const modules = new Set(
     runGo('list', source, { flags: ['-deps', '-f', moduleFormat] }).split('\n'),
   );

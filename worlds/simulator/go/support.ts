@@ -1,16 +1,8 @@
 import type { GoToolchain } from '../../../core/host/go-build.ts';
-import { getOs } from '../../../core/host/platform.ts';
 import type { System } from '../../../core/system/system.ts';
 import { ambushStages, isScripted } from '../../../core/faults/ambush.ts';
 
 const minMinor = 24;
-
-/** Why the simulator cannot run Go programs on this operating system, as a clause; null if it can. */
-export function whyOsUnsupported(): string | null {
-  return getOs() === 'linux'
-    ? null
-    : `the simulator runs Go programs only on Linux, not on ${getOs()}; run dtest in a Linux container, or use --world local`;
-}
 
 /** Why the simulator cannot run the programs of a toolchain, as a clause; null if it can. */
 export function whyToolchainUnsupported({ version, minor, arch }: GoToolchain): string | null {

@@ -20,7 +20,6 @@ import { processor, processors } from './processors.ts';
 import { whyMachineUnsupported } from './support.ts';
 
 const sourceDirectory = join(import.meta.dirname, 'guest');
-const prebuiltPath = join(sourceDirectory, processor.name, 'dtest-guest');
 
 let built: string | undefined;
 
@@ -29,11 +28,10 @@ export function buildGuest(): string {
   const problem = whyMachineUnsupported();
   if (problem !== null) throw new UsageError(problem);
   if (built !== undefined) return built;
+  const prebuiltPath = getPrebuiltPath(processor);
   if (((statSync(prebuiltPath, { throwIfNoEntry: false })?.mode ?? 0) & constants.S_IXOTH) !== 0)
     return prebuiltPath;
-  const inputs = existsSync(prebuiltPath) ? [prebuiltPath] : listSources(/\.(?:[chS]|ld|txt)$/);
-  const key = hash('sha256', Buffer.concat(inputs.map((input) => readFileSync(input))));
-  const path = join(getCacheDirectory(), 'native', key.slice(0, 16), 'dtest-guest');
+  const path = getCachedPath(processor);
   if (!existsSync(path)) {
     mkdirSync(dirname(path), { recursive: true });
     // Another process may be doing the same.
@@ -46,6 +44,24 @@ export function buildGuest(): string {
   }
   built = path;
   return path;
+}
+
+/** Whether `buildGuest` would need a compiler on a machine with this processor and the same files. */
+export function needsCompiler(target: Processor): boolean {
+  return !existsSync(getPrebuiltPath(target)) && !existsSync(getCachedPath(target));
+}
+
+function getPrebuiltPath({ name }: Processor): string {
+  return join(sourceDirectory, name, 'dtest-guest');
+}
+
+function getCachedPath(target: Processor): string {
+  const prebuiltPath = getPrebuiltPath(target);
+  const inputs = existsSync(prebuiltPath)
+    ? [prebuiltPath]
+    : listSources(/\.(?:[chS]|ld|txt)$/, target);
+  const key = hash('sha256', Buffer.concat(inputs.map((input) => readFileSync(input))));
+  return join(getCacheDirectory(), 'native', key.slice(0, 16), 'dtest-guest');
 }
 
 /** Lists the files that all processors share, and those of one of them. */

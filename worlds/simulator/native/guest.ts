@@ -39,7 +39,7 @@ export interface NativeGuestOptions {
 }
 
 /** These say where programs and their libraries are. Any other variable would make a seed depend on the shell. */
-const inheritedVariables =
+export const inheritedVariables =
   /^(?:PATH|LD_LIBRARY_PATH|CLASSPATH|VIRTUAL_ENV|CONDA_PREFIX|PYTHON(?:PATH|HOME)|NODE_PATH|GEM_(?:HOME|PATH)|JAVA_HOME|DOTNET_ROOT|(?:PY|RB|NOD|J)ENV_(?:ROOT|VERSION)|(?:ASDF|MISE)_DATA_DIR)$/;
 
 /** Returns the variables that every native program gets, unless its system sets them. */

@@ -16,6 +16,8 @@ export interface ElfExecutable extends Executable {
   readonly interpreter: BinaryFile | undefined;
 }
 
+/** How a program for macOS begins, for one processor and for several. */
+const machMagics = ['\u00CF\u00FA\u00ED\u00FE', '\u00CA\u00FE\u00BA\u00BE'];
 const maxFirstLineBytes = 256;
 const maxNestedScripts = 4;
 
@@ -34,6 +36,8 @@ export function findExecutable(
     const words = [runner, argument.trim(), path].filter(Boolean);
     return findExecutable(place, runner, [...words, ...args.slice(1)], depth + 1);
   }
+  if (machMagics.includes(start.slice(0, 4)))
+    refuse(`a program for macOS (${fromName(file.getPath())}; build it for Linux)`);
   if (!start.startsWith(elfMagic)) fail('ENOEXEC');
   const program = readBinary(file);
   const { interpreter } = program.binary;
