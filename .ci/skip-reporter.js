@@ -15,7 +15,7 @@ const requirements = [
     /\/go\b|^api\/run\/(findings|timeline)\.long/,
     'Linux and go, and some need other releases of Go',
   ],
-  [/\/native\b/, 'Linux on x86-64 and cc, and some need python3, gdb or clang-tidy'],
+  [/\/native\b/, 'Linux and cc, and some need python3, gdb or clang-tidy'],
 ];
 
 export default class SkipReporter {

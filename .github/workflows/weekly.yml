@@ -13,7 +13,7 @@ jobs:
     uses: ./.github/workflows/stages.yml
     with:
       tier: all
-      debian-stages: '["lint", "unit", "compute", "long", "package", "matrix", "databases", "macos", "ubuntu", "debian13"]'
+      debian-stages: '["lint", "unit", "compute", "long", "package", "matrix", "databases", "macos", "ubuntu", "debian13", "arm64"]'
       docker-stages: '["docker", "published"]'
       # To repeat a failure, set DTEST_PROPERTY_SEED to the number of the run.
       seed: ${{ github.run_number }}
@@ -37,6 +37,25 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - run: sudo --preserve-env=PATH .ci/run kubernetes
+
+  # The simulator on a real Arm processor. The stage arm64 only emulates one.
+  arm-processor:
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - uses: actions/setup-go@v6
+        with:
+          go-version: '1.26'
+      - run: sudo apt-get update && sudo apt-get install --yes gdb libaio-dev
+      - run: npm ci
+      # The stage long checks the style of the C sources, with the version of clang-format that formats them.
+      - run: >-
+          npm run test:long -- --testNamePattern '^(?!.*clang-format)'
+          simulator/native/ simulator/go/runtime api/run/native api/run/same-run api/run/go.long
 
   # The README's commands on a real Mac. The stage macos only emulates one.
   apple-silicon:
