@@ -139,14 +139,11 @@ async function createContainer(
 }
 
 async function attach(container: Docker.Container, hasInput: boolean): Promise<Duplex> {
-  // Otherwise dockerode sends the options as a body too, which the command would read as its input.
+  // With plain options, dockerode sends them as a body too, which the command could read as its input.
   const options = {
-    stream: true,
-    stdout: true,
-    stderr: true,
-    stdin: hasInput,
-    hijack: true,
+    _query: { stream: true, stdout: true, stderr: true, stdin: hasInput },
     _body: {},
+    hijack: true,
   };
   return (await container.attach(options)) as Duplex;
 }

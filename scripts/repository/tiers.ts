@@ -94,6 +94,7 @@ export const beyondGate: readonly string[] = [
     'cli/first-run',
     'cli/run/run',
     'cli/shared/container/move',
+    'docker/command-container',
     'docker/compose',
     'docker/doctor',
     'docker/faketime-survey',
