@@ -63,7 +63,9 @@ export async function runInContainer(engine: Engine, options: ContainerCommand):
   const { stdout, stderr, terminal, stdin, signals = [] } = options;
   await using undo = new AsyncDisposableStack();
   const cluster = randomBytes(6).toString('hex');
-  undo.defer(async () => void (await removeAll(() => listResources(engine.docker, cluster))));
+  undo.defer(async () => {
+    await removeAll(() => listResources(engine.docker, cluster));
+  });
   const container = await createContainer(engine.docker, cluster, options);
   // A command can be silent for longer than a request may take.
   const patient = engine.streams.getContainer(container.id);

@@ -33,7 +33,7 @@ it('another kind of processor is the only difference that is named, and only for
   const onArm = { ...saved, platform: 'linux arm64' };
   const onIntel = { programFiles: { '/opt/a/kv': '7' }, platform: 'linux x64' };
   expect(listInputDifferences(onArm, onIntel)).toEqual([
-    'that run was made on arm64 and this one on x86-64, where its seed gives another run',
+    'that run was made on arm64 and this one on x86-64, where its seed usually gives another run',
   ]);
   expect(listInputDifferences({ platform: 'darwin arm64' }, { platform: 'linux x64' })).toEqual([]);
 });

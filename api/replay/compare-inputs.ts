@@ -42,7 +42,7 @@ export function describeOtherProcessor(saved: JsonObject, now: JsonObject): stri
   const hasProgram = saved.go !== undefined || saved.programFiles !== undefined;
   if (!hasProgram || before === undefined || after === undefined || before === after)
     return undefined;
-  return `that run was made on ${before} and this one on ${after}, where its seed gives another run`;
+  return `that run was made on ${before} and this one on ${after}, where its seed usually gives another run`;
 }
 
 /** `platform` is like `linux x64`. */
