@@ -130,7 +130,7 @@ export function createPlan({ workload, system }: Parts, world: WorldName, option
   const isFull = options.fullRun || (options.time ?? options.ops) !== undefined;
   const plan = {
     ...unchecked,
-    ...planValueSizes({ workload, system }, { ...options, seed, needsTexts: pace?.needsTexts }),
+    ...planValueSizes({ workload, system }, { ...options, seed, texts: pace?.texts }),
     ...planHandovers(unchecked, workload),
     ...(!isFull && mayStopEarly(unchecked, system) && { stopsEarly: true }),
     ...planCheckerOptions({ workload, system }, { ...options, consistency }, unchecked),

@@ -103,11 +103,17 @@ function listOtherRanges(system: System, options: ProgramRangeOptions): readonly
   // waits for a stalled reader often keeps out all others, so there are few.
   const readers: SwarmRange = {
     ...stalls,
-    needsTexts: true,
+    texts: 'some sizes',
     load: () => ({ concurrency: 15, rate: rates.max, keys: 200, readRatio: 0.8 }),
   };
   const long = createLongRange(mixed, electionMs);
   const [calls, failedCalls] = listStorageRanges(long, electionMs);
+  // Only the longest values bypass a program's buffers, and a full disk can then cut one write short.
+  const failedLongWrites: SwarmRange = {
+    ...failedCalls,
+    texts: 'all sizes',
+    fewFaults: [anyOf('disk:full'), anyOf('ambush:power')],
+  };
   // Frequent restarts keep some programs from their snapshots, and a power loss would reach the steps of one
   // before an error does. Without any kill, a store that refuses writes after an error would not be restarted.
   const failedSnapshots: SwarmRange = {
@@ -137,7 +143,8 @@ function listOtherRanges(system: System, options: ProgramRangeOptions): readonly
     { range: lengthen(nodes === 1 ? readers : stalls), usual: 1, ifCostly: 1 },
     { range: long, usual: 1, ifCostly: 0 },
     { range: calls, usual: 1, ifCostly: 1 },
-    { range: failedCalls, usual: 2, ifCostly: 1 },
+    { range: failedCalls, usual: 1, ifCostly: 1 },
+    { range: failedLongWrites, usual: 1, ifCostly: 0 },
   ].flatMap(({ range, usual, ifCostly }) =>
     Array.from({ length: hasCostlyStarts ? ifCostly : usual }, () => range),
   );
@@ -149,8 +156,8 @@ function listOtherRanges(system: System, options: ProgramRangeOptions): readonly
   );
   const declared = listDeclaredFaults(system);
   if (declared.length > 0) ranges.push(...listOperatorRanges(mixed, electionMs, declared, nodes));
-  const storageRanges = hasNoDataFiles === true ? [disks, calls, failedCalls, failedSnapshots] : [];
-  return ranges.filter((range) => !storageRanges.includes(range));
+  const storageRanges = [disks, calls, failedCalls, failedLongWrites, failedSnapshots];
+  return ranges.filter((range) => hasNoDataFiles !== true || !storageRanges.includes(range));
 }
 
 function createMixedRange(
@@ -305,7 +312,7 @@ function listOperatorRanges(
   const stalledOperator: SwarmRange = {
     ...operator,
     fewFaults: [anyOf(...declared), anyOf('ambush:stall')],
-    needsTexts: true,
+    texts: 'some sizes',
     load: (rng) => ({ ...createWriteLoad([1000, 2000, 3000], timeMs)(rng), keys: 50 }),
   };
   // The stall keeps the action's background work going until the shutdown, which must wait for it.

@@ -41,8 +41,11 @@ export interface SwarmRange {
   readonly changesMembers?: boolean;
   /** Whether the system runs with its least redundancy. Default: false. */
   readonly hasMinimalRedundancy?: boolean;
-  /** Whether every seed writes texts if the program takes them, and not only some. Default: false. */
-  readonly needsTexts?: boolean;
+  /**
+   * If the program takes texts, every seed writes them: up to a size that it draws, or in all sizes.
+   * Default: only some seeds do.
+   */
+  readonly texts?: 'some sizes' | 'all sizes';
   load(rng: Rng): Load;
   /** Chooses one of the candidate values, or undefined for the default. */
   setting(values: readonly string[], rng: Rng, name: string): string | undefined;

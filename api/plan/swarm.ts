@@ -29,8 +29,7 @@ export interface Swarm {
   readonly ops: number;
   readonly opsPerKey?: number;
   readonly timeoutMs: number;
-  /** See `SwarmRange.needsTexts`. */
-  readonly needsTexts: boolean;
+  readonly texts: SwarmRange['texts'];
   /** Set if the times follow the system's own time scale. */
   readonly timeMs: number | undefined;
   /** Set in a third of the seeds of a wide swarm, if the system has such a mode for the workload. */
@@ -105,7 +104,7 @@ export function createSwarm(seed: number, options: SwarmOptions): Swarm {
     ...pace,
     ops: range.ops ?? 0,
     timeMs: range.timeMs,
-    needsTexts: range.needsTexts === true,
+    texts: range.texts,
     weakerMode:
       isWide && stream('mode').float() < 1 / 3 ? hints?.weakerModes?.[workload] : undefined,
     intervalMs: (timeMs) => Math.max(100, Math.min(intervalMs, Math.round(timeMs / 4))),

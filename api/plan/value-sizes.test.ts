@@ -24,10 +24,15 @@ it('lets seeds choose between numbers and several limits of the accepted sizes',
   expect(new Set(drawn)).toEqual(new Set([undefined, '0,16', '0,16,300', '0,16,300,5000']));
 });
 
-it('gives texts to every seed of a range that needs them', () => {
-  const choices = { swarm: 'wide', acceptedSizes: [0, 16, 300, 5000], needsTexts: true };
-  for (let seed = 0; seed < 40; seed++)
-    expect(planValueSizes(createParts('rw'), { ...choices, seed }).valueSizes).toContain(16);
+it.each([
+  ['some sizes', ['0,16', '0,16,300', '0,16,300,5000']],
+  ['all sizes', ['0,16,300,5000']],
+] as const)('gives texts to every seed of a range that asks for %s', (texts, expected) => {
+  const choices = { swarm: 'wide', acceptedSizes: [0, 16, 300, 5000], texts };
+  const drawn = Array.from({ length: 40 }, (_, seed) =>
+    planValueSizes(createParts('rw'), { ...choices, seed }).valueSizes?.join(),
+  );
+  expect(new Set(drawn)).toEqual(new Set(expected));
 });
 
 it('uses measured sizes only in a swarm, so that the command of a seed without texts sends none', () => {

@@ -4,6 +4,7 @@ import type { Plan } from '../../core/run/run.ts';
 import { type System, isValueSize, maxValueSize } from '../../core/system/system.ts';
 import type { Workload } from '../../core/workload/workload.ts';
 import type { Parts } from '../registry/parts.ts';
+import type { SwarmRange } from './swarm-ranges.ts';
 
 /** In these workloads, no two writes have the same value, and a read returns one of them. */
 const registerWorkloads = ['register', 'rw', 'kv', 'kv-cas'];
@@ -16,19 +17,18 @@ interface SizeChoices {
   readonly acceptedSizes?: readonly number[] | undefined;
   readonly swarm?: string | undefined;
   readonly seed: number;
-  /** See `SwarmRange.needsTexts`. */
-  readonly needsTexts?: boolean | undefined;
+  readonly texts?: SwarmRange['texts'];
 }
 
 /** Plans the sizes of `--value-sizes`, or else those that the system declares or has accepted. */
 export function planValueSizes(
   { workload, system }: Parts,
-  { valueSizes: given, acceptedSizes = [], swarm, seed, needsTexts }: SizeChoices,
+  { valueSizes: given, acceptedSizes = [], swarm, seed, texts }: SizeChoices,
 ): Pick<Plan, 'valueSizes'> {
   // The command of a seed has no swarm, and names its sizes only if they differ from the declared ones.
   const measured = swarm === 'wide' ? acceptedSizes : [];
   const available = takesTexts(workload) ? (system.traits?.valueSizes ?? measured) : [];
-  const chosen = swarm === 'wide' ? drawSizes(available, seed, needsTexts) : available;
+  const chosen = swarm === 'wide' ? drawSizes(available, seed, texts) : available;
   const valueSizes = given === undefined ? chosen : parseSizes(given, workload);
   return valueSizes.length === 0 ? {} : { valueSizes };
 }
@@ -58,10 +58,11 @@ function takesTexts({ name }: Pick<Workload, 'name'>): boolean {
 function drawSizes(
   available: readonly number[],
   seed: number,
-  needsTexts = false,
+  texts: SwarmRange['texts'],
 ): readonly number[] {
+  if (texts === 'all sizes') return available;
   const rng = rngOf(seed, 'value sizes');
-  const hasTexts = rng.float() < fractionOfSeeds || needsTexts;
+  const hasTexts = rng.float() < fractionOfSeeds || texts !== undefined;
   if (available.length === 0 || !hasTexts) return [];
   const limit = rng.pick(available.toSorted((one, other) => one - other).slice(-3));
   return available.filter((size) => size <= limit);

@@ -198,6 +198,14 @@ it('a call of a restart is a kind of its own, and one of the first start is none
   ]);
 });
 
+it('a write that is longer than a usual buffer is a kind of its own', () => {
+  const { kinds } = setUp(0).ambushes.calls;
+  const append = { verb: 'append to', path: '/data/log', pattern: '/data/log' } as DataCall;
+  expect(
+    [100, 8192, 8193].map((length) => kinds.record('n1', { ...append, length })?.name),
+  ).toEqual(['append to /data/log', 'append to /data/log', 'long append to /data/log']);
+});
+
 it('the first start of a node without clients lasts until the cluster is ready', () => {
   const { ambushes, emit, wait } = setUp(0, 2);
   const { kinds } = ambushes.calls;

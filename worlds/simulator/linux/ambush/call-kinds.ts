@@ -43,6 +43,8 @@ const maxStartMs = 2000;
 const rarity = 20;
 /** The usual number of steps of a snapshot or a rotation. Often only one of them can give the armed error. */
 const minSequenceLength = { power: 6, error: 1 } as const;
+/** A longer write bypasses the usual buffer of a library, and other code then handles its error. */
+const maxBufferedBytes = 8192;
 /** Names that look like words can still be random. */
 const maxKinds = 300;
 
@@ -107,13 +109,14 @@ export class CallKinds {
   }
 
   /** Returns undefined during the first start of a node, which only first-start.ts interrupts. */
-  record(node: NodeId, { verb, pattern, error }: DataCall): CallKind | undefined {
+  record(node: NodeId, { verb, pattern, length = 0, error }: DataCall): CallKind | undefined {
     this.#withDataFiles.add(node);
     const start = this.#starts.get(node);
     const isDuringStart = start !== undefined && this.#nowMs() - start.atMs < maxStartMs;
     if (start?.isFirst === true && (isDuringStart || !this.#isClusterReady)) return undefined;
     const phase = isDuringStart ? ' during a start' : '';
-    let name = `${verb} ${pattern}${phase}`;
+    const size = length > maxBufferedBytes ? 'long ' : '';
+    let name = `${size}${verb} ${pattern}${phase}`;
     if (this.#kinds.size >= maxKinds && !this.#kinds.has(name))
       name = `${verb} another file${phase}`;
     const kind = this.#kinds.get(name) ?? {

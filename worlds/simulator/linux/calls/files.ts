@@ -113,6 +113,7 @@ export function writeFile(
     : bytes.length;
   const fails = decideCall(context, file, {
     verb: offset + bytes.length > file.content.size ? 'append to' : 'write to',
+    length: bytes.length,
     error: fitting < bytes.length ? 'ENOSPC' : undefined,
   });
   const length = fails || disk.isFullFor(file) ? fitting : bytes.length;

@@ -6,7 +6,7 @@ import type { Entry } from '../files/file-system.ts';
 import { Directory, type Inode } from '../files/inodes.ts';
 import type { CallContext } from './context.ts';
 
-type Call = Pick<StorageCall, 'verb' | 'error' | 'isBeginning'>;
+type Call = Pick<StorageCall, 'verb' | 'length' | 'error' | 'isBeginning'>;
 
 /** Another process may free space right after the disk has filled up. */
 const oddsOfStayingFull = 2 / 3;

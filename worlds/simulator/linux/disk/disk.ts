@@ -55,6 +55,8 @@ export interface StorageCall {
     | 'removal of';
   /** That of a directory ends with a slash. */
   readonly path: string;
+  /** The number of bytes of a write. */
+  readonly length?: number;
   /** How a bad disk can make it fail. */
   readonly error?: 'EIO' | 'ENOSPC' | undefined;
   /** Whether the disk's fault is waiting for a call to give that error. */
