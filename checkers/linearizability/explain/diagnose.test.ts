@@ -98,6 +98,17 @@ describe('the name of an anomaly', () => {
     expect(failures.map((each) => each.anomaly)).toEqual([anomaly]);
   });
 
+  it('blames the later write if the first one was returned again and then overwritten', async () => {
+    const script = `${twoWrites}; n1 read 1; n1 read 2; n1 write 3; n1 read 3; n1 final null`;
+    expect((await check('register', script)).summary).toMatch(/lost write: .* but write 3 on n1/);
+  });
+
+  it('names the read that returned a lost write after its first miss', async () => {
+    const { failures } = await check('register', `${twoWrites}; n1 read 1; n1 read 2; n1 final 1`);
+    expect(JSON.stringify(failures)).toMatch(/seen again at .*, but was missing at /);
+    expect(failures[0]?.related?.map(({ note }) => note)).toContain('last sees the write');
+  });
+
   it('is "duplicate" if the value of a write with a late response comes back', async () => {
     const { failures } = await check('register', comesBack, (events) =>
       events.with(1, { ...(events[1] as OpEvent), timedOutNs: 1 }),

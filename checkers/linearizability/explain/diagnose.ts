@@ -218,21 +218,30 @@ function findSplitBrain(miss: MissCase): Diagnosis | null {
  * fault was active, either another write had built on the state without it, or every node was read.
  */
 function findLostWrite(miss: MissCase): Diagnosis | null {
-  const { history, write, observed, name, end } = miss;
+  const { history, culprit, write, observed, name, end } = miss;
   if (!hasSucceeded(write) || miss.mayBeOverwritten === true) return null;
-  const lastSeenAt = observed
+  const lastSeen = observed
     .filter(({ kind }) => kind === 'present')
-    .reduce((last, { operation }) => Math.max(last, operation.returnedAt), write.returnedAt);
+    .reduce(
+      (last, { operation }) => (operation.returnedAt > last.returnedAt ? operation : last),
+      write,
+    );
+  const lastSeenAt = lastSeen.returnedAt;
+  const hasReturned = lastSeen !== write && lastSeen.calledAt > culprit.returnedAt;
+  // What later reads miss is then another write, and this miss was only a stale read.
+  if (hasReturned && isOverwrittenAfter(lastSeen, history)) return null;
+  const sighting = hasReturned ? [{ operation: lastSeen, note: 'last sees the write' }] : [];
   const isConclusive = ({ calledAt, record }: KeyOperation): boolean =>
     calledAt > lastSeenAt &&
     record.complete !== undefined &&
     !history.faults.some((fault) => overlapsSpan(fault, calledAt, record.complete?.index ?? 0));
-  const acknowledged = write.isRead ? [] : [{ operation: write, note: 'lost' }];
+  const acknowledged = [...(write.isRead ? [] : [{ operation: write, note: 'lost' }]), ...sighting];
+  const missing = hasReturned ? `seen again ${end(lastSeen)}, but was missing` : 'still missing';
   const lastMiss = findLastMissOnEveryNode(miss, isConclusive);
   if (lastMiss !== undefined) {
     return {
       anomaly: 'lost write',
-      proof: `the write was still missing ${end(lastMiss)}, in the last read through every node that served one`,
+      proof: `the write was ${missing} ${end(lastMiss)}, in the last read through every node that served one`,
       related: [...acknowledged, { operation: lastMiss, note: 'also misses the write' }],
     };
   }
@@ -240,13 +249,20 @@ function findLostWrite(miss: MissCase): Diagnosis | null {
   if (diverged === undefined) return null;
   return {
     anomaly: 'lost write',
-    proof: `${name(diverged.rival)} was applied without that write, which never reappeared`,
+    proof: `${name(diverged.rival)} was applied without that write, which ${hasReturned ? `was last seen ${end(lastSeen)}` : 'never reappeared'}`,
     related: [
       ...acknowledged,
       { operation: diverged.rival, note: 'applied without the write' },
       { operation: diverged.operation, note: 'also misses the write' },
     ],
   };
+}
+
+function isOverwrittenAfter(sighting: KeyOperation, { operations }: KeyHistory): boolean {
+  return operations.some(
+    (each) =>
+      each.view?.kind === 'write' && hasSucceeded(each) && each.calledAt > sighting.returnedAt,
+  );
 }
 
 /** The last read of the key, if the last read on each node missed the write or was not served. */
