@@ -103,7 +103,11 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     ['divergence', 'partition,wall-clock', /^outside assumptions.*diverged replicas/],
     ['hang', 'partition', /after all faults were healed/],
     ['no-writes', 'partition', /^no write succeeded .* leading: true/],
-    ['deadlock', 'partition', /^n2 hangs at a lock in main\.\(\*Raft\)\.\S+ at \S+raft\.go:\d+/],
+    [
+      'deadlock',
+      'partition',
+      /^n2 hangs at a lock whose holder took it at \S+planted\.go:\d+ .*; that blocks threads in main\.\(\*Raft\)\.\S+ at \S+raft\.go:\d+/,
+    ],
     ['stuck-replica', 'partition', /replicas had not caught up \(n2 has applied 0 of/],
   ])('with a %s under %s is invalid', async (defect, nemesis, reason) => {
     const results = await runWith(defect, { nemesis });
@@ -146,7 +150,9 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
   it('is invalid if the loss of a node causes a deadlock, although a restart would end it', async () => {
     const system = getSystem("recoveryTimeoutMs: 35_000, leaderReports: { term: 'election' }");
     const { valid, reason } = await runWith('failover-deadlock', { system, nemesis: 'disk:slow' });
-    expect(reason).toMatch(/hangs at a lock in main\.\S+ at \S+planted\.go:\d+.*alone was stopped/);
+    expect(reason).toMatch(
+      /whose holder took it at \S+planted\.go:\d+ .*; that blocks threads in main\.\S+ at \S+planted\.go:\d+.*alone was stopped/,
+    );
     expect(valid).toBe('invalid');
   });
 

@@ -193,7 +193,11 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('a progr
         'unknown',
         /EIO on n1, the cluster did not recover, and its requests hung/,
       ],
-      ['leaks-lock', 'invalid', /^n1 hangs at a lock in .*; after a fsync/],
+      [
+        'leaks-lock',
+        'invalid',
+        /^n1 hangs at a lock whose holder waits in a lock in .*; after a fsync/,
+      ],
       ['exits-later', 'unknown', /shorter than its index.*last message does not name that error/],
     ])('and %s is %s', async (symptom, valid, reason) => {
       const run = await simulateCase({ symptom, seconds: forever, trigger: forever, options });

@@ -12,6 +12,8 @@ export interface ThreadStack {
   /** What it waits for, such as `select`, `sync.Mutex.Lock` or `epoll_wait`. */
   readonly state: string;
   readonly waitsForLock: boolean;
+  /** The thread that has taken that lock, which may have ended since. Absent if it is unknown. */
+  readonly lockHolder?: { readonly id: string; readonly takenAt?: string } | undefined;
   /** The innermost call comes first. */
   readonly frames: readonly StackFrame[];
 }

@@ -49,10 +49,22 @@ export interface FindingDescription {
   readonly log?: readonly string[];
   /** The stack of the thread that crashed, innermost call first. Only simulated native programs have one. */
   readonly stack?: readonly StackFrame[];
+  /** Present for a deadlock, if the simulator knows which thread holds the lock. */
+  readonly lockHolder?: LockHolder;
   /** How often it occurred in the run. Default: 1. */
   readonly count?: number;
   /** Present if the cluster stopped serving before any fault. */
   readonly standstill?: StandstillEvidence;
+}
+
+/** The thread that holds the lock at which a node hangs. */
+export interface LockHolder {
+  /** The file and the line at which it took the lock. Absent if they are unknown. */
+  readonly takenAt?: string | undefined;
+  /** What it waits for, such as `chan send`. Absent if it has ended. */
+  readonly state?: string | undefined;
+  /** Innermost call first. Empty if it has ended. */
+  readonly stack: readonly StackFrame[];
 }
 
 /** What clients and logs show of a cluster that stopped serving before any fault. */

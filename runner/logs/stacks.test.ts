@@ -1,6 +1,9 @@
 // cspell:ignore Panicf
 import { expect, it } from 'vitest';
+import type { ThreadStack } from '../../core/simulation/stacks.ts';
 import {
+  findDeadlock,
+  summarizeStacks,
   findCrashingFunction,
   findFormerCrashingFunction,
   findThrowingFunction,
@@ -40,4 +43,49 @@ it.each([
 ])('a crash is named after %s, and was named after %s in 0.4.0', (name, former, stack) => {
   expect(findCrashingFunction(stack)).toBe(name);
   expect(findFormerCrashingFunction(stack)).toBe(former);
+});
+
+function createThread(id: string, name: string, holder?: string): ThreadStack {
+  const waitsForLock = holder !== undefined;
+  return {
+    id,
+    state: waitsForLock ? 'a lock' : 'chan send',
+    waitsForLock,
+    lockHolder: holder ? { id: holder, takenAt: `kv.go:${holder}0` } : undefined,
+    frames: [frame(name, `kv.go:${id}`)],
+  };
+}
+
+it.each([
+  [
+    'at the end of a chain',
+    [createThread('1', 'get', '2'), createThread('2', 'put', '3'), createThread('3', 'apply')],
+    'whose holder took it at kv.go:30 and waits in chan send in apply at kv.go:3; that blocks threads in get at kv.go:1, and in put at kv.go:2',
+  ],
+  [
+    'that has ended',
+    [createThread('1', 'get', '2')],
+    'whose holder took it at kv.go:20 and has ended; that blocks threads in get at kv.go:1',
+  ],
+  [
+    'in a cycle',
+    [createThread('1', 'get', '2'), createThread('2', 'put', '1')],
+    'whose holder took it at kv.go:10 and waits in a lock in get at kv.go:1; that blocks threads in get at kv.go:1, and in put at kv.go:2',
+  ],
+  ['only if it is known', [createThread('1', 'get', '')], 'in get at kv.go:1'],
+])('a deadlock names a holder %s', (_, threads, text) => {
+  expect(findDeadlock(threads, threads)?.text).toBe(`hangs at a lock ${text}`);
+});
+
+it('the stacks of a hung node begin with the holder of its lock', () => {
+  const threads = [
+    createThread('1', 'idle'),
+    createThread('2', 'get', '3'),
+    createThread('3', 'apply'),
+  ];
+  expect(summarizeStacks(new Map([['n2', threads]]))).toEqual([
+    'n2, holding the lock: kv.go:3 (apply) waits in chan send',
+    'n2: kv.go:2 (get) waits in a lock',
+    'n2: kv.go:1 (idle) waits in chan send',
+  ]);
 });

@@ -5,6 +5,7 @@ import {
   listProgramFrames,
   parseGoStacks,
 } from '../../core/simulation/stacks.ts';
+import type { LockHolder } from '../../core/verdict/finding.ts';
 
 const ofRuntime = /^(?:runtime[./]|sync\.|internal\/|log\.|panic$)/;
 /** The file of a dependency has the version of its module in its path. */
@@ -74,20 +75,63 @@ function nameFunction({ name }: StackFrame): string {
   return name.replace(/(?<=\w)\(.*$|::h[\da-f]{16}$|(?:\.cold|\.[a-z_]+\.\d+)+$/, '');
 }
 
+const maxPlaces = 3;
+
+export interface Deadlock {
+  /** The rest of a sentence about its node. */
+  readonly text: string;
+  readonly lockHolder?: LockHolder;
+}
+
 /**
- * Describes the places at which the same threads wait for a lock in two dumps of a process. The
- * place with the fewest comes first, because the others usually queue behind it.
+ * Finds the threads that wait for a lock at the same place in two dumps of a process. It names the holder
+ * of the lock first, and then the place with the fewest threads, because the others usually queue behind it.
  */
-export function listLockWaits(
+export function findDeadlock(
   earlier: readonly ThreadStack[],
   later: readonly ThreadStack[],
-): string[] {
+): Deadlock | undefined {
   const identify = (stack: ThreadStack): string => `${stack.id} ${stack.state} ${locate(stack)}`;
   const before = new Set(earlier.map(identify));
   const stuck = later.filter((each) => each.waitsForLock && before.has(identify(each)));
-  return [...Map.groupBy(stuck, locate)]
+  if (stuck.length === 0) return undefined;
+  const places = [...Map.groupBy(stuck, locate)]
     .sort(([, one], [, other]) => one.length - other.length)
-    .map(([place]) => place);
+    .slice(0, maxPlaces)
+    .map(([place]) => place)
+    .join(', and in ');
+  const holder = findHolder(stuck, later);
+  if (holder === undefined) return { text: `hangs at a lock in ${places}` };
+  const { stack, takenAt } = holder;
+  const taken = takenAt === undefined ? '' : ` took it at ${takenAt} and`;
+  const state = stack === undefined ? 'has ended' : `waits in ${stack.state} in ${locate(stack)}`;
+  return {
+    text: `hangs at a lock whose holder${taken} ${state}; that blocks threads in ${places}`,
+    lockHolder: { takenAt, state: stack?.state, stack: stack ? listProgramFrames(stack) : [] },
+  };
+}
+
+interface Holder {
+  /** Undefined if the thread has ended. */
+  readonly stack: ThreadStack | undefined;
+  readonly takenAt: string | undefined;
+}
+
+/** Follows the waits to a thread that holds a lock and waits for none, or else to one of a cycle. */
+function findHolder(
+  waiters: readonly ThreadStack[],
+  all: readonly ThreadStack[],
+): Holder | undefined {
+  const visited = new Set<ThreadStack>();
+  let holder: Holder | undefined;
+  let waiter = waiters.find(({ lockHolder }) => lockHolder !== undefined);
+  while (waiter?.lockHolder !== undefined && !visited.has(waiter)) {
+    const { id, takenAt } = waiter.lockHolder;
+    visited.add(waiter);
+    waiter = all.find((each) => each.id === id);
+    holder = { stack: waiter, takenAt };
+  }
+  return holder;
 }
 
 function locate(stack: ThreadStack): string {
@@ -99,13 +143,22 @@ const maxGroups = 10;
 
 /**
  * Says where the nodes are blocked, with a line for each stack. Healthy nodes idle at the same places,
- * so the nodes that wait for locks are preferred, and then the stacks that few nodes have. A thread
- * that waits for something else may hold the lock, and precedes those that queue behind it.
+ * so the nodes that wait for locks are preferred, and then the stacks that few nodes have. The holder of a
+ * lock comes first. If it is unknown, it may be any thread that waits for something else, so those precede
+ * the ones that queue behind it.
  */
 export function summarizeStacks(dumps: ReadonlyMap<string, readonly ThreadStack[]>): string[] {
+  const holders = new Map(
+    [...dumps].map(([node, stacks]) => [node, findHolder(stacks, stacks)?.stack]),
+  );
+  const ofHolders = [...holders].flatMap(([node, stack]) =>
+    groupStacks(stack ? [stack] : []).map(
+      ({ description }) => `${node}, holding the lock: ${description}`,
+    ),
+  );
   const all = [...dumps].flatMap(([node, stacks]) => {
     const isStuck = stacks.some(({ waitsForLock }) => waitsForLock);
-    return groupStacks(stacks)
+    return groupStacks(stacks.filter((each) => each !== holders.get(node)))
       .filter(({ stack }) => stack.frames.some(({ origin }) => origin !== 'runtime'))
       .map((group) => ({ ...group, node, isStuck }));
   });
@@ -120,8 +173,11 @@ export function summarizeStacks(dumps: ReadonlyMap<string, readonly ThreadStack[
   const queued = atLocks
     .sort(([, [one]], [, [other]]) => (one?.count ?? 0) - (other?.count ?? 0))
     .slice(0, maxGroups / 2);
-  return [...others.slice(0, maxGroups - queued.length), ...queued].map(([description, same]) => {
+  const rest = others.slice(0, Math.max(0, maxGroups - queued.length - ofHolders.length));
+  const ordered = ofHolders.length > 0 ? [...queued, ...rest] : [...rest, ...queued];
+  const lines = ordered.map(([description, same]) => {
     const nodes = same.map(({ node, count }) => (count > 1 ? `${node} ×${count}` : node));
     return `${nodes.join(', ')}: ${description}`;
   });
+  return [...ofHolders, ...lines];
 }

@@ -2,15 +2,17 @@
 // lock, and which gaps of the simulator they have met. A restart destroys all of it.
 import type { Node } from '../../../core/cluster/cluster.ts';
 import type { ThreadStack } from '../../../core/simulation/stacks.ts';
-import { listLockWaits, summarizeStacks } from '../../logs/stacks.ts';
+import { signatures } from '../../../core/verdict/signatures.ts';
+import type { ObservedOutage } from '../../findings/observation.ts';
+import { type Deadlock, findDeadlock, summarizeStacks } from '../../logs/stacks.ts';
 import type { RunContext } from '../../run-context.ts';
 import { type Gap, listIncarnationSpans } from '../../verdict/incarnation-spans.ts';
 
 export interface OutageEvidence {
   /** Where the nodes are blocked, with a line for each stack. */
   readonly stacks: readonly string[];
-  /** Describes the first node that hangs at a lock. */
-  readonly deadlock: string | undefined;
+  /** The first node that hangs at a lock. */
+  readonly deadlock: (Deadlock & { readonly node: string }) | undefined;
   readonly gaps: readonly Gap[];
 }
 
@@ -20,7 +22,6 @@ export interface OutageEvidence {
  * this time.
  */
 const dumpIntervalMs = 60_000;
-const maxPlaces = 3;
 
 type Dumps = ReadonlyMap<string, readonly ThreadStack[]>;
 
@@ -36,8 +37,17 @@ export async function collectEvidence(
   { isLasting, nodes = context.cluster.nodes }: EvidenceOptions,
 ): Promise<OutageEvidence> {
   const dumps = await dumpStacks(nodes);
-  const deadlock = isLasting ? await findDeadlock(context, nodes, dumps) : undefined;
+  const deadlock = isLasting ? await waitForDeadlock(context, nodes, dumps) : undefined;
   return { stacks: summarizeStacks(dumps), deadlock, gaps: await listCurrentGaps(context) };
+}
+
+/** Returns what a deadlock changes in the description of an outage. */
+export function describeDeadlock(
+  { node, text, lockHolder }: NonNullable<OutageEvidence['deadlock']>,
+  outageSummary: string,
+): Omit<ObservedOutage, 'seen'> {
+  const summary = `${node} ${text}; ${outageSummary}`;
+  return { node, cause: signatures.deadlock, summary, ...(lockHolder && { lockHolder }) };
 }
 
 /** Lists the gaps that the latest process of each node has met. */
@@ -52,18 +62,17 @@ async function dumpStacks(nodes: readonly Node[]): Promise<Dumps> {
   return new Map(await Promise.all(dumps));
 }
 
-async function findDeadlock(
+async function waitForDeadlock(
   context: RunContext,
   nodes: readonly Node[],
   earlier: Dumps,
-): Promise<string | undefined> {
+): Promise<OutageEvidence['deadlock']> {
   if (![...earlier.values()].flat().some(({ waitsForLock }) => waitsForLock)) return undefined;
   context.observer.restFor(dumpIntervalMs);
   await context.test.clock.sleep(dumpIntervalMs);
   for (const [id, later] of await dumpStacks(nodes)) {
-    const places = listLockWaits(earlier.get(id) ?? [], later);
-    if (places.length > 0)
-      return `${id} hangs at a lock in ${places.slice(0, maxPlaces).join(', and in ')}`;
+    const deadlock = findDeadlock(earlier.get(id) ?? [], later);
+    if (deadlock !== undefined) return { ...deadlock, node: id };
   }
   return undefined;
 }

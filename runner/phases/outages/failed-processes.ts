@@ -11,7 +11,7 @@ import { mustSurviveDisk } from '../../findings/judge.ts';
 import type { ObservedOutage, OutageAfterDiskError } from '../../findings/observation.ts';
 import type { LongWait, RunContext } from '../../run-context.ts';
 import { mayLoseNodes } from '../readiness.ts';
-import { collectEvidence } from './evidence.ts';
+import { collectEvidence, describeDeadlock } from './evidence.ts';
 import { isStoppedForCheck, whileStopped } from './late-faults.ts';
 import { examineResponses } from './refusals.ts';
 
@@ -71,8 +71,9 @@ async function describeOutage(
     node: id,
     atNs: context.recorder.nowNs(),
     seen: { ...seen, isDeadlock: deadlock !== undefined, gaps },
-    cause: deadlock === undefined ? signatures.stuckAfterDiskError : signatures.deadlock,
-    summary: deadlock === undefined ? summary : `${deadlock}; ${summary}`,
+    ...(deadlock === undefined
+      ? { cause: signatures.stuckAfterDiskError, summary }
+      : describeDeadlock(deadlock, summary)),
     ...(stacks.length > 0 && { log: stacks }),
   };
 }

@@ -11,7 +11,7 @@ import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { signatures } from '../../../core/verdict/signatures.ts';
 import { mayLoseNodes } from '../readiness.ts';
 import { classifyReason } from '../../../diagnosis/failure-kind.ts';
-import { type OutageEvidence, collectEvidence } from './evidence.ts';
+import { type OutageEvidence, collectEvidence, describeDeadlock } from './evidence.ts';
 
 /** How a healed cluster failed to serve. */
 export interface OutageReport {
@@ -83,9 +83,9 @@ async function examineOutage(
   };
   return {
     seen,
-    cause: deadlock === undefined ? cause : signatures.deadlock,
-    summary:
-      deadlock === undefined ? summary + describeSlowLinks(context) : `${deadlock}; ${summary}`,
+    ...(deadlock === undefined
+      ? { cause, summary: summary + describeSlowLinks(context) }
+      : describeDeadlock(deadlock, summary)),
     ...(stacks.length > 0 && { log: stacks }),
   };
 }

@@ -7,6 +7,7 @@ import { installFiles, virtualPaths } from '../linux/files/initial-files.ts';
 import type { Guest } from '../linux/guest.ts';
 import { GoProcess, type Runtime } from './process.ts';
 import type { CoverageDump } from './coverage.ts';
+import { addLockHolders } from './lock-holders.ts';
 import type { LockSites } from './lock-sites.ts';
 import { type GoSources, prepareDelve } from './delve.ts';
 
@@ -71,13 +72,15 @@ function createRuntime({ sources, lockSites, onLockOrder, onCoverage }: GoGuestO
         (ownRequests[args[0]] === 'coverMetadata' ? metadata : counters).push(Buffer.from(data));
       onCoverage?.({ metadata: Buffer.concat(metadata), counters: Buffer.concat(counters) });
     },
-    parseStacks: (output) =>
-      parseGoStacks(output.split('\n'), (name, location) => {
+    parseStacks(output) {
+      const stacks = parseGoStacks(output.split('\n'), (name, location) => {
         if (name.startsWith('main.')) return 'own';
         if (sources !== undefined && isInStandardLibrary(sources.root, location)) return 'runtime';
         // With `-trimpath`, only the files of dependencies have a version in their path.
         return location.includes('@') ? 'library' : 'own';
-      }),
+      });
+      return addLockHolders(stacks, output);
+    },
     prepareDebugger(pid, directory) {
       if (sources === undefined) throw new Error('expected the program of a node');
       return prepareDelve(sources, pid, directory);

@@ -15,7 +15,7 @@ import { processor } from '../processors.ts';
 import { maxCalls } from '../protocol.ts';
 
 /** The offsets in a `Thread` of guest/guest.h. */
-const threadFields = { state: 0, id: 4, frame: 8, call: 16 } as const;
+const threadFields = { state: 0, id: 4, frame: 8, call: 16, futex: 24 } as const;
 /** `CALL_SPIN` in guest/guest.h. */
 const spinCall = maxCalls + 3;
 const { frameOffsets } = processor;
@@ -26,6 +26,8 @@ export interface GuestThread {
   readonly id: number;
   /** Its latest system call. */
   readonly call: string;
+  /** The address of the futex at which it waits, or 0. */
+  readonly futex: number;
   /** The command after which GDB shows its stack. */
   readonly selection: string;
 }
@@ -47,6 +49,7 @@ export function listThreads({ memory, symbols }: Image): GuestThread[] {
     threads.push({
       id: bytes.readInt32LE(threadFields.id),
       call: describeCall(call),
+      futex: readLong(bytes, threadFields.futex),
       selection: `with language c -- set var {long} ${symbols.shownThread} = ${address}`,
     });
   }

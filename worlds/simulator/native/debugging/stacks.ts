@@ -33,7 +33,6 @@ const signalFrame = /^#\d+ +<signal handler called>$/m;
 export function readStacks(guest: Process, project: string): ThreadStack[] {
   const image = getImage(guest);
   const threads = listThreads(image);
-  const isInterpreted = languageRuntimes.test(fromName(guest.executable.program.file.getPath()));
   const traces = runBacktraces(
     image,
     threads.map(({ selection }) => [selection]),
@@ -43,18 +42,49 @@ export function readStacks(guest: Process, project: string): ThreadStack[] {
     location: fromName(guest.executable.program.file.getPath()),
     origin: 'library',
   };
-  return threads.map(({ id, call }, index) => {
+  return threads.map(({ id, call, futex }, index) => {
     const frames = parseFrames(traces[index] ?? '', image, project);
     const waitsForLock = call === 'futex' && frames.some(({ name }) => lockNames.test(name));
     return {
       id: String(id),
       state: waitsForLock ? 'a lock' : call,
       waitsForLock,
+      lockHolder: waitsForLock ? findMutexOwner(image, futex, frames) : undefined,
       frames: (frames.length > 0 ? frames : [unknown]).filter(
-        (frame) => isNamed(frame) && (!isInterpreted || frame.origin === 'own'),
+        (frame) => isNamed(frame) && (!isInterpreted(guest) || frame.origin === 'own'),
       ),
     };
   });
+}
+
+/** Returns the stack of the system call that the kernel is answering. It is empty without GDB. */
+export function readCallStack(guest: Process, project: string): StackFrame[] {
+  const image = getImage(guest);
+  const caller = guest.memory.call?.thread;
+  const thread = listThreads(image).find(({ id }) => id === caller);
+  if (thread === undefined) return [];
+  const [trace = ''] = runBacktraces(image, [[thread.selection]]);
+  return parseFrames(trace, image, project).filter(
+    (frame) => isNamed(frame) && (!isInterpreted(guest) || frame.origin === 'own'),
+  );
+}
+
+function isInterpreted({ executable }: Process): boolean {
+  return languageRuntimes.test(fromName(executable.program.file.getPath()));
+}
+
+/** A mutex of glibc has the ID of its owner at this offset from its futex. Other locks do not say. */
+const ownerOffset = 8;
+
+function findMutexOwner(
+  { memory }: Image,
+  futex: number,
+  frames: readonly StackFrame[],
+): ThreadStack['lockHolder'] {
+  if (futex === 0 || !frames.some(({ name }) => /pthread_mutex_\w*lock/.test(name)))
+    return undefined;
+  const owner = memory.load(futex + ownerOffset, 4).readInt32LE();
+  return owner > 0 ? { id: String(owner) } : undefined;
 }
 
 export interface CrashOptions {

@@ -85,7 +85,7 @@ enum { CALL_PREEMPT = MAX_CALLS, CALL_STALL, CALL_HOLD };
 // Stands for the latest call of a thread that spins.
 enum { CALL_SPIN = CALL_HOLD + 1 };
 
-// Debuggers read the first four fields: see ../debugging/gdb.ts and each entry.S.
+// Debuggers read the first five fields: see ../debugging/gdb.ts and each entry.S.
 typedef struct {
   // The threads of a parent are frozen while its child of vfork uses the memory.
   enum { THREAD_FREE, THREAD_LIVE, THREAD_FROZEN } state;
@@ -93,6 +93,7 @@ typedef struct {
   // The program's registers.
   Frame *frame;
   long latest_call;
+  int *futex;
   // It can run from this time on.
   long wake_ns;
   // How often it has yielded since it last blocked.
@@ -104,7 +105,6 @@ typedef struct {
   // BLOCKED until the host has completed its call.
   long result;
 
-  int *futex;
   unsigned futex_bits;
   long futex_ticket;
   int *id_to_clear;

@@ -73,6 +73,7 @@ func simIdle(untilNs int64) {
 	host.Sleep((host.NowNs-simTurnStartNs)/1e3+1, timeoutUs)
 	for host.Events.Signal == host.DumpStacks {
 		tracebackothers(getg())
+		simPrintLocks()
 		host.Sleep(0, 0)
 	}
 	simTurnStartNs = host.NowNs

@@ -10,8 +10,10 @@ import (
 
 // A simHeldLock is a lock that a goroutine holds, or waits for.
 type simHeldLock struct {
-	address   uintptr
-	goroutine uint64
+	address, pc uintptr
+	goroutine   uint64
+	// Whether the call is one at which goroutines may stall. Only those take part in orders.
+	isOwn bool
 }
 
 // A simLockOrder says that the call at pc took the inner lock while its goroutine held the outer one.
@@ -22,27 +24,38 @@ type simLockOrder struct {
 }
 
 var (
-	simHeldLocks  [64]simHeldLock
+	simHeldLocks  [256]simHeldLock
 	simHeldCount  int
 	simLockOrders [4093]simLockOrder
 )
 
-// simTrackLock reports whether the goroutine holds another lock.
-func simTrackLock(site *simSite, address uintptr) (isNested bool) {
+// simTrackOrder reports whether the goroutine holds another lock.
+func simTrackOrder(site *simSite, address uintptr) (isNested bool) {
 	goroutine := getg().goid
 	for _, held := range simHeldLocks[:simHeldCount] {
-		if held.goroutine == goroutine && held.address != address {
+		if held.isOwn && held.goroutine == goroutine && held.address != address {
 			isNested = true
 			simRecordOrder(site, held.address, address)
 		}
 	}
-	// A lock that is never released would stay here forever.
-	if simHeldCount == len(simHeldLocks) {
-		simHeldCount = 0
-	}
-	simHeldLocks[simHeldCount] = simHeldLock{address, goroutine}
-	simHeldCount++
 	return isNested
+}
+
+func simTrackLock(pc, address uintptr, isOwn bool) {
+	// Goroutines queue without end behind a lock that is never released. Its holder is among the oldest.
+	if simHeldCount == len(simHeldLocks) {
+		simHeldCount /= 2
+	}
+	simHeldLocks[simHeldCount] = simHeldLock{address, pc, getg().goid, isOwn}
+	simHeldCount++
+}
+
+// simPrintLocks prints what ../../lock-holders.ts reads.
+func simPrintLocks() {
+	for _, held := range simHeldLocks[:simHeldCount] {
+		file, line := funcline(findfunc(held.pc), held.pc-1)
+		print("\nlock ", hex(held.address), " of goroutine ", held.goroutine, " at ", file, ":", line, "\n")
+	}
 }
 
 // simBeforeUnlock forgets the lock. Go lets any goroutine release it, as when one begins a transaction

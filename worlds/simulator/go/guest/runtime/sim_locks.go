@@ -38,16 +38,17 @@ var (
 func simBeforeLock(pc, address uintptr) {
 	simCountPoll()
 	simReportPoint(pc, host.AtLock)
-	if !randomizeScheduler {
-		return
+	var site *simSite
+	if randomizeScheduler {
+		site = simFindOwnSite(pc)
 	}
-	site := simFindOwnSite(pc)
+	simTrackLock(pc, address, site != nil)
 	if site == nil {
 		return
 	}
 	site.visits++
 	maxStallUs := site.maxStallUs
-	if simTrackLock(site, address) && site.isInverted {
+	if simTrackOrder(site, address) && site.isInverted {
 		maxStallUs = simMaxInvertedStallUs
 	} else if randn(site.visits) >= simEagerVisits {
 		maxStallUs = 0
