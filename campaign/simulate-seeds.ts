@@ -5,6 +5,7 @@ import type { CampaignProgressFile, WorkerStats } from '../results/campaign-prog
 import { openJournal } from '../results/journal.ts';
 import { startProgressFile } from '../results/progress-file.ts';
 import type { ProgressOptions } from '../api/progress-options.ts';
+import { examineBugs } from './bugs/examine-bugs.ts';
 import { listRegressionTests } from './bugs/regressions.ts';
 import { saveRates } from './bugs/save-rates.ts';
 import { testFixedBugs } from './bugs/test-fixed-bugs.ts';
@@ -26,7 +27,7 @@ import { ConfirmationQueue } from './confirmation.ts';
 import { describeSeedCost } from './seed-cost.ts';
 import type { Confirmation } from './thread.ts';
 import { addCodeCoverage } from './code-coverage.ts';
-import { abandonAfterTermination } from '../core/concurrent/termination.ts';
+import { Termination, abandonAfterTermination } from '../core/concurrent/termination.ts';
 import { maskSecrets } from '../core/secrets/mask.ts';
 import { oneLine } from '../reports/markup/one-line.ts';
 import { type CampaignTask, watchTasks } from './tasks.ts';
@@ -48,7 +49,12 @@ export type CampaignStep =
       readonly system: string;
       readonly seed: number;
     }
-  | { readonly phase: 'saving'; readonly pending: number };
+  | {
+      readonly phase: 'saving';
+      readonly pending: number;
+      /** Present while the seeds of new bugs run with fewer faults: the bugs that are finished, and the runs so far. */
+      readonly examined?: Readonly<Record<'done' | 'total' | 'runs', number>>;
+    };
 
 export interface CampaignListener extends ProgressOptions<CampaignStep> {
   /** @internal Called whenever a worker of this machine begins or ends a task. */
@@ -97,6 +103,7 @@ export async function simulateSeeds(
     progress,
   });
   const sessionMs = performance.now() - startMs;
+  const unsaved = await examineNewBugs(request, pool, progress);
   const summary = summarizeCampaign({
     plan,
     path,
@@ -110,9 +117,35 @@ export async function simulateSeeds(
     totals: countRunsPerCombination(request),
     elapsedMs: sessionMs + (before === 0 ? 0 : earlier.wallMs / limits.workers),
     ...ending,
-    problems: [...request.notes, ...saver.problems, ...(await saveRates(bugs))],
+    problems: [...request.notes, ...saver.problems, ...unsaved, ...(await saveRates(bugs))],
   });
   return await addCodeCoverage(summary, tally);
+}
+
+/** The experiments may make a campaign with a time limit longer by this share of it. */
+const examinationShare = 0.2;
+
+/** Resolves with what could not be saved. */
+async function examineNewBugs(
+  { limits, planners, earlier: { bugs } }: CampaignRequest,
+  { experiments: pool }: RunPool,
+  { signal, onProgress }: CampaignListener,
+): Promise<readonly string[]> {
+  if (pool === undefined) return [];
+  const timeMs = limits.timeMs === null ? null : examinationShare * limits.timeMs;
+  using stop = createCampaignStop({ ...limits, timeMs }, signal);
+  const problems = await abandonAfterTermination(signal, waitForGrace, () =>
+    examineBugs({
+      bugs,
+      planners,
+      pool,
+      workers: limits.workers,
+      signal: stop.signal,
+      onRun: (examined) =>
+        onProgress?.({ phase: 'saving', pending: examined.total - examined.done, examined }),
+    }),
+  );
+  return problems instanceof Termination ? [] : problems;
 }
 
 /** Connects to the remote workers, if the campaign uses a queue. */
@@ -139,6 +172,10 @@ interface Executors extends Pick<QueuedRuns, 'workers'> {
 
 /** After SIGTERM, the runs in progress get this long. The summary needs the rest of the deadline. */
 const terminationGraceMs = 2000;
+
+function waitForGrace(finished: AbortSignal): Promise<void> {
+  return sleep(terminationGraceMs, undefined, { signal: finished });
+}
 
 /** Executes the remaining runs, and waits until failures are saved. */
 async function runRemaining(
@@ -206,8 +243,6 @@ async function runRemaining(
         });
       },
     });
-  const waitForGrace = (finished: AbortSignal): Promise<void> =>
-    sleep(terminationGraceMs, undefined, { signal: finished });
   await abandonAfterTermination(signal, waitForGrace, async () => {
     await testFixedBugs(request, { pool: localPool, stop: campaignStop }, progress);
     await simulateAll();

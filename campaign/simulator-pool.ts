@@ -9,7 +9,15 @@ import { forEachConcurrent } from '../core/concurrent/for-each-concurrent.ts';
 import { entryUrl } from '../core/entry-point.ts';
 import type { Plan } from '../core/run/run.ts';
 import { type Digest, createHarnessErrorDigest, createTimeoutDigest } from './digest.ts';
-import type { Confirmation, SaveOptions, SaveResult, Task, TaskResponse } from './thread.ts';
+import type { ShortenedRun } from '../diagnosis/experiment/shortened-runs.ts';
+import type {
+  Annotation,
+  Confirmation,
+  SaveOptions,
+  SaveResult,
+  Task,
+  TaskResponse,
+} from './thread.ts';
 
 /** Saving repeats a run that may have come close to its limit, and also writes its reports. */
 const saveFactor = 3;
@@ -44,6 +52,16 @@ export interface RunPool extends AsyncDisposable {
   save(plan: Plan, options: SaveOptions): Promise<SaveResult>;
   /** Repeats the failure of a simulated program and, with `save`, saves that run. */
   confirm?(plan: Plan, digest: Digest, save: SaveOptions | undefined): Promise<Confirmation>;
+  /** Present if the runs are simulated. */
+  readonly experiments?: ExperimentPool | undefined;
+}
+
+/** The steps of an experiment on a failing seed. */
+export interface ExperimentPool {
+  /** Runs a seed with at most this many acts of faults. Resolves with undefined if that run is given up, or has no verdict. */
+  shorten(plan: Plan, maxActs: number): Promise<ShortenedRun | undefined>;
+  /** Adds the result to the saved run, and resolves with what could not be written. */
+  annotate(plan: Plan, annotation: Annotation): Promise<readonly string[]>;
 }
 
 /** The result of a save that failed. */
@@ -61,10 +79,10 @@ export function createSimulatorPool(workers: number, interrupted?: AbortSignal):
     workers,
   );
   const ask = (task: Task): Promise<ThreadReply<TaskResponse>> => {
-    const isOptional =
-      task.kind === 'simulate' || (task.kind === 'save' && task.isOptional === true);
+    const isSingleRun = task.kind === 'simulate' || task.kind === 'shorten';
+    const isOptional = isSingleRun || (task.kind === 'save' && task.isOptional === true);
     return threads.ask(task, {
-      budgetMs: getRunBudgetMs(task.plan) * (task.kind === 'simulate' ? 1 : saveFactor),
+      budgetMs: getRunBudgetMs(task.plan) * (isSingleRun ? 1 : saveFactor),
       interrupted: isOptional ? interrupted : undefined,
     });
   };
@@ -84,6 +102,17 @@ export function createSimulatorPool(workers: number, interrupted?: AbortSignal):
       if (answer.kind === 'saved') return answer;
       if (answer.kind === 'abandoned') return { path: null, failure: null, problems: [] };
       return createUnsaved(`a run could not be saved: ${describeTaskFailure(answer)}`);
+    },
+    experiments: {
+      async shorten(plan, maxActs) {
+        const { answer } = await ask({ kind: 'shorten', plan, maxActs });
+        return answer.kind === 'shortened' ? answer.run : undefined;
+      },
+      async annotate(plan, annotation) {
+        const { answer } = await ask({ kind: 'annotate', plan, ...annotation });
+        if (answer.kind === 'annotated') return answer.problems;
+        return [`its cause could not be saved: ${describeTaskFailure(answer)}`];
+      },
     },
     [Symbol.asyncDispose]: () => threads[Symbol.asyncDispose](),
   };

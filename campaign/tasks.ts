@@ -5,7 +5,7 @@ import type { RunPool, SimulateAllOptions, SimulationJob } from './simulator-poo
 
 /** Something that a campaign is doing with a seed. */
 export interface CampaignTask extends Pick<Plan, 'workload' | 'system' | 'seed'> {
-  readonly action: 'running' | 'repeating' | 'saving';
+  readonly action: 'running' | 'repeating' | 'saving' | 'examining';
 }
 
 /** Returns a pool that reports its unfinished tasks whenever they change, the oldest first. */
@@ -23,6 +23,7 @@ export function watchTasks(
     };
   };
   const confirm = pool.confirm?.bind(pool);
+  const { experiments } = pool;
   return {
     async simulateAll<Job extends SimulationJob>(
       jobs: Iterable<Job>,
@@ -53,6 +54,12 @@ export function watchTasks(
       confirm: (plan, digest, save) =>
         confirm(plan, digest, save).finally(begin('repeating', plan)),
     }),
+    experiments: experiments && {
+      shorten: (plan, maxActs) =>
+        experiments.shorten(plan, maxActs).finally(begin('examining', plan)),
+      annotate: (plan, annotation) =>
+        experiments.annotate(plan, annotation).finally(begin('saving', plan)),
+    },
     [Symbol.asyncDispose]: () => pool[Symbol.asyncDispose](),
   };
 }

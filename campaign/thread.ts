@@ -7,6 +7,10 @@ import { loadParts } from '../api/registry/parts.ts';
 import { type Digest, createDigest } from './digest.ts';
 import type { FirstRun } from '../api/run/second-run.ts';
 import { repeatFailure, retractFailure, simulateToDigest } from './simulate-to-digest.ts';
+import type { BugExperiment } from '../api/experiment/save-experiment.ts';
+import { simulateShortened } from '../api/experiment/shortened-run.ts';
+import { maskPlan } from '../api/plan/masked-settings.ts';
+import type { ShortenedRun } from '../diagnosis/experiment/shortened-runs.ts';
 import { type Builds, adoptBuilds } from '../worlds/simulator/go/build.ts';
 
 /** A task for a worker thread, which handles one at a time. */
@@ -20,7 +24,17 @@ export type Task =
       readonly plan: Plan;
       readonly digest: Digest;
       readonly save: SaveOptions | undefined;
-    };
+    }
+  /** Runs a seed whose faults stop acting early. */
+  | { readonly kind: 'shorten'; readonly plan: Plan; readonly maxActs: number }
+  | ({ readonly kind: 'annotate'; readonly plan: Plan } & Annotation);
+
+/** An experiment to add to the run that is saved at `path`. */
+export interface Annotation extends BugExperiment {
+  readonly path: string;
+  /** Whether the seed may run again for the stacks of its cause. */
+  readonly readsStacks: boolean;
+}
 
 export interface SaveOptions {
   readonly store: string;
@@ -51,6 +65,8 @@ export type TaskResponse =
   | { readonly kind: 'simulated'; readonly digest: Digest }
   | ({ readonly kind: 'saved'; readonly hasDiffered?: boolean } & SaveResult)
   | ({ readonly kind: 'confirmed' } & Confirmation)
+  | { readonly kind: 'shortened'; readonly run: ShortenedRun | undefined }
+  | { readonly kind: 'annotated'; readonly problems: readonly string[] }
   | { readonly kind: 'unsaved'; readonly message: string };
 
 parentPort?.on('message', (task: Task & { readonly builds: Builds }) => {
@@ -61,7 +77,27 @@ parentPort?.on('message', (task: Task & { readonly builds: Builds }) => {
 async function handleTask(task: Task): Promise<TaskResponse> {
   if (task.kind === 'save') return saveRun(task.plan, task);
   if (task.kind === 'confirm') return { kind: 'confirmed', ...(await confirmFailure(task)) };
+  if (task.kind === 'annotate') return annotateRun(task.plan, task);
+  if (task.kind === 'shorten') {
+    const shortened = await simulateShortened(task.plan, task.maxActs).catch(() => undefined);
+    return { kind: 'shortened', run: shortened?.run };
+  }
   return { kind: 'simulated', digest: await simulateToDigest(task.plan) };
+}
+
+async function annotateRun(plan: Plan, annotation: Annotation): Promise<TaskResponse> {
+  const { openRun } = await import('../api/run/open-run.ts');
+  const { saveExperiment } = await import('../api/experiment/save-experiment.ts');
+  try {
+    const parts = await loadParts(plan);
+    const opened = await openRun('', annotation.path);
+    // The campaign's plan is trusted, and the saved one only names its system.
+    const saved = { ...opened, test: { ...opened.test, plan: maskPlan(plan, parts.system) } };
+    const seed = annotation.readsStacks ? { plan, parts } : undefined;
+    return { kind: 'annotated', problems: await saveExperiment(saved, annotation, seed) };
+  } catch (error) {
+    return { kind: 'unsaved', message: messageOf(error) };
+  }
 }
 
 async function confirmFailure({

@@ -12,13 +12,14 @@ import {
   readJson,
   tryWriteArtifacts,
 } from '../results/run-directory.ts';
+import { addCausesOfBugs } from './bugs/examine-bugs.ts';
 
 /**
  * Writes the summary files to the campaign's directory, and adds a problem for each file that could
  * not be written.
  */
 export async function writeSummary(given: CampaignSummary): Promise<CampaignSummary> {
-  const summary = maskData(given);
+  const summary = maskData(await addCausesOfBugs(given));
   const verdictErrors = await tryWriteArtifacts(summary, [jsonArtifact('summary.json', summary)]);
   const reportErrors = await tryWriteArtifacts(summary, [
     { path: 'summary.md', content: renderCampaignMarkdown(summary) },

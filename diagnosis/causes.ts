@@ -3,6 +3,7 @@ import {
   unwrittenViolations,
 } from '../checkers/linearizability/explain/contradiction.ts';
 import { type Cause, type CauseViolation, describeCause } from '../core/verdict/cause.ts';
+import { findCauseCall } from './links/calls.ts';
 import { Recording } from './links/recording.ts';
 import { type LinkedViolation, listLinkedViolations } from './links/violations.ts';
 import { type Records, type Scene, createScene } from './scene.ts';
@@ -17,10 +18,15 @@ export function findCauses(records: Records): Cause[] | undefined {
   try {
     const scene = createScene(records);
     if (scene === null) return undefined;
-    const causes = listLinkedViolations(scene, new Recording(scene)).map((each): Cause => ({
-      violation: describeViolation(each),
-      link: each.link,
-    }));
+    const recording = new Recording(scene);
+    const causes = listLinkedViolations(scene, recording).map((each): Cause => {
+      const call = findCauseCall(each, recording);
+      return {
+        violation: describeViolation(each),
+        link: each.link,
+        ...(call && { calls: [call] }),
+      };
+    });
     const alike = Map.groupBy(
       causes,
       (cause) => `${cause.violation.signature}\n${describeCause(cause)}`,

@@ -13,6 +13,7 @@ import {
   checkerSection,
   faultSection,
   metricsSection,
+  overviewSection,
   planSection,
   thresholdSection,
   verdictSection,
@@ -37,6 +38,7 @@ async function reportPage(run: Run): Promise<string> {
   const sections: PageSection[] = [
     ['verdict', 'Verdict', verdictSection(run)],
     ['explanation', 'What happened', renderExplanationSection(run, formatShrinkCommand(run))],
+    ['overview', 'The run', overviewSection(run)],
     ['messages', 'Timeline', messages && messageSection(messages, formatDebugCommand(run))],
     ['thresholds', 'Thresholds', thresholdSection(run)],
     ['charts-section', 'Charts', chartSection(run)],

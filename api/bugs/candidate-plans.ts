@@ -1,7 +1,12 @@
 // The plans that may show a bug more often than the campaign that found it.
 import type { Plan } from '../../core/run/run.ts';
 import type { System } from '../../core/system/system.ts';
-import { type Cause, isLinked, listLinkedFaults } from '../../core/verdict/cause.ts';
+import {
+  type Cause,
+  type LinkedFault,
+  isLinked,
+  listLinkedFaults,
+} from '../../core/verdict/cause.ts';
 import { formatDuration } from '../durations.ts';
 import { formatSchedule } from '../plan/format-schedule.ts';
 import { planDate } from '../plan/program.ts';
@@ -73,7 +78,7 @@ function findUnconditionalFault(fault: string, system: System): string | undefin
  * its schedule, and after a fix the later ones may no longer fit into its time.
  */
 function listAimedFlags(flags: PlanFlags, { plan, cause }: Example, system: System): PlanFlags[] {
-  const linked = cause === undefined ? [] : listLinkedFaults(cause.link);
+  const linked = listNeededFaults(cause);
   const faults = plan.faults.filter(({ kind }, at) =>
     linked.some(({ faultId, name }) => faultId === at && name === kind),
   );
@@ -98,11 +103,23 @@ function withSchedule(flags: PlanFlags, plan: Plan, system: System): PlanFlags {
   return { ...omitFlags(flags, ['nemesis-interval']), nemesis };
 }
 
+/** An experiment has shown which fault the failure needs. Without one, the link says which it may need. */
+function listNeededFaults(cause: Cause | undefined): LinkedFault[] {
+  if (cause === undefined) return [];
+  const { experiment, link } = cause;
+  if (experiment?.outcome === 'no-fault') return [];
+  const linked = listLinkedFaults(link);
+  if (experiment?.outcome !== 'last-needed' || experiment.act.fault === undefined) return linked;
+  const isProven = link.kind === 'damage' || link.kind === 'failed-call';
+  return [...(isProven ? linked : []), experiment.act.fault];
+}
+
 /** Without a link, the failure may need no fault at all. */
 function listFaultsOfCause({ cause }: Example): (readonly string[])[] {
-  if (cause === undefined || !isLinked(cause.link)) return [[]];
-  const names = listLinkedFaults(cause.link).map(({ name, variant }) =>
+  const names = listNeededFaults(cause).map(({ name, variant }) =>
     variant === undefined ? name : `${name}:${variant}`,
   );
-  return names.length === 0 ? [] : [[...new Set(names)].sort()];
+  if (names.length > 0) return [[...new Set(names)].sort()];
+  const mayNeedNone = cause === undefined || !isLinked(cause.link);
+  return mayNeedNone || cause.experiment?.outcome === 'no-fault' ? [[]] : [];
 }

@@ -122,8 +122,11 @@ function findOwnFailure(results: Results, { pattern, remembered }: Subject): Run
   );
 }
 
-function listDistinctFaults({ saved, bug }: Subject): string[] {
-  return [...new Set(listEarlierFaults(saved.history, bug))].sort();
+/** An experiment has left out the later faults, which the failure does not need. */
+function listDistinctFaults({ saved, bug }: Subject): readonly string[] {
+  return (
+    bug.cause?.experiment?.faults ?? [...new Set(listEarlierFaults(saved.history, bug))].sort()
+  );
 }
 
 async function tryCreatePlanner(

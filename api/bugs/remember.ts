@@ -10,6 +10,7 @@ import {
   covers,
   findRemembered,
   formatPattern,
+  isKnown,
 } from '../../diagnosis/bugs/matching.ts';
 import { type RunBug, isUnexplained, listBugsAndDoubts } from '../../diagnosis/bugs/run-bugs.ts';
 import { formatBugAddress } from '../../reports/replay-command.ts';
@@ -76,10 +77,10 @@ export async function remember(call: RememberOptions = {}): Promise<RememberResu
   const files = await readProjectBugs(scope);
   const bug = addLogLines(selected, saved, [...files, { ...selected, logLine }]);
   const covering = findEarlierFile(files, bug, logLine);
-  const draft = draftPattern(bug, { earlier: covering, logLine, rates });
+  const remembered = files.filter((each) => each !== covering);
+  const draft = draftPattern(bug, { earlier: covering, logLine, rates, remembered });
 
   onNote?.(`dtest remember ${saved.directory.path} · ${bug.title}`);
-  const remembered = files.filter((each) => each !== covering);
   const subject = { saved, plan, parts, bug, pattern: draft, remembered };
   const progress = { signal, onProgress, onNote };
   const { measured, needs, notes } = await measureBug(subject, options, progress);
@@ -136,6 +137,8 @@ interface PatternSources {
   readonly earlier: BugFile | undefined;
   readonly logLine: string | undefined;
   readonly rates: BugRates | undefined;
+  /** The project's other bugs. */
+  readonly remembered: readonly BugFile[];
 }
 
 /** Returns what is known before any further run. An approximate bug needs what all of its failures had. */
@@ -147,7 +150,12 @@ function draftPattern(bug: RunBug, sources: PatternSources): BugPattern {
   if (bug.isApproximate !== true) return pattern;
   // Earlier failures say nothing about a new log line, unless they are known to have it.
   const isCounted = logLine === earlier?.logLine;
+  // The shortest run of an experiment is such a failure too, unless another known bug accounts for it.
+  const shortest = bug.cause?.experiment?.faultClasses;
+  const isOwn =
+    logLine === undefined && !isKnown(sources.remembered, { ...bug, faultClasses: shortest ?? [] });
   const seen = [
+    isOwn ? shortest : undefined,
     covers(pattern, bug) ? bug.faultClasses : undefined,
     ...(isCounted ? [rates?.needs, earlier?.needs] : []),
   ];

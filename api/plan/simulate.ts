@@ -1,5 +1,4 @@
 import type { Thrown } from '../../core/cluster/cluster.ts';
-import type { AdmitAct } from '../../core/faults/fault-act.ts';
 import type { Plan, Results } from '../../core/run/run.ts';
 import { executeTest } from '../../runner/execute.ts';
 import { noSink } from '../../runner/recorder.ts';
@@ -8,6 +7,7 @@ import { evaluateRun } from '../../runner/verdict/evaluate.ts';
 import type { EventSink, RunListener } from '../../runner/test.ts';
 import type { Execution } from '../../runner/execution.ts';
 import type { Trace } from '../../worlds/simulator/trace.ts';
+import type { SimulationOptions } from '../../worlds/simulator/virtual-time.ts';
 import { createSimulatedWorld } from '../../worlds/simulator/world.ts';
 import { addCauses } from './add-causes.ts';
 import { createTest } from './create-test.ts';
@@ -41,7 +41,7 @@ export interface SimulateOptions {
   readonly listener?: RunListener;
   readonly trace?: Trace;
   /** See `SimulationOptions`. */
-  readonly admitAct?: AdmitAct;
+  readonly admitAct?: SimulationOptions['admitAct'];
   readonly isUnoptimized?: boolean;
   /** Receives the nodes' exceptions, also in a run that is then aborted. */
   readonly onThrow?: (thrown: Thrown) => void;

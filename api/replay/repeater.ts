@@ -43,6 +43,8 @@ export function createRepeater(
     ...(series.followed && { followedBug: { ...series.followed.bug.identity } }),
     ...(notCarriedOver.length > 0 && { notCarriedOver }),
   };
+  const cause = saved?.results?.causes?.find(({ experiment }) => experiment !== undefined);
+  const earlier = cause && { cause, checksum: saved?.test.facts.checksum };
   const runs: RunResult[] = [];
   return {
     runs,
@@ -62,7 +64,8 @@ export function createRepeater(
         ...(searchedRuns !== undefined && { searchedRuns }),
         ...(isSample && { unchangedFrom: saved.test.startedAt }),
       };
-      const run = await cleanAndRun({ plan, parts, world, store, keep: false, facts }, progress);
+      const request = { plan, parts, world, store, keep: false, facts };
+      const run = await cleanAndRun({ ...request, ...(isSample && { earlier }) }, progress);
       runs.push(run);
       // The repetition is now `latest`, and a replay of it must know how rare its failure is.
       if (run.valid === 'invalid') await writeRates(run.path, series.rates ?? []);

@@ -45,6 +45,11 @@ import { listUnsupported } from '../plan/unsupported.ts';
 import { assertUnmasked, maskPlan } from '../plan/masked-settings.ts';
 import { readNodeLogs } from '../../histories/check/run-logs.ts';
 import { type Rerun, recordSecondRun } from './second-run.ts';
+import { sameData } from '../../core/collections/same-data.ts';
+import type { Cause } from '../../core/verdict/cause.ts';
+import { addExperiment } from '../../diagnosis/experiment/shortened-runs.ts';
+import { addCallStacks } from '../explain/call-stacks.ts';
+import { saveCause } from './saved-causes.ts';
 import { planProgram } from '../plan/program.ts';
 
 export interface RunRequest extends TestRequest {
@@ -55,6 +60,8 @@ export interface RunRequest extends TestRequest {
   readonly dropsValid?: boolean;
   /** Present if the seed has failed before. Its recorder must be the trace of the world. */
   readonly rerun?: Rerun | undefined;
+  /** The failure that this run repeats, with the checksum of its run if that was a program's. */
+  readonly earlier?: { readonly cause: Cause; readonly checksum: Json | undefined } | undefined;
   /** Called when the verdict is saved, before the run is explained and its reports are rendered. */
   readonly onVerdict?: (run: Run) => void;
 }
@@ -117,7 +124,26 @@ export async function executeRun(request: RunRequest, listener: RunListener): Pr
     totalMs: timeMs,
     message: 'writing the reports',
   });
-  return addReports(recorded);
+  return addReports(await completeCause(recorded, request, listener));
+}
+
+/** Adds to the cause with which the story begins the stack of its call, and an earlier experiment on the same run. */
+async function completeCause(
+  recorded: ExecutedRun,
+  { plan, parts, earlier }: RunRequest,
+  { signal }: RunListener,
+): Promise<ExecutedRun> {
+  const { facts, results } = recorded.run;
+  const isSameRun = earlier !== undefined && earlier.checksum === facts.checksum;
+  const known = isSameRun ? earlier.cause : undefined;
+  const repeated = results.causes?.find(({ violation }) => sameData(violation, known?.violation));
+  const first = repeated ?? results.causes?.[0];
+  const cause = repeated && known?.experiment ? addExperiment(repeated, known.experiment) : first;
+  if (cause === undefined || (cause.calls ?? cause.experiment) === undefined) return recorded;
+  const seed = { plan, parts, originNs: Number(facts.originNs) };
+  const complete = signal?.aborted === true ? cause : await addCallStacks(cause, seed);
+  const { run, problems } = await saveCause(recorded.run, complete);
+  return { ...recorded, run, problems: [...recorded.problems, ...problems] };
 }
 
 /** Explains a recorded run, and writes its reports. */

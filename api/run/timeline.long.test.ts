@@ -100,6 +100,9 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('the run of a simulated progra
     expect(summary).toMatch(
       /n1 lost power;[^]*? +- \/data\/[^]*✗.* n1 exited with code 2[^]*\ndebug +dtest replay \S+ --debug n1@/,
     );
+    expect(summary).toMatch(
+      /was not durable when the power\s+failed:\n +main\.\S+ \(\S+main\.go:\d+\)/,
+    );
     const timeline = readFileSync(join(result.path, 'timeline.log'), 'utf8');
     const [, seconds, path] = /(\S+) n1 log +- \| panic: (\S+) is damaged/.exec(timeline)!;
     expect(Number(seconds)).toBeCloseTo(result.witness!.atNs! / 1e9, 5);

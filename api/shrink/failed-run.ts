@@ -1,5 +1,6 @@
 import type { Plan, Results, Run } from '../../core/run/run.ts';
-import type { Bug } from '../../diagnosis/bugs/identity.ts';
+import type { FaultExperiment } from '../../core/verdict/cause.ts';
+import type { RunBug } from '../../diagnosis/bugs/run-bugs.ts';
 import type { Necessity } from '../../runner/shrink/necessity.ts';
 import type { Progress } from '../../runner/test.ts';
 import type { Completed } from '../../core/options/option.ts';
@@ -13,7 +14,7 @@ import type { shrinkOptions } from './options.ts';
 export interface FailedRun extends SavedRun {
   readonly results: Results;
   /** The bug that a smaller run must show, its place among those of this run, and its signature. */
-  readonly bug: Bug;
+  readonly bug: RunBug;
   readonly bugNumber: number;
   readonly signature: string;
 }
@@ -50,4 +51,6 @@ export interface Reduction extends Necessity {
   readonly run: Run;
   /** Whether nothing more can be removed. False if the budget ran out first. */
   readonly isMinimal: boolean;
+  /** What repetitions of the original seed with fewer faults have shown. Absent on a real cluster. */
+  readonly experiment?: FaultExperiment;
 }

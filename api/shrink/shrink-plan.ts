@@ -20,6 +20,8 @@ import { assertValuesTrusted } from '../saved-data/trust.ts';
 import { removeLeftovers } from '../worlds/clean-worlds.ts';
 import { chooseWorld } from '../worlds/worlds.ts';
 import { createBudget } from '../budget.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
+import { cutLaterFaults } from './cut-later-faults.ts';
 import { createScheduledPlan } from './scheduled-plan.ts';
 import { searchCluster } from './search-cluster.ts';
 import { searchPlan } from './search-plan.ts';
@@ -79,7 +81,7 @@ export async function shrinkPlan(failed: FailedRun, work: ShrinkWork): Promise<S
     );
   }
 
-  const { run: found, ...findings } = reduction;
+  const { run: found, experiment, ...findings } = reduction;
   const facts = { ...findings, shrunkFrom: directory.path, signature };
   const masked = { ...found, plan: maskPlan(found.plan, parts.system) };
   const run = await finishRun(masked, { ...facts, shrinkRuns: budget.runs() });
@@ -94,6 +96,7 @@ export async function shrinkPlan(failed: FailedRun, work: ShrinkWork): Promise<S
   if (schedule.length > 0) await writeJson(schedulePath, schedule);
   return {
     ...shrunk,
+    ...(experiment && { experiment }),
     ...(isReal && { otherFailures }),
     ...(schedule.length > 0 && { schedulePath }),
   };
@@ -114,19 +117,21 @@ async function searchSimulation(
   search: RunSearch,
 ): Promise<Reduction | null> {
   const { saved, request, work } = search;
-  const failure = {
-    bug: saved.bug,
-    isFirstBug: saved.bugNumber === 1,
-    verdict: saved.results.verdict,
-  };
-  const shrunk = await searchPlan(recorded, { ...search, ...failure });
+  const shortened = await cutLaterFaults(search);
+  const searchFrom = (start: RecordedRun, verdict: Verdict) =>
+    searchPlan(start, { ...search, bug: saved.bug, isFirstBug: saved.bugNumber === 1, verdict });
+  // A list of faults cannot stop an ambush between two hits, so it may not repeat the shortened run.
+  const shrunk =
+    (shortened && (await searchFrom(shortened.recorded, shortened.verdict))) ??
+    (await searchFrom(recorded, saved.results.verdict));
   if (shrunk === null) return null;
   // Without the signal, which would cut the best result short after Ctrl-C.
   const { run } = await recordRun(
     { ...request, plan: shrunk.best },
     { onProgress: work.onProgress },
   );
-  return { run, isMinimal: shrunk.isMinimal, ...shrunk.necessity };
+  const { isMinimal, necessity } = shrunk;
+  return { run, isMinimal, ...necessity, ...(shortened && { experiment: shortened.experiment }) };
 }
 
 /** Adds facts to a saved run, and writes its reports. */

@@ -40,6 +40,12 @@ type Simulating = CampaignStep & { readonly phase: 'simulating' };
 export function describeCampaign({ step, tasks }: CampaignState): ProgressLine {
   const work = describeTasks(tasks);
   if (step === undefined) return { text: work ?? waitingText, stage: waitingText };
+  if (step.phase === 'saving' && step.examined !== undefined) {
+    const { done, total, runs } = step.examined;
+    const goal = `finding the fault that bug ${Math.min(done + 1, total)} of ${total} needs`;
+    const parts = [goal, `${plural(runs, 'run')} so far`, ...(work === undefined ? [] : [work])];
+    return { text: parts.join(' · '), stage: 'examining' };
+  }
   if (step.phase === 'saving')
     return { text: work ?? 'saving runs with findings', stage: 'saving' };
   const { done, total, seedsPerSecond, workers } = step;

@@ -5,6 +5,7 @@ import type { ShrunkRun } from '../../api/shrink/shrink-plan.ts';
 import { labelFailureKind } from '../../core/protocol/display-labels.ts';
 import type { Plan } from '../../core/run/run.ts';
 import { plural } from '../../reports/format.ts';
+import { summarizeExperiment } from '../../reports/explanation/lead.ts';
 import { formatSummary } from '../../reports/summary.ts';
 import { exitCodes } from '../../core/verdict/exit-codes.ts';
 import { runJson } from '../run/run-json.ts';
@@ -23,6 +24,9 @@ function formatShrunkRun({ kind: _, before, after, run, ...shrunk }: ShrunkRun):
   const text = [
     `shrunk  ${shrunkFrom} in ${runs} runs${isMinimal ? '' : '; the budget is exhausted, so a larger --budget may shrink it further'}`,
     `fails   ${labelFailureKind(signature)}`,
+    ...(shrunk.experiment
+      ? [`cause   in the original run, ${summarizeExperiment(shrunk.experiment)}`]
+      : []),
     ...(recurrence
       ? [`recurs  in ${recurrence.failures} of ${plural(recurrence.times, 'replay')}`]
       : []),

@@ -1,11 +1,76 @@
 import { type FailedCall, describeFailedCall } from '../simulation/failed-call.ts';
 import type { DamageForm, FileDamage } from '../simulation/file-damage.ts';
+import type { StackFrame } from '../simulation/stacks.ts';
+import type { FaultClass } from '../faults/fault-class.ts';
 import type { FindingKind } from './finding.ts';
 
 /** One violation of a run, and the recorded events that led to it. It is plain JSON. */
 export interface Cause {
   readonly violation: CauseViolation;
   readonly link: CauseLink;
+  /** Present if a campaign or `shrink` has repeated the seed with fewer faults. */
+  readonly experiment?: FaultExperiment;
+  /** The system calls of a simulated program that led to it. Absent if there are none. */
+  readonly calls?: readonly CauseCall[];
+}
+
+/**
+ * What repetitions of a seed have shown, in each of which the faults stopped acting at another moment. The
+ * run is the same up to there. A fault that is needed may only expose the damage of an earlier one.
+ */
+export type FaultExperiment = {
+  /** The number of runs that it took. */
+  readonly runs: number;
+  /** The faults that the shortest failing run had before its violation, as `--nemesis` names them. */
+  readonly faults: readonly string[];
+  readonly faultClasses: readonly FaultClass[];
+  /** The violation of that run. Absent if it is the same as in the saved run. */
+  readonly shownAs?: string;
+  /** Set if the final check had stopped nodes before that violation. It does so in every run. */
+  readonly followsFinalRestart?: true;
+} & (
+  | { /** The seed also fails if no fault acts. */ readonly outcome: 'no-fault' }
+  | {
+      /**
+       * The seed still fails if nothing follows `act`. With `last-needed`, it does not fail if that act
+       * is left out too. With `unfinished`, the experiment has ended before it knew that.
+       */
+      readonly outcome: 'last-needed' | 'unfinished';
+      readonly act: FaultAct;
+      /** The title of another bug that the run without `act` shows. */
+      readonly otherBug?: string;
+    }
+);
+
+/** The beginning of a fault, or one hit of a fault that acts many times. */
+export interface FaultAct {
+  /** Its place among the acts of its run, from 1. */
+  readonly number: number;
+  readonly atNs: number;
+  /** The nodes that it hits. Empty if it names none. */
+  readonly nodes: readonly string[];
+  /** A clause, such as `n2 lost power (after it synced /data/log)`. */
+  readonly text: string;
+  /** Absent for a crash in the first start, which precedes the history. */
+  readonly fault?: LinkedFault;
+  /** Set if it is the beginning of that fault. */
+  readonly isBeginning?: true;
+  /** The node that had last reported that it leads. Absent if none did at that time. */
+  readonly leader?: string;
+  /** The system call that it has made fail. */
+  readonly call?: CauseCall;
+}
+
+/** A system call of a simulated program. */
+export interface CauseCall {
+  /** Whether a fault made it fail, a power loss undid it, or it removed the last copy of a lost value. */
+  readonly role: 'failed' | 'unsynced' | 'dropped';
+  readonly node: string;
+  readonly atNs: number;
+  /** Such as `fsync of /data/log failed with EIO`, or `write of 20 bytes at 400 to /data/log`. */
+  readonly text: string;
+  /** Innermost call first. Absent until a further run has read it, and empty if that run could not. */
+  readonly stack?: readonly StackFrame[];
 }
 
 /** What went wrong. */

@@ -15,7 +15,7 @@ import { type Scene, findSymptom, getEndNs } from '../scene.ts';
 import { type Disruption, listDisruptions } from './disruptions.ts';
 import type { Evidence } from './evidence.ts';
 import type { Recording } from './recording.ts';
-import { findFirstFailedStart } from './starts.ts';
+import { continuesCrashLoop, findFirstFailedStart } from './starts.ts';
 import {
   findRecentFailedCall,
   linkFailedCall,
@@ -99,8 +99,10 @@ function linkCrash(evidence: Evidence, recording: Recording): CauseLink | undefi
   const { nodes, atNs, scene } = evidence;
   const [node] = nodes;
   if (node === undefined || !Number.isFinite(atNs)) return undefined;
-  const call = findRecentFailedCall(recording.findProcess(node, atNs), atNs);
-  if (call !== undefined) return linkFailedCall(call, recording);
+  const process = recording.findProcess(node, atNs);
+  const call = findRecentFailedCall(process, atNs);
+  if (call !== undefined && !continuesCrashLoop(process, recording))
+    return linkFailedCall(call, recording);
   const ofStart = linkFailedStart(node, atNs, evidence, recording);
   if (ofStart !== undefined) return ofStart;
   // Only the simulator knows whether such a fault has made a call fail.
@@ -157,12 +159,14 @@ function linkStalledQuorum({ finding, scene }: Evidence): FaultLink | undefined 
 function linkOutage(evidence: Evidence, recording: Recording): CauseLink | undefined {
   const { nodes, scene } = evidence;
   const latest = new Map(recording.processes.map((process) => [process.node, process]));
-  for (const { node, end, failedCalls } of latest.values()) {
+  for (const process of latest.values()) {
+    const { node, end, failedCalls } = process;
     if (nodes.length > 0 && !nodes.includes(node)) continue;
     // A process that has acknowledged updates since then has coped with the error.
     const sinceNs = findLastUpdateNs(scene, node) - maxReactionNs;
     const call = failedCalls.find(({ timeNs }) => timeNs >= sinceNs);
-    if (call !== undefined) return linkFailedCall(call, recording);
+    if (call !== undefined && !continuesCrashLoop(process, recording))
+      return linkFailedCall(call, recording);
     const link = end?.kind === 'exit' && linkFailedStart(node, end.timeNs, evidence, recording);
     if (link) return link;
   }

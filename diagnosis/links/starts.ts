@@ -10,7 +10,8 @@ export function listEarlierProcesses({ node, startNs }: Process, recording: Reco
 
 /**
  * A node in a crash loop has met its cause in the first process of the loop. A kill or a power loss
- * during the loop does not end it. Returns undefined if the process has got past its start.
+ * during the loop does not end it, and neither does a start that meets a failed call: the starts before
+ * that one have failed without it. Returns undefined if the process has got past its start.
  */
 export function findFirstFailedStart(
   process: Process,
@@ -22,11 +23,17 @@ export function findFirstFailedStart(
   let first = process;
   for (const earlier of listEarlierProcesses(process, recording).toReversed()) {
     const { end, failedCalls } = earlier;
-    if (end === undefined || failedCalls.length > 0) break;
-    if (!recording.isStarting(node, earlier.startNs, end.timeNs)) break;
-    if (end.kind === 'exit') first = earlier;
+    if (end === undefined || !recording.isStarting(node, earlier.startNs, end.timeNs)) break;
+    if (end.kind === 'exit' && failedCalls.length === 0) first = earlier;
   }
   return first;
+}
+
+/** Whether a process has exited in the same way as an earlier start of its crash loop. */
+export function continuesCrashLoop(process: Process | undefined, recording: Recording): boolean {
+  if (process?.end === undefined) return false;
+  const first = findFirstFailedStart(process, process.end.timeNs, recording);
+  return first !== process && first?.end?.text === process.end.text;
 }
 
 export function listReadRanges({ events }: Process): FileRange[] {

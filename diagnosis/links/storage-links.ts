@@ -131,6 +131,23 @@ function findFailedCallOfLoss(
   return earlier.find(isOnFile) ?? (drop && findRecentFailedCall(dropper, drop.timeNs));
 }
 
+/**
+ * Lists the first failed call of each process between the last sighting of a value and the result that
+ * lacks it. A later process than the writer can lose a value too, as in a compaction or a recovery.
+ */
+export function listFailedCallsSinceSighting(
+  { seenNs, symptom }: Loss,
+  recording: Recording,
+): FailedCallEvent[] {
+  const firstCalls = recording.processes.flatMap(({ failedCalls }) => {
+    const own = failedCalls.filter(({ timeNs }) => timeNs >= seenNs && timeNs <= getEndNs(symptom));
+    // A process can outlive several faults, and a full disk fails many calls.
+    const byFault = Map.groupBy(own, (call) => recording.findFault(call));
+    return [...byFault.values()].flatMap((same) => same.slice(0, 1));
+  });
+  return firstCalls.sort((one, other) => one.timeNs - other.timeNs);
+}
+
 /** Finds the first failed call to which a process may have reacted at a time. */
 export function findRecentFailedCall(
   process: Process | undefined,

@@ -9,6 +9,8 @@ import { type Loss, findLoss } from './value-trail.ts';
 export interface LinkedViolation extends Evidence {
   readonly loss: Loss | undefined;
   readonly link: CauseLink;
+  /** Its cause in the results. Absent while those are being made, and if an earlier violation is alike. */
+  readonly saved: Cause | undefined;
 }
 
 /** Lists the violations of a run, the earliest first. Those of a saved run keep their saved links. */
@@ -18,7 +20,8 @@ export function listLinkedViolations(scene: Scene, recording: Recording): Linked
     const loss =
       evidence.kind === 'result' ? findLoss(evidence.scene, recording.events) : undefined;
     const saved = causes?.find((cause) => isCauseOf(cause, evidence));
-    return { ...evidence, loss, link: saved?.link ?? findCauseLink(evidence, loss, recording) };
+    const link = saved?.link ?? findCauseLink(evidence, loss, recording);
+    return { ...evidence, loss, link, saved };
   });
 }
 

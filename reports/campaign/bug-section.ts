@@ -8,6 +8,8 @@ import {
   renderSection,
   renderValue,
 } from '../page/elements.ts';
+import { summarizeExperiment } from '../explanation/lead.ts';
+import { type Cell, type Table, renderHtmlTable } from '../table.ts';
 import { type BugSummary, isFailing } from './bug-summary.ts';
 import { describeCount, labelBug, listBugCommands, listBugFacts, statusLabels } from './bugs.ts';
 import { type GroupContext, savedLink } from './sections.ts';
@@ -23,17 +25,52 @@ const maxStoryLength = 20_000;
 /** Renders the bugs of a campaign, each with its story. Returns `null` if there are none. */
 export function renderBugSection(bugs: readonly BugSummary[], context: BugContext): Markup | null {
   if (bugs.length === 0) return null;
+  const shown = bugs.slice(0, maxBugs);
   const left = bugs.length - maxBugs;
   return renderSection('bugs', 'Bugs', [
     renderNote(
       'Failures that name the same place or rule of the program are one bug. All other wrong results are one entry, and so are all outages. A known bug does not fail the campaign, unless it has become clearly more frequent.',
     ),
-    bugs.slice(0, maxBugs).map((bug) => renderBug(bug, labelBug(bug, bugs), context)),
+    renderHtmlTable(buildBugTable(shown), { layout: ['stacked'] }),
+    shown.map((bug, at) => renderBug(bug, at + 1, labelBug(bug, bugs), context)),
     left > 0 && renderNote(`and ${plural(left, 'more bug')}, in summary.json`),
   ]);
 }
 
-function renderBug(bug: BugSummary, label: string, { toRelative, stories }: BugContext): Markup {
+function buildBugTable(bugs: readonly BugSummary[]): Table<BugSummary> {
+  const linkToStory = (bug: BugSummary): Cell => {
+    const text = labelBug(bug, bugs);
+    return {
+      text,
+      html: markup`<a href="#bug-${bugs.indexOf(bug) + 1}">${renderValue(text, 300)}</a>`,
+    };
+  };
+  return {
+    columns: [
+      { title: 'bug', kind: 'text', cell: linkToStory },
+      {
+        title: 'status',
+        kind: 'label',
+        cell: (bug) => ({ text: statusLabels[bug.status], ...(isFailing(bug) && { tone: 'bad' }) }),
+      },
+      { title: 'seen in', kind: 'label', cell: describeCount },
+      {
+        title: 'cause',
+        kind: 'text',
+        shown: 'if used',
+        cell: ({ experiment }) => (experiment ? summarizeExperiment(experiment) : ''),
+      },
+    ],
+    rows: bugs,
+  };
+}
+
+function renderBug(
+  bug: BugSummary,
+  number: number,
+  label: string,
+  { toRelative, stories }: BugContext,
+): Markup {
   const { path = null, bugNumber = 1 } = bug.example ?? {};
   const story = path === null ? undefined : stories.get(path);
   const facts = listBugFacts(bug).map(
@@ -45,7 +82,7 @@ function renderBug(bug: BugSummary, label: string, { toRelative, stories }: BugC
     renderCodeBlock(story, maxStoryLength),
   ];
   const tone = bug.status === 'fixed' ? 'fixed' : 'unknown';
-  return markup`<article class="group ${isFailing(bug) ? 'invalid' : tone}">
+  return markup`<article id="bug-${number}" class="group ${isFailing(bug) ? 'invalid' : tone}">
 <h3><span class="status">${statusLabels[bug.status]}</span> ${renderValue(label, 1000)} <span class="times">${describeCount(bug)}</span></h3>
 <dl class="exercised">${facts}</dl>
 ${first}

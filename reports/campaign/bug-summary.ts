@@ -1,5 +1,6 @@
 import type { FaultClass } from '../../core/faults/fault-class.ts';
 import type { Settings } from '../../core/options/settings.ts';
+import type { CauseCall, FaultExperiment } from '../../core/verdict/cause.ts';
 import type { Bug } from '../../diagnosis/bugs/identity.ts';
 
 /**
@@ -29,6 +30,10 @@ export interface BugSummary extends Bug {
   readonly needs?: readonly string[];
   /** For an approximate bug, the classes of faults that its file needs or, if it is new, that all of its failures had. */
   readonly faultClasses?: readonly FaultClass[];
+  /** For a new bug, what repetitions of its example with fewer faults have shown. Absent if none were made. */
+  readonly experiment?: FaultExperiment;
+  /** For a new bug, the system calls that led to its example. Absent if there are none. */
+  readonly calls?: readonly CauseCall[];
   /** The runs among `of` that left out a class of faults that it needs. Absent if there were none. */
   readonly avoidingRuns?: number;
   /** The text that its file demands in the log of a run. */

@@ -3,6 +3,8 @@ import { type FaultClass, faultClassLabels } from '../../core/faults/fault-class
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import { signatures } from '../../core/verdict/signatures.ts';
 import type { BugPattern } from '../../diagnosis/bugs/matching.ts';
+import type { CauseCall } from '../../core/verdict/cause.ts';
+import { describeCauseCall, formatFrames, summarizeExperiment } from '../explanation/lead.ts';
 import { count, formatChance, joinWithAnd, plural } from '../format.ts';
 import { oneLine } from '../markup/one-line.ts';
 import { formatBugAddress } from '../replay-command.ts';
@@ -53,9 +55,11 @@ function describeOtherExample({ seed, reason, path, bugNumber, command }: BugExa
 
 /** Lists what a reader should know about a bug, as labels and sentences. */
 export function listBugFacts(bug: BugSummary): (readonly [label: string, text: string])[] {
-  const { example, otherExamples = [], note = '', file } = bug;
+  const { example, experiment, calls = [], otherExamples = [], note = '', file } = bug;
   const rows = [
     ['seen', example && `seed ${example.seed}: ${example.reason}`],
+    ['cause', experiment && summarizeExperiment(experiment)],
+    ...calls.map((call) => ['call', describeCallWithStack(call)] as const),
     ...otherExamples.map((other) => ['also', describeOtherExample(other)] as const),
     ['needs', describeNeeds(bug)],
     ['symptom', describeSymptom(bug)],
@@ -68,6 +72,11 @@ export function listBugFacts(bug: BugSummary): (readonly [label: string, text: s
     ['file', file],
   ] as const;
   return rows.flatMap(([label, text = '']) => (text === '' ? [] : [[label, text] as const]));
+}
+
+function describeCallWithStack(call: CauseCall): string {
+  const frames = formatFrames(call.stack ?? []);
+  return `${describeCauseCall(call)}${frames.length === 0 ? '' : `, in ${frames.join(' ← ')}`}`;
 }
 
 /** The faults of a plan leave out the restarts of the final check, which the classes include. */

@@ -9,7 +9,10 @@ import { shorten } from '../../core/visible-text.ts';
 import { type Candidate, decay, formatSeconds, weights } from './explanation.ts';
 import { getRestartNs, getSuccessor } from './links/fault-links.ts';
 import { type Links, countPassesWithout } from './links/links.ts';
-import { findRolesAt, isSoleLeader } from '../../diagnosis/roles.ts';
+import { findRolesAt, isSoleLeader, type RoleChange } from '../../diagnosis/roles.ts';
+import { resolutionNs } from '../../diagnosis/links/incidents.ts';
+import { describeAct } from './lead.ts';
+import type { Evidence } from '../../diagnosis/links/evidence.ts';
 import type { Scene } from '../../diagnosis/scene.ts';
 
 const maxAmbushSteps = 3;
@@ -29,7 +32,7 @@ function describeAmbushSteps({ active, reports }: FaultSpan, untilNs: number): s
 const slowInjectionNs = 5e6;
 
 /** A step for each linked fault. */
-export function listFaultSteps(scene: Scene, { faults }: Links): Candidate[] {
+export function listFaultSteps(scene: Scene, { faults, lastRestarts }: Links): Candidate[] {
   const { toNs } = scene;
   const steps = faults.map((span): Candidate => {
     const { begin, active, heal } = span;
@@ -63,7 +66,7 @@ export function listFaultSteps(scene: Scene, { faults }: Links): Candidate[] {
       caption: endsWithRestart ? 'until the restart' : describeFault(begin),
       text: clauses.join(''),
       events: [begin, active, heal].flatMap((each) => each?.index ?? []),
-      weight: weights.cause,
+      weight: lastRestarts.includes(span) ? weights.lastChange : weights.cause,
     };
   });
   // Repetitions of one fault must not displace another.
@@ -72,6 +75,51 @@ export function listFaultSteps(scene: Scene, { faults }: Links): Candidate[] {
     [...alike.values()].flatMap((own) => decay(own, 30)),
     4,
   );
+}
+
+/** The restarts of a simulated protocol that no fault records, because its state has triggered them. */
+export function listTracedRestartSteps({ roles }: Scene, { first, faults }: Links): Candidate[] {
+  return first.nodes.flatMap((node): Candidate | [] => {
+    const down = roles.findLast(
+      (each) => each.node === node && each.role === 'down' && each.timeNs < first.atNs,
+    );
+    const { timeNs = 0, endNs = null } = down ?? {};
+    if (endNs === null || endNs > first.atNs) return [];
+    const isShown = faults.some(
+      (span) => span.targets.includes(node) && span.begin.timeNs === timeNs,
+    );
+    const text = `${node} goes down; restarted at ${formatSeconds(endNs)}; it is the last restart before the violation`;
+    const weight = weights.lastChange;
+    return isShown
+      ? []
+      : { kind: 'role', timeNs, endNs, nodes: [node], label: 'down', text, weight };
+  });
+}
+
+/** Marks the step of the last needed fault, or adds one if no other step is that act. */
+export function markNeededAct(steps: readonly Candidate[], { experiment }: Links): Candidate[] {
+  if (experiment?.outcome !== 'last-needed') return [...steps];
+  const { act } = experiment;
+  const { nodes, call, atNs, fault } = act;
+  const isAct = (step: Candidate): boolean =>
+    step.kind === 'fault' &&
+    Math.abs(step.timeNs - (call?.atNs ?? atNs)) <= resolutionNs &&
+    nodes.every((node) => step.nodes.includes(node));
+  const step = steps.find(isAct) ?? {
+    kind: 'observation',
+    timeNs: atNs,
+    nodes,
+    label: fault?.name ?? 'fault',
+    text: describeAct(act),
+  };
+  const marked = {
+    ...step,
+    text: `${step.text}; this is the last fault that the failure needs`,
+    caption: 'last needed fault',
+    isNeeded: true as const,
+    weight: weights.named + 1,
+  };
+  return [...steps.filter((each) => each !== step), marked];
 }
 
 /** The two status reports that contradict each other. */
@@ -93,10 +141,21 @@ export function listReportSteps({ part }: Scene): Candidate[] {
   );
 }
 
-/** The nodes that became leader while the damage occurred, and those that led before it. */
-export function listLeaderSteps(scene: Scene): Candidate[] {
+/** Finds the last election before a violation that one of its nodes has won, or that has deposed one. */
+function findLastLeaderChange({ nodes, atNs, scene }: Evidence): RoleChange | undefined {
+  const leaders = scene.roles.filter(({ leads, timeNs }) => leads !== undefined && timeNs <= atNs);
+  const isInvolved = (change: RoleChange | undefined): boolean =>
+    nodes.length === 0 || nodes.includes(change?.node ?? '');
+  return leaders.findLast(
+    (each, at) => at > 0 && (isInvolved(each) || isInvolved(leaders[at - 1])),
+  );
+}
+
+/** The nodes that became leader while the damage occurred, those that led before it, and the last change. */
+export function listLeaderSteps(scene: Scene, { first }: Links): Candidate[] {
   const { fromNs, toNs, roles, trace } = scene;
   const reports = listReportSteps(scene);
+  const last = findLastLeaderChange(first);
   const before = new Set(findRolesAt(roles, fromNs).values());
   const steps = roles
     .filter(({ leads, timeNs }) => leads !== undefined && timeNs <= toNs)
@@ -107,7 +166,10 @@ export function listLeaderSteps(scene: Scene): Candidate[] {
     )
     .filter(
       (each, at, all) =>
-        each.timeNs >= fromNs || before.has(each) || (fromNs === toNs && at >= all.length - 2),
+        each === last ||
+        each.timeNs >= fromNs ||
+        before.has(each) ||
+        (fromNs === toNs && at >= all.length - 2),
     )
     .map((change): Candidate => {
       const { timeNs, endNs, node, role, isSampled } = change;
@@ -120,6 +182,8 @@ export function listLeaderSteps(scene: Scene): Candidate[] {
       const state = Object.entries(turn?.state ?? {})
         .filter(([name]) => !/^(?:role|vote$|#|key|session|shard|outcomes)/u.test(name))
         .map(([name, text]) => `${name} ${text}`);
+      const weight =
+        (timeNs < fromNs ? weights.suspect - 10 : weights.suspect) + (rivals.length > 0 ? 15 : 0);
       return {
         kind: 'role',
         timeNs,
@@ -131,8 +195,7 @@ export function listLeaderSteps(scene: Scene): Candidate[] {
           state.length === 0 ? '' : ` (${state.join('; ')})`,
           ...rivals.map((each) => `, while ${each.node} is still ${each.role}`),
         ].join(''),
-        weight:
-          (timeNs < fromNs ? weights.suspect - 10 : weights.suspect) + (rivals.length > 0 ? 15 : 0),
+        weight: change === last ? weights.lastChange : weight,
       };
     });
   return decay(steps, 12);

@@ -2,11 +2,7 @@
 // and with which flags its file had been opened.
 import type { TimedEvent } from '../../core/run/timeline.ts';
 import { formatSeconds } from './explanation.ts';
-import {
-  applyFileCall,
-  getDamagedRange,
-  overlapsRange,
-} from '../../diagnosis/links/file-ranges.ts';
+import { findDestroyedWrite, listCallsOnFile } from '../../diagnosis/links/file-ranges.ts';
 import type { DamageEvent } from '../../diagnosis/links/incidents.ts';
 import type { Recording } from '../../diagnosis/links/recording.ts';
 import type { ValueTrail } from '../../diagnosis/links/value-trail.ts';
@@ -20,7 +16,7 @@ export function describeDurability(
   if (loss.damage.cause !== 'power loss' || !damage.includes(loss)) return [];
   const own = recording.events.filter(({ node }) => node === loss.node);
   const earlier = own.slice(0, own.indexOf(loss));
-  const write = writes.findLast((each) => isDestroyed(each, earlier, loss));
+  const write = findDestroyedWrite(writes, earlier, loss);
   if (write === undefined) return [];
   const { path } = loss.damage;
   const calls = listCallsOnFile(earlier, path);
@@ -37,28 +33,6 @@ export function describeDurability(
     ...(isCompleteSince(write.timeNs) ? describeSyncs(calls.slice(at + 1), path, subject) : []),
     ...(isCompleteSince(startNs) ? describeOpens(calls.slice(0, at)) : []),
   ];
-}
-
-function isDestroyed(write: TimedEvent, events: readonly TimedEvent[], loss: DamageEvent): boolean {
-  if (write.access === undefined || write.node !== loss.node) return false;
-  let ranges = [write.access];
-  for (const event of events.slice(events.indexOf(write) + 1))
-    ranges = applyFileCall(ranges, event);
-  return ranges.some((range) => overlapsRange(range, getDamagedRange(loss.damage)));
-}
-
-/** Follows a file back through its renames to its creation. The result includes the starts of processes. */
-function listCallsOnFile(events: readonly TimedEvent[], lastPath: string): TimedEvent[] {
-  const calls: TimedEvent[] = [];
-  let path = lastPath;
-  for (const event of events.toReversed()) {
-    const { kind, access, change, sync, failedCall } = event;
-    if (kind !== 'start' && (access ?? change ?? sync ?? failedCall)?.path !== path) continue;
-    calls.push(event);
-    if (change?.verb === 'created') break;
-    if (change?.verb === 'renamed') path = change.oldPath;
-  }
-  return calls.reverse();
 }
 
 function describeSyncs(later: readonly TimedEvent[], path: string, write: string): string[] {

@@ -6,6 +6,8 @@ import {
   listFaultSteps,
   listLeaderSteps,
   listReportSteps,
+  listTracedRestartSteps,
+  markNeededAct,
   listWriterSteps,
 } from './cluster-steps.ts';
 import {
@@ -17,6 +19,7 @@ import {
   weights,
 } from './explanation.ts';
 import { listCrashSteps, listLogSteps } from './log-steps.ts';
+import { createLead } from './lead.ts';
 import { listNotes } from './notes.ts';
 import { listForeignWriteSteps } from './oddities.ts';
 import { listAftermathSteps, listStallSteps, listOperationSteps } from './operation-steps.ts';
@@ -76,10 +79,18 @@ function buildExplanation(records: Records): Explanation | null {
     ...listForeignWriteSteps(links.first.scene),
   ];
   const causes = isTimed
-    ? [...listFaultSteps(scene, links), ...listMachineSteps(links), ...listEarlierEvidence(links)]
+    ? markNeededAct(
+        [
+          ...listFaultSteps(scene, links),
+          ...listMachineSteps(links),
+          ...listEarlierEvidence(links),
+        ],
+        links,
+      )
     : [];
   const timedSources = [
     hasLeaders ? listLeaderSteps : listWriterSteps,
+    listTracedRestartSteps,
     listTraceSteps,
     listAftermathSteps,
     listStallSteps,
@@ -88,15 +99,14 @@ function buildExplanation(records: Records): Explanation | null {
   const core = [...operations, ...causes, ...listCrashSteps(scene), ...listReportSteps(scene)];
   const context = [
     // Without times, operations cannot be related to anything else.
-    ...(isTimed ? timedSources.flatMap((list) => list(scene)) : []),
+    ...(isTimed ? timedSources.flatMap((list) => list(scene, links)) : []),
     ...listLogSteps(scene, links),
   ];
   // A story begins with its cause. What merely precedes that would push it out of sight.
   const startNs = causes.length === 0 ? -Infinity : findMin(core.map(({ timeNs }) => timeNs));
-  const candidates = [
-    ...core,
-    ...context.filter(({ kind, timeNs }) => timeNs >= startNs || kind === 'trace'),
-  ];
+  const isKept = ({ kind, timeNs, weight }: Candidate): boolean =>
+    timeNs >= startNs || kind === 'trace' || weight >= weights.lastChange;
+  const candidates = [...core, ...context.filter(isKept)];
   const steps = isLocated(scene) ? chooseSteps(candidates, isTimed) : [];
   const posixDamage = links.incidents
     .flatMap(({ damage }) => damage)
@@ -110,16 +120,19 @@ function buildExplanation(records: Records): Explanation | null {
     records.trace === undefined
       ? [...findRolesAt(roles, toNs)].map(([node, { role }]) => [node, { role }] as const)
       : [...findLastStates(records.trace.turns)];
+  const lead = createLead(links.first);
   const named = new Set([...scene.nodes, ...steps.flatMap(({ nodes }) => nodes)]);
   return {
     schema: 1,
     headline: records.results.reason ?? records.results.verdict.summary,
     summary: witness.summary,
     atNs: witness.atNs ?? findLastTime(steps),
+    ...(lead && { lead }),
     steps,
     notes,
     leaders: listLeaders(roles, steps),
     story: [
+      ...(lead?.paragraphs ?? []),
       ...steps.map(({ when, text }) => `${when === '' ? '' : `At ${when}, `}${text}`),
       ...notes,
     ],

@@ -11,6 +11,8 @@ export interface Explanation {
   readonly summary: string;
   /** The time of the violation on the run's clock. */
   readonly atNs: number;
+  /** What comes before the steps. Absent without an experiment and without a stack. */
+  readonly lead?: Lead;
   /** At most `maxSteps`, in chronological order. */
   readonly steps: readonly ExplainedStep[];
   /** Sentences about the run as a whole, such as the guarantee that was checked. */
@@ -25,6 +27,19 @@ export interface Explanation {
   readonly posixDamage?: string;
   /** The state of the nodes that the steps name, at the violation. */
   readonly nodes: readonly { readonly node: string; readonly held: StateSummary }[];
+}
+
+export interface Lead {
+  /** What repetitions of the seed with fewer faults have shown. The first has the result. */
+  readonly paragraphs: readonly string[];
+  readonly stacks: readonly LeadStack[];
+}
+
+export interface LeadStack {
+  /** A sentence without a full stop. */
+  readonly title: string;
+  /** One call in each line, the innermost first. */
+  readonly stack: readonly string[];
 }
 
 export interface Leadership {
@@ -64,6 +79,8 @@ export interface ExplainedStep {
   readonly rank: number;
   /** Whether this step exposed the violation. */
   readonly isBlamed?: true;
+  /** Whether it is the last fault that the failure needs. */
+  readonly isNeeded?: true;
 }
 
 /** A step that may be chosen. */
@@ -84,6 +101,8 @@ export const weights = {
   culprit: 1000,
   /** The headline names it. */
   named: 500,
+  /** The last restart and the last change of leader of the nodes involved, where most bugs of protocols begin. */
+  lastChange: 400,
   /** The wrong result is known to depend on it. */
   cause: 90,
   /** It changed the value, the leader or an involved node while the damage occurred. */

@@ -25,8 +25,10 @@ const newProcess = '(a new process starts)';
 
 export function listIncidentSteps(links: Links): Candidate[] {
   // A power loss of several nodes is one event.
-  const events = Map.groupBy(links.incidents, ({ incident: { timeNs, node, end, failedCalls } }) =>
-    failedCalls.length === 0 ? `${timeNs} ${end?.text}` : `${timeNs} ${node}`,
+  const events = Map.groupBy(
+    links.incidents.filter(({ isMinor }) => isMinor !== true),
+    ({ incident: { timeNs, node, end, failedCalls } }) =>
+      failedCalls.length === 0 ? `${timeNs} ${end?.text}` : `${timeNs} ${node}`,
   );
   return decay(
     [...events.values()].flatMap((same) => describeIncident(same, links) ?? []),
@@ -73,8 +75,12 @@ function describeIncident(same: readonly IncidentLink[], links: Links): Candidat
           ...(end?.kind === 'power' || end?.kind === 'kill' ? describeLastCalls(main, links) : []),
         ],
     ...(end?.kind === 'exit' && { log: listLastWords(end, links.recording) }),
-    weight: damage.length + failedCalls.length > 0 ? weights.named - 1 : weights.cause,
+    weight: damage.length + failedCalls.length > 0 ? weights.named - 1 : weighRestart(same),
   };
+}
+
+function weighRestart(same: readonly IncidentLink[]): number {
+  return same.some(({ lastRestart }) => lastRestart) ? weights.lastChange : weights.cause;
 }
 
 /** Whether the story is about lost values, and the records connect none of this damage to them. */
@@ -139,9 +145,10 @@ function listLastWords({ node, timeNs }: TimedEvent, { events }: Recording): str
 
 /** Shows how the damaged files were written, or else the change that the end of a process may have interrupted. */
 function describeLastCalls(
-  { incident, damage }: IncidentLink,
+  { incident, damage, lastRestart }: IncidentLink,
   { evidence, recording }: Links,
 ): string[] {
+  if (lastRestart === 'only') return [];
   const { node, timeNs, end } = incident;
   const damaged = damage.map((each) => each.damage);
   const isRelevant =

@@ -1,13 +1,16 @@
 // The steps that a recording of simulated programs adds: the linked incidents of their machines, what
 // became of a lost value, and what a process did last.
 import type { TimedEvent } from '../../core/run/timeline.ts';
+import { findRespondingNode } from '../../core/history/history.ts';
+import { signatures } from '../../core/verdict/signatures.ts';
+import { visitOperations } from '../../diagnosis/evidence/witness.ts';
 import { dropColors, shorten } from '../../core/visible-text.ts';
 import { type Candidate, formatNodes, formatSeconds, weights } from './explanation.ts';
 import { listIncidentSteps } from './incident-steps.ts';
 import type { Links } from './links/links.ts';
 import type { Recording } from '../../diagnosis/links/recording.ts';
 import type { LinkedViolation } from '../../diagnosis/links/violations.ts';
-import { type Scene, isStall } from '../../diagnosis/scene.ts';
+import { type Scene, getEndNs, isStall } from '../../diagnosis/scene.ts';
 
 const maxLogLines = 8;
 
@@ -113,12 +116,13 @@ export function listEarlierEvidence({ evidence, skipsEarliest }: Links): Candida
 
 /** Where the programs were blocked when the run gave up on them. */
 export function listStackSteps(scene: Scene): Candidate[] {
-  const { log } =
+  const { log, node, cause } =
     scene.results.findings?.find(
       ({ kind, status }) => kind === 'outage' && status === 'violation',
     ) ?? {};
   if (log === undefined || !isStall(scene)) return [];
   return [
+    ...(cause === signatures.deadlock && node !== undefined ? describeHang(node, scene) : []),
     {
       kind: 'observation',
       timeNs: Infinity,
@@ -129,4 +133,17 @@ export function listStackSteps(scene: Scene): Candidate[] {
       weight: weights.named,
     },
   ];
+}
+
+/** dtest learns of a deadlock only at the end, so its step is the last sign that the node worked. */
+function describeHang(node: string, { history }: Scene): Candidate[] {
+  let timeNs = -Infinity;
+  visitOperations(history, (each) => {
+    if (each.complete?.phase === 'ok' && findRespondingNode(each) === node)
+      timeNs = Math.max(timeNs, getEndNs(each));
+  });
+  if (timeNs === -Infinity) return [];
+  const text = `${node} completes an operation for the last time; at the end, it hangs at a lock`;
+  const step = { timeNs, endNs: null, nodes: [node], label: 'hangs at a lock', text };
+  return [{ ...step, kind: 'observation', isBlamed: true, weight: weights.named }];
 }

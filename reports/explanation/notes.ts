@@ -6,7 +6,9 @@ import { filterItems, isFiniteNumber, isString } from '../../diagnosis/evidence/
 import { jsonText, plural } from '../format.ts';
 import { shorten } from '../../core/visible-text.ts';
 import { type ExplainedStep, describeEnd, formatNodes, formatSeconds } from './explanation.ts';
-import { resolutionNs } from '../../diagnosis/links/incidents.ts';
+import { describeFailedCall } from '../../core/simulation/failed-call.ts';
+import { type Incident, resolutionNs } from '../../diagnosis/links/incidents.ts';
+import { describeShortestRun, summarizeExperiment } from './lead.ts';
 import type { Links } from './links/links.ts';
 import { mayExitByDesign } from './log-steps.ts';
 import type { LinkedViolation } from '../../diagnosis/links/violations.ts';
@@ -40,6 +42,7 @@ export function listNotes(scene: Scene, links: Links, steps: readonly ExplainedS
   const invariant = violation.kind === 'invariant' ? violation.brokenInvariant.invariant : '';
   return [
     ...(rule === undefined ? [] : [`The invariant "${labelInvariant(invariant)}" states: ${rule}`]),
+    ...describeShortestRun(links.first),
     ...describeCauses(links),
     ...describeOddResponse(links.first.scene),
     ...describeVerdict(scene),
@@ -61,20 +64,26 @@ export function listNotes(scene: Scene, links: Links, steps: readonly ExplainedS
 }
 
 /** If the only violation has no link, other notes say so. */
-function describeCauses({ evidence, skipsEarliest }: Links): string[] {
+function describeCauses({ evidence, skipsEarliest, experiment }: Links): string[] {
   const first = skipsEarliest ? 'The replayed' : 'The first';
   const subjects = evidence.length === 1 ? ['The'] : [first, "The headline's"];
-  return evidence.flatMap(({ link }, at) => {
-    if (!isLinked(link) && evidence.length === 1) return [];
+  return evidence.flatMap(({ link, saved }, at) => {
+    // The lead has the experiment on the first one.
+    if (at > 0 && saved?.experiment !== undefined)
+      return `For the headline's violation, ${summarizeExperiment(saved.experiment)}.`;
+    // That a fault concerned the node says less than the experiment, and would seem to contradict it.
+    const isProven = link.kind === 'damage' || link.kind === 'failed-call';
+    if (experiment === undefined ? !isLinked(link) && evidence.length === 1 : !isProven) return [];
     return `${subjects[at]} violation occurred ${describeLink(link)}.`;
   });
 }
 
 function describeOtherViolation(violation: LinkedViolation): string {
-  const { finding, scene, summary, listedAs = summary, link } = violation;
+  const { finding, scene, summary, listedAs = summary, link, saved } = violation;
+  const shown = saved?.experiment ? `; ${summarizeExperiment(saved.experiment)}` : '';
   const checker = finding === undefined ? `${scene.part.checker}: ` : '';
   const cause = isLinked(link) ? `, ${describeLink(link)}` : '';
-  return `Also invalid${cause}: ${checker}${shorten(listedAs, 400)}`;
+  return `Also invalid${cause}: ${checker}${shorten(listedAs, 400)}${shown}`;
 }
 
 /** A run avoids the keys of earlier ones, so its requests, files and logs may have other keys than its history. */
@@ -131,8 +140,8 @@ function explainNumbers({ plan, members }: Scene, steps: readonly ExplainedStep[
 
 /** Counts the faults without a link, and lists the linked ones for which the steps had no room. */
 function describeOtherFaults(
-  { isTimed }: Scene,
-  { faults, incidents, unlinked }: Links,
+  { isTimed, faults: all, toNs }: Scene,
+  { faults, incidents, unlinked, hasEvidence }: Links,
   steps: readonly ExplainedStep[],
 ): string[] {
   if (!isTimed) return [];
@@ -140,21 +149,27 @@ function describeOtherFaults(
     steps.some((step) => step.kind === 'fault' && Math.abs(step.timeNs - timeNs) <= resolutionNs);
   const hidden = [
     ...faults.map(({ begin }) => ({ timeNs: begin.timeNs, text: describeFault(begin) })),
-    ...incidents.map(({ incident: { node, timeNs, end } }) => ({
-      timeNs,
-      text: `${node} ${end === undefined ? 'had a disk error' : describeEnd(end)}`,
+    ...incidents.map(({ incident }) => ({
+      timeNs: incident.timeNs,
+      text: describeIncident(incident),
     })),
   ]
     .filter(({ timeNs }) => !isShown(timeNs))
     .map(({ text, timeNs }) => `${text} at ${formatSeconds(timeNs)}`);
-  const counted =
-    faults.length + incidents.length === 0
-      ? `${plural(unlinked.length, 'fault')} came before the violation, but dtest found no evidence that a fault caused it.`
-      : `The steps leave out ${plural(unlinked.length, 'other fault')}, for which dtest found no connection to the violation.`;
+  const begun = all.filter(({ begin }) => begin.timeNs <= toNs).length;
+  const left = hasEvidence ? unlinked.length : begun;
+  const counted = hasEvidence
+    ? `The steps leave out ${plural(left, 'other fault')}, for which dtest found no connection to the violation.`
+    : `${plural(left, 'fault')} came before the violation, but dtest found no evidence that a fault caused it.`;
   return [
     ...(hidden.length === 0 ? [] : [`Further linked faults: ${hidden.join('; ')}.`]),
-    ...(unlinked.length === 0 ? [] : [counted]),
+    ...(left === 0 ? [] : [counted]),
   ];
+}
+
+function describeIncident({ node, end, failedCalls: [first] }: Incident): string {
+  if (first !== undefined) return `on ${node}, the ${describeFailedCall(first.failedCall)}`;
+  return `${node} ${end === undefined ? 'had a disk error' : describeEnd(end)}`;
 }
 
 /** A client can read a value before it is durable, and so before its write is acknowledged. */

@@ -13,6 +13,23 @@ import type { ExplainedStep, Explanation } from './explanation.ts';
 import type { Records } from '../../diagnosis/scene.ts';
 import { listQuotedLines } from './text.ts';
 
+/** Renders what an experiment has shown, and the stacks of the cause. Null if the story has neither. */
+export function renderLead(run: Records): Markup | null {
+  const { lead } = getExplanation(run) ?? {};
+  if (lead === undefined) return null;
+  const paragraphs = lead.paragraphs.map(
+    (text, at) => markup`<p class="value${at > 0 && ' small faint'}">${clip(text, 1000)}</p>`,
+  );
+  const stacks = lead.stacks.map(
+    ({
+      title,
+      stack,
+    }) => markup`<p class="value">${clip(title, 1000)}${stack.length > 0 ? ':' : '.'}</p>
+${stack.length > 0 && renderCodeBlock(stack.join('\n'), 4000)}`,
+  );
+  return markup`<div class="lead">${paragraphs}${stacks}</div>`;
+}
+
 /** Renders the steps that led to the violation, as a picture and as a list. Null if there is nothing to show. */
 export function renderExplanationSection(
   run: Records,
@@ -35,10 +52,10 @@ ${others}</section>`;
 }
 
 function renderLaneChart(items: readonly LaneItem[], isTimed: boolean): Markup {
-  return markup`<div class="failure"><p class="small faint">
+  return markup`<div class="failure">${drawLaneChart(items, isTimed)}<p class="small faint">
 The order from left to right is exact, but long waits are compressed.
 The numbers are those of the steps below, and ✗ marks the one that exposed the violation.
-On a narrow screen, scroll sideways for the others.</p>${drawLaneChart(items, isTimed)}</div>`;
+On a narrow screen, scroll sideways for the others.</p></div>`;
 }
 
 function renderStep(step: ExplainedStep): Markup {
@@ -64,7 +81,8 @@ function listItems({ steps, leaders }: Explanation): LaneItem[] {
   );
   const firstNs = Math.min(...dated.map(({ timeNs }) => timeNs));
   const numbered = dated.flatMap((step): LaneItem[] => {
-    const { kind, who, nodes, timeNs, endNs = timeNs, isBlamed, label, text } = step;
+    const { who, nodes, timeNs, endNs = timeNs, isBlamed, label, text } = step;
+    const kind = step.isNeeded ? 'fault' : step.kind;
     const styles = { operation: 'operation', fault: 'fault', role: 'leader' } as const;
     const own = kind === 'fault' ? nodes : [who.replace(/^client/u, 'process')];
     const lanes = own.length === 0 || own.length > maxLanesPerStep ? ['cluster'] : own;

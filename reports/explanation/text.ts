@@ -1,15 +1,16 @@
 import { cell } from '../markup/markdown-text.ts';
 import { shorten } from '../../core/visible-text.ts';
 import { wrapIndented } from '../wrap.ts';
-import type { ExplainedStep, Explanation } from './explanation.ts';
+import type { ExplainedStep, Explanation, Lead } from './explanation.ts';
 
 const lineWidth = 100;
 const maxTextLength = 900;
+const noLead: Lead = { paragraphs: [], stacks: [] };
 
-/** Formats the numbered steps and the notes as plain text. The caller prints the headline. */
+/** Formats the lead, the numbered steps and the notes as plain text. The caller prints the headline. */
 export function formatExplanation(explanation: Explanation | null): string {
   if (explanation === null) return '';
-  const { steps, notes } = explanation;
+  const { lead, steps, notes } = explanation;
   const timeWidth = Math.max(0, ...steps.map(({ when }) => shorten(when, 24).length));
   const lines = steps.flatMap((step, at) => {
     const start = `${step.isBlamed ? '✗' : ' '} ${String(at + 1).padStart(2)}. ${shorten(step.when, 24).padStart(timeWidth)}  `;
@@ -21,7 +22,20 @@ export function formatExplanation(explanation: Explanation | null): string {
     ];
   });
   const paragraphs = notes.map((note) => wrap(note, 0));
-  return [lines.join('\n'), paragraphs.join('\n')].filter((block) => block !== '').join('\n\n');
+  return [...formatLead(lead), lines, paragraphs]
+    .filter((block) => block.length > 0)
+    .map((block) => block.join('\n'))
+    .join('\n\n');
+}
+
+function formatLead({ paragraphs, stacks }: Lead = noLead): string[][] {
+  return [
+    paragraphs.map((text) => wrap(text, 0)),
+    ...stacks.map(({ title, stack }) => [
+      wrap(`${title}${stack.length > 0 ? ':' : '.'}`, 0),
+      ...stack.map((frame) => `    ${shorten(frame, 400)}`),
+    ]),
+  ];
 }
 
 /** Wraps text without separating a number from its unit, or the words of a verdict that people search for. */
@@ -42,7 +56,16 @@ export function formatExplanationMarkdown(explanation: Explanation | null): stri
       (line) => `    - ${cell(line, 400)}`,
     ),
   ]);
-  return [items.join('\n'), ...explanation.notes.map((note) => cell(note, maxTextLength))];
+  const { paragraphs, stacks } = explanation.lead ?? noLead;
+  const lead = [
+    ...paragraphs.map((text) => cell(text, maxTextLength)),
+    ...stacks.map(({ title, stack }) =>
+      [`${cell(title, maxTextLength)}:`, ...stack.map((frame) => `- ${cell(frame, 400)}`)].join(
+        '\n',
+      ),
+    ),
+  ];
+  return [...lead, items.join('\n'), ...explanation.notes.map((note) => cell(note, maxTextLength))];
 }
 
 /** The raw request (`>`) and response (`<`) of an operation, and the lines of a log (`|`). */

@@ -3,6 +3,7 @@ import { formatRoles } from '../../core/system/roles.ts';
 import type { Results, Run } from '../../core/run/run.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
 import { listCaveats } from '../caveats.ts';
+import { renderLead } from '../explanation/section.ts';
 import { formatStartTime } from '../format.ts';
 import { type Markup, markup } from '../markup/markup.ts';
 import { clip } from '../../core/visible-text.ts';
@@ -35,17 +36,32 @@ import { listWarnings } from '../warnings.ts';
 /** Maximum length of a JSON block. */
 const blockLimit = 20_000;
 
-/** Renders the verdict, its reason and the command that reproduces the run. */
+/**
+ * Renders the verdict and its reason. A failure is followed by its cause, and `overviewSection` has the
+ * rest. Any other verdict is followed by what the run has tested, and by the command that reproduces it.
+ */
 export function verdictSection(run: Run): Markup {
   const about = `, started ${formatStartTime(run.startedAt)} UTC`;
   const caveats = listCaveats(run).map((caveat) => markup`<p>${caveat}</p>`);
+  const rest = run.results.valid === 'invalid' ? renderLead(run) : renderOverview(run);
+  return renderCard({ ...run, about }, markup`${bugNote(run)}${caveats}${rest}`);
+}
+
+/** Renders what a failed run has tested, and its commands. Returns null for any other run. */
+export function overviewSection(run: Run): Markup | null {
+  if (run.results.valid !== 'invalid') return null;
+  return renderSection('overview', 'The run', renderOverview(run));
+}
+
+function renderOverview(run: Run): Markup {
+  const replayCommand = formatReplayCommand(run);
   const warnings = listWarnings(run).map(
     ({ label, summary, log }) =>
       markup`<p>${renderMark({ text: label, tone: label === 'Violation' ? 'bad' : 'unsure' })} ${renderValue(summary, 2000)}</p>
 ${log.length > 0 && renderCodeBlock(log.join('\n'), blockLimit)}`,
   );
-  const note = markup`${bugNote(run)}${caveats}${renderRows(listOverview(run))}${warnings}`;
-  return verdictCard({ ...run, about, note, replayCommand: formatReplayCommand(run) });
+  return markup`${renderRows(listOverview(run))}${warnings}${renderPeriods(run)}
+${replayCommand !== null && renderCommand(replayCommand, 'replay-command')}${renderCommand(run.command)}`;
 }
 
 function renderRows(rows: readonly OverviewRow[]): Markup {
@@ -64,8 +80,6 @@ export interface Headline {
   readonly results: Pick<Results, 'valid' | 'reason' | 'stats'>;
   /** The command that reproduces the result. */
   readonly command: string;
-  /** Offered before `command`. Default: none. */
-  readonly replayCommand?: string | null;
   readonly note: Markup | null;
   /**
    * Whether the history has timestamps, so that throughput and latency can be shown. Default: true.
@@ -75,28 +89,30 @@ export interface Headline {
 
 /** Renders the card with a run's verdict and main figures. */
 export function verdictCard(headline: Headline): Markup {
-  const {
-    name,
-    about,
-    plan,
-    results,
-    command,
-    replayCommand = null,
-    note,
-    isTimed = true,
-  } = headline;
-  const { stats, valid, reason } = results;
-  const periods = isTimed &&
-    stats.durationMs > 0 && [
-      renderHtmlTable(buildPeriodTable(stats), { layout: ['narrow', 'stacked'] }),
-      renderNote(explainPeriods(stats, plan)),
-    ];
+  const { note, command, isTimed = true } = headline;
+  const periods = isTimed && renderPeriods(headline);
+  return renderCard(headline, markup`${note}${periods}${renderCommand(command)}`);
+}
+
+function renderCard(
+  { name, about, results: { valid, reason } }: Pick<Headline, 'name' | 'about' | 'results'>,
+  content: Markup,
+): Markup {
   return markup`<section id="verdict" class="verdict ${valid}">
 <p class="about small"><span class="value">${clip(name, 200)}</span>${about}</p>
 <h1><span class="word">${formatVerdictTitle(valid)}</span></h1>
 <p class="reason value">${clip(reason, 2000)}</p>
-${note}${periods}${replayCommand !== null && renderCommand(replayCommand, 'replay-command')}${renderCommand(command)}
+${content}
 </section>`;
+}
+
+function renderPeriods({
+  plan,
+  results: { stats },
+}: Pick<Headline, 'plan' | 'results'>): Markup | null {
+  if (stats.durationMs <= 0) return null;
+  const table = renderHtmlTable(buildPeriodTable(stats), { layout: ['narrow', 'stacked'] });
+  return markup`${table}${renderNote(explainPeriods(stats, plan))}`;
 }
 
 /** Notes a planted bug, so that the verdict is not mistaken for one on the real system. */

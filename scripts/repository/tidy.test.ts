@@ -107,6 +107,7 @@ const apiLayers = [
   'check',
   'explain',
   'run',
+  'experiment',
   'bugs',
   'replay',
   'shrink',

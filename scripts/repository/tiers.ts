@@ -40,6 +40,7 @@ export const inGate: readonly string[] = [
     'docker/starts',
   ]),
   ...listFiles('long', [
+    'api/experiment/shortened-run',
     'api/plan/measure-program',
     'api/run/aging',
     'api/run/causes',
@@ -51,6 +52,7 @@ export const inGate: readonly string[] = [
     'api/run/recovery',
     'api/run/same-run',
     'api/run/timeline',
+    'campaign/bugs/examine-bugs',
     'campaign/whole-client',
     'cli/lost-evidence',
     'cli/released',

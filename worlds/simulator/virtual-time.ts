@@ -1,6 +1,6 @@
 import { withSleep } from '../../core/time/clock.ts';
 import type { VirtualTime } from '../../core/cluster/world.ts';
-import type { AdmitAct } from '../../core/faults/fault-act.ts';
+import type { AdmitAct, ProposedAct } from '../../core/faults/fault-act.ts';
 import { createEventQueue } from './event-queue.ts';
 import { Observers } from './observers.ts';
 import type { Trace } from './trace.ts';
@@ -41,8 +41,8 @@ export interface Simulation extends VirtualTime {
 
 export interface SimulationOptions {
   readonly trace?: Trace | undefined;
-  /** Default: every act of a fault is admitted. */
-  readonly admitAct?: AdmitAct | undefined;
+  /** Decides whether a fault may act at a time of the simulation. Default: always. */
+  readonly admitAct?: ((act: ProposedAct, timeNs: number) => boolean) | undefined;
   /**
    * Drains promises after quiet events too, and copies immutable messages too. The run is slower and
    * must be identical; otherwise an event is wrongly marked as quiet, or a message is mutated.
@@ -115,7 +115,7 @@ export function createSimulation({
     events: () => events,
     observe: (intervalMs, act) => observers.add(nowNs, intervalMs * 1e6, act),
     trace,
-    admitAct,
+    admitAct: (act) => admitAct(act, nowNs),
     isUnoptimized,
     after,
     timer,

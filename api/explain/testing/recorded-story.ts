@@ -9,7 +9,7 @@ import { historyOf } from '../../../core/history/history.ts';
 import type { JsonObject } from '../../../core/json.ts';
 import type { Run } from '../../../core/run/run.ts';
 import type { TimedEvent } from '../../../core/run/timeline.ts';
-import { describeCause } from '../../../core/verdict/cause.ts';
+import { type Cause, describeCause } from '../../../core/verdict/cause.ts';
 import type { RunFinding } from '../../../core/verdict/finding.ts';
 import type { Verdict } from '../../../core/verdict/verdict.ts';
 import { nemeses } from '../../../nemesis/index.ts';
@@ -17,6 +17,7 @@ import { findDebugMoment } from '../../../reports/debug-command.ts';
 import { explain } from '../../../reports/explanation/explain.ts';
 import { listTimedEvents } from '../../../diagnosis/links/incidents.ts';
 import type { Records } from '../../../diagnosis/scene.ts';
+import { describeCauseCall } from '../../../reports/explanation/lead.ts';
 import { formatExplanation } from '../../../reports/explanation/text.ts';
 import { parseTimeline } from '../../../reports/messages/timeline-log.ts';
 import { listFindings, summarizeFindings } from '../../../runner/findings/findings.ts';
@@ -26,7 +27,7 @@ const declarations = new Map(
   Object.entries({ ...nemeses, custom: { requires: { hasManagedHooks: true } } }),
 );
 
-/** Returns the headline, the story, the causes and the debugger's stop. A comment `# records {…}` adds to the records. */
+/** Returns the headline, the story, the causes and the debugger's stop. A comment `# records {…}` adds to the records, and `# cause {…}` to the first cause. */
 export async function tellRecordedStory(text: string): Promise<string> {
   const { events, damage } = parseTimeline(text);
   if (damage.length > 0) throw new Error(`expected a whole timeline, but it ${damage.join()}`);
@@ -56,13 +57,17 @@ export async function tellRecordedStory(text: string): Promise<string> {
     results: { verdict, reason, findings: parts.flatMap(listFindings) },
     ...others,
   } satisfies Records;
-  const causes = findCauses(records) ?? [];
+  const [, added = '{}'] = /^# cause (.*)$/mu.exec(text) ?? [];
+  const causes = (findCauses(records) ?? []).map((cause, at) =>
+    at === 0 ? { ...cause, ...(JSON.parse(added) as Partial<Cause>) } : cause,
+  );
   const run = { ...records, results: { ...records.results, causes } };
   const moment = findDebugMoment(run as unknown as Run);
   const lines = [
     `${reason}\n`,
     `${formatExplanation(explain(run))}\n`,
     ...causes.map((cause) => `cause  ${describeCause(cause)}`),
+    ...causes.flatMap(({ calls = [] }) => calls.map((call) => `call   ${describeCauseCall(call)}`)),
     ...(moment === undefined ? [] : [`debug  ${moment}`]),
   ];
   return `${lines.join('\n')}\n`;

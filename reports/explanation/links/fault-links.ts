@@ -27,10 +27,26 @@ function affects({ targets }: FaultSpan, nodes: readonly string[]): boolean {
 
 /** `undelivered` has the messages that should have carried a missing value to another node. */
 export function linkFaults(evidence: Evidence, undelivered: readonly TimedEvent[]): FaultSpan[] {
+  const blocking = listBegun(evidence).filter((span) =>
+    undelivered.some(({ timeNs }) => isActiveWithin(span, timeNs, timeNs)),
+  );
+  const hasPeriod = listOperations(evidence).length > 1;
+  return [...blocking, ...(hasPeriod ? listFirstRestarts(evidence) : listLastRestarts(evidence))];
+}
+
+function listBegun({ scene, atNs }: Evidence): FaultSpan[] {
+  return scene.faults.filter(({ begin }) => begin.timeNs <= atNs);
+}
+
+function listOperations({ kind, scene }: Evidence): Operation[] {
+  return kind === 'result' ? scene.members.filter(isEssential).map(({ record }) => record) : [];
+}
+
+/** Lists the faults that were active on the nodes involved, or during an election, while things went wrong. */
+export function linkNearFaults(evidence: Evidence): FaultSpan[] {
   const { kind, nodes, fromNs, atNs, scene } = evidence;
-  const begun = scene.faults.filter(({ begin }) => begin.timeNs <= atNs);
-  const operations =
-    kind === 'result' ? scene.members.filter(isEssential).map(({ record }) => record) : [];
+  const begun = listBegun(evidence);
+  const operations = listOperations(evidence);
   const periods =
     operations.length === 0
       ? [[fromNs, atNs] as const]
@@ -42,12 +58,8 @@ export function linkFaults(evidence: Evidence, undelivered: readonly TimedEvent[
     ((kind === 'outage' || affects(span, nodes)) &&
       periods.some((period) => isActiveWithin(span, ...period))) ||
     (getSuccessor(span) !== undefined && isActiveWithin(span, fromNs, atNs)) ||
-    [...elections, ...undelivered].some(({ timeNs }) => isActiveWithin(span, timeNs, timeNs));
-  return [
-    ...begun.filter(isLinked),
-    ...findTakeover(begun, operations),
-    ...listRestarts(scene, begun, evidence, operations.length > 1),
-  ];
+    elections.some(({ timeNs }) => isActiveWithin(span, timeNs, timeNs));
+  return [...begun.filter(isLinked), ...findTakeover(begun, operations)];
 }
 
 /** If another node gave the wrong result than took the first operation, finds the next fault of that first node. */
@@ -60,31 +72,30 @@ function findTakeover(faults: readonly FaultSpan[], operations: readonly Operati
     .slice(0, 1);
 }
 
-/**
- * A restart loses what a node had only in memory. If the evidence has a period, any node with data may
- * have held the state, and its first restart in that period counts. Otherwise the last restart of each
- * involved node does, because its state comes from there.
- */
-function listRestarts(
-  { plan, nemeses }: Scene,
-  faults: readonly FaultSpan[],
-  { nodes, fromNs, atNs }: Evidence,
-  hasPeriod: boolean,
-): FaultSpan[] {
-  const restarts = faults.filter(
-    (span) => getFaultAction(span, nemeses) === 'stops' || span.reports.end.running !== undefined,
+function listRestarts(evidence: Evidence): FaultSpan[] {
+  return listBegun(evidence).filter(
+    (span) =>
+      getFaultAction(span, evidence.scene.nemeses) === 'stops' ||
+      span.reports.end.running !== undefined,
   );
-  const findOf = (node: string): FaultSpan[] =>
-    restarts.filter((span) => span.targets.includes(node));
-  if (!hasPeriod) return nodes.flatMap((node) => findOf(node).slice(-1));
+}
+
+/** The state of a node comes from its last restart. */
+export function listLastRestarts(evidence: Evidence): FaultSpan[] {
+  const restarts = listRestarts(evidence);
+  return evidence.nodes.flatMap(
+    (node) => restarts.findLast(({ targets }) => targets.includes(node)) ?? [],
+  );
+}
+
+/** A restart loses what a node had only in memory, and any node with data may have held the state. */
+function listFirstRestarts(evidence: Evidence): FaultSpan[] {
+  const { scene, fromNs, atNs } = evidence;
+  const restarts = listRestarts(evidence).filter((span) => isActiveWithin(span, fromNs, atNs));
   // Replicas keep their state in other roles.
   const stateless =
-    plan?.roles?.flatMap((role) => (role.kind === 'replicas' ? role.nodes : [])) ?? [];
+    scene.plan?.roles?.flatMap((role) => (role.kind === 'replicas' ? role.nodes : [])) ?? [];
   return [...new Set(restarts.flatMap(({ targets }) => targets))]
     .filter((node) => !stateless.includes(node))
-    .flatMap((node) =>
-      findOf(node)
-        .filter((span) => isActiveWithin(span, fromNs, atNs))
-        .slice(0, 1),
-    );
+    .flatMap((node) => restarts.find(({ targets }) => targets.includes(node)) ?? []);
 }

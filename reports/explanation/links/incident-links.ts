@@ -1,6 +1,6 @@
 // Finds the incidents of simulated machines that the recording connects to a piece of evidence.
 import { findRespondingNode } from '../../../core/history/history.ts';
-import { type CauseLink, isLinked } from '../../../core/verdict/cause.ts';
+import { type CauseLink, type FaultAct, isLinked } from '../../../core/verdict/cause.ts';
 import { formatSeconds } from '../explanation.ts';
 import { getEndNs } from '../../../diagnosis/scene.ts';
 import type { Evidence } from '../../../diagnosis/links/evidence.ts';
@@ -16,6 +16,7 @@ import {
   listEarlierProcesses,
   listInheritedDamage,
 } from '../../../diagnosis/links/starts.ts';
+import { listFailedCallsSinceSighting } from '../../../diagnosis/links/storage-links.ts';
 import type { Loss } from '../../../diagnosis/links/value-trail.ts';
 import type { LinkedViolation } from '../../../diagnosis/links/violations.ts';
 
@@ -25,6 +26,10 @@ export interface IncidentLink {
   readonly reason: string;
   /** The part of the incident's damage that is connected. */
   readonly damage: readonly DamageEvent[];
+  /** Set if it is the last restart of a node involved. With `only`, nothing else connects it. */
+  readonly lastRestart?: 'only' | 'also' | undefined;
+  /** Set if a note names it, and no step. */
+  readonly isMinor?: boolean;
 }
 
 /** Failed calls are rare, but a run with disk faults has too many to show all. */
@@ -98,6 +103,40 @@ export function linkLoss(
   }));
   if (destroyers.length > 0) return [...destroyers, ...ends];
   return ends.length === 0 ? [] : [...weaker, ...ends, ...linkInterruption(loss, incidents)];
+}
+
+/** Links the calls that failed between the last sighting of a value and its loss, in any process. */
+export function linkFailedCalls(loss: Loss, recording: Recording): IncidentLink[] {
+  const reason = `this came between the last sighting of ${loss.trail.name} and its loss`;
+  return listFailedCallsSinceSighting(loss, recording).flatMap((call, at, all) => {
+    const incident = recording.incidents.find(({ failedCalls }) => failedCalls.includes(call));
+    const isMinor = at < all.length - maxFailedCalls;
+    return incident === undefined ? [] : { ...linkWhole(incident, reason), isMinor };
+  });
+}
+
+/** Finds the incidents that the act of a fault has caused at once. */
+export function linkAct(act: FaultAct, { incidents }: Recording): IncidentLink[] {
+  const { nodes, call, atNs } = act;
+  const isAt = ({ timeNs }: { readonly timeNs: number }): boolean =>
+    Math.abs(timeNs - (call?.atNs ?? atNs)) <= resolutionNs;
+  return incidents
+    .filter(({ node }) => nodes.includes(node))
+    .filter(({ failedCalls, end }) => (call ? failedCalls.some(isAt) : end && isAt(end)))
+    .map((incident) => linkWhole(incident, ''));
+}
+
+/** The state of a node comes from its last restart. For a crash loop, that is the one before the loop. */
+export function linkLastRestarts({ nodes, atNs }: Evidence, recording: Recording): IncidentLink[] {
+  return nodes.flatMap((node): IncidentLink | [] => {
+    const process = recording.findProcess(node, atNs);
+    if (process === undefined) return [];
+    const first = findFirstFailedStart(process, atNs, recording) ?? process;
+    const { end } = listEarlierProcesses(first, recording).at(-1) ?? {};
+    const incident = end && recording.incidents.find((each) => each.end === end);
+    const reason = 'it is the last restart before the violation';
+    return incident === undefined ? [] : { incident, reason, damage: [], lastRestart: 'only' };
+  });
 }
 
 /** Says when the value was written, as seen from an error on one of its files. */

@@ -4,24 +4,34 @@
 // never selects one. A story has the event that the violation's cause names. Beyond that, the
 // search begins at the evidence, and follows what the records connect to it: the
 // bytes that held a lost value, the files that a crashed process read, the fault behind which a node
-// answered. A link is a reason to look, and not a proof; `dtest shrink` tests which faults are needed.
+// answered. A link is a reason to look, and not a proof. If an experiment has shown which fault the failure
+// needs, the story has that one, and leaves out those that were merely active near the violation.
 import { getFaultAction } from '../../../core/faults/fault-action.ts';
 import type { FaultSpan } from '../../../core/faults/fault-spans.ts';
 import { type BugIdentity, identifyCause, isSameBug } from '../../../diagnosis/bugs/identity.ts';
-import { describeLink, isLinked, listLinkedFaults } from '../../../core/verdict/cause.ts';
+import {
+  type FaultAct,
+  type FaultExperiment,
+  describeLink,
+  isLinked,
+  listLinkedFaults,
+} from '../../../core/verdict/cause.ts';
 import { isObject } from '../../../core/json.ts';
 import { identifyFormerCause, includesFormer } from '../../../diagnosis/bugs/former-identity.ts';
 import type { Scene } from '../../../diagnosis/scene.ts';
-import { linkFaults } from './fault-links.ts';
+import { linkFaults, linkNearFaults, listLastRestarts } from './fault-links.ts';
 import {
   type IncidentLink,
+  linkAct,
   linkCause,
+  linkFailedCalls,
+  linkLastRestarts,
   linkCrash,
   linkFailedSyncs,
   linkLoss,
   linkPeriod,
 } from './incident-links.ts';
-import type { Incident } from '../../../diagnosis/links/incidents.ts';
+import { type Incident, maxIncidentNs } from '../../../diagnosis/links/incidents.ts';
 import { Recording } from '../../../diagnosis/links/recording.ts';
 import {
   type LinkedViolation,
@@ -38,10 +48,16 @@ export interface Links {
   readonly evidence: readonly LinkedViolation[];
   /** One violation for each further cause. */
   readonly others: readonly LinkedViolation[];
+  /** The experiment on the first violation, if it has a result. */
+  readonly experiment: FaultExperiment | undefined;
   readonly recording: Recording;
   readonly incidents: readonly IncidentLink[];
   /** The linked faults that no incident describes. */
   readonly faults: readonly FaultSpan[];
+  /** Those of `faults` that are the last restart of a node involved. */
+  readonly lastRestarts: readonly FaultSpan[];
+  /** False if the story has a fault only because it is such a restart, or has none. */
+  readonly hasEvidence: boolean;
   /** The faults that began before the violation, and have no link to it. */
   readonly unlinked: readonly FaultSpan[];
 }
@@ -51,14 +67,22 @@ export function findLinks(scene: Scene): Links {
   const all = listLinkedViolations(scene, recording);
   const followed = findFollowed(all, scene);
   const violations = listDistinct(followed ? [...new Set([followed, ...all])] : all);
-  const evidence = violations.filter(({ isQuoted }, at) => at === 0 || isQuoted);
-  const incidents = linkIncidents(evidence, recording);
-  const linked = new Set(
-    evidence.flatMap((each) => linkFaults(each, each.loss?.trail.undelivered ?? [])),
-  );
-  const causeIds = evidence
-    .flatMap(({ link }) => listLinkedFaults(link))
-    .map(({ faultId }) => faultId);
+  const told = violations.filter(({ isQuoted }, at) => at === 0 || isQuoted);
+  const tried = told[0]?.saved?.experiment;
+  const experiment = tried?.outcome === 'unfinished' ? undefined : tried;
+  const act = experiment?.outcome === 'last-needed' ? experiment.act : undefined;
+  const evidence = experiment === undefined ? told : told.map((each) => dropRefutedLink(each, act));
+  const first = evidence[0] as LinkedViolation;
+  const incidents = linkIncidents(evidence, recording, experiment);
+  const lastRestarts = listLastRestarts(first);
+  const linked = new Set([
+    ...evidence.flatMap((each) => linkFaults(each, each.loss?.trail.undelivered ?? [])),
+    ...(experiment === undefined ? evidence.flatMap(linkNearFaults) : []),
+  ]);
+  const causeIds = [
+    ...evidence.flatMap(({ link }) => listLinkedFaults(link)),
+    ...(act?.isBeginning && act.fault ? [act.fault] : []),
+  ].map(({ faultId }) => faultId);
   const listFaultsOf = ({ end, damage, failedCalls }: Incident): FaultSpan[] =>
     [end, damage[0], failedCalls[0]].flatMap(
       (event) => (event && recording.findFault(event)) ?? [],
@@ -74,18 +98,38 @@ export function findLinks(scene: Scene): Links {
     causeIds.includes(span.faultId) || countPassesWithout(span, scene) > 0;
   const begun = scene.faults.filter(({ begin }) => begin.timeNs <= scene.toNs);
   const faults = begun.filter((span) =>
-    isRequired(span) ? !described.has(span) : linked.has(span) && !isRecorded(span),
+    isRequired(span)
+      ? !described.has(span)
+      : (linked.has(span) || lastRestarts.includes(span)) && !isRecorded(span),
   );
   return {
-    first: violations[0] as LinkedViolation,
+    first,
     skipsEarliest: followed !== undefined && followed !== all[0],
     evidence,
-    others: violations.filter((each) => !evidence.includes(each)),
+    others: violations.filter((each) => !told.includes(each)),
+    experiment,
     recording,
     incidents,
     faults,
-    unlinked: begun.filter((span) => !faults.includes(span) && !described.has(span)),
+    lastRestarts,
+    hasEvidence:
+      experiment !== undefined ||
+      incidents.some(({ lastRestart }) => lastRestart !== 'only') ||
+      faults.some((span) => isRequired(span) || linked.has(span)),
+    unlinked: begun.filter(
+      (span) =>
+        !faults.includes(span) && !described.has(span) && span.faultId !== act?.fault?.faultId,
+    ),
   };
+}
+
+/** A link to a fault says only that it concerned the node. The failure does not need one that follows `act`. */
+function dropRefutedLink(violation: LinkedViolation, act: FaultAct | undefined): LinkedViolation {
+  const { link, scene } = violation;
+  if (link.kind !== 'fault' || link.atNs <= (act?.atNs ?? -Infinity) + maxIncidentNs)
+    return violation;
+  const faults = scene.faults.filter(({ begin }) => begin.timeNs <= violation.atNs).length;
+  return { ...violation, link: { kind: 'unlinked', faults } };
 }
 
 /** Returns the earliest violation of the bug that a replay has followed, if the run is one and shows it. */
@@ -116,23 +160,31 @@ function listDistinct(all: readonly LinkedViolation[]): LinkedViolation[] {
   );
 }
 
-function linkIncidents(evidence: readonly LinkedViolation[], recording: Recording): IncidentLink[] {
+function linkIncidents(
+  evidence: readonly LinkedViolation[],
+  recording: Recording,
+  experiment: FaultExperiment | undefined,
+): IncidentLink[] {
   const all = evidence.flatMap((each) => {
     if (each.kind === 'crash') return linkCrash(each, recording);
-    return each.loss === undefined
-      ? linkPeriod(each, recording)
-      : linkLoss(each.loss, each, recording);
+    if (each.loss !== undefined) return linkLoss(each.loss, each, recording);
+    return experiment === undefined ? linkPeriod(each, recording) : [];
   });
+  const act = experiment?.outcome === 'last-needed' ? experiment.act : undefined;
   const ofCauses = evidence.flatMap(({ link }) => linkCause(link, recording));
   const withCauses = [
     ...all,
     ...all.flatMap((link) => linkFailedSyncs(link, recording)),
     ...ofCauses,
+    ...(act === undefined ? [] : linkAct(act, recording)),
+    ...evidence.flatMap(({ loss }) => (loss ? linkFailedCalls(loss, recording) : [])),
+    ...evidence.slice(0, 1).flatMap((each) => linkLastRestarts(each, recording)),
   ];
   return [...Map.groupBy(withCauses, ({ incident }) => incident).values()].flatMap((same) => {
     // The first gives the reason, but a cause may know more of the damage.
     const damage = [...new Set(same.flatMap((link) => link.damage))];
-    return same.slice(0, 1).map((link) => ({ ...link, damage }));
+    const also = same.some(({ lastRestart }) => lastRestart) ? 'also' : undefined;
+    return same.slice(0, 1).map((link) => ({ lastRestart: also, ...link, damage }));
   });
 }
 

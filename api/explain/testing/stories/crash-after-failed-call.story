@@ -8,4 +8,5 @@ n1 exited with code 134
 The violation occurred after the creation of /data/*.sst failed with ENOSPC.
 
 cause  a node crashed: Assertion `file` failed, after the creation of /data/*.sst failed with ENOSPC
+call   on n1 at 1.000 s, the creation of /data/000012.sst failed with ENOSPC
 debug  n1@0.999s

@@ -1,6 +1,7 @@
 n1 exited with code 139
 
-✗  1. 1.9000 s  n1 exited with code 139. Its log:
+   1. 1.5000 s  n1 lost power; restarted at 1.700 s; it is the last restart before the violation
+✗  2. 1.9000 s  n1 exited with code 139. Its log:
                 | flushing
 
 1 fault came before the violation, but dtest found no evidence that a fault caused it.

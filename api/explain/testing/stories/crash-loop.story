@@ -15,4 +15,5 @@ The violation occurred after a power loss left zeros in place of unsynced bytes 
 The steps leave out 2 other faults, for which dtest found no connection to the violation.
 
 cause  a node crashed: bad record, after a power loss left zeros in place of unsynced bytes of /data/log
+call   on n1 at 1.000 s, the write of 4 bytes at 12 to /data/log was not durable when the power failed
 debug  n1@0.999s

@@ -11,4 +11,5 @@ The client reported the write as failed. If its error does not guarantee that th
 effect, the client must report it as indeterminate.
 
 cause  dirty read, after the write to /data/log failed with ENOSPC
+call   on n1 at 1.001 s, the write to /data/log failed with ENOSPC
 debug  n1@1s

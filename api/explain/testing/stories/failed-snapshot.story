@@ -13,4 +13,5 @@ The violation occurred after the write to /data/snap failed with ENOSPC.
 The value 55 was written to /data/log on n1.
 
 cause  stale read or lost write, after the write to /data/snap failed with ENOSPC
+call   on n1 at 1.500 s, the write to /data/snap failed with ENOSPC
 debug  n1@1.499s

@@ -14,4 +14,5 @@ The value 55 was written to /data/log on n1.
 The steps leave out 1 other fault, for which dtest found no connection to the violation.
 
 cause  stale read or lost write, after a failed sync of /data/log lost its data
+call   on n1 at 1.002 s, the fsync of /data/log failed with EIO
 debug  n1@1.001s

@@ -19,4 +19,5 @@ The value 55 was written to /data/log on n1.
 The steps leave out 1 other fault, for which dtest found no connection to the violation.
 
 cause  stale read or lost write, after a power loss dropped unsynced bytes of /data/log
+call   on n1 at 1.001 s, the write of 4 bytes at 0 to /data/log was not durable when the power failed
 debug  n1@1s

@@ -11,4 +11,5 @@ n1 exited with code 2: /data/meta: too short
 The violation occurred after a power loss dropped unsynced bytes of /data/meta.
 
 cause  a node crashed: /data/meta: too short, after a power loss dropped unsynced bytes of /data/meta
+call   on n1 at 1.000 s, the write of 2 bytes at 0 to /data/meta was not durable when the power failed
 debug  n1@0.999s

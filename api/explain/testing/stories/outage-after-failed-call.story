@@ -8,4 +8,5 @@ no write succeeded in the 30 s after all faults were healed
 The violation occurred after the write to /data/log failed with ENOSPC.
 
 cause  no write succeeded after healing, after the write to /data/log failed with ENOSPC
+call   on n1 at 1.000 s, the write to /data/log failed with ENOSPC
 debug  n1@0.999s

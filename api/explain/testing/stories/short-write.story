@@ -12,4 +12,5 @@ The violation occurred after the write to /data/log was cut short by a full disk
 The value 55 was written to /data/log on n1.
 
 cause  stale read or lost write, after the write to /data/log was cut short by a full disk
+call   on n1 at 0.500 s, the write to /data/log was cut short by a full disk
 debug  n1@0.499s

@@ -13,4 +13,5 @@ The violation occurred after a power loss dropped unsynced bytes of /data/odd.
 The value 2 was written to /data/odd on n1.
 
 cause  stale read or lost write, after a power loss dropped unsynced bytes of /data/odd
+call   on n1 at 1.002 s, the write of 3 bytes at 0 to /data/odd was not durable when the power failed
 debug  n1@1s

@@ -13,4 +13,5 @@ The violation occurred after a power loss dropped unsynced bytes of /data/log.
 The value 55 was written to /data/log on n1.
 
 cause  stale read or lost write, after a power loss dropped unsynced bytes of /data/log
+call   on n1 at 1.001 s, the write of 9 bytes at 0 to /data/log was not durable when the power failed
 debug  n1@1s

@@ -5,14 +5,15 @@ not linearizable: key 7: stale read or lost write on n1: read → null began at 
                 the same file, is in progress
    3. 2.0000 s  n1 killed; restarted at 2.200 s; it is the node's first restart since 55 was last
                 seen
-   4. 2.5100 s  n1 (restarted at 2.500 s) itself resized /data/log from 6 to 0 bytes; after this,
+   4. 2.2010 s  n1 killed; restarted at 2.500 s; it is the last restart before the violation
+   5. 2.5100 s  n1 (restarted at 2.500 s) itself resized /data/log from 6 to 0 bytes; after this,
                 dtest finds 55 in none of its files (it cannot search encoded data)
-✗  5. 3.0000 s  process 1: read → null on n1 (restarted at 2.500 s), ok after 4 ms;
+✗  6. 3.0000 s  process 1: read → null on n1 (restarted at 2.500 s), ok after 4 ms;
                 cannot be linearized
 
 The violation occurred after the write to /data/log was cut short by a full disk.
 The value 55 was written to /data/log on n1.
-The steps leave out 1 other fault, for which dtest found no connection to the violation.
 
 cause  stale read or lost write, after the write to /data/log was cut short by a full disk
+call   on n1 at 1.0005 s, the write to /data/log was cut short by a full disk
 debug  n1@0.999s

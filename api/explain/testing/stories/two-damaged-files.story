@@ -11,4 +11,5 @@ n1 exited with code 2
 The violation occurred after a power loss dropped unsynced bytes of /data/b.
 
 cause  a node crashed: partial record, after a power loss dropped unsynced bytes of /data/b
+call   on n1 at 1.100 s, the write of 4 bytes at 4 to /data/b was not durable when the power failed
 debug  n1@1.099s

@@ -6,12 +6,14 @@ not linearizable: key 7: stale read or lost write on n1: read → null began at 
                 - no sync of /data/log-3 came between the write of 55 at 1.001 s and the power loss
                 - the last calls of n1 on the damaged files: (a new process starts); wrote to
                   /data/log-3
-✗  3. 3.0000 s  process 1: read → null on n1 (restarted at 2.700 s), ok after 4 ms;
+   3. 2.5000 s  n1 lost power; restarted at 2.700 s; it is the last restart before the violation
+✗  4. 3.0000 s  process 1: read → null on n1 (restarted at 2.700 s), ok after 4 ms;
                 cannot be linearized
 
 The violation occurred after a power loss dropped unsynced bytes of /data/log-*.
 The value 55 was written to /data/log-3 on n1.
-The steps leave out 2 other faults, for which dtest found no connection to the violation.
+The steps leave out 1 other fault, for which dtest found no connection to the violation.
 
 cause  stale read or lost write, after a power loss dropped unsynced bytes of /data/log-*
+call   on n1 at 1.001 s, the write of 4 bytes at 12 to /data/log-3 was not durable when the power failed
 debug  n1@1s

@@ -13,4 +13,5 @@ The violation occurred after a power loss dropped unsynced bytes of /data/snap.
 The value 55 was written to /data/log, /data/next, /data/snap on n1.
 
 cause  stale read or lost write, after a power loss dropped unsynced bytes of /data/snap
+call   on n1 at 2.000 s, the write of 4 bytes at 0 to /data/next was not durable when the power failed
 debug  n1@2s

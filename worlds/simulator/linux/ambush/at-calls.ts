@@ -82,7 +82,7 @@ export class CallAmbushes {
 
   #admitError({ id }: Target, { verb, path, error }: DataCall): boolean {
     const text = `on ${id}, the ${verb} ${path} met ${error === 'EIO' ? 'an I/O error' : 'a full disk'}`;
-    return this.#options.time.admitAct({ kind: 'disk', nodes: [id], text });
+    return this.#options.time.admitAct({ kind: 'disk', nodes: [id], text, failsCall: true });
   }
 
   #admitPowerLoss(machines: readonly Target[], why: string): boolean {

@@ -1,0 +1,112 @@
+// Simulates a seed whose faults stop acting after a number of acts.
+import type { ProposedAct } from '../../core/faults/fault-act.ts';
+import { type FaultSpan, isActiveWithin, listFaultSpans } from '../../core/faults/fault-spans.ts';
+import type { Plan } from '../../core/run/run.ts';
+import { maskData } from '../../core/secrets/mask.ts';
+import type { FaultAct } from '../../core/verdict/cause.ts';
+import { summarizeAttempt } from '../../diagnosis/bugs/attempts.ts';
+import { listBugs, listEarlierFaults, toShownBug } from '../../diagnosis/bugs/run-bugs.ts';
+import type { ShortenedRun, ShortenedRunBug } from '../../diagnosis/experiment/shortened-runs.ts';
+import { toCauseCall } from '../../diagnosis/links/calls.ts';
+import { toLinkedFault } from '../../diagnosis/links/storage-links.ts';
+import { findRolesAt, isSoleLeader, listRoleChanges } from '../../diagnosis/roles.ts';
+import { type SimulationResult, simulate } from '../plan/simulate.ts';
+import type { Parts } from '../registry/parts.ts';
+
+/** An act on the simulation's clock. */
+interface TimedAct extends ProposedAct {
+  readonly timeNs: number;
+}
+
+export interface ShortenedSimulation {
+  readonly run: ShortenedRun;
+  readonly simulated: SimulationResult;
+}
+
+/** Everything else stays as it is: a fault lasts for its time, and the final checks restart the nodes. */
+export async function simulateShortened(
+  plan: Plan,
+  maxActs: number,
+  parts?: Parts,
+): Promise<ShortenedSimulation> {
+  const admitted: TimedAct[] = [];
+  const admitAct = (act: ProposedAct, timeNs: number): boolean => {
+    if (admitted.length >= maxActs) return false;
+    admitted.push({ ...act, timeNs });
+    return true;
+  };
+  const simulated = await simulate(plan, { ...(parts && { parts }), admitAct });
+  const spans = listFaultSpans(simulated.execution.history);
+  const run = {
+    acts: describeActs(admitted, spans, simulated),
+    bugs: describeBugs(plan, spans, simulated),
+    hasGap: summarizeAttempt(simulated.results).hasGap,
+  };
+  return { run: maskData(run), simulated };
+}
+
+function describeActs(
+  acts: readonly TimedAct[],
+  spans: readonly FaultSpan[],
+  { execution, originNs }: SimulationResult,
+): FaultAct[] {
+  const roles = listRoleChanges(undefined, execution.statusSamples);
+  const failedCalls = (execution.machineEvents ?? [])
+    .filter(({ failedCall }) => failedCall !== undefined)
+    .map((event) => ({ ...event, timeNs: event.timeNs - originNs }));
+  return acts.map((act, at): FaultAct => {
+    const { faultId, nodes, text, failsCall } = act;
+    const atNs = act.timeNs - originNs;
+    const span = findSpan(act, atNs, spans);
+    const leader = [...findRolesAt(roles, atNs).values()]
+      .filter(isSoleLeader)
+      .sort((one, other) => one.timeNs - other.timeNs)
+      .at(-1)?.node;
+    const failed =
+      failsCall && failedCalls.find((each) => each.timeNs >= atNs && nodes.includes(each.node));
+    const call = toCauseCall('failed', failed);
+    return {
+      number: at + 1,
+      atNs,
+      nodes,
+      text,
+      ...(span && { fault: toLinkedFault(span) }),
+      ...(faultId !== undefined && { isBeginning: true }),
+      ...(leader !== undefined && { leader }),
+      ...(call && { call }),
+    };
+  });
+}
+
+function findSpan(
+  { kind, faultId, nodes }: ProposedAct,
+  atNs: number,
+  spans: readonly FaultSpan[],
+): FaultSpan | undefined {
+  if (faultId !== undefined) return spans.find((span) => span.faultId === faultId);
+  return spans.findLast(
+    (span) =>
+      span.name === kind &&
+      isActiveWithin(span, atNs, atNs) &&
+      (span.targets.length === 0 || nodes.some((node) => span.targets.includes(node))),
+  );
+}
+
+function describeBugs(
+  plan: Plan,
+  spans: readonly FaultSpan[],
+  { execution, results }: SimulationResult,
+): ShortenedRunBug[] {
+  return listBugs(results).map((bug): ShortenedRunBug => {
+    const { summary, cause, atNs = Infinity } = bug;
+    const isFinalRestart = ({ faultId, begin }: FaultSpan): boolean =>
+      faultId >= plan.faults.length && begin.timeNs <= atNs;
+    return {
+      ...toShownBug(bug),
+      ...(summary !== undefined && { summary }),
+      atNs: cause?.violation.kind === 'outage' ? undefined : bug.atNs,
+      faults: [...new Set(listEarlierFaults(execution.history, bug))].sort(),
+      ...(spans.some(isFinalRestart) && { followsFinalRestart: true }),
+    };
+  });
+}

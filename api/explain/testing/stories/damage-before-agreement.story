@@ -1,0 +1,11 @@
+n1 and n2 have different states at index 9
+
+   1. 1.0000 s  n2 lost power; restarted at 1.200 s; it is the last restart before the violation
+   2. 1.3000 s  n1 reports that it is leader in term 2
+   3. 4.0000 s  n1 reports: hash b
+✗  4. 4.0000 s  n2 reports: hash c
+
+1 fault came before the violation, but dtest found no evidence that a fault caused it.
+
+cause  replicas diverged, with no recorded link to a fault
+debug  n1@3.999s

@@ -1,0 +1,19 @@
+not linearizable: key 7: stale read on n2: read → 54 began at 2.0010 s, but write 55 on n1 had been acknowledged 997 ms before
+
+The last fault that the failure needs came at 0.300 s, while n1 was the leader: n1 cut off (after n1
+sent under 64 bytes), by the ambush:isolate fault.
+dtest has repeated the seed with fewer faults, in 5 runs: it fails if this fault is the last, and
+shows only another bug (an outage) if the faults end just before. It may only expose the damage of
+an earlier fault.
+
+   1. 0.3000 s  n1 cut off (after n1 sent under 64 bytes), by the ambush:isolate fault; this is the
+                last fault that the failure needs
+   2. 0.5000 s  process 0: write 54 on n1, ok after 4 ms
+   3. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
+✗  4. 2.0010 s  process 1: read → 54 on n2, ok after 4 ms; cannot be linearized
+   5. 3.0000 s  process 1: read → 55 on n2, ok after 4 ms; sees the write
+
+Evidence: read → 55 on n2 saw that write at 3.0040 s.
+The steps leave out 1 other fault, for which dtest found no connection to the violation.
+
+cause  stale read, at a node that was paused (pause fault)

@@ -1,0 +1,24 @@
+not linearizable: key 7: stale read or lost write on n1: read → null began at 4.0000 s, but write 55 on n1 had been acknowledged 3 s before
+
+The last fault that the failure needs came at 3.100 s: on n1, the creation of /data/table-2 met a
+full disk, by the disk:full fault.
+dtest has repeated the seed with fewer faults, in 4 runs: it fails if this fault is the last, and
+does not if the faults end just before. It may only expose the damage of an earlier fault.
+
+On n1 at 3.100 s, the creation of /data/table-2 failed with ENOSPC:
+    files.f1 (files.go:1)
+    files.f2 (files.go:2)
+    …
+    main.compact (store.go:40)
+
+   1. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
+   2. 2.0000 s  n1 killed; restarted at 2.200 s; it is the node's first restart since 55 was last
+                seen
+   3. 3.1000 s  n1: creation of /data/table-2 failed with ENOSPC; this is the last fault that the
+                failure needs
+✗  4. 4.0000 s  process 1: read → null on n1 (restarted at 2.200 s), ok after 4 ms;
+                cannot be linearized
+
+cause  stale read or lost write, after a node was restarted (kill fault)
+call   on n1 at 3.100 s, the creation of /data/table-2 failed with ENOSPC
+debug  n1@1s

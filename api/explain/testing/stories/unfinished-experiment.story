@@ -1,0 +1,18 @@
+not linearizable: key 7: stale read on n2: read → 54 began at 2.0010 s, but write 55 on n1 had been acknowledged 997 ms before
+
+The failure needs no fault after the one at 0.300 s, while n1 was the leader: n1 cut off (after n1
+sent under 64 bytes), by the ambush:isolate fault.
+dtest has repeated the seed with fewer faults, in 5 runs, but has not found out whether this fault
+is needed; dtest shrink does that.
+
+   1. 0.2000 s  ambush fault: a node is cut off
+   2. 0.5000 s  process 0: write 54 on n1, ok after 4 ms
+   3. 0.9000 s  pause fault: n2 paused; healed at 2.000 s
+   4. 1.0000 s  process 0: write 55 on n1, ok after 4 ms
+✗  5. 2.0010 s  process 1: read → 54 on n2, ok after 4 ms; cannot be linearized
+   6. 3.0000 s  process 1: read → 55 on n2, ok after 4 ms; sees the write
+
+The violation occurred at a node that was paused (pause fault).
+Evidence: read → 55 on n2 saw that write at 3.0040 s.
+
+cause  stale read, at a node that was paused (pause fault)

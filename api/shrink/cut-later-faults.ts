@@ -1,0 +1,57 @@
+// The first step of shrinking a simulated run. Unlike the passes that follow, it leaves the run as it is up
+// to the last needed fault, so it works where any other change makes the failure disappear.
+import type { FaultExperiment } from '../../core/verdict/cause.ts';
+import { findNeededAct } from '../../diagnosis/experiment/shortened-runs.ts';
+import type { RecordedRun } from '../../runner/schedule/run-faults.ts';
+import { saveExperiment } from '../experiment/save-experiment.ts';
+import { simulateShortened } from '../experiment/shortened-run.ts';
+import type { SimulationResult } from '../plan/simulate.ts';
+import { maskPlan } from '../plan/masked-settings.ts';
+import type { RunSearch } from './failed-run.ts';
+
+export interface ShortenedRecord {
+  readonly experiment: FaultExperiment;
+  /** The run without the faults that the failure does not need. */
+  readonly recorded: RecordedRun;
+  readonly verdict: SimulationResult['results']['verdict'];
+}
+
+/** The other passes need the rest of the budget. */
+const budgetShare = 0.5;
+
+/** Runs the experiment, unless the saved run has it, and adds it to that run. Resolves with undefined if it shows nothing. */
+export async function cutLaterFaults(search: RunSearch): Promise<ShortenedRecord | undefined> {
+  const { saved, request, budget, work, onAttempt } = search;
+  const { parts } = request;
+  const { plan } = saved.test;
+  const runs = new Map<number, SimulationResult>();
+  const run = async (maxActs: number) => {
+    if (budget.isSpent(budgetShare)) return undefined;
+    onAttempt('last needed fault', plan);
+    budget.spend();
+    const shortened = await simulateShortened(plan, maxActs, parts).catch(() => undefined);
+    if (shortened?.simulated.results.valid === 'invalid')
+      runs.set(shortened.run.acts.length, shortened.simulated);
+    return shortened?.run;
+  };
+  const earlier = saved.bug.cause?.experiment;
+  const isFinished = earlier !== undefined && earlier.outcome !== 'unfinished';
+  const experiment = isFinished
+    ? earlier
+    : await findNeededAct({ bug: saved.bug, remembered: [], run });
+  if (experiment === undefined) return undefined;
+  const acts = experiment.outcome === 'no-fault' ? 0 : experiment.act.number;
+  if (isFinished) {
+    await run(acts);
+  } else {
+    const masked = { ...saved, test: { ...saved.test, plan: maskPlan(plan, parts.system) } };
+    const seed = work.signal?.aborted === true ? undefined : { plan, parts };
+    const problems = await saveExperiment(masked, { bugNumber: saved.bugNumber, experiment }, seed);
+    for (const problem of problems) work.onNote?.(`warning: ${problem}`);
+  }
+  const shortest = runs.get(acts);
+  if (shortest === undefined) return undefined;
+  const { history, statusSamples, mainEndNs } = shortest.execution;
+  const recorded = { plan, history, statusSamples, mainEndNs };
+  return { experiment, recorded, verdict: shortest.results.verdict };
+}

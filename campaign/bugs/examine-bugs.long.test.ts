@@ -1,0 +1,94 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, it } from 'vitest';
+import { isInstalled } from '../../core/testing/programs.ts';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
+import { type CampaignOptions, campaign, replay, shrink } from '../../index.ts';
+import { formatCampaign } from '../../reports/campaign/text.ts';
+import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
+import { smallCampaign } from '../testing/small-campaign.ts';
+
+const store = createSuiteDirectory();
+const read = (path: string | null | undefined, file: string): string =>
+  readFileSync(join(path ?? '', file), 'utf8');
+
+function writeSystem(): string {
+  const path = join(store, 'snapshots.system.mts');
+  writeFileSync(
+    path,
+    `import { defineSystem, tcp } from 'dtest';
+    export default defineSystem({
+      name: 'snapshots', nodes: 1,
+      command: ({ port, dataDir }) => ['./snapshot-store', String(port), dataDir, 'careless'],
+      client: tcp({ read: 'get {key}', write: 'set {key} {value}' }),
+    });`,
+  );
+  return path;
+}
+
+/** Raft acknowledges writes before it syncs them, which only a power loss can show. */
+const unsynced: CampaignOptions = {
+  ...smallCampaign,
+  bug: 'wal-ack-before-fsync',
+  nemesis: 'power:after-sending',
+  seeds: '1..50',
+  failFast: true,
+  store,
+};
+
+const experiment = { outcome: 'last-needed', act: { fault: { name: 'power' } } };
+
+describe('a new bug of a campaign', () => {
+  it('gets its last needed fault, in the summary, the story and a replay', async () => {
+    const summary = await campaign(unsynced);
+    const [bug] = summary.bugs ?? [];
+    expect(bug).toMatchObject({ experiment });
+    const sentence = 'last fault that the failure needs came at';
+    expect(formatCampaign(summary, { brief: true })).toContain(sentence);
+    expect(read(summary.path, 'summary.html')).toMatch(/href="#bug-1"[^]*<article id="bug-1"/);
+    const report = read(bug?.example?.path, 'report.html');
+    expect(report.indexOf(sentence)).toBeGreaterThan(0);
+    expect(report.indexOf(sentence)).toBeLessThan(report.indexOf('id="explanation"'));
+    expect(report.indexOf('id="explanation"')).toBeLessThan(
+      report.indexOf('<dl class="exercised"'),
+    );
+    const { runs } = await replay({ run: bug?.example?.path ?? '', store });
+    expect(runs[0]?.causes?.[0]).toMatchObject({ experiment });
+  });
+
+  it('keeps its verdict if the experiment is interrupted, which shrink then finishes', async () => {
+    const interrupt = new AbortController();
+    const summary = await campaign({
+      ...unsynced,
+      signal: interrupt.signal,
+      onProgress(step) {
+        if (step.phase === 'saving' && step.examined?.runs === 1) interrupt.abort();
+      },
+    });
+    const [bug] = summary.bugs ?? [];
+    expect([summary.valid, bug?.experiment]).toEqual(['invalid', undefined]);
+    const shrunk = await shrink({ run: bug?.example?.path ?? '', store, budget: 26 });
+    expect(shrunk).toMatchObject({ experiment });
+    expect(read(bug?.example?.path, 'summary.md')).toContain('last fault that the failure needs');
+  });
+
+  it.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc') || !isInstalled('gdb'))(
+    'has the stack of the call whose error a native program has ignored',
+    async () => {
+      const source = join(import.meta.dirname, '../testing/snapshot-store.c');
+      await execa('cc', ['-O0', '-g', source, '-o', join(store, 'snapshot-store')]);
+      const { bugs = [] } = await campaign({
+        systems: writeSystem(),
+        nemesis: 'disk:sync-error,kill:one',
+        seeds: '1..30',
+        failFast: true,
+        workers: 1,
+        store,
+      });
+      const call = bugs[0]?.calls?.find(({ text }) => text.includes('snapshot.new'));
+      expect(call?.text).toMatch(/^fsync of \S+ failed with EIO$/);
+      expect(call?.stack?.map(({ name }) => name)).toEqual(['compact', 'serve', 'main']);
+    },
+  );
+});

@@ -1,0 +1,119 @@
+// Runs the experiment of `diagnosis/experiment/` on the example of each new bug, after the last seed.
+//
+// The result is kept in the saved run, from which every summary reads it. The example of merged shards is
+// the example of one shard, and the experiment is deterministic, so they say the same as one machine.
+import { join } from 'node:path';
+import type { SavedTest } from '../../api/run/saved-run.ts';
+import { forEachConcurrent } from '../../core/concurrent/for-each-concurrent.ts';
+import { intersectClasses } from '../../core/faults/fault-class.ts';
+import type { Results } from '../../core/run/run.ts';
+import type { Cause } from '../../core/verdict/cause.ts';
+import { isDoubt } from '../../diagnosis/bugs/identity.ts';
+import { listBugs } from '../../diagnosis/bugs/run-bugs.ts';
+import { findNeededAct } from '../../diagnosis/experiment/shortened-runs.ts';
+import type { BugSummary } from '../../reports/campaign/bug-summary.ts';
+import type { CampaignSummary } from '../../reports/campaign/campaign-summary.ts';
+import { nameNodesInData } from '../../reports/node-names.ts';
+import { planFile, readJson, resultsFile } from '../../results/run-directory.ts';
+import type { Planner } from '../combinations.ts';
+import type { ExperimentPool } from '../simulator-pool.ts';
+import type { BugGroup, BugTally } from './bug-tally.ts';
+
+/** A team does not work on more new bugs at once, and each costs about eight runs. */
+const maxExaminedBugs = 10;
+
+export interface Examination {
+  readonly bugs: BugTally;
+  readonly planners: readonly Planner[];
+  readonly pool: ExperimentPool;
+  readonly workers: number;
+  /** Once it has aborted, no further run begins, and each experiment keeps what it has shown. */
+  readonly signal: AbortSignal;
+  /** Called before each run, with the bugs that are finished and the runs so far. */
+  readonly onRun: (progress: Readonly<Record<'done' | 'total' | 'runs', number>>) => void;
+}
+
+/** Resolves with what could not be saved. */
+export async function examineBugs(examination: Examination): Promise<readonly string[]> {
+  const { bugs, planners, pool, workers, signal, onRun } = examination;
+  const groups = bugs.listGroups().filter(isExaminable).slice(0, maxExaminedBugs);
+  const progress = { done: 0, total: groups.length, runs: 0 };
+  const problems: string[] = [];
+  const examine = async ({ saved: [example], scope }: BugGroup): Promise<void> => {
+    if (example === undefined) return;
+    const [{ bug, bugNumber, line }, path] = example;
+    const cause = await readCause(path, bugNumber);
+    // A resumed campaign may have finished this experiment before.
+    const { outcome = 'unfinished' } = cause?.experiment ?? {};
+    if (cause === undefined || outcome !== 'unfinished') return;
+    const plan = (planners[line.combination] as Planner).planFor(line.seed);
+    const experiment = await findNeededAct({
+      bug,
+      remembered: scope.remembered,
+      async run(maxActs) {
+        if (signal.aborted) return undefined;
+        onRun({ ...progress, runs: progress.runs++ });
+        return pool.shorten(plan, maxActs);
+      },
+    });
+    if (experiment === undefined) return;
+    const annotation = { path, bugNumber, experiment, readsStacks: !signal.aborted };
+    const unwritten = await pool.annotate(plan, annotation);
+    problems.push(...unwritten.map((problem) => `seed ${line.seed}: ${problem}`));
+  };
+  // Two bugs of one run would both rewrite its results.
+  const byRun = Map.groupBy(groups, ({ saved }) => saved[0]?.[1]);
+  await forEachConcurrent(byRun.values(), { workers, signal }, async (ofRun) => {
+    for (const group of ofRun) {
+      await examine(group);
+      progress.done++;
+    }
+  });
+  return problems;
+}
+
+/** A run of a regression test has a plan of its own, and its bug is understood already. */
+function isExaminable({ file, saved: [example] }: BugGroup): boolean {
+  if (example === undefined || file !== undefined) return false;
+  const [{ bug, command }] = example;
+  return command === undefined && !isDoubt(bug);
+}
+
+/** Resolves with undefined if the run has been deleted, or was aborted. */
+function readCause(path: string, bugNumber: number): Promise<Cause | undefined> {
+  return readJson(join(path, resultsFile))
+    .then((results) => listBugs(results as Results)[bugNumber - 1]?.cause)
+    .catch(() => undefined);
+}
+
+/** Adds to the first new bugs what the saved runs of their examples say about their causes. */
+export async function addCausesOfBugs(summary: CampaignSummary): Promise<CampaignSummary> {
+  if (summary.bugs === undefined) return summary;
+  const examined = summary.bugs
+    .filter(({ status, example }) => status === 'new' && typeof example?.path === 'string')
+    .slice(0, maxExaminedBugs);
+  const bugs: BugSummary[] = [];
+  for (const bug of summary.bugs) bugs.push(examined.includes(bug) ? await addCause(bug) : bug);
+  return { ...summary, bugs };
+}
+
+/** The shortest run of an experiment is one more failure of the bug, and often its mildest. */
+async function addCause(bug: BugSummary): Promise<BugSummary> {
+  const { example, needs, faultClasses } = bug;
+  const path = example?.path ?? '';
+  const cause = await readCause(path, example?.bugNumber ?? 1);
+  const test = (await readJson(join(path, planFile)).catch(() => null)) as SavedTest | null;
+  if (cause === undefined || test === null) return bug;
+  const { experiment, calls } = nameNodesInData(cause, test.plan);
+  if (experiment === undefined) return { ...bug, ...(calls && { calls }) };
+  // The history lacks a crash in the first start.
+  const isRecorded = experiment.outcome === 'no-fault' || experiment.faults.length > 0;
+  const isMilder = isRecorded && experiment.faults.length <= (needs?.length ?? Infinity);
+  return {
+    ...bug,
+    experiment,
+    ...(calls && { calls }),
+    ...(isMilder && { needs: experiment.faults }),
+    ...(faultClasses && { faultClasses: intersectClasses(faultClasses, experiment.faultClasses) }),
+  };
+}

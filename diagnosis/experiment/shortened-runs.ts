@@ -1,0 +1,96 @@
+// Turns the runs of a seed whose faults stopped early into the experiment of a cause.
+import type { Cause, FaultAct, FaultExperiment } from '../../core/verdict/cause.ts';
+import { isDoubt } from '../bugs/identity.ts';
+import { type RememberedBug, findRemembered, isFollowed } from '../bugs/matching.ts';
+import type { RunBug, ShownBug } from '../bugs/run-bugs.ts';
+import { chooseLimit } from './bisect.ts';
+
+/** All that the experiment needs to know of one run. It is plain JSON. */
+export interface ShortenedRun {
+  /** The acts that its faults were allowed, in order. */
+  readonly acts: readonly FaultAct[];
+  readonly bugs: readonly ShortenedRunBug[];
+  /** Whether a check or the run itself could not finish, so that it may have had any bug. */
+  readonly hasGap: boolean;
+}
+
+export interface ShortenedRunBug
+  extends
+    ShownBug,
+    Pick<RunBug, 'summary'>,
+    Pick<FaultExperiment, 'faults' | 'followsFinalRestart'> {
+  /** When it showed. Absent for an outage, which a later fault can still make last. */
+  readonly atNs?: number | undefined;
+}
+
+export interface ExperimentSubject {
+  /** The bug of the saved run. */
+  readonly bug: ShownBug & Pick<RunBug, 'summary'>;
+  /** The bugs of the project. One with the same symptom must not pass for this one. */
+  readonly remembered: readonly RememberedBug[];
+  /** Runs the seed with at most this many acts. Resolves with undefined to end the experiment. */
+  readonly run: (maxActs: number) => Promise<ShortenedRun | undefined>;
+}
+
+/** These suffice if one of the first thousand acts is the last needed one, and precedes the violation. */
+export const maxExperimentRuns = 13;
+
+/** Resolves with undefined if the seed does not repeat its failure, or if the experiment ends before it has shown anything. */
+export async function findNeededAct(
+  subject: ExperimentSubject,
+): Promise<FaultExperiment | undefined> {
+  const whole = await subject.run(Infinity);
+  const original = whole && findSameBug(whole, subject);
+  if (whole === undefined || original === undefined) return undefined;
+  const { acts } = whole;
+  const likely = acts.filter(({ atNs }) => atNs <= (original.atNs ?? Infinity)).length;
+  let shortest = { limit: acts.length, bug: original };
+  let longest: { readonly limit: number; readonly run: ShortenedRun } | undefined;
+  const chooseNext = (): number | undefined =>
+    chooseLimit({ passing: longest?.limit, failing: shortest.limit }, likely);
+  let runs = 1;
+  for (let limit = chooseNext(); limit !== undefined; limit = chooseNext()) {
+    const run = runs < maxExperimentRuns ? await subject.run(limit) : undefined;
+    if (run === undefined) break;
+    runs++;
+    const bug = findSameBug(run, subject);
+    if (bug !== undefined) shortest = { limit, bug };
+    else if (run.hasGap) break;
+    else longest = { limit, run };
+  }
+  const shown = { runs, ...describeShortest(shortest.bug, original) };
+  const act = acts[shortest.limit - 1];
+  if (act === undefined) return { outcome: 'no-fault', ...shown };
+  if (chooseNext() !== undefined)
+    return shortest.limit === acts.length ? undefined : { outcome: 'unfinished', act, ...shown };
+  const otherBug = longest?.run.bugs.find((each) => !isDoubt(each))?.title;
+  return { outcome: 'last-needed', act, ...shown, ...(otherBug !== undefined && { otherBug }) };
+}
+
+function findSameBug(
+  { bugs }: ShortenedRun,
+  { bug, remembered }: ExperimentSubject,
+): ShortenedRunBug | undefined {
+  const file = findRemembered(remembered, bug);
+  return bugs.find((each) => isFollowed(bug, each) && findRemembered(remembered, each) === file);
+}
+
+function describeShortest(
+  { summary, faults, faultClasses = [], followsFinalRestart }: ShortenedRunBug,
+  original: ShortenedRunBug,
+): Pick<FaultExperiment, 'faults' | 'faultClasses' | 'shownAs' | 'followsFinalRestart'> {
+  return {
+    faults,
+    faultClasses,
+    ...(summary !== undefined && summary !== original.summary && { shownAs: summary }),
+    ...(followsFinalRestart && { followsFinalRestart }),
+  };
+}
+
+/** Adds an experiment to a cause. A call that the last needed act has made fail comes before the others. */
+export function addExperiment(cause: Cause, experiment: FaultExperiment): Cause {
+  const call = experiment.outcome === 'last-needed' ? experiment.act.call : undefined;
+  const { calls = [] } = cause;
+  const isNew = !calls.some(({ atNs, text }) => atNs === call?.atNs && text === call.text);
+  return { ...cause, experiment, ...(call && isNew && { calls: [call, ...calls] }) };
+}

@@ -1,0 +1,112 @@
+// The beginning of a story: what an experiment has shown, and the code that led to the violation.
+import type { StackFrame } from '../../core/simulation/stacks.ts';
+import type { CauseCall, FaultAct, FaultExperiment } from '../../core/verdict/cause.ts';
+import type { RunFinding } from '../../core/verdict/finding.ts';
+import { shorten } from '../../core/visible-text.ts';
+import type { LinkedViolation } from '../../diagnosis/links/violations.ts';
+import { plural } from '../format.ts';
+import { type Lead, type LeadStack, formatSeconds } from './explanation.ts';
+
+/** Returns undefined if there is neither an experiment nor a stack. */
+export function createLead({ saved, finding }: LinkedViolation): Lead | undefined {
+  const { experiment, calls = [] } = saved ?? {};
+  const stacks = [...describeLockHolder(finding), ...calls.flatMap(describeCallStack)];
+  if (experiment === undefined && stacks.length === 0) return undefined;
+  return { paragraphs: experiment === undefined ? [] : describeExperiment(experiment), stacks };
+}
+
+/** Returns the result of an experiment as a clause. */
+export function summarizeExperiment(experiment: FaultExperiment): string {
+  switch (experiment.outcome) {
+    case 'no-fault':
+      return experiment.followsFinalRestart
+        ? 'the seed also fails without any fault, after the final check has restarted its nodes'
+        : 'the failure needs no fault';
+    case 'last-needed':
+      return `the last fault that the failure needs came ${locateAct(experiment.act)}`;
+    case 'unfinished':
+      return `the failure needs no fault after the one ${locateAct(experiment.act)}`;
+  }
+}
+
+function locateAct(act: FaultAct): string {
+  const leader = act.leader === undefined ? '' : `, while ${act.leader} was the leader`;
+  return `at ${formatSeconds(act.atNs)}${leader}: ${describeAct(act)}`;
+}
+
+/** Returns a clause such as `n2 killed (handover), by the ambush:handover fault`. */
+export function describeAct({ text, fault, isBeginning }: FaultAct): string {
+  if (fault === undefined) return text;
+  const name = fault.variant === undefined ? fault.name : `${fault.name}:${fault.variant}`;
+  return `${text}, ${isBeginning ? 'at the beginning of' : 'by'} the ${name} fault`;
+}
+
+function describeExperiment(experiment: FaultExperiment): string[] {
+  const summary = summarizeExperiment(experiment);
+  return [`${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`, describeMethod(experiment)];
+}
+
+/** Says so if the shortest failing run of an experiment has another violation than the steps show. */
+export function describeShortestRun({ saved }: LinkedViolation): string[] {
+  const { shownAs, followsFinalRestart, outcome } = saved?.experiment ?? {};
+  if (shownAs === undefined) return [];
+  const run = outcome === 'no-fault' ? 'without faults' : 'that has no later fault';
+  const when = followsFinalRestart ? ', after the restart of its final check' : '';
+  return [
+    `The steps are those of the saved run. The run ${run} shows the failure differently${when}: ${shorten(shownAs, 300)}.`,
+  ];
+}
+
+function describeMethod(experiment: FaultExperiment): string {
+  const method = `dtest has repeated the seed with fewer faults, in ${plural(experiment.runs, 'run')}`;
+  if (experiment.outcome === 'no-fault') return `${method}.`;
+  if (experiment.outcome === 'unfinished')
+    return `${method}, but has not found out whether this fault is needed; dtest shrink does that.`;
+  const { act, otherBug } = experiment;
+  const without = otherBug === undefined ? 'does not' : `shows only another bug (${otherBug})`;
+  const earlier =
+    act.number === 1
+      ? 'No fault came before it.'
+      : 'It may only expose the damage of an earlier fault.';
+  return `${method}: it fails if this fault is the last, and ${without} if the faults end just before. ${earlier}`;
+}
+
+/** Returns a clause such as `on n1 at 2.5 s, the fsync of /data/log failed with EIO`. */
+export function describeCauseCall({ role, node, atNs, text }: CauseCall): string {
+  const effects: Record<CauseCall['role'], string> = {
+    failed: '',
+    unsynced: ' was not durable when the power failed',
+    dropped: ' removed the last copy of the value that dtest can find',
+  };
+  return `on ${node} at ${formatSeconds(atNs)}, the ${text}${effects[role]}`;
+}
+
+function describeCallStack(call: CauseCall): LeadStack | [] {
+  const { stack = [] } = call;
+  if (stack.length === 0) return [];
+  return { title: `O${describeCauseCall(call).slice(1)}`, stack: formatFrames(stack) };
+}
+
+function describeLockHolder(finding: RunFinding | undefined): LeadStack[] {
+  if (finding?.lockHolder === undefined) return [];
+  const { takenAt, state, stack } = finding.lockHolder;
+  const taken = takenAt === undefined ? '' : ` took it at ${takenAt}, and`;
+  const now = state === undefined ? 'has ended without releasing it' : `waits in ${state}`;
+  const title = `On ${finding.node}, the holder of the lock${taken} ${now}`;
+  return [{ title, stack: formatFrames(stack) }];
+}
+
+const maxFrames = 6;
+/** A library can be many calls deep, and would push the user's own code out of sight. */
+const maxLibraryFrames = 3;
+
+/** Formats the innermost frames, each as `FUNCTION (FILE:LINE)`. */
+export function formatFrames(stack: readonly StackFrame[]): string[] {
+  const lines = stack.map(({ name, location }) => `${shorten(name, 120)} (${location})`);
+  const ownAt = stack.findIndex(({ origin }) => origin === 'own');
+  const shown =
+    ownAt > maxLibraryFrames
+      ? [...lines.slice(0, maxLibraryFrames - 1), '…', ...lines.slice(ownAt)]
+      : lines;
+  return shown.slice(0, maxFrames);
+}
