@@ -5,6 +5,7 @@ import {
   type Cause,
   type LinkedFault,
   isLinked,
+  isStorageLink,
   listLinkedFaults,
 } from '../../core/verdict/cause.ts';
 import { formatDuration } from '../durations.ts';
@@ -110,8 +111,7 @@ function listNeededFaults(cause: Cause | undefined): LinkedFault[] {
   if (experiment?.outcome === 'no-fault') return [];
   const linked = listLinkedFaults(link);
   if (experiment?.outcome !== 'last-needed' || experiment.act.fault === undefined) return linked;
-  const isProven = link.kind === 'damage' || link.kind === 'failed-call';
-  return [...(isProven ? linked : []), experiment.act.fault];
+  return [...(isStorageLink(link) ? linked : []), experiment.act.fault];
 }
 
 /** Without a link, the failure may need no fault at all. */

@@ -1,6 +1,7 @@
 // The first step of shrinking a simulated run. Unlike the passes that follow, it leaves the run as it is up
 // to the last needed fault, so it works where any other change makes the failure disappear.
 import type { FaultExperiment } from '../../core/verdict/cause.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
 import { findNeededAct } from '../../diagnosis/experiment/shortened-runs.ts';
 import type { RecordedRun } from '../../runner/schedule/run-faults.ts';
 import { saveExperiment } from '../experiment/save-experiment.ts';
@@ -8,19 +9,22 @@ import { simulateShortened } from '../experiment/shortened-run.ts';
 import type { SimulationResult } from '../plan/simulate.ts';
 import { maskPlan } from '../plan/masked-settings.ts';
 import type { RunSearch } from './failed-run.ts';
+import { findSymptom, hasSameSymptom } from './symptom.ts';
 
-export interface ShortenedRecord {
+export interface LaterFaultsCut {
   readonly experiment: FaultExperiment;
-  /** The run without the faults that the failure does not need. */
-  readonly recorded: RecordedRun;
-  readonly verdict: SimulationResult['results']['verdict'];
+  /** The run without the later faults. Absent if that has another symptom, which shrinking must keep. */
+  readonly shortest?: RecordedRun & { readonly verdict: Verdict };
 }
 
 /** The other passes need the rest of the budget. */
 const budgetShare = 0.5;
 
 /** Runs the experiment, unless the saved run has it, and adds it to that run. Resolves with undefined if it shows nothing. */
-export async function cutLaterFaults(search: RunSearch): Promise<ShortenedRecord | undefined> {
+export async function cutLaterFaults(
+  recorded: RecordedRun,
+  search: RunSearch,
+): Promise<LaterFaultsCut | undefined> {
   const { saved, request, budget, work, onAttempt } = search;
   const { parts } = request;
   const { plan } = saved.test;
@@ -49,9 +53,15 @@ export async function cutLaterFaults(search: RunSearch): Promise<ShortenedRecord
     const problems = await saveExperiment(masked, { bugNumber: saved.bugNumber, experiment }, seed);
     for (const problem of problems) work.onNote?.(`warning: ${problem}`);
   }
-  const shortest = runs.get(acts);
-  if (shortest === undefined) return undefined;
-  const { history, statusSamples, mainEndNs } = shortest.execution;
-  const recorded = { plan, history, statusSamples, mainEndNs };
-  return { experiment, recorded, verdict: shortest.results.verdict };
+  const { execution, results } = runs.get(acts) ?? {};
+  if (execution === undefined || results === undefined) return { experiment };
+  const { history, statusSamples, mainEndNs } = execution;
+  const { verdict } = results;
+  const original = findSymptom(recorded.history, saved.results.verdict, recorded.statusSamples);
+  const isAlike =
+    original === null ||
+    saved.bugNumber > 1 ||
+    hasSameSymptom(original, findSymptom(history, verdict, statusSamples));
+  if (!isAlike) return { experiment };
+  return { experiment, shortest: { plan, history, statusSamples, mainEndNs, verdict } };
 }

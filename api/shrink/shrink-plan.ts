@@ -117,12 +117,12 @@ async function searchSimulation(
   search: RunSearch,
 ): Promise<Reduction | null> {
   const { saved, request, work } = search;
-  const shortened = await cutLaterFaults(search);
+  const { experiment, shortest } = (await cutLaterFaults(recorded, search)) ?? {};
   const searchFrom = (start: RecordedRun, verdict: Verdict) =>
     searchPlan(start, { ...search, bug: saved.bug, isFirstBug: saved.bugNumber === 1, verdict });
   // A list of faults cannot stop an ambush between two hits, so it may not repeat the shortened run.
   const shrunk =
-    (shortened && (await searchFrom(shortened.recorded, shortened.verdict))) ??
+    (shortest && (await searchFrom(shortest, shortest.verdict))) ??
     (await searchFrom(recorded, saved.results.verdict));
   if (shrunk === null) return null;
   // Without the signal, which would cut the best result short after Ctrl-C.
@@ -131,7 +131,7 @@ async function searchSimulation(
     { onProgress: work.onProgress },
   );
   const { isMinimal, necessity } = shrunk;
-  return { run, isMinimal, ...necessity, ...(shortened && { experiment: shortened.experiment }) };
+  return { run, isMinimal, ...necessity, ...(experiment && { experiment }) };
 }
 
 /** Adds facts to a saved run, and writes its reports. */

@@ -31,3 +31,14 @@ it('names the first seed before any has finished', () => {
   const { text } = describeCampaign({ tasks: [createTask('running', 1)] });
   expect(text).toBe('running seed 1 of rw on shelf');
 });
+
+it('counts the bugs and the runs of the experiments', () => {
+  const examined = { done: 1, total: 3, runs: 9 };
+  const state = {
+    step: { phase: 'saving', pending: 2, examined } as const,
+    tasks: [createTask('examining', 4)],
+  };
+  expect(describeCampaign(state).text).toBe(
+    'finding the fault that bug 2 of 3 needs · 9 runs so far · examining seed 4 of rw on shelf',
+  );
+});

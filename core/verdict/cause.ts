@@ -182,6 +182,11 @@ export function isLinked(link: CauseLink): link is FaultLink | DamageLink | Fail
   return link.kind !== 'no-fault' && link.kind !== 'unlinked';
 }
 
+/** Whether a link rests on what happened to a file, and not only on a fault that concerned the node. */
+export function isStorageLink(link: CauseLink): link is DamageLink | FailedCallLink {
+  return link.kind === 'damage' || link.kind === 'failed-call';
+}
+
 /** Lists the faults that a link names, in the order of their events. */
 export function listLinkedFaults(link: CauseLink): LinkedFault[] {
   if (!isLinked(link)) return [];

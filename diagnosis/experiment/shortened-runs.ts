@@ -1,5 +1,10 @@
 // Turns the runs of a seed whose faults stopped early into the experiment of a cause.
-import type { Cause, FaultAct, FaultExperiment } from '../../core/verdict/cause.ts';
+import {
+  type Cause,
+  type FaultAct,
+  type FaultExperiment,
+  isStorageLink,
+} from '../../core/verdict/cause.ts';
 import { isDoubt } from '../bugs/identity.ts';
 import { type RememberedBug, findRemembered, isFollowed } from '../bugs/matching.ts';
 import type { RunBug, ShownBug } from '../bugs/run-bugs.ts';
@@ -87,10 +92,19 @@ function describeShortest(
   };
 }
 
-/** Adds an experiment to a cause. A call that the last needed act has made fail comes before the others. */
+/**
+ * Adds an experiment to a cause. A call that the last needed act has made fail comes first. Any other
+ * failed call stays only if the link proves it, because it may merely have come before the violation.
+ */
 export function addExperiment(cause: Cause, experiment: FaultExperiment): Cause {
-  const call = experiment.outcome === 'last-needed' ? experiment.act.call : undefined;
-  const { calls = [] } = cause;
-  const isNew = !calls.some(({ atNs, text }) => atNs === call?.atNs && text === call.text);
-  return { ...cause, experiment, ...(call && isNew && { calls: [call, ...calls] }) };
+  if (experiment.outcome === 'unfinished') return { ...cause, experiment };
+  const { calls: linked = [], ...rest } = cause;
+  const needed = experiment.outcome === 'last-needed' ? experiment.act.call : undefined;
+  // It may have its stack already.
+  const same = linked.find(({ atNs, text }) => atNs === needed?.atNs && text === needed.text);
+  const others = linked.filter(
+    (call) => call !== same && (call.role !== 'failed' || isStorageLink(cause.link)),
+  );
+  const calls = needed === undefined ? others : [same ?? needed, ...others];
+  return { ...rest, experiment, ...(calls.length > 0 && { calls }) };
 }

@@ -35,6 +35,8 @@ export interface Lead {
   readonly stacks: readonly LeadStack[];
 }
 
+export const noLead: Lead = { paragraphs: [], stacks: [] };
+
 export interface LeadStack {
   /** A sentence without a full stop. */
   readonly title: string;

@@ -26,7 +26,7 @@ const newProcess = '(a new process starts)';
 export function listIncidentSteps(links: Links): Candidate[] {
   // A power loss of several nodes is one event.
   const events = Map.groupBy(
-    links.incidents.filter(({ isMinor }) => isMinor !== true),
+    links.incidents.filter(({ isMinor, lastRestart }) => isMinor !== true || lastRestart),
     ({ incident: { timeNs, node, end, failedCalls } }) =>
       failedCalls.length === 0 ? `${timeNs} ${end?.text}` : `${timeNs} ${node}`,
   );

@@ -18,10 +18,10 @@ export function createLead({ saved, finding }: LinkedViolation): Lead | undefine
 /** Returns the result of an experiment as a clause. */
 export function summarizeExperiment(experiment: FaultExperiment): string {
   switch (experiment.outcome) {
-    case 'no-fault':
-      return experiment.followsFinalRestart
-        ? 'the seed also fails without any fault, after the final check has restarted its nodes'
-        : 'the failure needs no fault';
+    case 'no-fault': {
+      const restart = ', after the final check has restarted its nodes';
+      return `the seed also fails without any fault${experiment.followsFinalRestart ? restart : ''}`;
+    }
     case 'last-needed':
       return `the last fault that the failure needs came ${locateAct(experiment.act)}`;
     case 'unfinished':

@@ -1,6 +1,6 @@
 import { describeFault } from '../../core/faults/fault-spans.ts';
 import { labelInvariant } from '../../core/protocol/display-labels.ts';
-import { describeLink, isLinked } from '../../core/verdict/cause.ts';
+import { describeLink, isLinked, isStorageLink } from '../../core/verdict/cause.ts';
 import type { Member } from '../../diagnosis/evidence/dependencies.ts';
 import { filterItems, isFiniteNumber, isString } from '../../diagnosis/evidence/json.ts';
 import { jsonText, plural } from '../format.ts';
@@ -72,8 +72,8 @@ function describeCauses({ evidence, skipsEarliest, experiment }: Links): string[
     if (at > 0 && saved?.experiment !== undefined)
       return `For the headline's violation, ${summarizeExperiment(saved.experiment)}.`;
     // That a fault concerned the node says less than the experiment, and would seem to contradict it.
-    const isProven = link.kind === 'damage' || link.kind === 'failed-call';
-    if (experiment === undefined ? !isLinked(link) && evidence.length === 1 : !isProven) return [];
+    if (experiment !== undefined && !isStorageLink(link)) return [];
+    if (!isLinked(link) && evidence.length === 1) return [];
     return `${subjects[at]} violation occurred ${describeLink(link)}.`;
   });
 }

@@ -1,4 +1,5 @@
 import { labelInvariant } from '../../core/protocol/display-labels.ts';
+import { describeLink, isLinked } from '../../core/verdict/cause.ts';
 import type { LaneItem } from '../evidence/layout.ts';
 import { drawCycle } from '../evidence/ring.ts';
 import { drawLaneChart } from '../evidence/lane-chart.ts';
@@ -9,15 +10,17 @@ import { type Markup, markup } from '../markup/markup.ts';
 import { clip } from '../../core/visible-text.ts';
 import { renderList, renderCodeBlock, renderCommand, renderDetails } from '../page/elements.ts';
 import { getExplanation } from './explain.ts';
-import type { ExplainedStep, Explanation } from './explanation.ts';
+import { type ExplainedStep, type Explanation, noLead } from './explanation.ts';
 import type { Records } from '../../diagnosis/scene.ts';
 import { listQuotedLines } from './text.ts';
 
-/** Renders what an experiment has shown, and the stacks of the cause. Null if the story has neither. */
-export function renderLead(run: Records): Markup | null {
-  const { lead } = getExplanation(run) ?? {};
-  if (lead === undefined) return null;
-  const paragraphs = lead.paragraphs.map(
+/** Renders what an experiment has shown, or else what the records link, and the stacks of the cause. */
+export function renderLead(run: Records): Markup {
+  const { lead = noLead } = getExplanation(run) ?? {};
+  const { link } = run.results.causes?.[0] ?? {};
+  const linked =
+    link && isLinked(link) ? [`The first violation occurred ${describeLink(link)}.`] : [];
+  const paragraphs = (lead.paragraphs.length > 0 ? lead.paragraphs : linked).map(
     (text, at) => markup`<p class="value${at > 0 && ' small faint'}">${clip(text, 1000)}</p>`,
   );
   const stacks = lead.stacks.map(

@@ -1,11 +1,10 @@
 import { cell } from '../markup/markdown-text.ts';
 import { shorten } from '../../core/visible-text.ts';
 import { wrapIndented } from '../wrap.ts';
-import type { ExplainedStep, Explanation, Lead } from './explanation.ts';
+import { type ExplainedStep, type Explanation, type Lead, noLead } from './explanation.ts';
 
 const lineWidth = 100;
 const maxTextLength = 900;
-const noLead: Lead = { paragraphs: [], stacks: [] };
 
 /** Formats the lead, the numbered steps and the notes as plain text. The caller prints the headline. */
 export function formatExplanation(explanation: Explanation | null): string {

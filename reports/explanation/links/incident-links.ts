@@ -1,6 +1,11 @@
 // Finds the incidents of simulated machines that the recording connects to a piece of evidence.
 import { findRespondingNode } from '../../../core/history/history.ts';
-import { type CauseLink, type FaultAct, isLinked } from '../../../core/verdict/cause.ts';
+import {
+  type CauseLink,
+  type FaultAct,
+  isLinked,
+  isStorageLink,
+} from '../../../core/verdict/cause.ts';
 import { formatSeconds } from '../explanation.ts';
 import { getEndNs } from '../../../diagnosis/scene.ts';
 import type { Evidence } from '../../../diagnosis/links/evidence.ts';
@@ -79,10 +84,9 @@ export function linkLoss(
     .map((incident) => linkWhole(incident, relateToWrite(incident, loss)));
   const own = new Set(linkCause(link, recording).map(({ incident }) => incident));
   const all = holes.length > 0 ? holes : failures;
-  const weaker =
-    link.kind === 'damage' || link.kind === 'failed-call'
-      ? all.filter(({ incident }) => own.has(incident))
-      : all.slice(-maxFailedCalls);
+  const weaker = isStorageLink(link)
+    ? all.filter(({ incident }) => own.has(incident))
+    : all.slice(-maxFailedCalls);
   // A node serves from memory what it has lost on disk, until it restarts.
   const holders = new Set([findRespondingNode(write), ...files.keys(), ...trail.receivers]);
   const ends = listFirstEnds(
@@ -105,12 +109,19 @@ export function linkLoss(
   return ends.length === 0 ? [] : [...weaker, ...ends, ...linkInterruption(loss, incidents)];
 }
 
-/** Links the calls that failed between the last sighting of a value and its loss, in any process. */
-export function linkFailedCalls(loss: Loss, recording: Recording): IncidentLink[] {
+/**
+ * Links the calls that failed between the last sighting of a value and its loss, in any process. The first
+ * and the last get a step, unless the same loss is known to occur without the faults after `neededNs`.
+ */
+export function linkFailedCalls(
+  loss: Loss,
+  recording: Recording,
+  neededNs: number,
+): IncidentLink[] {
   const reason = `this came between the last sighting of ${loss.trail.name} and its loss`;
   return listFailedCallsSinceSighting(loss, recording).flatMap((call, at, all) => {
     const incident = recording.incidents.find(({ failedCalls }) => failedCalls.includes(call));
-    const isMinor = at < all.length - maxFailedCalls;
+    const isMinor = call.timeNs > neededNs || (at > 0 && at < all.length - 1);
     return incident === undefined ? [] : { ...linkWhole(incident, reason), isMinor };
   });
 }

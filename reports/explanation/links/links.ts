@@ -31,7 +31,7 @@ import {
   linkLoss,
   linkPeriod,
 } from './incident-links.ts';
-import { type Incident, maxIncidentNs } from '../../../diagnosis/links/incidents.ts';
+import { type Incident, maxIncidentNs, resolutionNs } from '../../../diagnosis/links/incidents.ts';
 import { Recording } from '../../../diagnosis/links/recording.ts';
 import {
   type LinkedViolation,
@@ -171,13 +171,17 @@ function linkIncidents(
     return experiment === undefined ? linkPeriod(each, recording) : [];
   });
   const act = experiment?.outcome === 'last-needed' ? experiment.act : undefined;
+  const isSameViolation = experiment !== undefined && experiment.shownAs === undefined;
+  const neededNs = isSameViolation
+    ? (act?.call?.atNs ?? act?.atNs ?? -Infinity) + resolutionNs
+    : Infinity;
   const ofCauses = evidence.flatMap(({ link }) => linkCause(link, recording));
   const withCauses = [
     ...all,
     ...all.flatMap((link) => linkFailedSyncs(link, recording)),
     ...ofCauses,
     ...(act === undefined ? [] : linkAct(act, recording)),
-    ...evidence.flatMap(({ loss }) => (loss ? linkFailedCalls(loss, recording) : [])),
+    ...evidence.flatMap(({ loss }) => (loss ? linkFailedCalls(loss, recording, neededNs) : [])),
     ...evidence.slice(0, 1).flatMap((each) => linkLastRestarts(each, recording)),
   ];
   return [...Map.groupBy(withCauses, ({ incident }) => incident).values()].flatMap((same) => {
