@@ -8,6 +8,8 @@ import { UsageError } from '../core/failure.ts';
 export interface Budget {
   /** Whether this share of it has no room for another run. Default: all of it. */
   isSpent(share?: number): boolean;
+  /** Whether one more run would stay within this share of it. */
+  hasRoom(share: number): boolean;
   /** Counts a run. */
   spend(): void;
   readonly runs: () => number;
@@ -25,8 +27,10 @@ export function createBudget(text = '1000', signal?: AbortSignal): Budget {
   const projectMs = (): number => (performance.now() - startMs) * (runs === 0 ? 1 : 1 + 1 / runs);
   const measureUse = (): number =>
     'runs' in limit ? runs / limit.runs : projectMs() / limit.timeMs;
+  const isSpent = (share = 1): boolean => signal?.aborted === true || measureUse() >= share;
   return {
-    isSpent: (share = 1) => signal?.aborted === true || measureUse() >= share,
+    isSpent,
+    hasRoom: (share) => !isSpent(share) && (!('runs' in limit) || runs + 1 <= share * limit.runs),
     spend() {
       runs++;
     },

@@ -2,6 +2,7 @@
 import type { ProposedAct } from '../../core/faults/fault-act.ts';
 import { type FaultSpan, isActiveWithin, listFaultSpans } from '../../core/faults/fault-spans.ts';
 import type { Plan } from '../../core/run/run.ts';
+import type { TimedEvent } from '../../core/run/timeline.ts';
 import { maskData } from '../../core/secrets/mask.ts';
 import type { FaultAct } from '../../core/verdict/cause.ts';
 import { summarizeAttempt } from '../../diagnosis/bugs/attempts.ts';
@@ -55,16 +56,14 @@ function describeActs(
     .filter(({ failedCall }) => failedCall !== undefined)
     .map((event) => ({ ...event, timeNs: event.timeNs - originNs }));
   return acts.map((act, at): FaultAct => {
-    const { faultId, nodes, text, failsCall } = act;
+    const { faultId, nodes, text } = act;
     const atNs = act.timeNs - originNs;
     const span = findSpan(act, atNs, spans);
     const leader = [...findRolesAt(roles, atNs).values()]
       .filter(isSoleLeader)
       .sort((one, other) => one.timeNs - other.timeNs)
       .at(-1)?.node;
-    const failed =
-      failsCall && failedCalls.find((each) => each.timeNs >= atNs && nodes.includes(each.node));
-    const call = toCauseCall('failed', failed);
+    const call = toCauseCall('failed', findFailedCall(act, atNs, failedCalls));
     return {
       number: at + 1,
       atNs,
@@ -76,6 +75,18 @@ function describeActs(
       ...(call && { call }),
     };
   });
+}
+
+function findFailedCall(
+  { failedCall, nodes }: ProposedAct,
+  atNs: number,
+  calls: readonly TimedEvent[],
+): TimedEvent | undefined {
+  if (failedCall === undefined) return undefined;
+  const own = calls.filter(({ node }) => nodes.includes(node));
+  return failedCall === 'next'
+    ? own.find(({ timeNs }) => timeNs >= atNs)
+    : own.findLast(({ timeNs }) => timeNs <= atNs);
 }
 
 function findSpan(

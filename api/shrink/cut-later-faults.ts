@@ -30,7 +30,7 @@ export async function cutLaterFaults(
   const { plan } = saved.test;
   const runs = new Map<number, SimulationResult>();
   const run = async (maxActs: number) => {
-    if (budget.isSpent(budgetShare)) return undefined;
+    if (!budget.hasRoom(budgetShare)) return undefined;
     onAttempt('last needed fault', plan);
     budget.spend();
     const shortened = await simulateShortened(plan, maxActs, parts).catch(() => undefined);

@@ -1,31 +1,14 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { isInstalled } from '../../core/testing/programs.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { type CampaignOptions, campaign, replay, shrink } from '../../index.ts';
 import { formatCampaign } from '../../reports/campaign/text.ts';
-import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
 import { smallCampaign } from '../testing/small-campaign.ts';
 
 const store = createSuiteDirectory();
 const read = (path: string | null | undefined, file: string): string =>
   readFileSync(join(path ?? '', file), 'utf8');
-
-function writeSystem(): string {
-  const path = join(store, 'snapshots.system.mts');
-  writeFileSync(
-    path,
-    `import { defineSystem, tcp } from 'dtest';
-    export default defineSystem({
-      name: 'snapshots', nodes: 1,
-      command: ({ port, dataDir }) => ['./snapshot-store', String(port), dataDir, 'careless'],
-      client: tcp({ read: 'get {key}', write: 'set {key} {value}' }),
-    });`,
-  );
-  return path;
-}
 
 /** Raft acknowledges writes before it syncs them, which only a power loss can show. */
 const unsynced: CampaignOptions = {
@@ -72,23 +55,4 @@ describe('a new bug of a campaign', () => {
     expect(shrunk).toMatchObject({ experiment });
     expect(read(bug?.example?.path, 'summary.md')).toContain('last fault that the failure needs');
   });
-
-  it.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc') || !isInstalled('gdb'))(
-    'has the stack of the call whose error a native program has ignored',
-    async () => {
-      const source = join(import.meta.dirname, '../testing/snapshot-store.c');
-      await execa('cc', ['-O0', '-g', source, '-o', join(store, 'snapshot-store')]);
-      const { bugs = [] } = await campaign({
-        systems: writeSystem(),
-        nemesis: 'disk:sync-error,kill:one',
-        seeds: '1..30',
-        failFast: true,
-        workers: 1,
-        store,
-      });
-      const call = bugs[0]?.calls?.find(({ text }) => text.includes('snapshot.new'));
-      expect(call?.text).toMatch(/^fsync of \S+ failed with EIO$/);
-      expect(call?.stack?.map(({ name }) => name)).toEqual(['compact', 'serve', 'main']);
-    },
-  );
 });

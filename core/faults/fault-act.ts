@@ -13,8 +13,8 @@ export interface ProposedAct {
   readonly nodes: readonly NodeId[];
   /** A clause, such as `n2 lost power (it synced /data/log)`. */
   readonly text: string;
-  /** Set if it makes the next system call of its node fail. */
-  readonly failsCall?: true;
+  /** Whether it makes the `next` system call of its node fail, or strikes because the `previous` one has failed. */
+  readonly failedCall?: 'next' | 'previous' | undefined;
 }
 
 /**

@@ -57,7 +57,7 @@ export interface FaultAct {
   readonly isBeginning?: true;
   /** The node that had last reported that it leads. Absent if none did at that time. */
   readonly leader?: string;
-  /** The system call that it has made fail. */
+  /** The system call that it has made fail, or the earlier one after whose failure it struck. */
   readonly call?: CauseCall;
 }
 
@@ -175,6 +175,11 @@ export interface DamageLink extends LinkedEvent, LinkedFile {
 export interface FailedCallLink extends LinkedEvent, LinkedFile, FailedCall {
   readonly kind: 'failed-call';
   readonly fault?: LinkedFault;
+}
+
+/** Returns when an act took effect. A sync fails only at its end. */
+export function getEffectNs({ atNs, call }: FaultAct): number {
+  return Math.max(atNs, call?.atNs ?? atNs);
 }
 
 /** Whether a link names an event. */

@@ -93,7 +93,7 @@ function describeShortest(
 }
 
 /**
- * Adds an experiment to a cause. A call that the last needed act has made fail comes first. Any other
+ * Adds an experiment to a cause. The failed call of the last needed act comes first. Any other
  * failed call stays only if the link proves it, because it may merely have come before the violation.
  */
 export function addExperiment(cause: Cause, experiment: FaultExperiment): Cause {

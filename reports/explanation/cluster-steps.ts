@@ -1,5 +1,6 @@
 import { type FaultSpan, describeFault } from '../../core/faults/fault-spans.ts';
 import { type Operation, findRespondingNode } from '../../core/history/history.ts';
+import { getEffectNs } from '../../core/verdict/cause.ts';
 import { isObject } from '../../core/json.ts';
 import { isRead } from '../../diagnosis/evidence/accesses.ts';
 import { filterItems, isFiniteNumber, isString } from '../../diagnosis/evidence/json.ts';
@@ -100,10 +101,10 @@ export function listTracedRestartSteps({ roles }: Scene, { first, faults }: Link
 export function markNeededAct(steps: readonly Candidate[], { experiment }: Links): Candidate[] {
   if (experiment?.outcome !== 'last-needed') return [...steps];
   const { act } = experiment;
-  const { nodes, call, atNs, fault } = act;
+  const { nodes, atNs, fault } = act;
   const isAct = (step: Candidate): boolean =>
     step.kind === 'fault' &&
-    Math.abs(step.timeNs - (call?.atNs ?? atNs)) <= resolutionNs &&
+    Math.abs(step.timeNs - getEffectNs(act)) <= resolutionNs &&
     nodes.every((node) => step.nodes.includes(node));
   const step = steps.find(isAct) ?? {
     kind: 'observation',

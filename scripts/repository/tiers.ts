@@ -41,6 +41,7 @@ export const inGate: readonly string[] = [
   ]),
   ...listFiles('long', [
     'api/experiment/shortened-run',
+    'api/explain/call-stacks',
     'api/plan/measure-program',
     'api/run/aging',
     'api/run/causes',

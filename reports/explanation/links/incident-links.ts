@@ -6,6 +6,7 @@ import {
   isLinked,
   isStorageLink,
 } from '../../../core/verdict/cause.ts';
+import type { TimedEvent } from '../../../core/run/timeline.ts';
 import { formatSeconds } from '../explanation.ts';
 import { getEndNs } from '../../../diagnosis/scene.ts';
 import type { Evidence } from '../../../diagnosis/links/evidence.ts';
@@ -126,14 +127,16 @@ export function linkFailedCalls(
   });
 }
 
-/** Finds the incidents that the act of a fault has caused at once. */
-export function linkAct(act: FaultAct, { incidents }: Recording): IncidentLink[] {
-  const { nodes, call, atNs } = act;
-  const isAt = ({ timeNs }: { readonly timeNs: number }): boolean =>
-    Math.abs(timeNs - (call?.atNs ?? atNs)) <= resolutionNs;
+/** Finds the incidents of an act: its failed call, and the ends of processes that it has caused at once. */
+export function linkAct({ nodes, call, atNs }: FaultAct, { incidents }: Recording): IncidentLink[] {
+  const isAt = (event: TimedEvent | undefined, timeNs = Infinity): boolean =>
+    event !== undefined && Math.abs(event.timeNs - timeNs) <= resolutionNs;
   return incidents
     .filter(({ node }) => nodes.includes(node))
-    .filter(({ failedCalls, end }) => (call ? failedCalls.some(isAt) : end && isAt(end)))
+    .filter(
+      ({ failedCalls, end }) =>
+        isAt(end, atNs) || failedCalls.some((each) => isAt(each, call?.atNs)),
+    )
     .map((incident) => linkWhole(incident, ''));
 }
 

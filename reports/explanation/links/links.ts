@@ -13,6 +13,7 @@ import {
   type FaultAct,
   type FaultExperiment,
   describeLink,
+  getEffectNs,
   isLinked,
   listLinkedFaults,
 } from '../../../core/verdict/cause.ts';
@@ -172,9 +173,7 @@ function linkIncidents(
   });
   const act = experiment?.outcome === 'last-needed' ? experiment.act : undefined;
   const isSameViolation = experiment !== undefined && experiment.shownAs === undefined;
-  const neededNs = isSameViolation
-    ? (act?.call?.atNs ?? act?.atNs ?? -Infinity) + resolutionNs
-    : Infinity;
+  const neededNs = isSameViolation ? (act ? getEffectNs(act) : -Infinity) + resolutionNs : Infinity;
   const ofCauses = evidence.flatMap(({ link }) => linkCause(link, recording));
   const withCauses = [
     ...all,

@@ -136,7 +136,7 @@ export class LinuxMachine
       record: (event) => this.record(event),
       isRunning: (incarnation) =>
         this.#process !== undefined && this.#incarnations.getLatest() === incarnation,
-      admit: (how) => this.#admit('disk', how),
+      admit: (how) => this.#admit('disk', how, 'previous'),
       kill: (how) => this.#kill(how),
       boot: () => this.boot(),
     });
@@ -440,8 +440,9 @@ export class LinuxMachine
       this.crash({ why: describeEvent(event), losesPower: true });
   }
 
-  #admit(kind: string, what: string): boolean {
-    return this.#options.time.admitAct({ kind, nodes: [this.id], text: `${this.id} ${what}` });
+  #admit(kind: string, what: string, failedCall?: 'previous'): boolean {
+    const text = `${this.id} ${what}`;
+    return this.#options.time.admitAct({ kind, nodes: [this.id], text, failedCall });
   }
 
   #createContext(incarnation: IncarnationState, rng: Rng): MachineContext {

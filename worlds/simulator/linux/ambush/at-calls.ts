@@ -82,13 +82,13 @@ export class CallAmbushes {
 
   #admitError({ id }: Target, { verb, path, error }: DataCall): boolean {
     const text = `on ${id}, the ${verb} ${path} met ${error === 'EIO' ? 'an I/O error' : 'a full disk'}`;
-    return this.#options.time.admitAct({ kind: 'disk', nodes: [id], text, failsCall: true });
+    return this.#options.time.admitAct({ kind: 'disk', nodes: [id], text, failedCall: 'next' });
   }
 
-  #admitPowerLoss(machines: readonly Target[], why: string): boolean {
+  #admitPowerLoss(machines: readonly Target[], why: string, failedCall?: 'previous'): boolean {
     const nodes = machines.map(({ id }) => id);
     const text = `${nodes.join(', ')} lost power (${why})`;
-    return this.#options.time.admitAct({ kind: 'ambush', nodes, text });
+    return this.#options.time.admitAct({ kind: 'ambush', nodes, text, failedCall });
   }
 
   #mayHit(machine: Target): boolean {
@@ -132,7 +132,7 @@ export class CallAmbushes {
     actions.schedule(actions.drawMs('afterError'), () => {
       if (this.#failedCalls.get(machine) !== call || machine.getExit() !== undefined) return;
       const why = `some time after the failed ${call.verb} ${call.path}`;
-      if (!this.#admitPowerLoss([machine], why)) return;
+      if (!this.#admitPowerLoss([machine], why, 'previous')) return;
       actions.inject(this.#move as AmbushMove, machine, why);
       onStep({ step: `${machine.id} lost power`, node: machine.id, action: 'power' });
     });
