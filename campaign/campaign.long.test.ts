@@ -41,9 +41,12 @@ describe('campaign', () => {
       onTasks: (tasks) => reports.push(...tasks.map(({ action, seed }) => `${action} ${seed}`)),
       onNote: (line) => reports.push(line),
     });
-    expect(reports.slice(1)).toEqual([
+    // The number of runs of the experiment depends on the seed.
+    expect(reports.slice(1).filter((each, at) => each !== reports[at])).toEqual([
       'running 1',
       expect.stringMatching(/^seed 1 of \S+ on raft failed: key \d+/u),
+      'saving 1',
+      'examining 1',
       'saving 1',
     ]);
   });

@@ -16,14 +16,14 @@ const scriptsIn = (page: string) => [...page.matchAll(/<script([^>]*)>([\s\S]*?)
 const sha256 = (text: string) => createHash('sha256').update(text).digest('base64');
 
 describe('report.html', () => {
-  it('starts with the verdict, reason and command', async () => {
+  it('starts with the verdict, the reason and the story, and then the command', async () => {
     const run = invalidRun({ ops: 50, seconds: 3 });
     const page = unescaped(await renderHtml(run));
     const places = [
       '✗ Invalid',
       run.results.reason,
-      run.command,
       '<h2>What happened',
+      run.command,
       'Charts</h2>',
     ].map((text) => page.indexOf(text, page.indexOf('<main>')));
     expect(places).toEqual([...places].sort((a, b) => a - b));

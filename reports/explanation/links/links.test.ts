@@ -194,12 +194,13 @@ describe('the story of a crash', () => {
     expect(listTimes(hole + rewrite + lastKill + failedStart)).toEqual([8, 9]);
   });
 
-  it('has a failed call before the crash that it causes, and no harmless restart', () => {
+  it('has a failed call before the crash that it causes, and a harmless restart only as the last one', () => {
     const run = createCrash(`${lastKill}
       8.99 n1 start - started
       9.000001 n1 machine - injected error: fsync of /data/log failed with EIO
       9.000001 n1 exit - exited with code 1`);
     expect(listCauses(run)).toEqual([
+      expect.stringMatching(/^8 n1 killed; restarted at [^;]*; it is the last restart/),
       expect.stringMatching(/^9 n1: fsync/),
       expect.stringMatching(/^9 n1 exited/),
     ]);
