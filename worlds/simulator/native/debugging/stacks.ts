@@ -17,8 +17,8 @@ const settings = [
   'set print frame-info location-and-address',
 ];
 
-/** `#2  0x3f0000001234 in serve (...) at /app/server.c:12` */
-const frameLine = /^#\d+ +(0x[\da-f]+) in (.+) \((?:\.\.\.)?\)(?: at (.+))?$/gm;
+/** `#2  0x3f0000001234 in serve (...) at /app/server.c:12`. On arm64, GDB marks an address that the program may have signed. */
+const frameLine = /^#\d+ +(0x[\da-f]+)(?: \[PAC\])? in (.+) \((?:\.\.\.)?\)(?: at (.+))?$/gm;
 /** The standard libraries of C, C++ and Rust. */
 const runtimePaths = /\/lib(?:c|pthread|stdc\+\+|c\+\+)[.-][^/]*$|^\/(?:rustc|usr\/include)\//;
 const runtimeNames = /^(?:<?(?:std|core|alloc)::|_start$)/;
