@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { type SystemDefinition, defineSystem, http } from '../../index.ts';
+import { type SystemDefinition, defineSystem, http, program } from '../../index.ts';
 import { createSystemFromDefinition } from '../../systems/custom/load.ts';
 import {
   assertWorldSupported,
@@ -17,6 +17,14 @@ const load = (fields: Partial<SystemDefinition>) =>
 
 it.each<[Partial<SystemDefinition>, object]>([
   [{ go: '.', image: 'distroless' }, { kind: 'bundled' }],
+  [
+    {
+      go: '.',
+      image: 'ruby',
+      client: program(['ruby', 'client.rb']),
+    },
+    { reference: 'ruby' },
+  ],
   [{ command: 'node server.js' }, { kind: 'bundled' }],
   [
     { command: ({ port }) => ['python3', 'server.py', String(port)] },
@@ -28,9 +36,9 @@ it.each<[Partial<SystemDefinition>, object]>([
   expect(chooseImage(await load(fields))).toMatchObject(image);
 });
 
-it('on a Mac, any other program needs an image', async () => {
-  const reason = await whyNotSimulatedByCommand(await load({ command: 'java -jar store.jar' }));
-  expect(reason).toMatch(/not for java; add an `image`/);
+it.each(['java', '.venv/bin/python'])('on a Mac, %s needs an image', async (command) => {
+  const reason = await whyNotSimulatedByCommand(await load({ command }));
+  expect(reason).toContain(`not for ${command}; add an \`image\``);
 });
 
 it.each([

@@ -1,5 +1,4 @@
 // A program can be simulated only on Linux. On a Mac, a command then moves into a container (cli/shared/container/).
-import { basename } from 'node:path';
 import { nodeIds } from '../../core/cluster/node-id.ts';
 import { UsageError, messageOf } from '../../core/failure.ts';
 import { getOs } from '../../core/host/platform.ts';
@@ -35,14 +34,18 @@ const standardImages = {
   python: { kind: 'packages', packages: ['python3', 'python-is-python3'] },
 } as const satisfies Record<string, ImageSpec>;
 
+/** Any other path, such as that of a virtual environment, leads to a Python for macOS. */
+const pythonCommands = ['python', 'python3', '/usr/bin/python3'];
+
 /** Chooses the image in which a system's programs can run. Throws `UsageError` if its file must name one. */
 export function chooseImage(system: System): ImageSpec {
-  const programs = listNativePrograms(system);
   // A Go program is static, and its own image often lacks even a shell.
-  if (programs.length === 0) return standardImages.node;
+  if (!hasNativePrograms(system)) return standardImages.node;
   if (system.launch.image.kind !== 'host') return system.launch.image;
-  const others = programs.filter((program) => basename(program) !== 'node');
-  const other = others.find((program) => !/^python3?$/.test(basename(program)));
+  const others = listNativeNodes(system).filter(
+    (program) => program !== 'node' && program !== process.execPath,
+  );
+  const other = others.find((program) => !pythonCommands.includes(program));
   if (other === undefined) return others.length === 0 ? standardImages.node : standardImages.python;
   throw new UsageError(
     `on macOS the simulator runs in a Linux container, and dtest has an image only for Go, node and python3, not for ${other}; ` +
@@ -50,8 +53,15 @@ export function chooseImage(system: System): ImageSpec {
   );
 }
 
+/** Whether a node or the client is a program that dtest does not build. */
+export function hasNativePrograms(system: System): boolean {
+  const { launch, traits } = system;
+  const hasNativeClient = traits?.hasClientProcesses === true && launch.goClient === undefined;
+  return hasNativeClient || listNativeNodes(system).length > 0;
+}
+
 /** Lists the first word of the command of each node that dtest does not build. */
-function listNativePrograms(system: System): string[] {
+function listNativeNodes(system: System): string[] {
   const { launch, traits } = system;
   const settings: Record<string, string> = {};
   for (const spec of system.settings) settings[spec.name] = defaultOf(spec, settings);

@@ -6,7 +6,7 @@ import { Writable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { buildEach, listSimulatedPackages } from '../../../api/plan/program.ts';
-import { chooseImage } from '../../../api/worlds/needs-linux.ts';
+import { chooseImage, hasNativePrograms } from '../../../api/worlds/needs-linux.ts';
 import { entryUrl } from '../../../core/entry-point.ts';
 import { UsageError } from '../../../core/failure.ts';
 import { getCacheDirectory } from '../../../core/host/platform.ts';
@@ -58,14 +58,9 @@ export async function prepareLinux(
   const packages = systems.flatMap(({ launch }) => listSimulatedPackages(launch));
   await buildEach(packages, (source) => createContainerBuild(source, arch), context.onNote);
   const processor = arch === 'amd64' ? processors.x64 : processors[arch as NodeJS.Architecture];
-  if (processor !== undefined && systems.some(mayUseNativeGuest) && needsCompiler(processor))
+  if (processor !== undefined && systems.some(hasNativePrograms) && needsCompiler(processor))
     await compileGuest(arch, context);
   return image;
-}
-
-function mayUseNativeGuest({ launch, traits }: System): boolean {
-  const hasOtherClient = traits?.hasClientProcesses === true && launch.goClient === undefined;
-  return launch.go === undefined || traits?.roles !== undefined || hasOtherClient;
 }
 
 async function prepareImage(
