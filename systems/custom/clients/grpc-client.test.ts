@@ -2,7 +2,7 @@ import { createServer as createHttp2Server } from 'node:http2';
 import { createRequire } from 'node:module';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Op, Outcome } from '../../../core/history/event.ts';
 import type { Json } from '../../../core/json.ts';
 import type { Client } from '../../../core/system/system.ts';
@@ -135,6 +135,14 @@ it('every client has its own connection', async () => {
   await using second = connector.connect(options);
   for (const client of [first, second, first]) await client.invoke(op('write', 'peer', 1));
   expect(peers.size).toBe(2);
+});
+
+it('a client reaches its node directly, although the environment names a proxy', async () => {
+  await using proxy = createServer((socket) => socket.destroy());
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv('grpc_proxy', `http://127.0.0.1:${await listen(proxy)}`);
+  for (const name of ['no_grpc_proxy', 'no_proxy']) vi.stubEnv(name, undefined);
+  expect(await outcomeOf(op('write', 'direct', 1))).toMatchObject({ phase: 'ok' });
 });
 
 it('bytes fields carry strings, and flags report presence and success', async () => {

@@ -166,18 +166,22 @@ async function openChannel(
   };
 }
 
-/** By default all clients would share one connection, which a gateway sends to a single node. */
-const ownConnection = { 'grpc.use_local_subchannel_pool': 1 };
+const channelOptions = {
+  // By default all clients would share one connection, which a gateway sends to a single node.
+  'grpc.use_local_subchannel_pool': 1,
+  // The library obeys `https_proxy`, but a company's proxy cannot reach the nodes.
+  'grpc.enable_http_proxy': 0,
+};
 
 function createStub({ Client, libraries }: GrpcService, node: Peer, tls: Tls | undefined): Stub {
   const { credentials } = libraries.grpc;
   if (tls === undefined)
-    return new Client(node.address, credentials.createInsecure(), ownConnection);
+    return new Client(node.address, credentials.createInsecure(), channelOptions);
   const { ca, key, cert } = tls.pem;
   const { servername, checkServerIdentity, rejectUnauthorized } = tls.optionsFor(node);
   const secure = credentials.createSsl(ca, key, cert, { checkServerIdentity, rejectUnauthorized });
   // The library would send an IP address as the server name, which Node.js rejects.
-  const options = { ...ownConnection, 'grpc.ssl_target_name_override': servername ?? node.id };
+  const options = { ...channelOptions, 'grpc.ssl_target_name_override': servername ?? node.id };
   return new Client(node.address, secure, options);
 }
 
