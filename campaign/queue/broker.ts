@@ -1,5 +1,5 @@
 import { Queue, Worker } from 'bullmq';
-import { Redis } from 'ioredis';
+import { Redis, ReplyError } from 'ioredis';
 import { messageOf } from '../../core/failure.ts';
 import { type Presence, createPresence } from './presence.ts';
 import { formatQueueAddress } from './queue-url.ts';
@@ -21,12 +21,13 @@ export interface Broker extends AsyncDisposable {
   put(queueName: string, messages: readonly QueueMessage[]): Promise<void>;
   /**
    * Consumes messages with the given concurrency until disposed. Disposal waits for messages in
-   * progress.
+   * progress. `onRefusal` is called if the server answers with an error, which no waiting would cure.
    */
   take(
     queueName: string,
     atOnce: number,
     read: (message: QueueMessage) => Promise<void>,
+    onRefusal: (error: Error) => void,
   ): AsyncDisposable;
   /** Deletes a queue and its contents. */
   deleteQueue(queueName: string): Promise<void>;
@@ -60,7 +61,7 @@ export async function connectBroker(url: URL, onNote?: (line: string) => void): 
       const jobs = messages.map((data) => ({ name: 'letter', data, opts: { jobId: data.id } }));
       if (jobs.length > 0) await queueOf(queueName).addBulk(jobs);
     },
-    take(queueName, atOnce, read) {
+    take(queueName, atOnce, read, onRefusal) {
       const worker = new Worker<QueueMessage>(queueName, ({ data }) => read(data), {
         connection,
         prefix,
@@ -70,7 +71,13 @@ export async function connectBroker(url: URL, onNote?: (line: string) => void): 
         // Redeliver without limit: a message is not at fault when its consumers die.
         maxStalledCount: Number.MAX_SAFE_INTEGER,
       });
-      worker.on('error', () => undefined);
+      worker.on('error', (cause) => {
+        // Any other error is an outage, or concerns a message that is then redelivered.
+        if (!(cause instanceof ReplyError)) return;
+        const expected = `expected to use the queues of the Redis server at ${formatQueueAddress(url)}`;
+        const advice = 'it must accept writes and scripts on the keys dtest:*';
+        onRefusal(new Error(`${expected} (${advice}), but it refused`, { cause }));
+      });
       return { [Symbol.asyncDispose]: () => worker.close(isDisconnected()) };
     },
     async deleteQueue(queueName) {
@@ -103,6 +110,13 @@ async function connectRedis(url: URL, onNote?: (line: string) => void): Promise<
     redis.disconnect();
     const cause = latest ?? error;
     throw new Error(`expected a Redis server at ${address}, got ${messageOf(cause)}`, { cause });
+  }
+  // A user who may not ask this gets the server's refusal later.
+  if ((await redis.info('cluster').catch(() => '')).includes('cluster_enabled:1')) {
+    redis.disconnect();
+    throw new Error(
+      `expected a single Redis server at ${address}, got a node of a Redis Cluster, which spreads the keys of a queue over its nodes; use a server without \`cluster-enabled\``,
+    );
   }
   // Not emitted on a deliberate disconnect.
   redis.on('reconnecting', () => {

@@ -8,6 +8,7 @@ import { campaign, check } from '../../index.ts';
 import { readResults, smallCampaign } from '../testing/small-campaign.ts';
 import { type TestRedis, startTestRedis } from './testing/redis.ts';
 import { bin } from '../../cli/testing/installation.ts';
+import { reservePorts } from '../../worlds/local/ports.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'dtest-queue-'));
 afterAll(() => {
@@ -118,5 +119,28 @@ describe('a queued campaign', () => {
     await expect(refused).rejects.toThrow(message);
     await expect(refused).rejects.not.toThrow('sesame');
     expect(existsSync(join(directory, 'no'))).toBe(false);
+  });
+});
+
+describe('a worker that cannot use its queue says so and fails', () => {
+  it('on a server that forbids scripts', async () => {
+    const renamed = ['EVAL', 'EVALSHA'].flatMap((name) => ['--rename-command', name, '']);
+    await using redis = await startTestRedis(renamed);
+    const { exitCode, stderr } = await startWorker(redis);
+    expect(stderr).toMatch(/must accept writes and scripts.*unknown command/s);
+    expect(exitCode).toBe(255);
+  });
+
+  it('on a Redis Cluster', async () => {
+    await using bus = await reservePorts(1);
+    await using redis = await startTestRedis([
+      '--cluster-enabled',
+      'yes',
+      '--cluster-port',
+      String(bus.ports[0]),
+    ]);
+    const { exitCode, stderr } = await startWorker(redis);
+    expect(stderr).toContain('Redis Cluster');
+    expect(exitCode).toBe(255);
   });
 });

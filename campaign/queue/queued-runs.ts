@@ -90,8 +90,11 @@ export async function openQueuedRuns({
       };
       const pollTimer = setInterval(() => void poll().catch(over.reject), pollIntervalMs);
       signal?.addEventListener('abort', () => over.resolve(undefined), { once: true });
-      await using _ = broker.take(responseQueue(campaign), responseConcurrency, (response) =>
-        handleResponse(response as BatchResponse).catch(over.reject),
+      await using _ = broker.take(
+        responseQueue(campaign),
+        responseConcurrency,
+        (response) => handleResponse(response as BatchResponse).catch(over.reject),
+        over.reject,
       );
       try {
         await submitBatches();

@@ -95,8 +95,11 @@ export async function worker(call: WorkerOptions): Promise<WorkerResult> {
   );
   try {
     await poll();
-    await using _ = broker.take(runsQueue, threads, (batch) =>
-      work(batch as Batch).catch(over.reject),
+    await using _ = broker.take(
+      runsQueue,
+      threads,
+      (batch) => work(batch as Batch).catch(over.reject),
+      over.reject,
     );
     if (signal?.aborted !== true) await over.promise;
   } finally {

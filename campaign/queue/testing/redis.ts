@@ -17,7 +17,7 @@ export interface TestRedis extends AsyncDisposable {
  * Starts a password-protected `redis-server` for a test, on a free local port with a temporary data
  * directory. Disposing kills it and deletes the directory.
  */
-export async function startTestRedis(): Promise<TestRedis> {
+export async function startTestRedis(flags: readonly string[] = []): Promise<TestRedis> {
   const directory = mkdtempSync(join(tmpdir(), 'dtest-redis-'));
   const reserved = await reservePorts(1);
   const [port = 0] = reserved.ports;
@@ -25,7 +25,7 @@ export async function startTestRedis(): Promise<TestRedis> {
   const start = async () => {
     const args = ['--port', `${port}`, '--bind', '127.0.0.1', '--dir', directory];
     const more = ['--appendonly', 'yes', '--requirepass', password];
-    const server = execa('redis-server', [...args, ...more], { reject: false });
+    const server = execa('redis-server', [...args, ...more, ...flags], { reject: false });
     const isReady = new Promise<void>((resolve) => {
       server.stdout.on('data', (text) => {
         if (String(text).includes('Ready to accept')) resolve();
