@@ -8,6 +8,7 @@ import {
 import { replaceGenerated } from './placeholders.ts';
 import { type ClaimTest, type Position, Positions, mentionsId } from './positions.ts';
 import type { CaseRun } from './run-case.ts';
+import { SessionLocks } from './session-locks.ts';
 import type { Testbed } from './testbed.ts';
 import type { Site } from './trace.ts';
 
@@ -19,6 +20,7 @@ const longListenMs = 1100;
 export class IdleBehavior {
   /** Of the statements that it sends. */
   readonly labels = new Set<string>();
+  readonly locks: SessionLocks;
   /** Those labels with the values that it sends. */
   readonly #variants = new Set<string>();
   /** The labels that requests send too. */
@@ -29,6 +31,7 @@ export class IdleBehavior {
 
   constructor(testbed: Testbed) {
     this.#testbed = testbed;
+    this.locks = new SessionLocks(testbed);
   }
 
   /** Listens once, after a run without faults, and marks its background work. */
@@ -54,6 +57,7 @@ export class IdleBehavior {
       site.isBackground = this.labels.has(site.label);
       site.step.isBackground = site.isBackground;
     }
+    await this.locks.finishLearning([...sent]);
     const shapes = new Map(
       sites.map(({ statement }) => [statement.connection, getCanonicalShape(statement)]),
     );
@@ -94,9 +98,10 @@ export class IdleBehavior {
   }
 
   listWarnings(): readonly string[] {
-    return (this.#open ?? []).map(
+    const transactions = (this.#open ?? []).map(
       ({ role }) => `${role} keeps a transaction open even without faults`,
     );
+    return [...transactions, ...this.locks.listWarnings()];
   }
 
   /** A transaction is usual if it stays open at the usual statement, or its node has no more than usual. */

@@ -21,6 +21,7 @@ import { type ClaimTest, type Position, Positions } from './positions.ts';
 import type { Scenario } from './scenario.ts';
 import type { Alternative } from './interleaving.ts';
 import { Scheduler, type SchedulerOptions } from './scheduler.ts';
+import { type IdleLock, parseLockCall } from './session-locks.ts';
 import { type Site, Trace } from './trace.ts';
 
 export interface CaseOptions
@@ -35,6 +36,8 @@ export interface CaseOptions
   readonly hangMs: number;
   /** Whether a transaction without changes also stays open without faults. */
   readonly isUsuallyOpen: (connection: StatementConnection, last: Statement | undefined) => boolean;
+  /** Lists the locks that idle connections hold after these statements, and should not. */
+  readonly listLeftLocks: (statements: readonly Statement[]) => Promise<readonly IdleLock[]>;
   readonly signal: AbortSignal | undefined;
   /** Uncaught exceptions in the test's own process, which an earlier case may have started. */
   readonly uncaught: unknown[];
@@ -131,7 +134,8 @@ class Execution implements Disposable {
     testbed.intercept(this.#trace);
     const driven = this.#scheduler.drive();
     const watched = this.#watchExits();
-    const check = async () => (await this.#runScenario()) ?? this.#settle(inherited);
+    const check = async () =>
+      (await this.#runScenario()) ?? (await this.#settle(inherited)) ?? this.#findLeftLock();
     let problem = await Promise.race([this.#crash.promise, check()]).finally(() => this.#finish());
     const steps = this.#trace.listSteps();
     this.#isAbandoned = problem !== undefined;
@@ -275,6 +279,37 @@ class Execution implements Disposable {
         );
     }
     return undefined;
+  }
+
+  /** Reports a lock that stays on an idle connection. A job may still be at work, so it gets time to end. */
+  async #findLeftLock(): Promise<Problem | undefined> {
+    const { testbed, listLeftLocks, timeoutMs } = this.#options;
+    const listStatements = (): Statement[] =>
+      this.#trace.sites.flatMap(({ moment, statement }) => (moment === 'before' ? statement : []));
+    const deadlineMs = this.#clock.elapsedMs + timeoutMs;
+    let left = await listLeftLocks(listStatements());
+    while (
+      left[0] !== undefined &&
+      this.#clock.elapsedMs < deadlineMs &&
+      !this.#end.signal.aborted
+    ) {
+      await sleep(exitPollMs);
+      const now = await listLeftLocks(listStatements());
+      const isSame = (one: IdleLock, other: IdleLock): boolean =>
+        one.name === other.name && one.connection.id === other.connection.id;
+      left = left.filter((one) => now.some((other) => isSame(one, other)));
+    }
+    if (left[0] === undefined) return undefined;
+    const {
+      name,
+      connection: { id, caller, callee },
+    } = left[0];
+    const taking = listStatements().findLast(
+      (statement) => statement.connection === id && parseLockCall(statement)?.isRelease === false,
+    );
+    if (taking !== undefined) this.#trace.annotate(taking, 'its lock stayed held');
+    const message = `${testbed.getName(caller)} left ${name} held by an idle connection to ${testbed.getName(callee)} for ${formatDuration(timeoutMs)} after the scenario; only that connection can release it`;
+    return { kind: 'open-transaction', message, log: [] };
   }
 
   async #finish(): Promise<void> {

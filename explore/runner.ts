@@ -208,7 +208,8 @@ export class Runner {
       this.#history = [];
       await testbed.reset();
     }
-    const timeoutMs = Math.max(this.#options.timeoutMs, testbed.isCold ? minColdTimeoutMs : 0);
+    const wasCold = testbed.isCold;
+    const timeoutMs = Math.max(this.#options.timeoutMs, wasCold ? minColdTimeoutMs : 0);
     testbed.isCold = false;
     const isKill = killsProcess(plan);
     // In an interleaving, requests that would overlap run one after the other.
@@ -223,6 +224,7 @@ export class Runner {
       usualCounts: this.#usualCounts,
       background: idle.labels,
       isClaimed: idle.isClaimed,
+      listLeftLocks: (statements) => idle.locks.listLeft(statements, wasCold || testbed.isCold),
       isUsuallyOpen: (connection, last) => idle.isUsuallyOpen(connection, last),
       onWarning: (message) => this.warnings.add(message),
       hangMs: usualMs + timeoutMs,

@@ -5,7 +5,7 @@ import { Search, type SearchOptions } from './search.ts';
 const caseMs = 1000;
 
 /** Explores a scenario with three commits, in which each case passes and takes `caseMs`. */
-async function exploreCommits(timeMs: number | undefined) {
+async function exploreCommits(timeMs: number | undefined, interleavings = 0) {
   vi.useFakeTimers({ toFake: ['performance'] });
   onTestFinished(() => void vi.useRealTimers());
   const sites = ['a', 'b', 'c'].flatMap((name) => {
@@ -18,6 +18,16 @@ async function exploreCommits(timeMs: number | undefined) {
     ];
   });
   const run = { sites, concurrency: 1, isReached: true, switches: [], alternatives: [] };
+  // The first case reveals interleavings that are not essential.
+  const access = { reads: [], writes: [], locks: [] };
+  const alternative = {
+    isPreemption: false,
+    request: 2,
+    before: '',
+    from: {},
+    statement: { access },
+  };
+  const revealed = Array.from({ length: interleavings }, () => alternative);
   const runner = {
     warnings: [],
     warmUpSites: sites,
@@ -27,7 +37,7 @@ async function exploreCommits(timeMs: number | undefined) {
     takeObservedRace: () => undefined,
     attempt() {
       vi.advanceTimersByTime(caseMs);
-      return { run };
+      return { run: { ...run, alternatives: revealed.splice(0) } };
     },
   };
   const testbed = {
@@ -56,4 +66,15 @@ it('a scenario that `time` cuts short is valid, and says which essential cases a
 
 it('a scenario is unknown if `time` allows no case', async () => {
   expect((await exploreCommits(0)).valid).toBe('unknown');
+});
+
+it('without `time`, the interleavings are finished if that takes less than a minute', async () => {
+  const { cases, leftOut } = await exploreCommits(undefined, 50);
+  expect([cases.length, leftOut]).toEqual([53, {}]);
+});
+
+it('otherwise the result names a `time` that finishes them', async () => {
+  const { cases, leftOutBecause } = await exploreCommits(undefined, 150);
+  expect([cases.length, leftOutBecause]).toEqual([13, expect.stringContaining('--time 3m')]);
+  expect((await exploreCommits(180_000, 150)).leftOut).toEqual({});
 });

@@ -21,7 +21,18 @@ export interface SearchOptions extends Omit<RunnerOptions, 'scenario'>, AgendaOp
   readonly endMs?: number;
   /** The part of the time that cases may use if they are not essential. Default: 1. */
   readonly share?: number;
+  /** The time that the searches of a scenario can still add to finish their interleavings. Default: all of it. */
+  readonly overtime?: Overtime;
   readonly maxFailures: number;
+}
+
+export interface Overtime {
+  leftMs: number;
+}
+
+/** Without `time`, a scenario goes on until its interleavings are finished, if that takes less than this. */
+export function createOvertime(): Overtime {
+  return { leftMs: 60_000 };
 }
 
 export interface SearchResult extends Pick<Decision, 'unmet'> {
@@ -193,6 +204,27 @@ export class Search {
     if (!this.#hasRace) await this.#tryUntil(endMs, () => agenda.takeFaults(1));
     await this.#tryUntil(endMs, () => agenda.interleavings.take());
     if (!this.#hasRace) await this.#tryUntil(endMs, () => agenda.takeFaults(2));
+    if (timeMs === undefined) await this.#finishInterleavings();
+  }
+
+  /** Each case can reveal further ones, so the estimate is repeated. */
+  async #finishInterleavings(): Promise<void> {
+    const { overtime = createOvertime() } = this.#options;
+    const { interleavings } = this.#agenda;
+    const endMs = performance.now() + overtime.leftMs;
+    const canFinish = (): boolean => performance.now() + this.#estimateInterleavingsMs() < endMs;
+    await this.#tryUntil(endMs, () => (canFinish() ? interleavings.take() : undefined));
+    overtime.leftMs = endMs - performance.now();
+  }
+
+  /** The runs so far include the waits for silent requests, which a run without interruptions lacks. */
+  #estimateInterleavingsMs(): number {
+    const passed = this.#cases.filter(({ result }) => result === 'passed');
+    const meanMs =
+      passed.reduce((sum, { durationMs }) => sum + durationMs, 0) / Math.max(1, passed.length);
+    return (
+      this.#agenda.interleavings.list().length * Math.max(meanMs, this.#runner.estimateMs(inOrder))
+    );
   }
 
   /** A scenario that passes only while its requests do not overlap has found a race. */
@@ -289,7 +321,20 @@ export class Search {
       timeMs === undefined
         ? `cases that are not essential get ${formatDuration(defaultTimeMs)} without \`time\``
         : `\`time\` is ${formatDuration(timeMs)}`;
-    return this.#findStop() ?? limit;
+    return this.#findStop() ?? limit + this.#adviseOnTime();
+  }
+
+  /** Faults take their turn before the later interleavings, and other searches take their shares. */
+  #adviseOnTime(): string {
+    const interleavingsMs = this.#estimateInterleavingsMs();
+    if (interleavingsMs === 0) return '';
+    const { share = 1 } = this.#options;
+    const faultsMs = this.#agenda
+      .listAll()
+      .filter(({ faults }) => faults.length === 1)
+      .reduce((sum, plan) => sum + this.#runner.estimateMs(plan), 0);
+    const neededMs = performance.now() - this.#startMs + interleavingsMs + faultsMs;
+    return ` (--time ${Math.ceil(neededMs / share / 60_000)}m would finish the interleavings that are known so far)`;
   }
 
   #describeSuccess(): string {

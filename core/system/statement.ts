@@ -189,6 +189,8 @@ export interface StatementProxies {
   intercept(interceptor: StatementInterceptor | null): void;
   /** Lists the connections that have an open or failed transaction, or a pending statement. */
   listBusyConnections(): readonly StatementConnection[];
+  /** @internal Lists the other connections whose statements the proxies see. */
+  listIdleConnections(): readonly StatementConnection[];
   /** Ends a connection with FIN now, whether or not it has a pending statement. */
   closeConnection(id: number): void;
   listOpaqueConnections(): readonly OpaqueConnections[];

@@ -6,7 +6,7 @@ import { generalize } from '../conflicts.ts';
 import type { FaultKind } from '../faults.ts';
 import type { RequestList } from '../scenario.ts';
 import { isOwnRequest } from '../scheduled-request.ts';
-import { Search, type SearchOptions, type SearchResult } from '../search.ts';
+import { Search, type SearchOptions, type SearchResult, createOvertime } from '../search.ts';
 import { getBareName } from '../snapshot/dialect.ts';
 import { Application, type ApplicationOptions, SerialRunError } from './application.ts';
 import { SerialBehavior } from './serial-behavior.ts';
@@ -72,6 +72,7 @@ async function searchParts(
   options: ListOptions,
 ): Promise<void> {
   const endMs = performance.now() + (options.timeMs ?? Infinity);
+  const overtime = createOvertime();
   for (const [at, part] of parts.entries()) {
     if (performance.now() >= endMs) return;
     const { requests, pins } = part;
@@ -94,6 +95,7 @@ async function searchParts(
         ...options,
         endMs,
         share,
+        overtime,
         isIgnored: (statement) => behavior.application.isIgnored(statement),
         ...(requests.length > 1
           ? { faults: [], pair, reveal: revealAccess(behavior, requests) }

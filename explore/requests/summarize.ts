@@ -89,7 +89,12 @@ export function summarizeParts(
     .slice(1)
     .flatMap(({ status, reason }) => (status === 'violated' || cases.length === 0 ? [] : reason));
   const more = failures.length > 1 ? `; and ${plural(failures.length - 1, 'other finding')}` : '';
-  const leftOutBecause = results.find((each) => each.leftOutBecause)?.leftOutBecause;
+  // The part with the most interleavings left needs the most time.
+  const leftOutBecause = results
+    .toSorted(
+      ({ leftOut: one }, { leftOut: other }) => (other.interleaving ?? 0) - (one.interleaving ?? 0),
+    )
+    .find((each) => each.leftOutBecause)?.leftOutBecause;
   const runsAlone = [...application.runsAlone.values()];
   return {
     name,

@@ -106,7 +106,7 @@ export interface CaseResult {
 export interface Problem {
   /**
    * `timeout`: `eventually` gave up. `log`: a node logged a violation. `error`: the scenario threw
-   * something other than an assertion.
+   * something other than an assertion. `open-transaction` includes a lock that stays on an idle connection.
    */
   readonly kind: 'assertion' | 'timeout' | 'hang' | 'crash' | 'log' | 'open-transaction' | 'error';
   readonly message: string;

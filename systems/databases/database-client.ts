@@ -1,4 +1,4 @@
-// cspell:ignore uselibpqcompat processlist RLIKE
+// cspell:ignore uselibpqcompat processlist RLIKE objsubid classid objid locktype
 import type { Pool } from 'pg';
 import { mutex } from '../../core/concurrent/mutex.ts';
 import type { Database } from '../../core/system/database.ts';
@@ -10,6 +10,14 @@ export interface DatabaseClient extends AsyncDisposable {
   /** Resolves with the rows of an SQL statement, or with the reply to a Redis command. */
   query(statement: string, parameters?: readonly unknown[]): Promise<unknown>;
   waitsForLock?(backendPid: number): Promise<boolean>;
+  /** Lists the locks that sessions hold by name. MySQL cannot list them, and is asked for each of `names`. */
+  listSessionLocks?(names: readonly string[]): Promise<readonly SessionLock[]>;
+}
+
+export interface SessionLock {
+  readonly backendPid: number;
+  /** With its kind, as in `the advisory lock 7`. */
+  readonly name: string;
 }
 
 export function openDatabase(protocol: Database['protocol'], url: string): DatabaseClient {
@@ -18,6 +26,13 @@ export function openDatabase(protocol: Database['protocol'], url: string): Datab
 }
 
 const connectTimeoutMs = 30_000;
+
+/** A key is either one 64-bit integer, which the view splits in two, or a pair. */
+const listAdvisoryLocks = `
+  SELECT pid, CASE objsubid
+    WHEN 1 THEN ((classid::bigint << 32) | objid::bigint)::text
+    ELSE format('(%s, %s)', classid::int, objid::int) END AS key
+  FROM pg_locks WHERE locktype = 'advisory' AND granted`;
 
 function openPostgresPool(url: string): DatabaseClient {
   // As in libpq, `require` encrypts without verifying the certificate.
@@ -36,6 +51,10 @@ function openPostgresPool(url: string): DatabaseClient {
     async waitsForLock(pid) {
       const sql = 'SELECT FROM unnest(pg_blocking_pids($1))';
       return (await (await opened).query(sql, [pid])).rows.length > 0;
+    },
+    async listSessionLocks() {
+      const { rows } = await (await opened).query<{ pid: number; key: string }>(listAdvisoryLocks);
+      return rows.map(({ pid, key }) => ({ backendPid: pid, name: `the advisory lock ${key}` }));
     },
     [Symbol.asyncDispose]: async () => (await opened).end(),
   };
@@ -82,6 +101,15 @@ function openMysqlPool(uri: string): DatabaseClient {
       const sql = 'SELECT 1 FROM information_schema.processlist WHERE id = ? AND state RLIKE ?';
       if (waiting.test(String(engine?.Status))) return true;
       return (await query(sql, [id, '^(User|Waiting for .*) lock$'])).length > 0;
+    },
+    async listSessionLocks(names) {
+      const locks: SessionLock[] = [];
+      for (const name of names) {
+        // MySQL rejects an invalid name, which then names no lock.
+        const [{ id } = {}] = await query('SELECT IS_USED_LOCK(?) AS id', [name]).catch(() => []);
+        if (id != null) locks.push({ backendPid: Number(id), name: `the named lock '${name}'` });
+      }
+      return locks;
     },
     async [Symbol.asyncDispose]() {
       for (const pool of [plain, encrypted]) await (await pool)?.end();

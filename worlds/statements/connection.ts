@@ -107,13 +107,12 @@ export class Connection {
       .on('close', () => this.#onSocketClosed());
   }
 
-  /** Returns null unless it has a transaction or a pending statement. */
-  describeIfBusy(): StatementConnection | null {
+  /** Returns null if it has ended, or if the proxy cannot see its statements. */
+  describe(): StatementConnection | null {
     const { backendPid } = this.#codec;
     const exchange = this.#exchange;
     const { transaction } = exchange?.phase === 'before' ? exchange.statement : this.#codec;
     if (this.#hasEnded || this.#isOpaque) return null;
-    if (exchange === null && transaction === 'idle') return null;
     return {
       ...this.#options.route,
       id: this.#options.id,

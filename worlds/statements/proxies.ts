@@ -5,6 +5,7 @@ import { mutex } from '../../core/concurrent/mutex.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import {
   type OpaqueConnections,
+  type StatementConnection,
   type StatementInterceptor,
   type StatementProtocol,
   type StatementProxies,
@@ -70,6 +71,8 @@ export function createProxySet(
     onInterceptorError: (error) => void (errors[0] ??= error),
     onClosed: (connection) => void connections.delete(connection),
   } satisfies ConnectionHost;
+  const listConnections = (): StatementConnection[] =>
+    [...connections].flatMap((each) => each.describe() ?? []);
   return {
     routes,
     async open(route, target, listen = () => listenOn({ host: '127.0.0.1', port: 0 })) {
@@ -99,7 +102,8 @@ export function createProxySet(
     intercept(interceptor) {
       host.interceptor = interceptor && withLastingFailures(interceptor);
     },
-    listBusyConnections: () => [...connections].flatMap((each) => each.describeIfBusy() ?? []),
+    listBusyConnections: () => listConnections().filter(isBusy),
+    listIdleConnections: () => listConnections().filter((each) => !isBusy(each)),
     closeConnection(id) {
       for (const connection of connections) connection.closeIf(id);
     },
@@ -119,4 +123,8 @@ export async function listenOn(address: Address): Promise<Server> {
   const server = createServer().listen({ ...address, exclusive: true });
   await once(server, 'listening');
   return server;
+}
+
+function isBusy({ transaction, pending }: StatementConnection): boolean {
+  return transaction !== 'idle' || pending !== undefined;
 }
