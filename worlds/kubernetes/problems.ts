@@ -8,7 +8,8 @@ export interface ProblemContext {
   readonly mayCreateObjects: boolean;
 }
 
-const imageErrors = /^(?:ErrImage|ImagePullBackOff|InvalidImageName|ImageInspectError)/;
+/** No further pull can cure these. `image-pulls.ts` handles the others. */
+const imageErrors = ['ErrImageNeverPull', 'InvalidImageName', 'ImageInspectError'];
 const helperAdvice =
   "Load dtest's helper image into the cluster, or push it to a registry and pass --helper-image";
 /** The scheduler reports these while volumes are being provisioned. */
@@ -39,17 +40,27 @@ export function findPodProblem(pod: Pod, { mayCreateObjects }: ProblemContext): 
   if (pod.status.phase === 'Failed' && statuses.length === 0) {
     return `${name} was rejected by its node: ${pod.status.message ?? ''}`;
   }
-  for (const { name: container, state } of statuses) {
-    const { reason = '', message = '' } = state?.waiting ?? {};
-    const problem = `the container ${container} of ${name} cannot start: ${reason}: ${message}`;
-    if (imageErrors.test(reason)) {
-      return [sidecarName, relayName].includes(container) ? `${problem}. ${helperAdvice}` : problem;
-    }
+  for (const status of statuses) {
+    const { reason = '', message = '' } = status.state?.waiting ?? {};
+    if (imageErrors.includes(reason)) return describeWaitingContainer(pod, status, true);
     const isPending = /timed out|failed to sync/.test(message);
     const mayAppear = mayCreateObjects && message.includes('not found');
-    if (reason === 'CreateContainerConfigError' && !isPending && !mayAppear) return problem;
+    if (reason === 'CreateContainerConfigError' && !isPending && !mayAppear)
+      return describeWaitingContainer(pod, status, false);
   }
   return null;
+}
+
+export function describeWaitingContainer(
+  pod: Pod,
+  { name, state }: ReturnType<typeof listContainerStatuses>[number],
+  lacksImage: boolean,
+): string {
+  const { reason = '', message = '' } = state?.waiting ?? {};
+  const problem = `the container ${name} of pod/${pod.metadata.name} cannot start: ${reason}: ${message}`;
+  return lacksImage && [sidecarName, relayName].includes(name)
+    ? `${problem}. ${helperAdvice}`
+    : problem;
 }
 
 /** Returns the text of an event which shows that a pod will never exist or start, or else null. */
