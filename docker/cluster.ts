@@ -3,44 +3,18 @@ import { randomBytes } from 'node:crypto';
 import { type Cluster, healthyLinks } from '../core/cluster/cluster.ts';
 import { startDatabases } from '../core/system/database.ts';
 import { messageOf } from '../core/message-of.ts';
-import type { NodeId } from '../core/cluster/node-id.ts';
 import { settleAll } from '../core/concurrent/settle-all.ts';
 import type { WorldOptions } from '../core/cluster/world.ts';
-import {
-  type DataAccess,
-  needsStorage,
-  storageFacts,
-  explainNoVolumes,
-} from '../worlds/local/storage/disk-tool.ts';
-import { saveLogsOfFailedStart } from '../worlds/shared/failed-start.ts';
-import { createCompanion } from './companions.ts';
-import { createNetwork } from './create-network.ts';
-import { type Reach, detectReach, explainExposure } from './endpoint.ts';
+import { createPacketNetwork } from '../worlds/links/packet-network.ts';
+import { createNode } from './create-node.ts';
+import { type StartContext, createPods } from './create-pods.ts';
 import { type Engine, withAbortSignal } from './engine.ts';
 import { type ReadyImages, ensureImages, ensurePulled } from './images/index.ts';
-import { toLabels, resourceName } from './labels.ts';
-import { type PacketNetwork, createPacketNetwork } from '../worlds/links/packet-network.ts';
-import { getScriptTimeoutMs } from '../worlds/links/shell.ts';
-import { type MountPlan, planMounts } from './mount-plan.ts';
-import { prepareMounts } from './mounts.ts';
-import { joinNetwork } from './own-container.ts';
-import { type NodePlan, planNodes } from './node-plans.ts';
-import { type PodSpec, startHolder, dataVolumeName } from './node-containers.ts';
+import { toLabels } from './labels.ts';
 import { listResources, removeAll } from './remove.ts';
 import { prepareServiceImages } from './service-images.ts';
-import { startInOrder } from './start-order.ts';
-import { assignAddresses } from './subnets.ts';
-import { startDisks } from './disks.ts';
-import { createNode } from './create-node.ts';
-
-/** The state of one cluster start. */
-interface StartContext {
-  readonly engine: Engine;
-  readonly options: WorldOptions;
-  readonly images: ReadyImages;
-  /** A unique label for the resources that this start creates. */
-  readonly cluster: string;
-}
+import { startMembers } from './services/start-members.ts';
+import { allowStartRetries } from './services/start-retries.ts';
 
 /** Starts a cluster. A failed start leaves nothing behind. */
 export async function startCluster(engine: Engine, given: WorldOptions): Promise<Cluster> {
@@ -87,167 +61,70 @@ async function prepareImages(streams: Docker, options: WorldOptions): Promise<Re
 
 async function bringUp(start: StartContext): Promise<Cluster> {
   const { engine, options, images, cluster } = start;
-  const bridge = resourceName(options.runId, cluster);
-  const subnet = await createNetwork(engine.docker, bridge, toLabels({ ...options, cluster }));
-  await joinNetwork(engine.docker, bridge);
-  const addresses = assignAddresses(subnet, options.nodes);
-  const reach = await detectReach(engine.docker, bridge);
-  const exposure = explainExposure(reach);
-  if (exposure !== null) options.onWarning?.(exposure);
-  const plans = planNodes(options, images, addresses).map((plan) => ({
-    ...plan,
-    pod: createPodSpec(start, plan, { bridge, reach }),
-  }));
-  const [pods, disks] = await settleAll([
-    settleAll(
-      plans.map(async (plan) => ({ ...plan, holder: await startHolder(engine, plan.pod) })),
-    ),
-    createDisks(
-      start,
-      plans.map(({ pod }) => pod),
-    ),
+  const { launch } = options.system;
+  const pods = await createPods(start);
+  using connections = new DisposableStack();
+  const network = createPacketNetwork(pods.nodes.map(({ holder }) => holder));
+  connections.defer(() => network.close());
+  // Verify every link before the system starts, so that later failures are due to the system or a
+  // fault.
+  const [nodes] = await settleAll([
+    settleAll(pods.nodes.map((spec) => createNode(engine.docker, spec))),
+    options.linkFaults ? network.apply(healthyLinks) : Promise.resolve(),
+    options.linkImpairments === true ? network.impair([]) : Promise.resolve(),
   ]);
-  const mountPlan = planClusterMounts(start, plans);
-  const getMounts = await prepareMounts(engine, mountPlan, {
+  const members = nodes.map((node, index) => ({
+    node,
+    name: launch.alias?.(node.id) ?? node.id,
+    settings: pods.nodes[index]?.container,
+    container: node.container(),
+    start: () => node.start(),
+  }));
+  const endRetries = await allowStartRetries(members, options.onWarning);
+  await startDatabases(launch.databases, nodes, options.signal);
+  const helpers = {
     helperImage: images.helper.reference,
     labels: toLabels({ ...options, cluster }),
-    report: options.onProgress ?? (() => undefined),
-  });
-  const sharedMounts = needsStorage(options) ? mountPlan.sharedTargets : [];
-  const network = createPacketNetwork(pods.map(({ holder }) => holder));
-  const createNodeInPod = (plan: (typeof pods)[number]) =>
-    createNode(engine.docker, {
-      ...plan,
-      options,
-      data: disks.get(plan.id),
-      mounts: getMounts(plan.pod.name),
-    });
-  try {
-    // The holders already run, so no companion can take one of their fixed addresses.
-    const companions = await settleAll(
-      (options.system.launch.companions ?? []).map((companion) => {
-        const name = getCompanionName(options, companion.name);
-        const labels = toLabels({ ...options, cluster });
-        const spec = { name, network: bridge, labels, mounts: getMounts(name) };
-        return createCompanion(engine.docker, companion, spec);
-      }),
-    );
-    // Verify every link before the system starts, so that later failures are due to the system or a
-    // fault.
-    const [nodes] = await settleAll([
-      settleAll(pods.map(createNodeInPod)),
-      options.linkFaults ? network.apply(healthyLinks) : Promise.resolve(),
-      options.linkImpairments === true ? network.impair([]) : Promise.resolve(),
-    ]);
-    const members = nodes.map((node, index) => ({
-      name: options.system.launch.alias?.(node.id) ?? node.id,
-      settings: plans[index]?.container,
-      container: node.container(),
-      start: () => node.start(),
-    }));
-    await startDatabases(options.system.launch.databases, nodes, options.signal);
-    await startInOrder(members, companions, options).catch(async (error: unknown) => {
-      await saveLogsOfFailedStart(nodes, options);
-      throw error;
-    });
-    const facts = {
-      engine: engine.version,
-      api: engine.apiVersion,
-      images: { helper: { ...images.helper }, system: { ...images.system } },
-      subnet,
-      reach: reach.kind,
-      ...storageFacts([...disks.values()]),
-      ...(sharedMounts.length > 0 ? { sharedMounts: [...sharedMounts] } : {}),
-      ...(options.linkFaults ? { links: await network.mechanism() } : {}),
-      ...(options.linkImpairments === true ? { flaws: await network.impairmentMechanisms() } : {}),
-    };
-    const dispose = () => removeCluster(start, network);
-    return { world: 'docker', nodes, network, facts, [Symbol.asyncDispose]: dispose };
-  } catch (error) {
-    network.close();
-    throw error;
-  }
+  };
+  const { services } = connections.use(
+    await startMembers(
+      engine,
+      { nodes: members, companions: pods.companions },
+      { ...helpers, options },
+    ),
+  );
+  const facts = {
+    engine: engine.version,
+    api: engine.apiVersion,
+    images: { helper: { ...images.helper }, system: { ...images.system } },
+    ...pods.facts,
+    ...(options.linkFaults ? { links: await network.mechanism() } : {}),
+    ...(options.linkImpairments === true ? { flaws: await network.impairmentMechanisms() } : {}),
+  };
+  let ending: Promise<unknown> | undefined;
+  const endStart = async (): Promise<void> => {
+    await (ending ??= settleAll([endRetries(), ...nodes.map((node) => node.endStart())]));
+  };
+  const open = connections.move();
+  const dispose = (): Promise<void> => {
+    open.dispose();
+    return removeCluster(start);
+  };
+  return {
+    world: 'docker',
+    nodes,
+    services,
+    network,
+    facts,
+    endStart,
+    [Symbol.asyncDispose]: dispose,
+  };
 }
 
-async function removeCluster(
-  { engine, options, cluster }: StartContext,
-  network: PacketNetwork,
-): Promise<void> {
-  network.close();
+async function removeCluster({ engine, options, cluster }: StartContext): Promise<void> {
   if (options.keep) {
     options.onProgress?.(`cluster of run ${options.runId} is left up; dtest clean removes it`);
     return;
   }
   await removeAll(() => listResources(engine.docker, cluster));
-}
-
-function createPodSpec(
-  { options, images, cluster }: StartContext,
-  { id, place, ports, aliases, container }: NodePlan,
-  at: { readonly bridge: string; readonly reach: Reach },
-): PodSpec {
-  return {
-    id,
-    name: resourceName(options.runId, id),
-    labels: toLabels({ ...options, cluster }, id),
-    network: at.bridge,
-    aliases,
-    hostname: container?.hostname,
-    extraHosts: container?.extraHosts,
-    address: place.host,
-    ports,
-    reach: at.reach,
-    helperImage: images.helper.reference,
-    hasDistances: options.hasDistances,
-    scriptTimeoutMs: getScriptTimeoutMs(options.system.traits),
-  };
-}
-
-/** Returns the name of a companion's container. A service may be called like a node, such as `n1`. */
-function getCompanionName({ runId, nodes }: WorldOptions, name: string): string {
-  const isTaken = nodes.some((id) => name === id || name.startsWith(`${id}-`));
-  return resourceName(runId, isTaken ? `service-${name}` : name);
-}
-
-function planClusterMounts(
-  { options, cluster }: StartContext,
-  plans: readonly (NodePlan & { readonly pod: PodSpec })[],
-): MountPlan {
-  const nodes = plans.map(({ pod, image, container }) => ({
-    name: pod.name,
-    image,
-    platform: container?.platform,
-    mounts: container?.mounts ?? [],
-    dataVolume: dataVolumeName(pod),
-  }));
-  const companions = (options.system.launch.companions ?? []).map(
-    ({ name, image, platform, mounts = [] }) => ({
-      name: getCompanionName(options, name),
-      image,
-      platform,
-      mounts,
-    }),
-  );
-  return planMounts([...nodes, ...companions], resourceName(options.runId, cluster));
-}
-
-async function createDisks(
-  { engine, options, images, cluster }: StartContext,
-  pods: readonly PodSpec[],
-): Promise<ReadonlyMap<NodeId, DataAccess>> {
-  if (!needsStorage(options)) {
-    await settleAll(
-      pods.map((pod) =>
-        engine.docker.createVolume({ Name: dataVolumeName(pod), Labels: pod.labels }),
-      ),
-    );
-    return new Map();
-  }
-  return startDisks(engine.docker, {
-    name: resourceName(options.runId, cluster, 'disks'),
-    image: images.helper.reference,
-    labels: toLabels({ ...options, cluster }),
-    volumes: new Map(pods.map((pod) => [pod.id, dataVolumeName(pod)])),
-    unwanted: explainNoVolumes(options),
-  });
 }

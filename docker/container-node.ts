@@ -81,6 +81,7 @@ export function createContainerNode(
     getStart: exits.getStart,
     recordWipe: exits.recordWipe,
     isRunning: async () => (await state()).Running,
+    hasRetriedStart: async () => (await container().inspect()).RestartCount > 0,
     logs: () => collectLogEnd(streamLogs()),
     streamLogs,
     pause: async () => {

@@ -27,12 +27,21 @@ export function toCreateOptions(container: Container): Docker.ContainerCreateOpt
 }
 
 /** Converts the common settings that belong in the API's `HostConfig`. */
-export function toHostConfig({ tmpfs = [], capabilities = [] }: Container): Docker.HostConfig {
+export function toHostConfig(container: Container): Docker.HostConfig {
+  const { tmpfs = [], capabilities = [], limits = {} } = container;
   const inMemory = tmpfs.map((entry) => {
     const [path = '', options = ''] = entry.split(':');
     return [path, options] as const;
   });
-  return { Tmpfs: Object.fromEntries(inMemory), CapAdd: [...capabilities] };
+  return {
+    Tmpfs: Object.fromEntries(inMemory),
+    CapAdd: [...capabilities],
+    Ulimits: Object.entries(limits).map(([name, { soft, hard }]) => ({
+      Name: name,
+      Soft: soft,
+      Hard: hard,
+    })),
+  };
 }
 
 function toHealthConfig(check: HealthCheck): Docker.HealthConfig {

@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import type { Container } from '../core/system/container.ts';
-import type { DataExport, Limited } from '../core/cluster/real-node.ts';
+import type { DataExport, Limited, NameControl } from '../core/cluster/real-node.ts';
 import type { Settings } from '../core/options/settings.ts';
 import type { NodeConfig } from '../core/system/system.ts';
 import type { WorldOptions } from '../core/cluster/world.ts';
@@ -36,6 +36,7 @@ import { createTar } from './tar.ts';
 import { createContainerTrials } from './trials.ts';
 import { exportVolumes, listVolumeFiles } from './volume-files.ts';
 import { putClockLibrary, setClockLibraryOffset } from './clock-library.ts';
+import { watchLayerFiles } from './layer-files.ts';
 
 export interface NodeSpec {
   readonly options: WorldOptions;
@@ -47,14 +48,21 @@ export interface NodeSpec {
   readonly mounts: PreparedMounts;
   /** Absent if no fault needs the node's data. */
   readonly data: DataAccess | undefined;
+  /** Absent if no fault withdraws its names. */
+  readonly names: NameControl | undefined;
+}
+
+export interface DockerNode extends ContainerNode {
+  /** Must be called once, when the cluster has become ready. */
+  endStart(): Promise<void>;
 }
 
 /**
  * Creates the containers of a node, with the controls that the planned faults need. It does not
  * start them.
  */
-export async function createNode(docker: Docker, spec: NodeSpec): Promise<ContainerNode> {
-  const { options, pod, holder, data } = spec;
+export async function createNode(docker: Docker, spec: NodeSpec): Promise<DockerNode> {
+  const { options, pod, holder, data, names } = spec;
   const { settings, upgrade } = options;
   const canPatch = canSetWallClocks && (await canReachProcesses(pod.reach, holder.container));
   const first = await createSystemContainer(
@@ -90,8 +98,25 @@ export async function createNode(docker: Docker, spec: NodeSpec): Promise<Contai
   const exec = (command: readonly string[]): Promise<string> => execute(node.container(), command);
   const cpu = createCpuControl(node.container);
   const queries = pod.reach.kind === 'published' ? createListeningQueries(holder) : {};
+  const start = async (): Promise<void> => {
+    await names?.restoreNames();
+    await node.start();
+  };
+  const layer = watchLayer(node, spec);
   return addFaultControls(
-    { ...node, ...cpu, ...queries, limit, storesData, exportData, trials, exec },
+    {
+      ...node,
+      ...cpu,
+      ...queries,
+      ...names,
+      ...layer,
+      ...(names && { start }),
+      limit,
+      storesData,
+      exportData,
+      trials,
+      exec,
+    },
     options,
     {
       canPatch,
@@ -114,6 +139,21 @@ export async function createNode(docker: Docker, spec: NodeSpec): Promise<Contai
       },
     },
   );
+}
+
+/** Only a Compose service has no `dataDir` to tell it where disk faults act. */
+function watchLayer(
+  node: ContainerNode,
+  { options, place, container, data }: NodeSpec,
+): Pick<DockerNode, 'endStart' | 'listDataElsewhere'> {
+  if (data === undefined || container?.service === undefined)
+    return { endStart: () => Promise.resolve() };
+  const files = watchLayerFiles(node.container);
+  return {
+    endStart: () => files.measure(),
+    listDataElsewhere: async () =>
+      (await files.listGrown()).filter((path) => includesData([path], options, place)),
+  };
 }
 
 function systemSpec(

@@ -2,7 +2,7 @@ import type { Node } from '../core/cluster/cluster.ts';
 import type { LinkEnd } from '../worlds/links/link-end.ts';
 
 /** 0A is the state LISTEN. grep fails if there is no match, or no IPv6. */
-const listListeners = "grep -hs ' 0A ' /proc/net/tcp /proc/net/tcp6 || true";
+export const listListeners = "grep -hs ' 0A ' /proc/net/tcp /proc/net/tcp6 || true";
 
 /** 127.0.0.0/8, the same mapped to IPv6, and ::1, in the little-endian words of /proc/net/tcp. */
 const loopback = /^(?:(?:0{16}FFFF0000)?\w{6}7F|0{24}01000000)$/;

@@ -27,7 +27,10 @@ describe('holders without a system', () => {
     const { helper } = await ensureImages(streams, { kind: 'bundled' }, () => undefined);
     const labels = toLabels({ runId: cluster, owner: 'test', cluster, keep: false });
     const network = resourceName(cluster);
-    const addresses = assignAddresses(await createNetwork(docker, network, labels), nodes);
+    const addresses = assignAddresses(
+      await createNetwork(docker, { name: network, labels }),
+      nodes,
+    );
     const start = (id: string) =>
       startHolder(engine, {
         id,

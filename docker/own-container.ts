@@ -40,9 +40,18 @@ async function findNetworkOwner(docker: Docker): Promise<string | undefined> {
  * Connects dtest's container to the cluster's network, because Docker drops traffic between its
  * networks.
  */
-export async function joinNetwork(docker: Docker, network: string): Promise<void> {
+export async function joinNetwork(
+  docker: Docker,
+  network: string,
+  chooseAddress: () => string | undefined = () => undefined,
+): Promise<void> {
   const own = await findNetworkOwner(docker);
-  if (own !== undefined) await docker.getNetwork(network).connect({ Container: own });
+  if (own === undefined) return;
+  const address = chooseAddress();
+  const endpoint = address !== undefined && {
+    EndpointConfig: { IPAMConfig: { IPv4Address: address } },
+  };
+  await docker.getNetwork(network).connect({ Container: own, ...endpoint });
 }
 
 /** Disconnects dtest's container first, because only an empty network can be removed. */

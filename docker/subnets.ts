@@ -55,6 +55,20 @@ export function assignAddresses(subnet: string, nodes: readonly NodeId[]): Map<N
   return new Map(nodes.map((node, at) => [node, dotted(first + firstNode + at)]));
 }
 
+/** Returns a function that hands out the host addresses of a subnet, apart from those that are taken. */
+export function createAddressPool(subnet: string, taken: readonly string[]): () => string {
+  const { first, size } = parse(subnet);
+  let last = first;
+  return () => {
+    do last++;
+    while (taken.includes(dotted(last)));
+    if (last < first + size - 1) return dotted(last);
+    throw new Error(
+      `Expected a free address in ${subnet} for each service and for dtest's helpers, but it has too few. Use a larger subnet.`,
+    );
+  };
+}
+
 /** Whether Docker or Podman rejected a network because its subnet is in use. */
 export function isOverlapError(error: unknown): boolean {
   return /overlap|subnet \S+ is already (?:being )?used/i.test(messageOf(error));

@@ -1,3 +1,4 @@
+import { hasNames } from '../core/cluster/real-node.ts';
 import type { Nemesis } from '../core/faults/nemesis.ts';
 import { countRunning, isReal, tallyEvidence } from './tally.ts';
 import { chooseProcessFault, getNode, nodeVariants, rareVariants } from './targets.ts';
@@ -15,6 +16,7 @@ export const kill: Nemesis = {
   },
   evidence: { restartsWith: 'intact' },
   requires: {
+    withdrawsNames: true,
     mechanisms: {
       sim: 'terminating the simulated process',
       local: 'SIGKILL',
@@ -35,10 +37,16 @@ export const kill: Nemesis = {
     for (const node of nodes) {
       if (await node.isRunning()) throw new Error(`expected ${node.id} to be dead, but it runs`);
     }
-    return { dead: targets, ...tallyEvidence(cluster, { killedNodes }) };
+    let nodesWithoutNames = 0;
+    for (const node of nodes.filter(hasNames))
+      if (await node.mayWithdrawNames()) nodesWithoutNames++;
+    const tally = { killedNodes, ...(nodesWithoutNames > 0 && { nodesWithoutNames }) };
+    return { dead: targets, ...tallyEvidence(cluster, tally) };
   },
   async heal({ targets }, cluster) {
     const nodes = targets.map((id) => getNode(cluster, id));
+    // Nodes that return together must find each other.
+    for (const node of nodes.filter(hasNames)) await node.restoreNames();
     await Promise.all(nodes.map((node) => node.start()));
     // A real node may refuse to start while another fault is active, and is then started again.
     for (const node of isReal(cluster) ? [] : nodes) {

@@ -61,12 +61,17 @@ export const evict: Nemesis = {
         const removal = await node.evictPod();
         if (removal !== null) {
           const replaced = await waitForReplacement(node, removal);
-          return { evictedPods: 1, refusedEvictions, ...replaced };
+          return {
+            evictedPods: 1,
+            refusedPods: Math.min(1, refusedEvictions),
+            refusedEvictions,
+            ...replaced,
+          };
         }
         refusedEvictions++;
         await time.clock.sleep(evictionRetryMs, time.signal);
       } while (!time.signal.aborted);
-      return { evictedPods: 0, refusedEvictions };
+      return { evictedPods: 0, refusedPods: 1, refusedEvictions };
     }),
 };
 

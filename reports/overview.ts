@@ -69,14 +69,22 @@ export function describeTest({ plan, results: { stats } }: Run): string {
 
 /** Counts the faults of a run or a campaign: `5 of 6 had an effect: partition 3, kill 2`. */
 export function describeFaults(
-  faults: readonly Pick<FaultEffect, 'fault' | 'injected' | 'bit'>[],
+  faults: readonly (Pick<FaultEffect, 'fault' | 'injected' | 'bit'> &
+    Partial<Pick<FaultEffect, 'effects'>>)[],
 ): string {
   const used = faults.filter(({ injected }) => injected > 0);
   if (used.length === 0) return '';
   const sum = (key: 'injected' | 'bit'): string =>
     count(used.reduce((total, each) => total + each[key], 0));
-  const kinds = used.map(({ fault, bit }) => `${shorten(fault, 40)} ${count(bit)}`);
+  const kinds = used.map(
+    ({ fault, bit, effects }) => `${shorten(fault, 40)} ${count(bit)}${describeEvictions(effects)}`,
+  );
   return `${sum('bit')} of ${sum('injected')} had an effect: ${kinds.join(', ')}`;
+}
+
+function describeEvictions({ evictedPods, refusedPods }: FaultEffect['effects'] = {}): string {
+  if (evictedPods === undefined || refusedPods === undefined) return '';
+  return ` (${plural(evictedPods, 'pod')} evicted, ${count(refusedPods)} refused by a budget)`;
 }
 
 function describeRisk(faults: readonly FaultEffect[]): string {

@@ -1,4 +1,4 @@
-import type { Address, Cluster, Thrown } from '../core/cluster/cluster.ts';
+import type { Address, Cluster, DisruptionBudget, Thrown } from '../core/cluster/cluster.ts';
 import { type History, historyOf } from '../core/history/history.ts';
 import type { Json } from '../core/json.ts';
 import type { StatusSample } from '../core/faults/nemesis.ts';
@@ -43,6 +43,7 @@ export interface Execution extends Measurements {
   readonly holds?: MainPhase['holds'];
   /** How often Kubernetes restarted a container of a node. */
   readonly kubeletRestarts?: number | undefined;
+  readonly disruptionBudgets?: readonly DisruptionBudget[] | undefined;
   readonly facts: Readonly<Record<string, Json>>;
   /** How each phase after the workload ended. A valid run has none that is unfinished. */
   readonly phases: PhaseOutcomes;
@@ -104,6 +105,7 @@ export function collectExecution(
     facts: {
       ...collectFacts(test, cluster),
       ...aftermath.facts,
+      ...describeServiceExits(measurements),
       ...start.distances,
       ...(firstKey > 0 && { keyOffset: firstKey }),
       ...(cluster.keyPrefix !== undefined && { keyPrefix: cluster.keyPrefix }),
@@ -122,6 +124,7 @@ export function collectExecution(
     longestRecovery: aftermath.longestRecovery,
     waived: waivers.list(),
     kubeletRestarts: cluster.listKubeletRestarts?.().length,
+    disruptionBudgets: cluster.listDisruptionBudgets?.(),
     outside: listViolatedAssumptions(test),
     standbyRoles: observeStandbyRoles({ cluster, observer, traits: test.system.traits }),
     cutShort: main.isDecided ? 'ended at a violation (--full-run would continue)' : earlyStop.why(),
@@ -207,6 +210,11 @@ function collectFacts(test: Test, cluster: Cluster): Execution['facts'] {
     ...(kubeletRestarts === undefined ? {} : { kubeletRestarts: [...kubeletRestarts] }),
     ...(test.cluster.keep ? { kept: cluster.facts.kept ?? listAddresses(cluster) } : {}),
   };
+}
+
+function describeServiceExits({ serviceExits = [] }: Monitoring): Execution['facts'] {
+  if (serviceExits.length === 0) return {};
+  return { serviceExits: serviceExits.map(({ service, code, atNs }) => ({ service, code, atNs })) };
 }
 
 /** Returns the addresses of a kept cluster, for use after the run. */

@@ -20,6 +20,7 @@ import { listFaultWindows } from './faults/fault-windows.ts';
 import { type LinkRecord, sampleLinks } from './faults/link-use.ts';
 import { type RunContext, getCircumstances } from './run-context.ts';
 import type { Test } from './test.ts';
+import { type ObservedServiceExit, listServiceExits } from './verdict/service-exits.ts';
 import { findRefusedStarts } from './verdict/refused-starts.ts';
 import { type LogRecords, createLineLocator } from './logs/line-times.ts';
 import type { FinalLogs, Logs } from './logs/read.ts';
@@ -31,6 +32,9 @@ export interface Monitoring extends LogRecords {
   readonly crashes?: readonly JudgedCrash[] | undefined;
   /** The nodes that refused connections while their process ran, with no fault to explain it. */
   readonly wentDown?: readonly NodeId[] | undefined;
+  readonly serviceExits?: readonly ObservedServiceExit[] | undefined;
+  /** By node, the files that grew where no disk fault reaches them. */
+  readonly dataElsewhere?: ReadonlyMap<NodeId, readonly string[]> | undefined;
   readonly links?: LinkRecord | undefined;
   readonly logs?: Pick<Logs, 'gaps' | 'warnings'> | undefined;
 }
@@ -79,10 +83,21 @@ export function monitorCluster(
       const logSamples = context.logSampler?.samples;
       const seen = { incarnations, logSamples, startupLogs, logs: final, wentDown };
       const found = examineNodes(seen, { ...test, nemeses: start.nemeses, windows, restarts });
-      return { links, incarnations, logSamples, wentDown, ...found };
+      const serviceExits = await listServiceExits(cluster.services ?? [], recorder.nowNs);
+      const dataElsewhere = await mapDataElsewhere(nodes);
+      return { links, incarnations, logSamples, wentDown, serviceExits, dataElsewhere, ...found };
     },
     [Symbol.dispose]: () => sampler?.stop(),
   };
+}
+
+async function mapDataElsewhere(nodes: readonly Node[]): Promise<Monitoring['dataElsewhere']> {
+  const pathsByNode = new Map<NodeId, readonly string[]>();
+  for (const node of nodes) {
+    if (node.listDataElsewhere !== undefined)
+      pathsByNode.set(node.id, await node.listDataElsewhere());
+  }
+  return pathsByNode;
 }
 
 /** Lists the exits of nodes. With only declarations, as before a workload, no fault excuses one. */

@@ -61,6 +61,8 @@ export interface RunListener {
   readonly onSample?: (statusSample: StatusSample) => void;
   /** Called with each node's log before the cluster stops, however the run ends. */
   readonly onLog?: (node: NodeId, log: string) => Promise<void>;
+  /** The same for each service of a Compose project that is not a node. */
+  readonly onServiceLog?: (service: string, log: string) => Promise<void>;
   /** @internal See `WorldOptions`. */
   readonly onNodes?: WorldOptions['onNodes'];
   /** @internal The timers for notes to the user, if those of the run are virtual. */

@@ -53,6 +53,8 @@ export async function executeIntoDirectory(
         recordSample(statusSamples, statusSample);
       },
       onLog: (node, log) => writeLog(directory, node, log),
+      onServiceLog: (service, log) =>
+        writeArtifacts(directory, [{ path: `services/${service}.log`, content: maskSecrets(log) }]),
     });
     if (originMs === undefined || request.world.time !== undefined) return execution;
     // It relates the times in the nodes' logs to the run's clock.

@@ -7,6 +7,12 @@ import { findCrashes } from '../../runner/monitor.ts';
 import { listIncarnationSpans } from '../../runner/verdict/incarnation-spans.ts';
 import { type JudgedCrash, checkCrashes } from '../../runner/verdict/crashes.ts';
 import {
+  type ObservedServiceExit,
+  checkServiceExits,
+  listServiceExits,
+} from '../../runner/verdict/service-exits.ts';
+import {
+  defineCheck,
   logsShowNoBug,
   logsWereRead,
   noNodeCrashed,
@@ -18,17 +24,22 @@ interface NodeFacts {
   readonly crashes: readonly JudgedCrash[];
   readonly verdicts: readonly Verdict[];
   readonly gaps: readonly string[];
+  readonly serviceExits: readonly ObservedServiceExit[];
 }
 
 const conditions: readonly Condition<NodeFacts>[] = [
   adaptCondition(noNodeCrashed, ({ crashes }) => checkCrashes(crashes)),
   adaptCondition(logsShowNoBug, ({ verdicts }) => verdicts),
   adaptCondition(logsWereRead, ({ gaps }) => gaps),
+  // The checks kill nodes, which may end a service too.
+  defineCheck('services-ran', ({ serviceExits }: NodeFacts) =>
+    checkServiceExits(serviceExits.filter(({ atNs, code }) => atNs <= 0 || code === 0)),
+  ),
 ];
 
 /** Reports the exits and logs that would keep a run from being valid. The checks began at `startNs`. */
 export async function tryNodeHealth(
-  { system, settings, cluster: { nodes }, clock }: Trial,
+  { system, settings, cluster: { nodes, services = [] }, clock }: Trial,
   startNs: number,
 ): Promise<TryCheck[]> {
   if (!nodes.some(isMonitored)) return [];
@@ -40,7 +51,8 @@ export async function tryNodeHealth(
     { ...context, restarts: nodes.length > 1 ? 'all-at-once' : 'retries' },
   );
   const { verdicts } = await checkExcerpts(logs.excerpts, { ...context, crashes });
-  const [problem] = decide(conditions, { crashes, verdicts, gaps: logs.gaps }).unmet;
+  const serviceExits = await listServiceExits(services, () => clock.nowNs() - startNs);
+  const [problem] = decide(conditions, { crashes, verdicts, gaps: logs.gaps, serviceExits }).unmet;
   if (problem === undefined) return [];
   const finding = {
     did: 'watch the processes and their logs',

@@ -81,8 +81,8 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
   let started: Cluster;
   const earlyLogs: Record<NodeId, readonly string[]> = {};
   try {
-    started = await startCluster(request, (node, log) => {
-      earlyLogs[node] = toLogLines(log);
+    started = await startCluster(request, (name, log) => {
+      earlyLogs[name] = toLogLines(log);
       return Promise.resolve();
     });
   } catch (error) {
@@ -237,7 +237,10 @@ async function runChecks(
   return findings;
 }
 
-function startCluster(request: ClusterTrial, onLog: WorldOptions['onLog']): Promise<Cluster> {
+function startCluster(
+  request: ClusterTrial,
+  onLog: NonNullable<WorldOptions['onLog']>,
+): Promise<Cluster> {
   const { system, world, nodes, settings, workDir, signal, onProgress } = request;
   return world.start({
     runId: createRunId('try', system.name),
@@ -250,6 +253,8 @@ function startCluster(request: ClusterTrial, onLog: WorldOptions['onLog']): Prom
     workDir,
     signal,
     onLog,
+    onServiceLog: (name, log) => onLog(labelService(name), log),
+    onWarning: (message) => request.onNote?.(`warning: ${message}`),
     ...(onProgress === undefined ? {} : { onProgress }),
   });
 }
@@ -346,10 +351,19 @@ function toLogLines(log: string): readonly string[] {
   return log.trim() === '' ? [] : summarizeLog(log).split('\n');
 }
 
-async function readLogTails({ nodes }: Cluster): Promise<TriedCluster['logs']> {
-  const logs = nodes.map(async (node) => {
-    const log = await node.logs().catch(() => '');
-    return [node.id, toLogLines(log)] as const;
+/** A service may be called like a node. */
+function labelService(name: string): string {
+  return `the service ${name}`;
+}
+
+async function readLogTails({ nodes, services = [] }: Cluster): Promise<TriedCluster['logs']> {
+  const sources = [
+    ...nodes.map((node) => [node.id, node] as const),
+    ...services.map((service) => [labelService(service.name), service] as const),
+  ];
+  const logs = sources.map(async ([name, source]) => {
+    const log = await source.logs().catch(() => '');
+    return [name, toLogLines(log)] as const;
   });
   return Object.fromEntries(await Promise.all(logs));
 }

@@ -69,7 +69,7 @@ export interface TryResult {
   readonly notSimulated?: string;
   /** The parts of the system's Compose files that are not applied. Absent if there are none. */
   readonly warnings?: readonly string[];
-  /** What each node printed. Of a long log, the first and last errors and the end. */
+  /** What each node and each other service printed. Of a long log, the first and last errors and the end. */
   readonly logs: Readonly<Record<NodeId, readonly string[]>>;
 }
 

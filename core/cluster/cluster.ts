@@ -6,6 +6,7 @@ import type { Administration } from '../protocol/protocol.ts';
 import type { StatementProxies } from '../system/statement.ts';
 import type { VirtualNetwork } from '../simulation/virtual-network.ts';
 import type { ThreadStack } from '../simulation/stacks.ts';
+import type { Service } from './service.ts';
 
 /** The environment in which nodes run. `there` is an existing cluster that dtest did not start. */
 export type WorldName = 'docker' | 'kubernetes' | 'local' | 'sim' | 'there';
@@ -26,6 +27,8 @@ export interface Cluster extends AsyncDisposable {
   readonly world: WorldName;
   readonly nodes: readonly Node[];
   readonly network: Network;
+  /** @internal The services of a Compose project that are not nodes. */
+  readonly services?: readonly Service[];
   /**
    * Details of the environment for the run's record, such as image digests and fault mechanisms.
    */
@@ -51,6 +54,8 @@ export interface Cluster extends AsyncDisposable {
   readonly interruptedStart?: string | undefined;
   /** @internal Tells a simulated cluster whether the next fault is the only one, and has a single target. */
   readonly setFaultAlone?: (isAlone: boolean) => void;
+  /** @internal Tells a real cluster that all nodes have become ready. Only the first call has an effect. */
+  readonly endStart?: () => Promise<void>;
   /** @internal Tells a simulated cluster that its start is over, so that faults may follow. */
   readonly markReady?: () => void;
   /** @internal Lists the files of this machine that its simulated programs have used. */
@@ -59,6 +64,16 @@ export interface Cluster extends AsyncDisposable {
   readonly listMachineEvents?: () => readonly TimedEvent[];
   /** Describes each time that Kubernetes has restarted a container of a node. */
   readonly listKubeletRestarts?: () => readonly string[];
+  /** @internal Absent if the nodes are not pods. */
+  readonly listDisruptionBudgets?: () => readonly DisruptionBudget[];
+}
+
+/** A PodDisruptionBudget of the system's manifest. */
+export interface DisruptionBudget {
+  readonly name: string;
+  readonly selectsPods: boolean;
+  /** The nodes among the pods that it selects. */
+  readonly nodes: readonly NodeId[];
 }
 
 /** An exception that crashed a simulated node. */
@@ -106,6 +121,10 @@ export interface Node {
   dumpStacks?(): Promise<readonly ThreadStack[]>;
   /** @internal Counts what the current process and its children have asked of the simulated kernel. */
   countKernelRequests?(): number;
+  /** @internal Whether a restart policy has started it again after a failed start. */
+  hasRetriedStart?(): Promise<boolean>;
+  /** @internal Lists the files that have grown since the start where no disk fault reaches them, apart from declared logs. */
+  listDataElsewhere?(): Promise<readonly string[]>;
   /** Returns the last 1 MiB of the node's output, across restarts. */
   logs(): Promise<string>;
 }

@@ -96,6 +96,18 @@ export interface Upgradable {
   isUpgraded(): boolean;
 }
 
+/** A node that can lose its DNS names while it is dead. */
+export interface NameControl {
+  /** Called after a kill. Withdraws the names after some kills, and resolves with whether it did. */
+  mayWithdrawNames(): Promise<boolean>;
+  /** Idempotent. Each start of the node does it too. */
+  restoreNames(): Promise<void>;
+}
+
+export function hasNames(node: Node): node is Node & NameControl {
+  return 'restoreNames' in node;
+}
+
 /** A node whose data directory dtest can inspect. */
 export interface DataDirectory {
   /** Whether the node has created a file there, other than logs, process ids and lock files. */

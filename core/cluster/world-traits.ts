@@ -84,3 +84,6 @@ export function hasLogs(plan: Pick<Plan, 'world' | 'hasOpaqueNodes'>): boolean {
 export function requiresProgress({ world, hasOpaqueNodes, mode }: Plan): boolean {
   return worldTraits[world].hasVirtualTime && (hasOpaqueNodes !== true || mode === 'liveness');
 }
+
+/** How long a cluster may take to become ready, unless its system has `startTimeoutMs`. */
+export const defaultStartTimeoutMs = 60_000;

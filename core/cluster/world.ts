@@ -85,6 +85,8 @@ export interface WorldOptions extends FaultNeeds {
   readonly onWarning?: ((message: string) => void) | undefined;
   /** Called with each node's log if the cluster fails to start, before the nodes are removed. */
   readonly onLog?: ((node: NodeId, log: string) => Promise<void>) | undefined;
+  /** @internal The same for each service that is not a node. */
+  readonly onServiceLog?: ((service: string, log: string) => Promise<void>) | undefined;
   /** Called once, with the reason, if the world can no longer observe or control the cluster. */
   readonly onControlLost?: (reason: string) => void;
   /** Called for every invariant violation, by worlds that can inspect nodes. */

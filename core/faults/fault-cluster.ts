@@ -11,7 +11,7 @@ import type {
   WallClockControl,
 } from '../cluster/cluster.ts';
 import type { PodControl } from '../system/kubernetes.ts';
-import type { Limited, Stoppable, Storage, Upgradable } from '../cluster/real-node.ts';
+import type { Limited, NameControl, Stoppable, Storage, Upgradable } from '../cluster/real-node.ts';
 
 /** A node as a `Nemesis` sees it. An optional member is absent if the world does not support it. */
 export interface FaultNode
@@ -23,6 +23,7 @@ export interface FaultNode
     Partial<WallClockControl>,
     Partial<CpuLimit>,
     Partial<Limited>,
+    Partial<NameControl>,
     Partial<Upgradable>,
     Partial<PodControl> {
   /** Its data directory. Present only if a planned fault `changes` disks or files. */

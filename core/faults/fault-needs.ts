@@ -19,6 +19,8 @@ export interface FaultNeeds {
   readonly needsStreams?: boolean;
   /** Clients can be cut off from nodes. Default: false. */
   readonly clientFaults?: boolean;
+  /** @internal Nodes can lose their DNS names, where the world supports that. Default: false. */
+  readonly nameFaults?: boolean;
   /** The parts of nodes that faults change. Default: none. */
   readonly changed?: readonly NonNullable<FaultRequirements['changes']>[];
   readonly upgrade?: Upgrade;
@@ -41,6 +43,7 @@ export function collectFaultNeeds(nemeses: readonly (Nemesis | undefined)[]): Fa
     ),
     linkImpairments: nemeses.some((nemesis) => nemesis?.requires?.impairsLinks === true),
     clientFaults: nemeses.some((nemesis) => nemesis?.requires?.cutsClients === true),
+    nameFaults: nemeses.some((nemesis) => nemesis?.requires?.withdrawsNames === true),
     statements: nemeses.some((nemesis) => nemesis?.requires?.intercepts !== undefined),
     clientStatements: nemeses.some((nemesis) => nemesis?.requires?.intercepts === 'all'),
     changed: [...new Set(nemeses.flatMap((nemesis) => nemesis?.requires?.changes ?? []))],

@@ -199,6 +199,8 @@ export interface FaultRequirements {
   readonly prerequisites?: string;
   /** The variants that a world lacks although it supports others. */
   readonly unavailableVariants?: Partial<Readonly<Record<WorldName, UnavailableVariants>>>;
+  /** @internal It withdraws the DNS names of nodes, where the world can. */
+  readonly withdrawsNames?: boolean;
   /** It changes the links between nodes. */
   readonly cutsLinks?: boolean;
   /** It calls `network.apply`, which replaces all cuts, so two such faults overlap only with `merge`. */

@@ -31,8 +31,23 @@ export interface Container {
   readonly stopSignal?: string;
   /** Whether Docker's init is PID 1, and not the program itself. Default: true. */
   readonly hasInit?: boolean;
-  /** Whether Docker restarts it after a failure. Ignored for nodes, which only dtest restarts. */
+  /** Whether Docker restarts it after a failure. For a node, that ends when the cluster is ready. */
   readonly restartsOnFailure?: boolean;
+  /** Default: no limit. */
+  readonly maxRestarts?: number;
+  /** Whether it is declared to keep running, and so is no job. */
+  readonly isPermanent?: boolean;
+  readonly staticAddress?: StaticAddress;
+  /** The limits of its processes, by their names in `ulimit`, such as `nofile`. */
+  readonly limits?: Readonly<Record<string, { readonly soft: number; readonly hard: number }>>;
+}
+
+/** An IPv4 address. The cluster's network gets its subnet, which must be the same for all containers. */
+export interface StaticAddress {
+  readonly address: string;
+  readonly subnet: string;
+  /** Default: the first address of the subnet. */
+  readonly gateway?: string;
 }
 
 /** The inputs of `docker build`. */

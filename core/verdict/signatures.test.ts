@@ -35,6 +35,7 @@ it('signatures keep the text that bug files contain', () => {
       "outage": "outage",
       "replicaBehind": "a replica did not catch up after all faults were healed",
       "restartAfterDiskError": "a node needed a restart after a disk error",
+      "serviceExit": "the service A exited with code B",
       "stalledQuorum": "a healthy, connected majority did not serve",
       "stoppedAfterDiskError": "a node stopped serving after a disk error",
       "stoppedAfterRuntimeError": "a node stopped serving after a runtime error: A",

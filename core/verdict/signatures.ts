@@ -33,6 +33,8 @@ export const signatures = {
   // Failures of a process.
   crash: (reason: string, place?: string): string =>
     `a node crashed${place === undefined ? '' : ` in ${place}`}: ${reason}`,
+  serviceExit: (service: string, code: string): string =>
+    `the service ${service} exited with code ${code}`,
   fatalSignal: (signal: string, place: string): string => `${signal} in ${place}`,
   failedAssertion: (message: string): string => `an assertion failed: ${message}`,
   loggedFailure: (name: string, message: string): string => `a node logged a ${name}: ${message}`,

@@ -28,6 +28,7 @@ import { type Records, type Scene, createScene, isLocated } from '../../diagnosi
 import { findLastStates, listTraceSteps } from './trace-steps.ts';
 import { findLinks } from './links/links.ts';
 import { listEarlierEvidence, listMachineSteps, listStackSteps } from './machine-steps.ts';
+import { listServiceSteps } from './service-steps.ts';
 
 /** Returns the explanation that a run carries, or else builds one from its records. */
 export function getExplanation(
@@ -95,6 +96,7 @@ function buildExplanation(records: Records): Explanation | null {
     listAftermathSteps,
     listStallSteps,
     listStackSteps,
+    listServiceSteps,
   ];
   const core = [...operations, ...causes, ...listCrashSteps(scene), ...listReportSteps(scene)];
   const context = [

@@ -2,6 +2,7 @@
 import { type FaultEvent, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
 import { describeFault } from '../../core/faults/fault-spans.ts';
 import type { NodeStatus } from '../../core/cluster/node-status.ts';
+import { describeServiceExit, getServiceExits } from '../../core/cluster/service.ts';
 import type { Run } from '../../core/run/run.ts';
 import type { TimelineEvent } from '../../core/run/timeline.ts';
 import { findCounterexample } from '../../diagnosis/evidence/witness.ts';
@@ -35,6 +36,12 @@ export function buildTimeline(run: Run, ofNodes: readonly TimelineEvent[]): Time
     ...operations.list().map(describeOperation),
     ...noteOmitted(operations, 'events of operations'),
     ...ofNodes,
+    ...getServiceExits(run.facts).map((exit): TimelineEvent => ({
+      timeNs: exit.atNs,
+      node: '-',
+      kind: 'status',
+      text: excerptText(describeServiceExit(exit)),
+    })),
     ...listStatusChanges(run),
     {
       timeNs: violationNs ?? lastNs,

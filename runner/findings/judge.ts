@@ -24,6 +24,7 @@ import type {
   OutageOccasion,
   OutageScope,
   ProcessFailure,
+  ServiceFailure,
   TwoLeaders,
   UnendedOutage,
 } from './observation.ts';
@@ -52,6 +53,8 @@ export function judge(seen: Observation, circumstances: Circumstances = noCircum
     case 'endless-shutdown':
       // Some programs drain for many minutes, or ignore the signal on purpose.
       return doubt('if it is meant to run on, use --nemesis all,-stop');
+    case 'service-exit':
+      return judgeServiceExit(seen, circumstances);
     case 'exception':
       return excuseByLostData(seen, circumstances) ?? violation;
     case 'crash':
@@ -70,6 +73,24 @@ export function judge(seen: Observation, circumstances: Circumstances = noCircum
       // One node may hang at a gap, and its peers then fail because they cannot join.
       return doubt(blameGaps(seen.gaps));
   }
+}
+
+/** Only nodes are under test, so this is never a violation. But the run may have tested another system than was meant. */
+function judgeServiceExit(
+  { code, atNs, isOptional }: ServiceFailure,
+  { windows }: Circumstances,
+): Judgment {
+  if (code === 0)
+    return doubt(
+      'it may have changed the data during the test; if it is a job, let it depend on a node, and raise `startTimeoutMs`',
+    );
+  if (isOptional) return excuse('the project declares it as optional');
+  const fault = windows.findLast(
+    ({ activeNs, beginNs }) => activeNs !== undefined && beginNs <= atNs,
+  );
+  return fault === undefined
+    ? doubt('if the test does not need it, give it `profiles` in the Compose file')
+    : excuse(`it followed ${nameFault(fault)}, and only nodes must survive faults`);
 }
 
 /**

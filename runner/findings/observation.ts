@@ -34,6 +34,7 @@ export type Observation =
   | { readonly kind: 'endless-shutdown' }
   /** A simulated protocol threw. */
   | { readonly kind: 'exception'; readonly atNs: number }
+  | ServiceFailure
   | ProcessFailure
   | TwoLeaders
   | Divergence
@@ -41,6 +42,14 @@ export type Observation =
   | PossibleConsequence
   /** A failure in a cluster that never passed the baseline, and whose nodes had met these gaps. */
   | { readonly kind: 'failed-start'; readonly gaps: readonly string[] };
+
+/** A service that is not a node has failed, or has ended during the test. */
+export interface ServiceFailure {
+  readonly kind: 'service-exit';
+  readonly code: number;
+  readonly atNs: number;
+  readonly isOptional: boolean;
+}
 
 /** When something happened, as exactly as dtest knows. The limits are infinite if it knows nothing. */
 export interface Occurrence {

@@ -4,7 +4,7 @@ import { messageOf } from '../../core/message-of.ts';
 import type { StatusSample } from '../../core/faults/nemesis.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import type { NodeStatus } from '../../core/cluster/node-status.ts';
-import { getRestartTimeoutMs } from '../../core/cluster/world-traits.ts';
+import { defaultStartTimeoutMs, getRestartTimeoutMs } from '../../core/cluster/world-traits.ts';
 import { type Observer, isSettled, isSettledByMajority, observe } from '../observer.ts';
 import { findExcuseToStayDown } from '../findings/judge.ts';
 import { type RunContext, getCircumstances } from '../run-context.ts';
@@ -18,7 +18,6 @@ import { isSharded } from '../shards.ts';
 import type { Test, RunListener } from '../test.ts';
 import { waitForStep, type WaitContext } from './wait.ts';
 
-const defaultStartTimeoutMs = 60_000;
 const pollIntervalMs = 50;
 /** In a pair, a node that is not ready this long after the other is presumed to be its standby. */
 const standbyAfterNs = 10e9;
@@ -56,6 +55,15 @@ export async function explainInterruption<Result>(
  * exits, on interruption, and at the deadline.
  */
 export async function waitForReadiness(
+  test: Pick<Test, 'system' | 'clock'>,
+  cluster: Cluster,
+  listener: ReadinessListener,
+): Promise<void> {
+  await waitUntilSettled(test, cluster, listener);
+  if (cluster.endStart !== undefined) await cluster.endStart();
+}
+
+async function waitUntilSettled(
   { system, clock }: Pick<Test, 'system' | 'clock'>,
   cluster: Cluster,
   { signal, onUnready, onStandbysPresumed }: ReadinessListener,

@@ -11,7 +11,7 @@ import type { ClusterContext, StartFacts } from '../run-context.ts';
 import { createNotReadyVerdict, runBaseline } from './baseline.ts';
 import { prepareCluster } from './prepare-cluster.ts';
 import { NotReady, SeveralLeaders } from './readiness.ts';
-import { monitorStart, quoteLogEnds } from './start-monitor.ts';
+import { monitorStart, quoteFailedMembers, quoteLogEnds } from './start-monitor.ts';
 import { mayHaveOneObject } from '../test.ts';
 import { findExits } from '../monitor.ts';
 import { placeNodes } from '../distances.ts';
@@ -36,7 +36,7 @@ export interface FailedStart {
   readonly notReady: string;
   readonly baseline: Verdict | undefined;
   readonly crashes: readonly JudgedCrash[];
-  /** The last log lines of simulated programs, unless a crash has its own. */
+  /** The last log lines of simulated programs, unless a crash has its own, and of failed services. */
   readonly logEnds?: readonly string[];
   /** Present if the cluster had served, and then stopped. */
   readonly outages?: readonly ObservedOutage[];
@@ -64,6 +64,7 @@ export async function checkStart(context: ClusterContext): Promise<Start | Faile
     );
     const needsLogs = getNodeKind(plan) === 'program' && crashes.length === 0;
     const logEnds = needsLogs ? await quoteLogEnds(cluster.nodes) : [];
+    if (cluster.services !== undefined) logEnds.push(...(await quoteFailedMembers(cluster)));
     return { notReady, baseline, crashes, logEnds };
   }
 

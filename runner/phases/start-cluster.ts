@@ -29,6 +29,10 @@ export async function startCluster(
   const started = cleanup.use(await explainInterruption(starting, listener));
   const cluster = withAdministration(started, system, clock);
   const logs = cleanup.use(saveLogsOnDispose(cluster, test, listener.onLog));
+  cleanup.defer(async () => {
+    for (const service of cluster.services ?? [])
+      await listener.onServiceLog?.(service.name, await service.logs());
+  });
   assertFaultsSupported(test, cluster);
   cleanup.defer(async () => system.driver.close?.());
   return { test, cluster, listener, meter, earlyStop, logs };
@@ -62,6 +66,7 @@ function startNodes(
     onProgress: (message) => meter.say(message),
     signal: listener.signal,
     onLog: listener.onLog,
+    onServiceLog: listener.onServiceLog,
     onNodes: listener.onNodes,
     onWarning: (message) => listener.onNote?.(`warning: ${message}`),
     onControlLost: earlyStop.onControlLost,

@@ -1,5 +1,5 @@
 import type { Clock } from '../../core/time/clock.ts';
-import type { Node } from '../../core/cluster/cluster.ts';
+import type { Cluster, Node } from '../../core/cluster/cluster.ts';
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { maskSecrets } from '../../core/secrets/mask.ts';
 import { removeTimeLabel } from '../logs/line-times.ts';
@@ -9,6 +9,8 @@ export interface StartMonitor extends Disposable {
   /** Records the current problem, and the nodes whose logs may explain it. Default: all nodes. */
   readonly update: (problem: string, suspects?: readonly NodeId[]) => void;
 }
+
+type LogSource = Pick<Node, 'id' | 'logs'>;
 
 const firstNoteMs = 5000;
 const noteIntervalMs = 15_000;
@@ -52,8 +54,8 @@ async function readLogTail(node: Node): Promise<readonly string[]> {
   return takeLast(await readLines(node)).map((line) => `  ${node.id} | ${line}`);
 }
 
-/** Quotes what the first few simulated programs printed last, in one sentence for each. */
-export async function quoteLogEnds(nodes: readonly Node[]): Promise<string[]> {
+/** Quotes what the first few nodes printed last, in one sentence for each. */
+export async function quoteLogEnds(nodes: readonly LogSource[]): Promise<string[]> {
   const quotes: string[] = [];
   for (const node of nodes) {
     const lines = (await readLines(node)).map(removeTimeLabel);
@@ -63,7 +65,22 @@ export async function quoteLogEnds(nodes: readonly Node[]): Promise<string[]> {
   return quotes.slice(0, maxNodes);
 }
 
-async function readLines(node: Node): Promise<readonly string[]> {
+/** Quotes the services of a cluster that have failed, and the nodes that Docker keeps restarting. */
+export async function quoteFailedMembers({ nodes, services = [] }: Cluster): Promise<string[]> {
+  const failed: LogSource[] = [];
+  for (const service of services) {
+    const { code = 0, hasRestarted } = (await service.listExits()).at(-1) ?? {};
+    const id = `the service ${service.name}, which exited with code ${code},`;
+    if (code !== 0 && hasRestarted === false) failed.push({ id, logs: () => service.logs() });
+  }
+  for (const node of nodes) {
+    const id = `${node.id}, which its restart policy has started again,`;
+    if ((await node.hasRetriedStart?.()) === true) failed.push({ id, logs: () => node.logs() });
+  }
+  return quoteLogEnds(failed);
+}
+
+async function readLines(node: LogSource): Promise<readonly string[]> {
   const log = await node.logs().catch(() => '');
   return log.split('\n').filter((line) => line.trim() !== '');
 }

@@ -5,6 +5,7 @@ import { listRoles } from '../../core/system/roles.ts';
 import { listDocumentedConditions } from '../../core/testing/documented-conditions.ts';
 import type { Validity } from '../../core/verdict/verdict.ts';
 import type { Execution } from '../execution.ts';
+import type { FaultWindow } from '../faults/fault-windows.ts';
 import { finishPhase, unfinished } from '../phases/outcomes.ts';
 import { createCrash } from '../testing/crashes.ts';
 import { calmPlan, emptyExecution, everyPhasePassed, nemeses } from '../testing/finished-run.ts';
@@ -12,7 +13,9 @@ import { type RunFacts, decideRun, runConditions } from './conditions.ts';
 import { computeRunStats } from './stats.ts';
 
 type Change = Partial<
-  Execution & Pick<RunFacts, 'plan' | 'faults' | 'historyVerdict' | 'logVerdicts'>
+  Execution &
+    Pick<RunFacts, 'plan' | 'faults' | 'historyVerdict' | 'logVerdicts'> &
+    Pick<RunFacts['circumstances'], 'windows'>
 >;
 
 function createHistory(...operations: readonly Partial<OpEvent>[]) {
@@ -40,13 +43,14 @@ function decideAfter({
   faults = [],
   historyVerdict = part('valid'),
   logVerdicts = [],
+  windows = [],
   ...seen
 }: Change) {
   const execution = { ...emptyExecution, history: createHistory(write, {}), ...seen };
   const stats = computeRunStats(execution.history, execution.mainEndNs, 0);
   return decideRun({
     nemeses,
-    circumstances: { plan, nemeses, system: {}, windows: [] },
+    circumstances: { plan, nemeses, system: {}, windows },
     plan,
     faults,
     historyVerdict,
@@ -57,6 +61,16 @@ function decideAfter({
   });
 }
 
+const exitOfService = {
+  service: 'seed',
+  code: 0,
+  atNs: 1e9,
+  isOptional: false,
+  hasRestarted: false,
+  log: [],
+};
+const eviction = { targets: ['n1'], tally: { evictedPods: 1 } } as unknown as FaultWindow;
+
 /** For each condition, a change that takes its evidence from a valid run. */
 const cases: Readonly<Record<string, readonly [Validity, Change]>> = {
   'invariants-hold': [
@@ -64,6 +78,7 @@ const cases: Readonly<Record<string, readonly [Validity, Change]>> = {
     { invariantViolations: [{ invariant: 'order', timeNs: 1, summary: 'it went back' }] },
   ],
   'no-node-crashed': ['invalid', { crashes: [createCrash({ status: 'violation' })] }],
+  'services-ran': ['unknown', { serviceExits: [exitOfService], historyVerdict: part('invalid') }],
   'leader-reports-agree': ['invalid', { leaderReports: part('invalid') }],
   'history-is-correct': ['unknown', { historyVerdict: part('unknown') }],
   'no-data-was-lost': [
@@ -79,6 +94,10 @@ const cases: Readonly<Record<string, readonly [Validity, Change]>> = {
   'cluster-made-progress': [
     'invalid',
     { plan: simulated, phases: { ...everyPhasePassed, catchUp: failed } },
+  ],
+  'budgets-protected-pods': [
+    'invalid',
+    { disruptionBudgets: [{ name: 'old', selectsPods: false, nodes: [] }], windows: [eviction] },
   ],
   'stopped-nodes-ended': [
     'unknown',
@@ -131,6 +150,21 @@ const ids = runConditions.map(({ id }) => id);
 
 it.each([calmPlan, simulated])('a run with all its evidence is valid in $world', (plan) => {
   expect(decideAfter({ plan }).verdict.valid).toBe('valid');
+});
+
+it.each<[string, object, Validity]>([
+  ['completed before the test', { atNs: -1 }, 'valid'],
+  ['failed before the test, and returned', { code: 1, atNs: -1, hasRestarted: true }, 'valid'],
+  ['failed before the test for good', { code: 1, atNs: -1 }, 'unknown'],
+  ['failed before any fault', { code: 1 }, 'unknown'],
+  ['failed, but is optional', { code: 1, isOptional: true }, 'valid'],
+  ['failed after a fault', { code: 1, atNs: 3e9 }, 'valid'],
+  ['completed after a fault', { atNs: 3e9 }, 'unknown'],
+])('a service that %s', (_, exit, expected) => {
+  const windows = [{ fault: 'kill', beginNs: 2e9, activeNs: 2e9 } as FaultWindow];
+  expect(
+    decideAfter({ serviceExits: [{ ...exitOfService, ...exit }], windows }).verdict.valid,
+  ).toBe(expected);
 });
 
 it.each(ids)('a run is not valid without the evidence for %s', (id) => {

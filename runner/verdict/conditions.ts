@@ -17,10 +17,12 @@ import { type PhaseOutcome, listFailure, measureCompletion } from '../phases/out
 import { findDeviations } from '../schedule/deviations.ts';
 import { describeUnprovenStandbys } from '../standbys.ts';
 import { checkCrashes } from './crashes.ts';
+import { checkDisruptionBudgets } from './disruption-budgets.ts';
 import { checkShutdowns } from './endless-shutdowns.ts';
 import { checkDataLoss } from './data-loss.ts';
 import { checkExceptions } from './exceptions.ts';
 import { explainIneffectiveFaults, summarizeEffectiveFaults } from './ineffective-faults.ts';
+import { checkServiceExits, isLateJob } from './service-exits.ts';
 import { checkLiveness } from './liveness.ts';
 import {
   applySimulatorLimits,
@@ -97,6 +99,9 @@ export const runConditions: readonly RunCondition[] = [
   defineCheck('invariants-hold', checkInvariants),
   // Before the history, because a crash, and dtest's restart after it, can be the cause of an anomaly.
   noNodeOfRunCrashed,
+  defineCheck('services-ran', ({ execution, circumstances }) =>
+    checkServiceExits(execution.serviceExits, circumstances),
+  ),
   // Two leaders or diverged replicas are the cause of what the clients saw.
   defineCheck('leader-reports-agree', ({ execution }) => execution.leaderReports ?? null),
   allowChance(defineCheck('history-is-correct', checkHistory), hasTooFewResults),
@@ -111,6 +116,9 @@ export const runConditions: readonly RunCondition[] = [
   adaptCondition(logsShowNoBug, ({ logVerdicts }) => logVerdicts),
   defineCheck('cluster-made-progress', ({ plan, execution, circumstances }) =>
     checkLiveness(plan, execution, circumstances),
+  ),
+  defineCheck('budgets-protected-pods', ({ plan, execution, circumstances }) =>
+    checkDisruptionBudgets(execution.disruptionBudgets ?? [], circumstances.windows, plan),
   ),
   defineCheck('stopped-nodes-ended', ({ execution }) => checkShutdowns(execution.incarnations)),
   defineCheck('operations-succeeded-again', ({ execution }) => execution.recovery ?? null),
@@ -267,10 +275,16 @@ function unlessViolation(plan: Plan, outcome: PhaseOutcome): string[] {
   return requiresProgress(plan) ? [] : listFailure(outcome);
 }
 
-/** Replicas that still lagged when the user interrupted the wait may yet have converged. */
-function checkHistory({ historyVerdict, execution: { settling } }: RunFacts): Verdict {
-  const isPremature = historyVerdict.valid === 'invalid' && settling?.outcome === 'interrupted';
-  return isPremature ? { ...historyVerdict, valid: 'unknown' } : historyVerdict;
+/**
+ * Replicas that still lagged when the user interrupted the wait may yet have converged. And what a job
+ * has written during the test looks like an anomaly, because the history does not have it.
+ */
+function checkHistory({ historyVerdict, execution }: RunFacts): Verdict {
+  const { settling, serviceExits = [] } = execution;
+  const isUnproven = settling?.outcome === 'interrupted' || serviceExits.some(isLateJob);
+  return historyVerdict.valid === 'invalid' && isUnproven
+    ? { ...historyVerdict, valid: 'unknown' }
+    : historyVerdict;
 }
 
 function checkInvariants({ execution: { invariantViolations } }: RunFacts): Verdict | null {

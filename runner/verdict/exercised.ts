@@ -53,6 +53,7 @@ export function summarizeExercised(
     mayHaveRestarted,
     hasNoLeader,
     recovery,
+    disruptionBudgets: execution.disruptionBudgets,
   });
   return {
     failovers,

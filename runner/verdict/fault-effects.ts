@@ -13,6 +13,7 @@ import { classifyBlockedTraffic } from './blocked-traffic.ts';
 import { type FaultWindow, covers, listFaultWindows } from '../faults/fault-windows.ts';
 import { createLatencies } from '../../core/math/latencies.ts';
 import { type FaultKinds, blocksPeers, getEvidence } from '../../core/faults/fault-evidence.ts';
+import { nameSome } from '../../core/simulation/simulator-limits.ts';
 import type { Monitoring } from '../monitor.ts';
 import { findLeader, findMembers } from '../observer.ts';
 import { listShardSeries } from '../shards.ts';
@@ -98,6 +99,10 @@ type EffectResult = boolean | string;
 function assessFault(window: FaultWindow, run: RunRecord): EffectResult {
   const { fault, hasData, tally, dropped, impaired } = window;
   const { counter, endangers } = getEvidence(run.nemeses, fault);
+  const elsewhere = hasData === undefined ? [] : listDataElsewhere(window, run);
+  if (elsewhere.length > 0) {
+    return `the node wrote to ${nameSome(elsewhere)}, which no disk fault reaches. Mount a volume there, or declare files that hold no data in \`logs\``;
+  }
   if (hasData === false) {
     return "the node's volume held no data. Store the data in `dataDir`, or in a named volume of the Compose service";
   }
@@ -133,6 +138,10 @@ function assessFault(window: FaultWindow, run: RunRecord): EffectResult {
   if (run.isSimulated) return hasPositiveCount(measureChanges(window, run));
   const own = keepOwnEvidence(window, run);
   return hasPositiveCount(measureSymptoms(window, own)) || haveTargetsGoneSilent(window, run);
+}
+
+function listDataElsewhere({ targets }: FaultWindow, { dataElsewhere }: RunRecord): string[] {
+  return [...new Set(targets.flatMap((node) => dataElsewhere?.get(node) ?? []))];
 }
 
 /** A process of a job that has yet to recover does no work, and a fault that stops it interrupts none. */

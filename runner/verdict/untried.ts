@@ -1,3 +1,4 @@
+import type { DisruptionBudget } from '../../core/cluster/cluster.ts';
 import {
   listFailoverRoles,
   listFaultableRoles,
@@ -5,6 +6,7 @@ import {
 } from '../../core/system/roles.ts';
 import type { FaultEffect, Plan } from '../../core/run/run.ts';
 import type { Verdict } from '../../core/verdict/verdict.ts';
+import { describeMissingBudget } from './disruption-budgets.ts';
 import type { Failovers } from './failovers.ts';
 import type { FaultWindow } from '../faults/fault-windows.ts';
 import { wasScheduled } from './ineffective-faults.ts';
@@ -17,6 +19,7 @@ export interface UntriedFacts {
   readonly failovers: Failovers;
   readonly mayHaveRestarted: boolean;
   readonly hasNoLeader: boolean;
+  readonly disruptionBudgets?: readonly DisruptionBudget[] | undefined;
   /** The verdict of the recovery check. */
   readonly recovery?: Verdict | undefined;
 }
@@ -29,6 +32,7 @@ export function listUntried(facts: UntriedFacts): string[] {
   return [
     ...replication,
     ...assessment.faults.flatMap((effect) => describeMissedFaults(effect, facts)),
+    ...describeMissingBudget(facts.disruptionBudgets, facts.windows),
     ...describeMissedRounds(facts),
     ...describeMissedRoles(facts),
     ...(facts.hasNoLeader || listFailoverRoles(plan).length === 0

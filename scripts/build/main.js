@@ -17,6 +17,7 @@ const nativeGuest = 'worlds/simulator/native/guest';
 const data = [
   'reports/fonts',
   'docker/images',
+  'docker/names',
   'worlds/kubernetes',
   'worlds/links',
   'worlds/local/storage',

@@ -106,6 +106,7 @@ export const beyondGate: readonly string[] = [
     'docker/mechanisms',
     'docker/mounts',
     'docker/own-container',
+    'docker/services/services',
     'nemesis/real-faults',
   ]),
   ...listFiles('long', [

@@ -10,6 +10,7 @@ import type { WorldOptions } from '../../core/cluster/world.ts';
 import { openClusters } from '../existing/open-clusters.ts';
 import { reservePorts } from '../local/ports.ts';
 import { saveLogsOfFailedStart } from '../shared/failed-start.ts';
+import { describeBudgets } from './budgets.ts';
 import { type ClientPorts, createClientPorts } from './client-ports.ts';
 import { createContainerHistory } from './container-history.ts';
 import { type Deployment, prepareDeployment } from './deployment.ts';
@@ -174,6 +175,8 @@ async function deploy(start: StartContext): Promise<Omit<Cluster, typeof Symbol.
             openEntry(entry, { ...context, namespace, nodes, clientPorts: entryPorts }),
         }),
     listKubeletRestarts: () => watched.flatMap(({ history }) => history.listRestarts()),
+    listDisruptionBudgets: () =>
+      describeBudgets(deployment.manifest.others, namespace.podLabels, nodes),
     facts: {
       ...describeDeployment(watched, start),
       ...(run.linkFaults ? { links: await network.mechanism() } : {}),

@@ -1,5 +1,6 @@
 /* Watches the run's namespace, and passes what happens there on to the nodes. */
 import type { ContainerHistory } from './container-history.ts';
+import { watchImagePulls } from './image-pulls.ts';
 import { sidecarName } from './instrument.ts';
 import { formatObject } from './objects.ts';
 import { createPodAssignment } from './pod-assignment.ts';
@@ -16,6 +17,8 @@ export interface WatchedNode {
 
 export interface NamespaceState {
   getPod(name: string): Pod | undefined;
+  /** By name, the labels of every pod that has existed. */
+  readonly podLabels: ReadonlyMap<string, Readonly<Record<string, string>>>;
   /** Describes a pod's state and the latest warning that may explain it. */
   describePod(name: string): string;
   /** Like `describePod`, for a node that may not have a pod yet. */
@@ -28,6 +31,7 @@ export async function watchNamespace(
   context: Pick<NodeContext, 'kubectl' | 'lifecycle' | 'deployment'>,
 ): Promise<NamespaceState> {
   const pods = new Map<string, Pod>();
+  const podLabels = new Map<string, Readonly<Record<string, string>>>();
   const warnings: ClusterEvent[] = [];
   const problemContext = createProblemContext(context.deployment.manifest.others);
   const assignment = createPodAssignment(nodes.map(({ state }) => state));
@@ -37,15 +41,17 @@ export async function watchNamespace(
     if (problem !== null) context.lifecycle.fail(new Error(problem));
   };
   const scheduling = watchScheduling(report);
+  const findPullProblem = watchImagePulls();
   const onPod = (pod: Pod, isDeleted: boolean): void => {
-    const { name } = pod.metadata;
+    const { name, labels = {} } = pod.metadata;
+    podLabels.set(name, labels);
     if (isDeleted) pods.delete(name);
     else pods.set(name, pod);
     for (const change of assignment.observe(pod, isDeleted)) {
       findHistory(change.node)?.observePod(change.pod, change.isDeleted);
     }
     scheduling.observePod(pod, isDeleted);
-    if (!isDeleted) report(findPodProblem(pod, problemContext));
+    if (!isDeleted) report(findPodProblem(pod, problemContext) ?? findPullProblem(pod));
   };
   const onEvent = (event: ClusterEvent, isDeleted: boolean): void => {
     if (isDeleted) return;
@@ -71,6 +77,7 @@ export async function watchNamespace(
   };
   return {
     getPod: (name) => pods.get(name),
+    podLabels,
     describePod,
     describeNode: ({ podName, workload }) =>
       podName === '' ? `${formatObject(workload.object)} has too few pods` : describePod(podName),

@@ -10,6 +10,7 @@ import { covers } from '../../faults/fault-windows.ts';
 import type { NodeId } from '../../../core/cluster/node-id.ts';
 import { signatures } from '../../../core/verdict/signatures.ts';
 import { mayLoseNodes } from '../readiness.ts';
+import { quoteLogEnds } from '../start-monitor.ts';
 import { classifyReason } from '../../../diagnosis/failure-kind.ts';
 import { type OutageEvidence, collectEvidence, describeDeadlock } from './evidence.ts';
 
@@ -81,13 +82,21 @@ async function examineOutage(
     isDeadlock: deadlock !== undefined,
     gaps,
   };
+  const described = [summary + describeSlowLinks(context), ...(await quoteSilentNodes(context))];
   return {
     seen,
     ...(deadlock === undefined
-      ? { cause, summary: summary + describeSlowLinks(context) }
+      ? { cause, summary: described.join('; ') }
       : describeDeadlock(deadlock, summary)),
     ...(stacks.length > 0 && { log: stacks }),
   };
+}
+
+/** Real nodes have no stacks. The log of one that does not respond often says what it waits for. */
+async function quoteSilentNodes({ test, cluster, observer }: RunContext): Promise<string[]> {
+  if (getNodeKind(test.plan) !== 'real') return [];
+  const { statuses = {} } = observer.statusSamples.at(-1) ?? {};
+  return quoteLogEnds(cluster.nodes.filter(({ id }) => statuses[id] === null).slice(0, 1));
 }
 
 /** A recovery that needs very many round trips may only have been too slow for these links. */

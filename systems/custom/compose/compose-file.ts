@@ -80,7 +80,7 @@ export function readCompose(
   return {
     name: model.name,
     services,
-    warnings: [...warnings, ...warnOfOverride(paths), ...listWarnings(project, requested)],
+    warnings: [...warnings, ...warnOfOverride(paths), ...listWarnings(project)],
   };
 }
 
@@ -120,10 +120,14 @@ function createService(name: string, project: ProjectContext): Service {
   const mapped = (service.ports ?? []).filter(({ protocol = 'tcp' }) => protocol === 'tcp');
   const exposed = (service.expose ?? []).filter((port) => /^[\d-]+(?:\/tcp)?$/.test(port));
   const ports = [...exposed, ...mapped.map(({ target }) => target)].map(parsePort);
+  const replicas = countReplicas(service);
+  const container = createContainer(name, service, project);
+  if (replicas > 1 && container.staticAddress !== undefined)
+    throw new Error(`expected one replica with an \`ipv4_address\`, got ${replicas}`);
   return {
     name,
-    replicas: countReplicas(service),
-    container: createContainer(name, service, project),
+    replicas,
+    container,
     port: ports[0],
     ports: [...new Set(ports)],
     publishedPorts: mapped

@@ -17,9 +17,12 @@ import {
   type HealthCheckModel,
   type ServiceModel,
   type VolumeModel,
+  isMapping,
+  mapValues,
   parseBoolean,
 } from './model.ts';
 import { inheritVariables, resolveEnvironment } from './resolve.ts';
+import { findStaticAddress } from './static-addresses.ts';
 
 /** The project that a service belongs to. */
 export interface ProjectContext {
@@ -41,14 +44,9 @@ export function createContainer(
   if (image === undefined && build === undefined) {
     throw new Error('expected `image` or `build`, got neither');
   }
-  const {
-    volumes = [],
-    healthcheck,
-    restart = 'no',
-    stop_signal: stopSignal,
-    platform = '',
-  } = service;
+  const { volumes = [], healthcheck, stop_signal: stopSignal, platform = '' } = service;
   const healthCheck = healthcheck && parseHealthCheck(healthcheck);
+  const staticAddress = findStaticAddress(service, project);
   return {
     image: image ?? `${project.model.name}-${name}`.toLowerCase(),
     ...(build === undefined ? {} : { build: parseBuild(build, service, project.variables) }),
@@ -73,9 +71,36 @@ export function createContainer(
     aliases: listAliases(name, service, project.model),
     extraHosts: (service.extra_hosts ?? []).map((entry) => entry.replace('=', ':')).sort(),
     capabilities: (service.cap_add ?? []).filter(isConfinedCapability),
-    restartsOnFailure: /^(?:always|unless-stopped|on-failure)/.test(restart),
+    ...parseRestart(service),
+    ...(staticAddress && { staticAddress }),
+    ...(service.ulimits && { limits: mapValues(service.ulimits, parseLimit) }),
     dependsOn: listDependencies(service, project),
   };
+}
+
+/** As in Compose, `deploy.restart_policy` takes precedence over `restart`. */
+function parseRestart({
+  restart = 'no',
+  deploy: { restart_policy: deployed } = {},
+}: ServiceModel): Pick<Container, 'restartsOnFailure' | 'maxRestarts' | 'isPermanent'> {
+  const [policy = '', limit] =
+    deployed === undefined
+      ? String(restart).split(':')
+      : [deployed.condition ?? 'any', deployed.max_attempts];
+  if (['always', 'unless-stopped', 'any'].includes(policy))
+    return { restartsOnFailure: true, isPermanent: true };
+  const restartsOnFailure = policy === 'on-failure';
+  return { restartsOnFailure, ...(limit !== undefined && { maxRestarts: Number(limit) }) };
+}
+
+function parseLimit(given: unknown, name: string): { soft: number; hard: number } {
+  // Compose omits a limit of 0 from its output.
+  const { soft = 0, hard = 0 } = isMapping(given) ? given : { soft: given, hard: given };
+  const limit = { soft: Number(soft), hard: Number(hard) };
+  if (Object.values(limit).every(Number.isInteger)) return limit;
+  throw new Error(
+    `expected an integer, or \`soft\` and \`hard\`, in \`ulimits.${name}\`, got ${JSON.stringify(given)}`,
+  );
 }
 
 function parseBuild(build: BuildModel, service: ServiceModel, variables: Variables): Build {
@@ -164,13 +189,23 @@ function listDependencies(service: ServiceModel, project: ProjectContext): reado
     });
 }
 
+/** Docker's own defaults, which a file counts on when it leaves a key out. */
+const healthDefaults = { intervalMs: 30_000, timeoutMs: 30_000, retries: 3 };
+const quickIntervalMs = 1000;
+
+/** Without an `interval`, a service is checked more often than Docker would, and gets as many more retries. */
 function parseHealthCheck(check: HealthCheckModel): HealthCheck {
+  const speedUp = check.interval === undefined ? healthDefaults.intervalMs / quickIntervalMs : 1;
   return {
     test: parseBoolean(check.disable) ? ['NONE'] : (check.test ?? []),
-    intervalMs: parseDurationMs(check.interval, 1000),
-    timeoutMs: parseDurationMs(check.timeout, 10_000),
+    intervalMs: parseDurationMs(check.interval, quickIntervalMs),
+    timeoutMs: parseDurationMs(check.timeout, healthDefaults.timeoutMs),
     startPeriodMs: parseDurationMs(check.start_period, 0),
-    retries: Number(check.retries ?? 30),
+    // An image may ask for more retries than Docker's default, so there are never fewer than 30.
+    retries: Math.max(
+      check.retries === undefined ? 30 : 0,
+      Number(check.retries ?? healthDefaults.retries) * speedUp,
+    ),
   };
 }
 

@@ -44,15 +44,28 @@ export interface ServiceModel extends Mapping {
   readonly links?: readonly string[];
   readonly hostname?: string;
   readonly container_name?: string;
-  readonly networks?: Readonly<Record<string, { readonly aliases?: readonly string[] } | null>>;
+  readonly networks?: Readonly<Record<string, ServiceNetworkModel | null>>;
   /** Entries of the form `host=address`. */
   readonly extra_hosts?: readonly string[];
   readonly cap_add?: readonly string[];
-  readonly restart?: string;
+  readonly restart?: Interpolated<boolean>;
+  readonly ulimits?: Readonly<Record<string, unknown>>;
   readonly stop_signal?: string;
   readonly init?: Interpolated<boolean>;
   readonly scale?: Interpolated<number>;
-  readonly deploy?: { readonly replicas?: Interpolated<number> };
+  readonly deploy?: {
+    readonly replicas?: Interpolated<number>;
+    readonly restart_policy?: {
+      readonly condition?: string;
+      readonly max_attempts?: Interpolated<number>;
+    };
+  };
+}
+
+/** An entry of a service's `networks`. */
+export interface ServiceNetworkModel {
+  readonly aliases?: readonly string[];
+  readonly ipv4_address?: string;
 }
 
 /** The `build` section of a service. */

@@ -114,8 +114,49 @@ services:
     expect(warnings.map((warning) => /key `(.*)` of a /.exec(warning)?.[1] ?? warning)).toEqual([
       expect.stringContaining('docker-compose.override.yml is not applied'),
       ...['cap_add: SYS_ADMIN', 'deploy.resources', 'devices', 'network_mode', 'pid'],
-      ...['privileged', 'restart', 'volumes: the Docker socket'],
+      ...['privileged', 'volumes: the Docker socket'],
       'a mounts /run, through which it can act on the host',
+    ]);
+  });
+
+  const load = (service: string, rest = '') => {
+    write(`services:\n  a: { image: a, ${service} }\n${rest}`);
+    const { nodes, warnings } = loadComposeProject({ file, nodes: ['a'] }, directory);
+    return { ...nodes.get('n1'), warnings };
+  };
+  const subnet = 'networks: { inner: { ipam: { config: [{ subnet: 10.77.0.0/16 }] } } }';
+
+  it.each<[string, object]>([
+    ['restart: "on-failure:4"', { restartsOnFailure: true, maxRestarts: 4 }],
+    ['restart: unless-stopped', { restartsOnFailure: true, isPermanent: true }],
+    [
+      'restart: always, deploy: { restart_policy: { condition: none } }',
+      { restartsOnFailure: false },
+    ],
+    [
+      'ulimits: { nproc: 900, memlock: { soft: -1, hard: -1 } }',
+      { limits: { nproc: { soft: 900, hard: 900 }, memlock: { soft: -1, hard: -1 } } },
+    ],
+    // Docker's default interval is 30 s, so Compose would allow 120 s.
+    ['healthcheck: { test: ok, retries: 4 }', { healthCheck: { intervalMs: 1000, retries: 120 } }],
+    ['healthcheck: { test: ok, interval: 2s, retries: 4 }', { healthCheck: { retries: 4 } }],
+  ])('applies `%s`', (service, expected) => {
+    expect(load(service)).toMatchObject({ ...expected, warnings: [] });
+  });
+
+  it('gives a service its static address, and refuses one that Docker would refuse', () => {
+    const at = (address: string) => `networks: { inner: { ipv4_address: ${address} } }`;
+    expect(load(at('10.77.3.4'), subnet)).toMatchObject({
+      staticAddress: { address: '10.77.3.4', subnet: '10.77.0.0/16' },
+      warnings: [],
+    });
+    expect(() => load(at('10.78.3.4'), subnet)).toThrow('(10.77.0.0/16), got 10.78.3.4');
+    expect(() => load(`scale: 2, ${at('10.77.3.4')}`, subnet)).toThrow('expected one replica');
+  });
+
+  it('says that the replicas of a service share their named volume', () => {
+    expect(load('scale: 2, volumes: ["rows:/rows"]', 'volumes: { rows: }').warnings).toEqual([
+      expect.stringContaining('the nodes a-1, a-2 all write to the volume rows'),
     ]);
   });
 

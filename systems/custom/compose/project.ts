@@ -57,7 +57,7 @@ export function loadComposeProject(compose: ComposeNodes, directory: string): Co
     companions: services
       .filter((service) => !chosen.includes(service))
       .flatMap((service) => listReplicas(service, project)),
-    warnings,
+    warnings: [...warnings, ...warnOfSharedVolumes(nodes)],
   };
 }
 
@@ -69,6 +69,22 @@ function listReplicas({ name, replicas, container }: Service, project: string): 
     service: name,
     aliases: [...(container.aliases ?? []), `${project}-${name}-${index + 1}`],
   }));
+}
+
+/** Compose gives all replicas of a service the same named volume, which is seldom meant. */
+function warnOfSharedVolumes(nodes: readonly Companion[]): string[] {
+  const uses = nodes.flatMap(({ name, mounts = [] }) =>
+    mounts.flatMap((mount) =>
+      mount.kind === 'volume' && mount.name !== null && !mount.readOnly
+        ? { volume: mount.name, name }
+        : [],
+    ),
+  );
+  return [...Map.groupBy(uses, ({ volume }) => volume)].flatMap(([volume, users]) => {
+    const names = [...new Set(users.map(({ name }) => name))];
+    if (names.length === 1) return [];
+    return `the nodes ${names.join(', ')} all write to the volume ${volume}, as they do under Compose, and may overwrite each other's files`;
+  });
 }
 
 function expectNoCycle(services: readonly Service[]): void {

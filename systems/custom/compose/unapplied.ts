@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { type ProjectContext, findFile } from './containers.ts';
 import { isConfinedCapability, isEngineSocket } from './host-access.ts';
 import { type ServiceModel, type VolumeModel, isMapping } from './model.ts';
+import { findStaticNetwork } from './static-addresses.ts';
 
 /** The keys that dtest applies, by section. Every other key is named in a warning. */
 const applied = {
@@ -10,10 +11,11 @@ const applied = {
     ...['working_dir', 'expose', 'ports', 'volumes', 'tmpfs', 'secrets', 'configs', 'profiles'],
     ...['healthcheck', 'depends_on', 'links', 'hostname', 'container_name', 'networks'],
     ...['extra_hosts', 'cap_add', 'stop_signal', 'scale', 'deploy', 'init', 'restart'],
-    'platform',
+    ...['platform', 'ulimits'],
   ],
   build: ['context', 'dockerfile', 'dockerfile_inline', 'args', 'target'],
-  deploy: ['replicas'],
+  deploy: ['replicas', 'restart_policy'],
+  restartPolicy: ['condition', 'max_attempts'],
   healthcheck: ['test', 'interval', 'timeout', 'start_period', 'retries', 'disable'],
   // `restart` concerns only the commands of Compose that update a service.
   dependency: ['condition', 'required', 'restart'],
@@ -21,6 +23,11 @@ const applied = {
   mount: ['type', 'source', 'target', 'read_only', 'bind'],
   fileReference: ['source', 'target'],
   definition: ['name'],
+};
+
+const appliedIfStatic = {
+  network: [...applied.network, 'ipv4_address'],
+  definition: [...applied.definition, 'ipam'],
 };
 
 const hostAccess = 'dtest gives no container access to the host';
@@ -34,14 +41,13 @@ const reasons: Readonly<Record<string, string>> = {
   'volumes: the Docker socket': hostAccess,
   network_mode: "every service has its own address in the run's network",
   networks: "all services share the run's network",
-  restart: 'dtest starts and stops the nodes itself',
 };
 
 /**
  * Returns one warning for each key of the enabled services that dtest does not apply, and for each
- * mount that reaches the host itself. `nodes` are the services that are nodes.
+ * mount that reaches the host itself.
  */
-export function listWarnings(project: ProjectContext, nodes: readonly string[]): readonly string[] {
+export function listWarnings(project: ProjectContext): readonly string[] {
   const services = [...project.enabled]
     .sort()
     .map((name) => ({ name, service: project.model.services[name] ?? {} }));
@@ -52,7 +58,6 @@ export function listWarnings(project: ProjectContext, nodes: readonly string[]):
   );
   const uses = services.flatMap(({ name, service }) => {
     const keys = new Set(listUnappliedKeys(service, project));
-    if (nodes.includes(name) && (service.restart ?? 'no') !== 'no') keys.add('restart');
     if (networkSets.size > 1 && service.network_mode === undefined) keys.add('networks');
     return [...keys].map((key) => ({ key, name }));
   });
@@ -81,16 +86,24 @@ function listUnappliedKeys(service: ServiceModel, project: ProjectContext): read
     ...listOtherKeys('', service, serviceKeys),
     ...listOtherKeys('build.', service.build, applied.build),
     ...listOtherKeys('deploy.', service.deploy, applied.deploy),
+    ...listOtherKeys(
+      'deploy.restart_policy.',
+      service.deploy?.restart_policy,
+      applied.restartPolicy,
+    ),
     ...listOtherKeys('healthcheck.', service.healthcheck, applied.healthcheck),
     ...Object.entries(dependencies).flatMap(([name, dependency]) =>
       enabled.has(name)
         ? listOtherKeys(`depends_on.${name}.`, dependency, applied.dependency)
         : [`depends_on.${name}`],
     ),
-    ...Object.entries(networks).flatMap(([name, network]) => [
-      ...listOtherKeys(`networks.${name}.`, network, applied.network),
-      ...listOtherKeys(`networks.${name}.`, model.networks[name], applied.definition),
-    ]),
+    ...Object.entries(networks).flatMap(([name, network]) => {
+      const known = name === findStaticNetwork(project) ? appliedIfStatic : applied;
+      return [
+        ...listOtherKeys(`networks.${name}.`, network, known.network),
+        ...listOtherKeys(`networks.${name}.`, model.networks[name], known.definition),
+      ];
+    }),
     ...volumes.flatMap((volume) => {
       const { type, source = '' } = volume;
       if (isEngineSocket(volume)) return ['volumes: the Docker socket'];

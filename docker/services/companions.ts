@@ -1,13 +1,16 @@
 import type Docker from 'dockerode';
-import type { Companion } from '../core/system/container.ts';
-import { toCreateOptions, toHostConfig } from './container-options.ts';
-import type { PreparedMounts } from './mounts.ts';
+import type { Companion } from '../../core/system/container.ts';
+import { toCreateOptions, toHostConfig } from '../container-options.ts';
+import type { PreparedMounts } from '../mounts.ts';
 import type { Member } from './start-order.ts';
+import { toRestartPolicy } from './start-retries.ts';
 
 /** Where a companion runs, and under which name. */
 export interface CompanionSpec {
   readonly name: string;
   readonly network: string;
+  /** Default: Docker chooses one. */
+  readonly address: string | undefined;
   readonly labels: Record<string, string>;
   readonly mounts: PreparedMounts;
 }
@@ -36,10 +39,15 @@ export async function createCompanion(
       Binds: [...spec.mounts.binds],
       Mounts: [...spec.mounts.volumes],
       ExtraHosts: [...extraHosts],
-      ...(companion.restartsOnFailure === true ? { RestartPolicy: { Name: 'on-failure' } } : {}),
+      RestartPolicy: toRestartPolicy(companion),
     },
     NetworkingConfig: {
-      EndpointsConfig: { [spec.network]: { Aliases: [...new Set([name, ...aliases])] } },
+      EndpointsConfig: {
+        [spec.network]: {
+          Aliases: [...new Set([name, ...aliases])],
+          ...(spec.address !== undefined && { IPAMConfig: { IPv4Address: spec.address } }),
+        },
+      },
     },
   });
   return { name, settings: companion, container, start: () => container.start() };

@@ -1,11 +1,11 @@
 import type Docker from 'dockerode';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Container, Dependency } from '../core/system/container.ts';
-import { ExitedAtStart } from '../core/cluster/incarnation.ts';
-import { summarizeLog } from '../core/cluster/log-summary.ts';
-import { messageOf } from '../core/message-of.ts';
-import type { WorldOptions } from '../core/cluster/world.ts';
-import { demultiplex } from './demultiplex.ts';
+import type { Container, Dependency } from '../../core/system/container.ts';
+import { ExitedAtStart } from '../../core/cluster/incarnation.ts';
+import { summarizeLog } from '../../core/cluster/log-summary.ts';
+import { messageOf } from '../../core/message-of.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
+import { demultiplex } from '../demultiplex.ts';
 
 /** A node or companion whose container has been created. */
 export interface Member {
@@ -38,17 +38,10 @@ export async function startInOrder(
   { onProgress: report = () => undefined, signal }: Pick<WorldOptions, 'onProgress' | 'signal'>,
 ): Promise<void> {
   const members = [...companions, ...nodes];
-  const listDeclared = ({ settings }: Member): readonly Prerequisite[] =>
-    (settings?.dependsOn ?? []).flatMap(({ service, condition, isRequired }) =>
-      members
-        .filter((member) => member.settings?.service === service)
-        .map((member) => ({ member, condition, isRequired })),
-    );
-  const needsNode = (member: Member): boolean =>
-    nodes.includes(member) || listDeclared(member).some((each) => needsNode(each.member));
+  const listDeclared = (member: Member): Prerequisite[] => listPrerequisites(member, members);
   const declared = members.flatMap(listDeclared);
   const implied = companions
-    .filter((member) => !needsNode(member))
+    .filter((member) => !dependsOnNode(member, nodes, companions))
     .map((member): Prerequisite => {
       // What the file says of a service takes precedence: it may be a job, or optional.
       const isAwaited = declared.some(
@@ -86,6 +79,25 @@ export async function startInOrder(
     members.map((member) => startOnce(member).catch((error: unknown) => failure.abort(error))),
   );
   ended.throwIfAborted();
+}
+
+function listPrerequisites({ settings }: Member, members: readonly Member[]): Prerequisite[] {
+  return (settings?.dependsOn ?? []).flatMap(({ service, condition, isRequired }) =>
+    members
+      .filter((member) => member.settings?.service === service)
+      .map((member) => ({ member, condition, isRequired })),
+  );
+}
+
+/** Whether a companion starts after a node, directly or through other companions. */
+export function dependsOnNode(
+  companion: Member,
+  nodes: readonly Member[],
+  companions: readonly Member[],
+): boolean {
+  return listPrerequisites(companion, [...companions, ...nodes]).some(
+    ({ member }) => nodes.includes(member) || dependsOnNode(member, nodes, companions),
+  );
 }
 
 async function waitForCondition(

@@ -1,0 +1,49 @@
+// Judges the PodDisruptionBudgets of a cluster by what evictions could do to it.
+import type { DisruptionBudget } from '../../core/cluster/cluster.ts';
+import { type Topology, countMinority, listFailoverRoles } from '../../core/system/roles.ts';
+import type { Verdict } from '../../core/verdict/verdict.ts';
+import type { FaultWindow } from '../faults/fault-windows.ts';
+
+const checker = 'disruption-budgets';
+
+/** Returns null if no budget has failed. */
+export function checkDisruptionBudgets(
+  budgets: readonly DisruptionBudget[],
+  windows: readonly FaultWindow[],
+  topology: Topology,
+): Verdict | null {
+  const evictions = windows.filter(({ tally }) => (tally?.evictedPods ?? 0) > 0);
+  // A chart may have a budget for a part that is turned off, and an operator may create a further one.
+  const empty = budgets.find(({ selectsPods }) => !selectsPods);
+  const isProtected = ({ targets }: FaultWindow): boolean =>
+    budgets.some(({ nodes }) => targets.some((node) => nodes.includes(node)));
+  const wasRefused = windows.some(({ tally }) => (tally?.refusedPods ?? 0) > 0);
+  if (empty !== undefined && !wasRefused && !evictions.every(isProtected)) {
+    const summary = `the PodDisruptionBudget ${empty.name} selects no pod, and no other protects the pods that were evicted; correct its selector`;
+    return { checker, valid: 'invalid', summary };
+  }
+  for (const quorum of listFailoverRoles(topology).filter((role) => countMinority(role) > 0)) {
+    const budget = budgets.find(({ nodes }) => nodes.some((node) => quorum.nodes.includes(node)));
+    const counts = evictions
+      .filter(({ targets }) => targets.every((node) => quorum.nodes.includes(node)))
+      .map(({ targets, tally }) => targets.length - (tally?.refusedPods ?? 0));
+    const most = Math.max(0, ...counts);
+    if (budget === undefined || most <= countMinority(quorum)) continue;
+    // Nodes count as a quorum unless the system says otherwise, so this may be intended.
+    const summary = `the PodDisruptionBudget ${budget.name} let ${most} of ${quorum.nodes.length} pods be evicted at once, which leaves no majority; tighten it, or declare \`kind: 'replicas'\` if they need none`;
+    return { checker, valid: 'unknown', summary };
+  }
+  return null;
+}
+
+/** Says if evictions have met no budget at all. */
+export function describeMissingBudget(
+  budgets: readonly DisruptionBudget[] | undefined,
+  windows: readonly FaultWindow[],
+): string[] {
+  const hasEvicted = windows.some(({ tally }) => tally?.evictedPods !== undefined);
+  const wasRefused = windows.some(({ tally }) => (tally?.refusedPods ?? 0) > 0);
+  if (!hasEvicted || wasRefused || budgets?.some(({ nodes }) => nodes.length > 0) !== false)
+    return [];
+  return ['a disruption budget (no PodDisruptionBudget of the manifest selects the nodes)'];
+}
