@@ -83,7 +83,7 @@ export function describeFaults(
 }
 
 function describeEvictions({ evictedPods, refusedPods }: FaultEffect['effects'] = {}): string {
-  if (evictedPods === undefined || refusedPods === undefined) return '';
+  if (typeof evictedPods !== 'number' || typeof refusedPods !== 'number') return '';
   return ` (${plural(evictedPods, 'pod')} evicted, ${count(refusedPods)} refused by a budget)`;
 }
 

@@ -4,7 +4,7 @@ import {
   responseQueue,
   runsQueue,
 } from '../../../campaign/queue/batch.ts';
-import { connectBroker } from '../../../campaign/queue/broker.ts';
+import { type QueueMessage, connectBroker } from '../../../campaign/queue/broker.ts';
 import type { Digest } from '../../../campaign/digest.ts';
 
 /** The typical wall-clock cost of a simulated minute. */
@@ -24,12 +24,16 @@ const digest: Digest = {
 export async function idleWorker(url: URL): Promise<AsyncDisposable> {
   const resources = new AsyncDisposableStack();
   const broker = resources.use(await connectBroker(url));
-  const taking = broker.take(runsQueue, 200, async (message) => {
+  const respond = async (message: QueueMessage): Promise<void> => {
     const { id, campaign, runs } = message as Batch;
     const results = runs.map(() => ({ digest, wallMs }));
     const response: BatchResponse = { id, worker: 'idle', threads: 1000, results };
     await broker.put(responseQueue(campaign), [response]);
-  });
-  resources.use(taking);
+  };
+  resources.use(
+    broker.take(runsQueue, 200, respond, (refusal) => {
+      throw refusal;
+    }),
+  );
   return resources;
 }
