@@ -152,7 +152,7 @@ function locateWitness(scene: Scene, finding: RunFinding | undefined): Period {
     .map(({ end }) => end?.timeNs ?? Infinity);
   return {
     kind: 'outage',
-    nodes,
+    nodes: finding?.node === undefined ? nodes : [finding.node],
     fromNs: lastSuccessNs,
     atNs: Math.max(beginNs, ...ends) + recoveryNs,
   };

@@ -1,6 +1,5 @@
 import { type FaultSpan, describeFault } from '../../core/faults/fault-spans.ts';
 import { type Operation, findRespondingNode } from '../../core/history/history.ts';
-import { getEffectNs } from '../../core/verdict/cause.ts';
 import { isObject } from '../../core/json.ts';
 import { isRead } from '../../diagnosis/evidence/accesses.ts';
 import { filterItems, isFiniteNumber, isString } from '../../diagnosis/evidence/json.ts';
@@ -11,8 +10,6 @@ import { type Candidate, decay, formatSeconds, weights } from './explanation.ts'
 import { getRestartNs, getSuccessor } from './links/fault-links.ts';
 import { type Links, countPassesWithout } from './links/links.ts';
 import { findRolesAt, isSoleLeader, type RoleChange } from '../../diagnosis/roles.ts';
-import { resolutionNs } from '../../diagnosis/links/incidents.ts';
-import { describeAct } from './lead.ts';
 import type { Evidence } from '../../diagnosis/links/evidence.ts';
 import type { Scene } from '../../diagnosis/scene.ts';
 
@@ -95,32 +92,6 @@ export function listTracedRestartSteps({ roles }: Scene, { first, faults }: Link
       ? []
       : { kind: 'role', timeNs, endNs, nodes: [node], label: 'down', text, weight };
   });
-}
-
-/** Marks the step of the last needed fault, or adds one if no other step is that act. */
-export function markNeededAct(steps: readonly Candidate[], { experiment }: Links): Candidate[] {
-  if (experiment?.outcome !== 'last-needed') return [...steps];
-  const { act } = experiment;
-  const { nodes, atNs, fault } = act;
-  const isAct = (step: Candidate): boolean =>
-    step.kind === 'fault' &&
-    Math.abs(step.timeNs - getEffectNs(act)) <= resolutionNs &&
-    nodes.every((node) => step.nodes.includes(node));
-  const step = steps.find(isAct) ?? {
-    kind: 'observation',
-    timeNs: atNs,
-    nodes,
-    label: fault?.name ?? 'fault',
-    text: describeAct(act),
-  };
-  const marked = {
-    ...step,
-    text: `${step.text}; this is the last fault that the failure needs`,
-    caption: 'last needed fault',
-    isNeeded: true as const,
-    weight: weights.named + 1,
-  };
-  return [...steps.filter((each) => each !== step), marked];
 }
 
 /** The two status reports that contradict each other. */

@@ -7,7 +7,6 @@ import {
   listLeaderSteps,
   listReportSteps,
   listTracedRestartSteps,
-  markNeededAct,
   listWriterSteps,
 } from './cluster-steps.ts';
 import {
@@ -19,7 +18,7 @@ import {
   weights,
 } from './explanation.ts';
 import { listCrashSteps, listLogSteps } from './log-steps.ts';
-import { createLead } from './lead.ts';
+import { createLead, markNeededAct } from './lead.ts';
 import { listNotes } from './notes.ts';
 import { listForeignWriteSteps } from './oddities.ts';
 import { listAftermathSteps, listStallSteps, listOperationSteps } from './operation-steps.ts';

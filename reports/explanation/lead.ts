@@ -1,18 +1,34 @@
 // The beginning of a story: what an experiment has shown, and the code that led to the violation.
 import type { StackFrame } from '../../core/simulation/stacks.ts';
-import type { CauseCall, FaultAct, FaultExperiment } from '../../core/verdict/cause.ts';
+import {
+  type CauseCall,
+  type CauseLink,
+  type FaultAct,
+  type FaultExperiment,
+  getEffectNs,
+  isStorageLink,
+} from '../../core/verdict/cause.ts';
 import type { RunFinding } from '../../core/verdict/finding.ts';
 import { shorten } from '../../core/visible-text.ts';
+import { resolutionNs } from '../../diagnosis/links/incidents.ts';
 import type { LinkedViolation } from '../../diagnosis/links/violations.ts';
 import { plural } from '../format.ts';
-import { type Lead, type LeadStack, formatSeconds } from './explanation.ts';
+import {
+  type Candidate,
+  type Lead,
+  type LeadStack,
+  formatSeconds,
+  weights,
+} from './explanation.ts';
+import type { Links } from './links/links.ts';
 
 /** Returns undefined if there is neither an experiment nor a stack. */
-export function createLead({ saved, finding }: LinkedViolation): Lead | undefined {
-  const { experiment, calls = [] } = saved ?? {};
-  const stacks = [...describeLockHolder(finding), ...calls.flatMap(describeCallStack)];
+export function createLead(violation: LinkedViolation): Lead | undefined {
+  const { experiment, calls = [] } = violation.saved ?? {};
+  const stacks = [...describeLockHolder(violation.finding), ...calls.flatMap(describeCallStack)];
   if (experiment === undefined && stacks.length === 0) return undefined;
-  return { paragraphs: experiment === undefined ? [] : describeExperiment(experiment), stacks };
+  const paragraphs = experiment === undefined ? [] : describeExperiment(experiment, violation);
+  return { paragraphs, stacks };
 }
 
 /** Returns the result of an experiment as a clause. */
@@ -35,15 +51,39 @@ function locateAct(act: FaultAct): string {
 }
 
 /** Returns a clause such as `n2 killed (handover), by the ambush:handover fault`. */
-export function describeAct({ text, fault, isBeginning }: FaultAct): string {
+function describeAct({ text, fault, isBeginning }: FaultAct): string {
   if (fault === undefined) return text;
   const name = fault.variant === undefined ? fault.name : `${fault.name}:${fault.variant}`;
   return `${text}, ${isBeginning ? 'at the beginning of' : 'by'} the ${name} fault`;
 }
 
-function describeExperiment(experiment: FaultExperiment): string[] {
-  const summary = summarizeExperiment(experiment);
-  return [`${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`, describeMethod(experiment)];
+function describeExperiment(
+  experiment: FaultExperiment,
+  { isQuoted, summary: own, link }: LinkedViolation,
+): string[] {
+  const subject = isQuoted
+    ? ''
+    : `for another violation than the headline's (${shorten(own, 200)}), `;
+  const summary = subject + summarizeExperiment(experiment);
+  return [
+    `${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`,
+    describeMethod(experiment),
+    ...describeLaterLink(experiment, link),
+  ];
+}
+
+/** A frequent bug can strike in a shorter run too, at an earlier fault than in the saved one. */
+function describeLaterLink(experiment: FaultExperiment, link: CauseLink): string[] {
+  const neededNs = experiment.outcome === 'no-fault' ? -Infinity : getEffectNs(experiment.act);
+  if (experiment.shownAs === undefined || !isStorageLink(link)) return [];
+  if (
+    (link.kind === 'damage' ? (link.afterFailedCall ?? link) : link).atNs <=
+    neededNs + resolutionNs
+  )
+    return [];
+  return [
+    `In the saved run, which the steps show, the records trace the violation to a later fault, at ${formatSeconds(link.atNs)}.`,
+  ];
 }
 
 /** Says so if the shortest failing run of an experiment has another violation than the steps show. */
@@ -69,6 +109,32 @@ function describeMethod(experiment: FaultExperiment): string {
       ? 'No fault came before it.'
       : 'It may only expose the damage of an earlier fault.';
   return `${method}: it fails if this fault is the last, and ${without} if the faults end just before. ${earlier}`;
+}
+
+/** Marks the step of the last needed fault, or adds one if no other step is that act. */
+export function markNeededAct(steps: readonly Candidate[], { experiment }: Links): Candidate[] {
+  if (experiment?.outcome !== 'last-needed') return [...steps];
+  const { act } = experiment;
+  const { nodes, atNs, fault } = act;
+  const isAct = (step: Candidate): boolean =>
+    step.kind === 'fault' &&
+    Math.abs(step.timeNs - getEffectNs(act)) <= resolutionNs &&
+    nodes.every((node) => step.nodes.includes(node));
+  const step = steps.find(isAct) ?? {
+    kind: 'observation',
+    timeNs: atNs,
+    nodes,
+    label: fault?.name ?? 'fault',
+    text: describeAct(act),
+  };
+  const marked = {
+    ...step,
+    text: `${step.text}; this is the last fault that the failure needs`,
+    caption: 'last needed fault',
+    isNeeded: true as const,
+    weight: weights.named + 1,
+  };
+  return [...steps.filter((each) => each !== step), marked];
 }
 
 /** Returns a clause such as `on n1 at 2.5 s, the fsync of /data/log failed with EIO`. */

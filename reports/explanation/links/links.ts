@@ -72,7 +72,9 @@ export function findLinks(scene: Scene): Links {
   const tried = told[0]?.saved?.experiment;
   const experiment = tried?.outcome === 'unfinished' ? undefined : tried;
   const act = experiment?.outcome === 'last-needed' ? experiment.act : undefined;
-  const evidence = experiment === undefined ? told : told.map((each) => dropRefutedLink(each, act));
+  const evidence = told.map((each, at) =>
+    experiment && at === 0 ? dropRefutedLink(each, act) : each,
+  );
   const first = evidence[0] as LinkedViolation;
   const incidents = linkIncidents(evidence, recording, experiment);
   const lastRestarts = listLastRestarts(first);
