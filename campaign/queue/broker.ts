@@ -1,4 +1,4 @@
-import { Queue, Worker } from 'bullmq';
+import { type Job, Queue, WaitingError, Worker } from 'bullmq';
 import { Redis, ReplyError } from 'ioredis';
 import { messageOf } from '../../core/failure.ts';
 import { type Presence, createPresence } from './presence.ts';
@@ -21,7 +21,8 @@ export interface Broker extends AsyncDisposable {
   put(queueName: string, messages: readonly QueueMessage[]): Promise<void>;
   /**
    * Consumes messages with the given concurrency until disposed. Disposal waits for messages in
-   * progress. `onRefusal` is called if the server answers with an error, which no waiting would cure.
+   * progress. If `read` rejects, its message returns to the queue. `onRefusal` is called if the server
+   * answers with an error, which no waiting would cure.
    */
   take(
     queueName: string,
@@ -62,7 +63,12 @@ export async function connectBroker(url: URL, onNote?: (line: string) => void): 
       if (jobs.length > 0) await queueOf(queueName).addBulk(jobs);
     },
     take(queueName, atOnce, read, onRefusal) {
-      const worker = new Worker<QueueMessage>(queueName, ({ data }) => read(data), {
+      const consume = (job: Job<QueueMessage>, token?: string): Promise<void> =>
+        read(job.data).catch(async () => {
+          await job.moveToWait(token);
+          throw new WaitingError();
+        });
+      const worker = new Worker<QueueMessage>(queueName, consume, {
         connection,
         prefix,
         concurrency: atOnce,

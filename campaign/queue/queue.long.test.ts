@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile, readdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,9 +17,9 @@ afterAll(() => {
 
 const small = { ...smallCampaign, time: '2s', nemesis: 'kill', reads: 'index,local', save: 1 };
 
-function startWorker({ port, password }: TestRedis) {
-  const args = ['worker', '--queue', `redis://127.0.0.1:${port}`, '--workers', '1'];
-  const env = { DTEST_QUEUE_PASSWORD: password };
+function startWorker({ port, password }: TestRedis, flags: readonly string[] = [], variables = {}) {
+  const args = ['worker', '--queue', `redis://127.0.0.1:${port}`, '--workers', '1', ...flags];
+  const env = { DTEST_QUEUE_PASSWORD: password, ...variables };
   return execa(process.execPath, [bin, ...args], { env, reject: false });
 }
 
@@ -67,6 +67,36 @@ describe('a queued campaign', () => {
       store: join(directory, 'alone'),
     });
     expect(readResults(shared)).toEqual(readResults(alone));
+  });
+
+  it('loses no batch to a worker on a Mac that cannot start its container', async () => {
+    await using redis = await startTestRedis();
+    const system = join(directory, 'key-value.system.mts');
+    writeFileSync(
+      system,
+      `import { defineSystem, http } from 'dtest';
+      export default defineSystem({
+        name: 'key-value', nodes: 1, command: 'node server.js',
+        cwd: ${JSON.stringify(join(import.meta.dirname, '../../examples/key-value'))},
+        env: ({ port, dataDir }) => ({ PORT: port, DATA_DIR: dataDir }),
+        client: http({ read: 'GET /kv/{key} -> value', write: 'PUT /kv/{key} {"value": {value}}' }),
+      });`,
+    );
+    const load = { nemesis: 'none', time: '1s', rate: 20, swarm: 'off', seeds: '1' } as const;
+    const summary = campaign({
+      ...load,
+      systems: system,
+      queue: redis.url,
+      store: join(directory, 'mac'),
+    });
+    const mac = { DTEST_PLATFORM: 'macos', DOCKER_HOST: `unix://${directory}/no-engine.sock` };
+    const { exitCode, stderr } = await startWorker(redis, ['--system', system], mac);
+    expect(stderr).toContain('install and start Docker Desktop');
+    expect(exitCode).toBe(254);
+    const linux = startWorker(redis, ['--system', system]);
+    expect(await summary).toMatchObject({ done: 1, endedEarly: null, problems: [] });
+    linux.kill('SIGINT');
+    await linux;
   });
 
   it('runs real clusters on workers, and retrieves the failing runs', async () => {

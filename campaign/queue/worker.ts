@@ -7,6 +7,7 @@ import { validateOptions } from '../../api/options/accept.ts';
 import type { Given } from '../../core/options/option.ts';
 import type { ProgressOptions } from '../../api/progress-options.ts';
 import { queueOrigin } from '../../api/saved-data/trust.ts';
+import { NeedsLinux } from '../../api/worlds/needs-linux.ts';
 import type { Planner } from '../combinations.ts';
 import { type CampaignTrust, createSavedPlanner } from '../saved-planners.ts';
 import {
@@ -98,7 +99,11 @@ export async function worker(call: WorkerOptions): Promise<WorkerResult> {
     await using _ = broker.take(
       runsQueue,
       threads,
-      (batch) => work(batch as Batch).catch(over.reject),
+      (batch) =>
+        work(batch as Batch).catch((error: unknown) => {
+          over.reject(error);
+          if (error instanceof NeedsLinux) throw error;
+        }),
       over.reject,
     );
     if (signal?.aborted !== true) await over.promise;
@@ -124,6 +129,8 @@ async function executeBatch(
     );
     return { results: await pool.run(plans) };
   } catch (error) {
+    // On a Mac, the worker continues in a container, and takes the batch again there.
+    if (error instanceof NeedsLinux) throw error;
     return { results: [], refusal: messageOf(error) };
   }
 }
