@@ -1,7 +1,8 @@
 // Runs the experiment of `diagnosis/experiment/` on the example of each new bug, after the last seed.
 //
 // The result is kept in the saved run, from which every summary reads it. The example of merged shards is
-// the example of one shard, and the experiment is deterministic, so they say the same as one machine.
+// the example of one shard, and the experiment is deterministic, so they say the same as one machine,
+// unless it has run out of time.
 import { join } from 'node:path';
 import type { SavedTest } from '../../api/run/saved-run.ts';
 import { forEachConcurrent } from '../../core/concurrent/for-each-concurrent.ts';
@@ -21,6 +22,9 @@ import type { BugGroup, BugTally } from './bug-tally.ts';
 
 /** A team does not work on more new bugs at once, and each costs about eight runs. */
 const maxExaminedBugs = 10;
+
+/** No further run of an experiment begins after this time. Most take seconds, but a seed with an outage can take minutes. */
+const maxExperimentMs = 300_000;
 
 export interface Examination {
   readonly bugs: BugTally;
@@ -47,11 +51,12 @@ export async function examineBugs(examination: Examination): Promise<readonly st
     const { outcome = 'unfinished' } = cause?.experiment ?? {};
     if (cause === undefined || outcome !== 'unfinished') return;
     const plan = (planners[line.combination] as Planner).planFor(line.seed);
+    const endMs = performance.now() + maxExperimentMs;
     const experiment = await findNeededAct({
       bug,
       remembered: scope.remembered,
       async run(maxActs) {
-        if (signal.aborted) return undefined;
+        if (signal.aborted || performance.now() > endMs) return undefined;
         onRun({ ...progress, runs: progress.runs++ });
         return pool.shorten(plan, maxActs);
       },
