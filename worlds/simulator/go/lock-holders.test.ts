@@ -1,3 +1,4 @@
+// cspell:ignore rwmutex
 import { expect, it } from 'vitest';
 import type { ThreadStack } from '../../../core/simulation/stacks.ts';
 import { addLockHolders } from './lock-holders.ts';
