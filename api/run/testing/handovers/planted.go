@@ -42,6 +42,12 @@ func saveVote(s *Storage) {
 // With "needs-refusal", a node hears no candidate while a peer neither accepts nor refuses connections.
 func plant(r *Raft) http.Handler {
 	var hasHeard, isSilent atomic.Bool
+	if defect == "leftover-file" {
+		// As in a real store, a second crash then falls into the start, and not into the election.
+		for range 16 {
+			check(os.WriteFile(r.file.Name()+".started", []byte("started"), 0o644))
+		}
+	}
 	if defect == "needs-n1" || defect == "waits-for-n1" {
 		go func() {
 			impatient := http.Client{Timeout: 100 * time.Millisecond}
