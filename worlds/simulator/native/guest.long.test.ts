@@ -158,6 +158,10 @@ describe.skipIf(whyMachineUnsupported() !== null || !isInstalled('cc'))('the nat
     expect(counts).toEqual([counts[0], counts[0]]);
   });
 
+  it('lacks MADV_FREE only on arm64, where Redis would test it in /proc', () => {
+    expect(simulate(['./unusual', 'free']).output).toBe(isArm64 ? 'Invalid argument' : 'freed');
+  });
+
   it('fails io_uring as a kernel without it does, and the program continues', () => {
     expect(simulate(['./unusual', 'ring'])).toMatchObject({
       code: 0,

@@ -122,6 +122,7 @@ static long advise(const Call *call) {
   switch (call->args[2].integer) {
   // After a real MADV_FREE, the content would depend on the pressure on the real machine.
   case MADV_FREE:
+    if (!HAS_MADV_FREE) return -EINVAL;
     return KERNEL(madvise, call->args[0].value, call->args[1].value, MADV_DONTNEED);
   case MADV_DONTNEED:
   case MADV_REMOVE:

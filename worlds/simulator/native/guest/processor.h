@@ -5,6 +5,7 @@
 //   CALL_ARCHITECTURE   the `AUDIT_ARCH_` value of its system calls
 //   RED_ZONE_BYTES      how much a function may use below the stack pointer
 //   MAX_ACCESSES        the most ranges that `list_accesses` returns
+//   HAS_MADV_FREE       whether `madvise` accepts that advice
 //   Frame               the kernel's `ucontext`, with at least `stack` and `mask`
 //   Registers           the general registers, the program counter and the flags, as `values`
 #pragma once

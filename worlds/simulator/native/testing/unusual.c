@@ -81,6 +81,11 @@ static void fill_shared_memory(size_t pages) {
   sleep(2);
 }
 
+static void free_page(void) {
+  void *page = mmap(NULL, 1, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  printf(madvise(page, 1, MADV_FREE) == 0 ? "freed\n" : "%m\n");
+}
+
 static void report_and_abort(int) {
   abort();
 }
@@ -108,6 +113,7 @@ int main(int, char **words) {
   if (strcmp(words[1], "spin") == 0) spin_forever();
   if (strcmp(words[1], "backoff") == 0) print_backoff_ms();
   if (strcmp(words[1], "share") == 0) fill_shared_memory(atoi(words[2]));
+  if (strcmp(words[1], "free") == 0) free_page();
   if (strcmp(words[1], "queue") == 0) msgget(IPC_PRIVATE, 0);
   if (strcmp(words[1], "watch") == 0 && inotify_init() < 0) abort();
   if (strcmp(words[1], "ring") == 0 && syscall(SYS_io_uring_setup, 8, NULL) < 0) printf("%m\n");

@@ -7,6 +7,10 @@
 
 enum { RED_ZONE_BYTES = 0, MAX_ACCESSES = 3 };
 
+// Some arm64 kernels lost data after MADV_FREE and a fork. Redis therefore refuses to start unless
+// the kernel either lacks that advice, or lists dirty pages in /proc, which the simulator cannot.
+enum { HAS_MADV_FREE = false };
+
 // arm64 has none of these, so they get values that no program can ask for.
 enum { SYS_time = -1, SYS_pause = -2, SYS_fork = -3, SYS_vfork = -4, MAP_32BIT = 0 };
 

@@ -5,7 +5,7 @@
 
 #define CALL_ARCHITECTURE AUDIT_ARCH_X86_64
 
-enum { RED_ZONE_BYTES = 128, MAX_ACCESSES = 9 };
+enum { RED_ZONE_BYTES = 128, MAX_ACCESSES = 9, HAS_MADV_FREE = true };
 
 // The kernel's `ucontext`, which is shorter than the C library's.
 typedef struct {
