@@ -152,8 +152,10 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated Go program', () =
     const saved = failures[0]!.examples.flatMap((example) => example.path ?? []);
     expect(saved).toHaveLength(1);
     expect(readFileSync(join(saved[0]!, 'timeline.log'), 'utf8')).toContain('lost power');
-    // The measurement, three seeds and one repetition.
-    expect(readFileSync(starts, 'utf8')).toHaveLength(5);
+    const { experiment, calls } = bugs![0]!;
+    expect(calls).toHaveLength(1);
+    // The measurement, three seeds and one repetition; the experiment; one run for the call's stack.
+    expect(readFileSync(starts, 'utf8')).toHaveLength(5 + experiment!.runs + 1);
   });
 
   it('races if it checks and updates under separate locks', async () => {
