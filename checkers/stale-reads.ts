@@ -35,7 +35,7 @@ export function allowStaleReads(linearizable: Checker, options: StaleReadOptions
       const check = async (reads: ClassifiedReads): Promise<Verdict> => {
         let unknown: Verdict | undefined;
         for (const omitted of listOmissions(reads)) {
-          const found = await linearizable.check(omitReads(history, omitted), {
+          const found = await linearizable.check(omitOperations(history, omitted), {
             ...context,
             unfiltered: history,
           });
@@ -109,7 +109,7 @@ function classifyReads(
   return { excused, final, unverified, hasEarlyReads };
 }
 
-function getWrittenValue({ op, value }: OpEvent, init: Json): Json {
+export function getWrittenValue({ op, value }: OpEvent, init: Json): Json {
   if (op === 'delete') return init;
   return op === 'cas' ? ((value as readonly Json[])[1] ?? null) : value;
 }
@@ -126,8 +126,10 @@ function* listOmissions({ excused, final }: ClassifiedReads): Iterable<readonly 
   }
 }
 
-function omitReads(history: History, reads: readonly Operation[]): History {
-  const indexes = new Set(reads.flatMap(({ invoke, complete }) => [invoke.index, complete?.index]));
+export function omitOperations(history: History, omitted: readonly Operation[]): History {
+  const indexes = new Set(
+    omitted.flatMap(({ invoke, complete }) => [invoke.index, complete?.index]),
+  );
   return {
     *events() {
       for (const event of history.events()) {

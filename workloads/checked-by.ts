@@ -3,6 +3,7 @@ import { defaultSettleMs } from '../checkers/final-reads.ts';
 import { hasViolations } from '../checkers/violations.ts';
 import { type CheckerEntry, type CheckerOptions, checkers } from '../checkers/index.ts';
 import { allowStaleReads } from '../checkers/stale-reads.ts';
+import { checkAsCache, checkAsRegular } from '../checkers/weak-registers.ts';
 import type { Checker } from '../core/verdict/checker.ts';
 import { assertKnown } from '../core/options/nearest.ts';
 import type { Guarantee, Workload, WorkloadOptions } from '../core/workload/workload.ts';
@@ -46,6 +47,13 @@ const guarantees: Readonly<Record<string, (options: CheckerOptions) => Guarantee
   }),
 };
 
+/** `regular` and `cache` are applied around a checker, which then forbids stale reads. */
+function getCheckerOptions({
+  checkerOptions: { staleReads, ...others } = {},
+}: WorkloadOptions): CheckerOptions {
+  return staleReads === 'allow' || staleReads === 'convict' ? { ...others, staleReads } : others;
+}
+
 /** Creates a registered checker that the run's options do not change. */
 export function createNamedChecker(name: string, options: CheckerOptions = {}): Checker {
   assertKnown([name], Object.keys(checkers), 'a checker');
@@ -61,7 +69,7 @@ export function checkedBy(
   const { create } = checkers[name] as CheckerEntry;
   const resolve = (options: WorkloadOptions): CheckerOptions => ({
     ...defaults(options),
-    ...options.checkerOptions,
+    ...getCheckerOptions(options),
   });
   return {
     checkerSpec: { name, extraOptions: [] },
@@ -81,7 +89,23 @@ export function checkedByModel(
   };
 }
 
-/** Checks registers for linearizability or, with `staleReads: 'allow'`, only for lost and invented values. */
+/** The values of `staleReads` that only registers have. */
+const weakRegisters = {
+  regular: { check: checkAsRegular, guarantee: { name: 'regular registers' } },
+  cache: {
+    check: checkAsCache,
+    guarantee: { name: 'a cache, with no value that was never written' },
+  },
+};
+
+function findWeakRegister({
+  checkerOptions,
+}: WorkloadOptions): (typeof weakRegisters)['regular'] | undefined {
+  const { staleReads } = checkerOptions ?? {};
+  return staleReads === 'regular' || staleReads === 'cache' ? weakRegisters[staleReads] : undefined;
+}
+
+/** Checks registers for linearizability, or for the weaker guarantee that `staleReads` names. */
 export function checkedAsRegisters(model: string): Checking {
   const checking = linearizableOr(
     model,
@@ -91,9 +115,19 @@ export function checkedAsRegisters(model: string): Checking {
   );
   return {
     ...checking,
+    checkerSpec: {
+      name: 'linearizable',
+      model,
+      extraOptions: ['staleReads'],
+      hasWeakRegisters: true,
+    },
+    guarantee: (options) =>
+      findWeakRegister(options)?.guarantee ?? checking.guarantee?.(options) ?? {},
     checker(options) {
       const { checksMismatches = false, checkerOptions: given = {} } = options;
       const checker = checking.checker(options);
+      const weak = findWeakRegister(options);
+      if (weak !== undefined) return weak.check(checker, given.init ?? null);
       // A mismatch is a read, and so may be stale if reads may.
       if (!checksMismatches || 'failedCas' in given || given.staleReads === 'allow') return checker;
       const checkerOptions = { ...given, failedCas: 'assert' } as const;
@@ -126,7 +160,7 @@ function linearizableOr(
   return {
     checkerSpec: { name: 'linearizable', model, extraOptions: ['staleReads'] },
     checker: (options) =>
-      isWeak(options) ? weaken(checker(options), options.checkerOptions ?? {}) : checker(options),
+      isWeak(options) ? weaken(checker(options), getCheckerOptions(options)) : checker(options),
     guarantee: (options) => (isWeak(options) ? weaker : {}),
   };
 }

@@ -31,8 +31,9 @@ export const runCheckerOptions = {
   staleReads: {
     ...describeRunFlag('stale-reads'),
     ...forbidOrAllow,
+    values: [...forbidOrAllow.values, 'regular', 'cache'],
     description:
-      'With allow, reads of registers, sets and counters may be stale, but a lost write or a value that was never written is still a violation. Default: forbid.',
+      'With allow, reads of registers, sets and counters may be stale, but a lost write or a value that was never written is still a violation. Registers also have regular, with which only a read during a write may return the old value, and cache, which allows any old value and any loss. Default: forbid.',
   },
   settle: {
     ...describeRunFlag('settle'),
@@ -167,6 +168,15 @@ function parseChoices(workload: Workload, choices: Choices): PlannedCheckerOptio
       );
     }
     texts[flag] = String(value);
+  }
+  const { staleReads } = choices;
+  if (
+    (staleReads === 'regular' || staleReads === 'cache') &&
+    workload.checkerSpec?.hasWeakRegisters !== true
+  ) {
+    throw new UsageError(
+      `expected --stale-reads forbid or allow for the workload "${workload.name}", got ${staleReads}, which only registers have; use a workload such as rw`,
+    );
   }
   // Only a lease may be `none` or `unknown`.
   if (texts.settle !== undefined) parseDuration(texts.settle, '--settle');

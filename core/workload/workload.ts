@@ -110,11 +110,14 @@ export interface CheckerSpec {
   readonly otherNames?: readonly string[];
   /** Options that the workload understands in addition to that checker's own. */
   readonly extraOptions: readonly string[];
+  /** @internal Whether `staleReads` may also be `regular` or `cache`. */
+  readonly hasWeakRegisters?: boolean;
 }
 
 /** The checker options of a run. The runner itself reads the two that are named here. */
 export type PlannedCheckerOptions = JsonObject & {
-  readonly staleReads?: 'convict' | 'allow';
+  /** Only registers support `regular` and `cache`. */
+  readonly staleReads?: 'convict' | 'allow' | 'regular' | 'cache';
   /** The deadline for convergence, from the end of the workload. */
   readonly settleMs?: number;
 };
