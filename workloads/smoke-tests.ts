@@ -114,7 +114,12 @@ function fromProbe(createProbe: (value: number) => Probe): SmokeTest {
         required,
       );
       if (after === undefined) return describeNoSuccess(probe.read.op);
-      if (isVisible && (!isCertain || sameData(after, probe.after))) return null;
+      const sent = Array.from(
+        { length: value - firstSmokeValue },
+        (_, at) => createProbe(firstSmokeValue + at).after,
+      );
+      const isExpected = isCertain ? sameData(after, probe.after) : holdsOnly(after, sent);
+      if (isVisible && isExpected) return null;
       return {
         what: `a read returned ${quote(after)} instead of ${quote(probe.after)}`,
         advice:
@@ -122,6 +127,23 @@ function fromProbe(createProbe: (value: number) => Probe): SmokeTest {
       };
     },
   };
+}
+
+/**
+ * After an indeterminate update, a read may show any of the attempts, or several of them in a list. But
+ * it must have the form of what one of them alone would give. A counter has no value of its own.
+ */
+function holdsOnly(result: Json, alone: readonly Json[]): boolean {
+  if (alone.some((each) => sameData(each, result))) return true;
+  if (alone.every((each) => each === 1)) return Number.isInteger(result);
+  if (!Array.isArray(result) || !alone.every((each) => Array.isArray(each))) return false;
+  const lists = alone as readonly (readonly Json[])[];
+  return (result as readonly Json[]).every((element, at) =>
+    holdsOnly(
+      element,
+      lists.flatMap((list) => list.slice(Math.min(at, list.length - 1)).slice(0, 1)),
+    ),
+  );
 }
 
 /** An operation that the generator does not produce within this many draws is left out. */

@@ -60,10 +60,16 @@ function judgeWorkload(workload: Workload, system: System, first: FirstPlan): Fu
     ? (declared.consistency ?? settings.consistency) !== undefined
     : Object.values(declared).some((value) => value !== undefined);
   const common = { workload, words: [], isDistinct: isTransactional };
+  // A declaration for all workloads may be one that only registers have.
+  if (declared.staleReads === 'regular' || declared.staleReads === 'cache')
+    return {
+      ...common,
+      objection: `\`staleReads: '${declared.staleReads}'\` covers only registers`,
+    };
   if (isDeclared) return common;
   if (declaredWorkloads.includes(name))
     return { ...common, objection: '`checkerOptions` declares no guarantee for it' };
-  if (first.checkerOptions?.staleReads === 'allow')
+  if ((first.checkerOptions?.staleReads ?? 'convict') !== 'convict')
     return { ...common, objection: 'reads may be stale, and `checkerOptions` does not cover it' };
   if (!isTransactional || transactionWorkloads.includes(first.workload)) return common;
   return {

@@ -13,10 +13,15 @@ import { kvScan, kvTxn } from '../../workloads/ordered-maps.ts';
  * Whether a system supports all operations of a workload, directly or through operations that dtest
  * derives.
  */
-export function supportsWorkload(system: System, workload: Workload): boolean {
+export function supportsWorkload(
+  system: System,
+  workload: Workload,
+  { isNamed = false } = {},
+): boolean {
   const { operations } = adaptToWorkload(workload, system).driver;
   return (
-    hasSameDialect(system, workload) && listMissingOperations(workload, operations).length === 0
+    (isNamed ? acceptsDialect : hasSameDialect)(system, workload) &&
+    listMissingOperations(workload, operations).length === 0
   );
 }
 
@@ -29,8 +34,19 @@ export function listMissingOperations(
 }
 
 /** Whether a system and a workload use the same kind of operations: dtest's or Maelstrom's. */
-export function hasSameDialect(system: System, { dialect }: Workload): boolean {
+function hasSameDialect(system: System, { dialect }: Workload): boolean {
   return dialect === 'any' || dialect === system.driver.dialect;
+}
+
+/**
+ * Whether a system can run a workload that the user has named. A system file can have the operations of
+ * Maelstrom's workloads too, but is never assumed to, because its `add` and `read` usually mean a set.
+ */
+export function acceptsDialect(system: System, workload: Workload): boolean {
+  return (
+    hasSameDialect(system, workload) ||
+    (workload.dialect === 'maelstrom' && system.extensions !== undefined)
+  );
 }
 
 const derivedLockOperations: readonly string[] = lockOperations;

@@ -25,8 +25,10 @@ export async function tryCustomWorkloads(trial: Trial, node: Node): Promise<read
     trial.signal?.throwIfAborted();
     const workload = createCustomWorkload(definition);
     const canKill = whyRestartUnsupported(trial) === null;
-    // Without keys, a second attempt would not start from the initial state.
-    const isOnce = trial.system.driver.ignoresKeys?.(workload.operations) === true;
+    // Without new keys, a second attempt would not start from the initial state.
+    const isOnce =
+      workload.hasCustomGenerator === true ||
+      trial.system.driver.ignoresKeys?.(workload.operations) === true;
     const first = await tryWorkload(trial, node, { workload, isKilled: isOnce && canKill });
     if (isOnce || !canKill || first.result !== 'good') findings.push(first);
     else findings.push(first, await tryWorkload(trial, node, { workload, isKilled: true }));
@@ -75,7 +77,10 @@ async function tryWorkload(trial: Trial, node: Node, attempt: Attempt): Promise<
   const isEventual = workload.guarantee?.(options).mayHoldLater !== undefined;
   const isAccepted = isEventual ? verdict.valid !== 'invalid' : verdict.valid === 'valid';
   if (isAccepted) return { ...common, came: verdict.summary, result: 'good' };
-  const afterKill = trial.hasKeys ? adviceOnLoss : `${adviceOnModel}, or the restart lost data`;
+  const afterKill =
+    trial.hasKeys && workload.hasCustomGenerator !== true
+      ? adviceOnLoss
+      : `${adviceOnModel}, or the restart lost data`;
   return {
     ...common,
     came: verdict.summary,
@@ -104,7 +109,8 @@ async function perform(
   const rng = rngOf(1, workload.name);
   const send = async (op: Op, stage?: OpStage): Promise<readonly HistoryEvent[]> => {
     const { key = 0 } = op;
-    if (!keys.has(key)) keys.set(key, trial.freshKey());
+    // A custom generator may name objects that exist, so a run keeps its keys too.
+    if (!keys.has(key) && workload.hasCustomGenerator !== true) keys.set(key, trial.freshKey());
     const outcome = await invokeOnce(trial, node, { ...op, key: keys.get(key) ?? key });
     if (outcome.phase !== 'ok')
       failures.set(op.op, `${formatRequest(op.op, op.value)} → ${formatOutcome(outcome)}`);

@@ -52,8 +52,8 @@ export function toClientCall(operation: Op): ClientCall {
     const [from = null, to = null] = value as readonly Json[];
     return { name, variables: { ...common, from, to } };
   }
-  if (isRangeOperation(operation))
-    return { name, variables: { ...common, value, ...(value as Readonly<Record<string, Json>>) } };
+  if (isRangeOperation(operation) || (op === 'transfer' && isObject(value)))
+    return { name, variables: { ...(value as Readonly<Record<string, Json>>), ...common, value } };
   if (op === 'release') return { name, variables: { ...common, token: value } };
   if (op === 'acquire' || op === 'guarded-write' || op === 'renew-lease') {
     return { name, variables: { ...common, ...(value as Readonly<Record<string, Json>>) } };

@@ -163,6 +163,7 @@ export const placeholderNames: ReadonlySet<string> = new Set([
   'value',
   'from',
   'to',
+  'amount',
   'token',
   'leaseMs',
   'client',
@@ -272,11 +273,18 @@ export function extractValues(
     const wanted = missing.map(({ path }) => `"${path.join('.')}"`).join(' and ') || 'a value';
     throw new Error(`expected JSON with ${wanted}`);
   }
-  return found.map((value) => {
-    if (!sendsStrings || typeof value !== 'string' || isLargeInteger(value)) return value;
-    const decoded = codec.parse(value);
-    return decoded === undefined ? value : decoded;
-  });
+  return sendsStrings ? found.map((value) => value && decodeText(value, codec)) : found;
+}
+
+/** Converts a value that was sent as text back, or each such element of a list. */
+function decodeText(value: Json, codec: JsonCodec): Json {
+  if (Array.isArray(value))
+    return (value as readonly Json[]).map((each) =>
+      typeof each === 'string' ? decodeText(each, codec) : each,
+    );
+  if (typeof value !== 'string' || isLargeInteger(value)) return value;
+  const decoded = codec.parse(value);
+  return decoded === undefined ? value : decoded;
 }
 
 /** `*` stands for each element of a list, which may be null if it is empty. */
