@@ -36,7 +36,7 @@ export function listCaveats(run: Run): string[] {
         ? 'Some pods have no persistent volume'
         : 'The nodes wrote nothing to their data directories';
     return [
-      `${why}, and one was killed before the violation. The system may save its data too late. If it is not designed to survive restarts, run with --nemesis ${run.plan.nodes > 1 ? 'partition' : 'pause'}.`,
+      `${why}, and one was killed before the violation. The system may save its data too late. If it keeps its data in memory by design, set \`inMemory: true\` in its file, or run with --nemesis ${run.plan.nodes > 1 ? 'partition' : 'pause'}.`,
     ];
   }
   const lacksBaseline =

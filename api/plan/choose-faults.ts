@@ -31,6 +31,7 @@ import { planSchedule } from './plan-schedule.ts';
 import { hasFaultsByRole, listRoleFaults, planRoleFaults } from './role-faults.ts';
 import type { Swarm } from './swarm.ts';
 import { whySimulatedFaultUnsupported } from '../../worlds/simulator/go/support.ts';
+import { whyFaultErasesMemory } from '../worlds/in-memory.ts';
 
 /** The user's fault options. */
 export interface FaultOptions extends Partial<RunChoices> {
@@ -174,7 +175,9 @@ function draftDefaultFaults(
   const { defaultFaults = ['partition'] } = workload;
   // A seed's plan depends on the order of the kinds.
   const first = defaultFaults.filter((kind) => kind === 'partition');
-  const usual = [...new Set([...first, ...defaultFaults, 'kill'])];
+  // A pause takes a node away as a kill does, but leaves its memory.
+  const outages = system.traits?.isInMemory === true ? ['kill', 'pause'] : ['kill'];
+  const usual = [...new Set([...first, ...defaultFaults, ...outages])];
   const isByRole = hasFaultsByRole(topology);
   const kinds = isByRole
     ? listRoleFaults({ ...scope, usual })
@@ -222,7 +225,8 @@ function createScope(context: FaultPlanContext): NemesisScope {
     outside: (kind) => system.constraints?.violatedAssumption?.(kind, settings) ?? null,
     impossible: (kind) => whyFaultUnsupported(system, kind, world) ?? whyTooFewNodes(kind, nodes),
     whyVariantImpossible: (fault) =>
-      world === 'sim' ? whySimulatedFaultUnsupported(system, fault) : null,
+      (world === 'sim' ? whySimulatedFaultUnsupported(system, fault) : null) ??
+      whyFaultErasesMemory(system, fault),
     usual: workload.defaultFaults,
   };
 }

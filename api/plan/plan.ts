@@ -22,7 +22,7 @@ import { toClientName } from '../../systems/custom/clients/client-call.ts';
 import { UsageError, blameInput } from '../../core/failure.ts';
 import { worldTraits, hasLogs, getNodeKind } from '../../core/cluster/world-traits.ts';
 import { assertLoadBalancerSupported } from '../../worlds/load-balancer/compatibility.ts';
-import { hasSameDialect, listMissingOperations } from '../registry/workload-support.ts';
+import { acceptsDialect, listMissingOperations } from '../registry/workload-support.ts';
 import { type Parts, listSupportedWorkloads } from '../registry/parts.ts';
 import { isAllFaults } from './nemesis-choice.ts';
 import { type RunChoices, mayStopEarly, runOptions } from './options.ts';
@@ -262,7 +262,7 @@ function assertWorkloadSupported(
   system: System,
   bug: string | undefined,
 ): void {
-  if (!hasSameDialect(system, workload)) {
+  if (!acceptsDialect(system, workload)) {
     const fitting = listSupportedWorkloads(system).map(({ name }) => name);
     throw new UsageError(
       `the workload "${workload.name}" is not supported by the system "${system.name}", ` +

@@ -83,7 +83,7 @@ export async function findSavedWorkload(
  */
 async function replaceSystem(plan: Plan, name: string): Promise<Plan> {
   const system = await findSystem(name);
-  if (!supportsWorkload(system, getWorkload(plan.workload, system))) {
+  if (!supportsWorkload(system, getWorkload(plan.workload, system), { isNamed: true })) {
     throw new UsageError(
       `expected a --system that supports the run's workload "${plan.workload}", got ${name}, which has ${system.driver.operations.join(', ')}`,
     );

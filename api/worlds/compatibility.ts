@@ -11,6 +11,7 @@ import { worldTraits } from '../../core/cluster/world-traits.ts';
 import { nemeses } from '../../nemesis/index.ts';
 import { whySimulatedFaultUnsupported } from '../../worlds/simulator/go/support.ts';
 import { whyMachineUnsupported } from '../../worlds/simulator/native/support.ts';
+import { whyFaultErasesMemory } from './in-memory.ts';
 import { NeedsLinux, needsLinux, whyNoContainer } from './needs-linux.ts';
 
 /** Why a system cannot run in a world, as a clause; null if it can. */
@@ -104,6 +105,8 @@ export function whyFaultUnsupported(
 ): string | null {
   const notSimulated = world === 'sim' ? whySimulatedFaultUnsupported(system, fault) : null;
   if (notSimulated !== null) return notSimulated;
+  const erasure = whyFaultErasesMemory(system, fault);
+  if (erasure !== null) return erasure;
   const custom = system.extensions?.nemeses?.find(({ name }) => name === fault);
   if (custom !== undefined) {
     const others = custom.requires?.like?.filter((each) => each !== fault) ?? [];

@@ -156,6 +156,8 @@ export interface SystemTraits {
   readonly baselineAdvice?: string;
   /** False if the default faults must not restart all nodes at once. */
   readonly fullRestart?: boolean;
+  /** Whether a node loses its data when it ends. */
+  readonly isInMemory?: boolean;
   /** Exits that are part of the system's design and do not make a run invalid. */
   readonly expectedExits?: readonly ExpectedExit[];
   /** The faults under which a node may normally exit, but a node of this system must not. */

@@ -18,6 +18,7 @@ import { confirmStandstill, type StandstillContext } from '../standstill/confirm
 import { isRunViolated } from '../live-check.ts';
 import type { LongestRecovery } from '../../core/verdict/waiver.ts';
 import { findExemptionToStayDown } from '../findings/judge.ts';
+import { mayStopNodes, storesData } from './stored-data.ts';
 import { examineFailover } from './outages/isolated-leader.ts';
 
 /** The state of the cluster after the faults. */
@@ -49,7 +50,10 @@ export async function recoverFromFaults(
   using longWait = isWorthWaiting ? new RecoveryWait({ ...run, recoveryTimer }) : undefined;
   const context = { ...run, longWait, recoveryTimer };
   const isHealed = (): boolean => unhealed === null && earlyStop.explainLostControl() === null;
-  const facts = await verifyHealingIfPossible(context, unhealed);
+  const facts = {
+    ...(await verifyHealingIfPossible(context, unhealed)),
+    ...(await describeStoredData(context)),
+  };
   const notRecovered = await waitUntilHealthy(context, unhealed);
   await workers.awaitLateResponses(earlyStop.signal);
   if (isDecided) {
@@ -106,6 +110,13 @@ async function findOutage(
     return { scope: 'cluster', summary };
   if (notServing !== undefined || phases.resume.status !== 'passed') return notServing;
   return (await examineFailover(context)) ?? readWithStoppedNodes(context);
+}
+
+/** A simulated program may lose the power of all nodes without a final restart, which would show this. */
+async function describeStoredData(context: RunContext): Promise<Cluster['facts']> {
+  return mayStopNodes(context) && !(await storesData(context.cluster))
+    ? { storesNoData: true }
+    : {};
 }
 
 async function verifyHealingIfPossible(

@@ -32,6 +32,7 @@ export async function findExemptionFromRestarts(
   if (workload.finalReads === undefined) return { reason: 'the workload has no keys to read' };
   // A node may then lag after its restart.
   if (plan.checkerOptions?.settleMs !== undefined) return { reason: 'the guarantee is eventual' };
+  if (system.traits?.isInMemory === true) return { reason: 'the system declares `inMemory`' };
   if (system.traits?.fullRestart === false)
     return {
       reason: 'the system declares `fullRestart: false`',
