@@ -1,8 +1,9 @@
 // Access to files that ship with the package. They are part of the program, like its modules; no
 // run data is read or written here.
 import { readFileSync } from 'node:fs';
-import { createRequire, stripTypeScriptTypes } from 'node:module';
+import { createRequire } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { stripTypes } from '../core/host/strip-types.ts';
 
 /**
  * Returns the path of the bundled DejaVu Sans. Without it, charts have no text on systems without
@@ -28,16 +29,5 @@ export function chartJsForBrowsers(): string {
  */
 export function moduleText(url: string): string {
   const text = readFileSync(new URL(url), 'utf8');
-  return url.endsWith('.ts') ? withoutTypes(text) : text;
-}
-
-/** Strips types, suppressing Node.js's experimental warning, which users cannot act on. */
-function withoutTypes(text: string): string {
-  const { emitWarning } = process as { readonly emitWarning: unknown };
-  process.emitWarning = () => undefined;
-  try {
-    return stripTypeScriptTypes(text);
-  } finally {
-    Object.assign(process, { emitWarning });
-  }
+  return url.endsWith('.ts') ? stripTypes(text) : text;
 }

@@ -3,23 +3,27 @@ import { randomUUID } from 'node:crypto';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, extname, join, relative } from 'node:path';
 import type { System } from '../../core/system/system.ts';
+import { noteEdit } from '../../systems/custom/import-file.ts';
 import { loadSystem } from '../../systems/custom/load.ts';
-import type { Change, TryCheck } from './try-check.ts';
+import { editField } from './edit-field.ts';
+import type { Change, FieldChange, TryCheck } from './try-check.ts';
+
+type RequestChange = Exclude<Change, FieldChange>;
 
 const literal = String.raw`'(?:\\.|[^'\\])*'|"(?:\\.|[^"\\])*"`;
 
-/** Loads a system's file with changes. Resolves with null unless each applies to exactly one line. */
+/** Loads a system's file with changes. Resolves with null unless each applies to exactly one place. */
 export async function loadChanged(
   { file }: System,
   changes: readonly Change[],
 ): Promise<System | null> {
   if (file === undefined) return null;
-  const lines = applyChanges(await readLines(file.path), changes);
-  if (lines === null) return null;
+  const source = applyChanges(await readFile(file.path, 'utf8'), changes);
+  if (source === null) return null;
   // Its imports and its `cwd` are relative to the directory of the file.
   const draft = join(dirname(file.path), `.dtest-try-${randomUUID()}${extname(file.path)}`);
   try {
-    await writeFile(draft, lines.join('\n'));
+    await writeFile(draft, source);
     return { ...(await loadSystem(draft)), file };
   } catch {
     // The directory may be read-only, or the line may be part of an expression that it breaks.
@@ -29,57 +33,80 @@ export async function loadChanged(
   }
 }
 
-/** Gives the last finding about each line an `edit` that has all changes of that line. */
+/**
+ * Gives the findings their `edit`, and writes the file if asked to. Of several findings about one
+ * request, the last has the edit for all.
+ */
 export async function proposeEdits(
   { file }: System,
   findings: readonly TryCheck[],
+  { shouldApply }: { readonly shouldApply: boolean },
 ): Promise<readonly TryCheck[]> {
   if (file === undefined) return findings;
-  const original = await readLines(file.path);
-  const byTarget = Map.groupBy(findings, ({ change }) => change && getTarget(change));
-  return findings.map((finding) => {
-    const group = finding.change && byTarget.get(getTarget(finding.change));
-    if (group?.at(-1) !== finding) return finding;
-    const changed = applyChanges(
-      original,
-      group.flatMap(({ change }) => change ?? []),
-    );
-    const at = changed?.findIndex((line, index) => line !== original[index]) ?? -1;
-    const [before, after] = [original[at], changed?.[at]];
-    if (before === undefined || after === undefined) return finding;
-    return { ...finding, edit: { file: relative('.', file.path), line: at + 1, before, after } };
-  });
+  const original = await readFile(file.path, 'utf8');
+  const groups = Map.groupBy(
+    findings.filter(({ change }) => change !== undefined),
+    (finding) => (finding.change && 'op' in finding.change ? finding.change.op : finding),
+  );
+  const edited = new Map<TryCheck, TryCheck>();
+  let source = original;
+  for (const group of groups.values()) {
+    const changed = applyChanges(source, group.flatMap(listChanges));
+    if (changed === null) continue;
+    const edit = { file: relative('.', file.path), ...compareLines(source, changed) };
+    for (const finding of group) {
+      const own = finding === group.at(-1) && { edit };
+      edited.set(finding, { ...finding, ...own, ...(shouldApply && { isApplied: true }) });
+    }
+    source = changed;
+  }
+  if (shouldApply && source !== original) {
+    await writeFile(file.path, source);
+    noteEdit(file.path, source);
+  }
+  return findings.map((finding) => edited.get(finding) ?? finding);
 }
 
-async function readLines(path: string): Promise<readonly string[]> {
-  return (await readFile(path, 'utf8')).split('\n');
+function listChanges({ change, furtherChanges = [] }: TryCheck): readonly Change[] {
+  return change === undefined ? [] : [change, ...furtherChanges];
 }
 
-function getTarget(change: Change): string {
-  return 'field' in change ? change.field : change.op;
+/** Returns the lines that differ. If lines were only added, they come with the line after them. */
+function compareLines(
+  original: string,
+  changed: string,
+): Omit<NonNullable<TryCheck['edit']>, 'file'> {
+  const [before, after] = [original.split('\n'), changed.split('\n')];
+  const first = before.findIndex((line, at) => line !== after[at]);
+  while (before.length > first + 1 && after.length > first + 1 && before.at(-1) === after.at(-1)) {
+    before.pop();
+    after.pop();
+  }
+  return {
+    line: first + 1,
+    before: before.slice(first).join('\n'),
+    after: after.slice(first).join('\n'),
+  };
 }
 
-function applyChanges(
-  original: readonly string[],
-  changes: readonly Change[],
-): readonly string[] | null {
-  let lines = original;
+function applyChanges(original: string, changes: readonly Change[]): string | null {
+  let source = original;
   for (const change of changes) {
-    const before = lines;
-    lines = before.map((line) => applyChange(line, change));
-    if (lines.filter((line, at) => line !== before[at]).length !== 1) return null;
+    const changed = 'field' in change ? editField(source, change) : editRequest(source, change);
+    if (changed === null || changed === source) return null;
+    source = changed;
   }
-  return lines;
+  return source;
 }
 
-/** Changes `read: '…'`, `read: { request: '…' }` or `nodePorts: […]`. Returns any other line unchanged. */
-export function applyChange(line: string, change: Change): string {
-  if ('field' in change) {
-    const field = `${change.field}: ${change.value}`;
-    return line.replace(/\bnodePorts: \[[^\]]*\]/, (ports) =>
-      change.field === 'nodePorts' ? field : `${ports}, ${field}`,
-    );
-  }
+function editRequest(source: string, change: RequestChange): string | null {
+  const before = source.split('\n');
+  const after = before.map((line) => applyChange(line, change));
+  return after.filter((line, at) => line !== before[at]).length === 1 ? after.join('\n') : null;
+}
+
+/** Changes `read: '…'` or `read: { request: '…' }`. Returns any other line unchanged. */
+export function applyChange(line: string, change: RequestChange): string {
   const pattern = new RegExp(String.raw`(\b${change.op}: )(\{ request: )?(${literal})`);
   return line.replace(
     pattern,

@@ -64,7 +64,7 @@ export async function waitForFirstWrite(trial: Trial): Promise<FirstWrite> {
 }
 
 /** The status of a success is 0 in a text protocol. */
-function mayBeAcknowledgment(outcome: Outcome): boolean {
+export function mayBeAcknowledgment(outcome: Outcome): boolean {
   if (outcome.phase === 'ok') return true;
   const { status = -1, body = '' } = parseResponse(outcome) ?? {};
   const isSuccess = status === 0 || (status >= 200 && status < 300);

@@ -22,6 +22,11 @@ export const tryOptions = {
     description: 'Client timeout.',
   },
   set: runOptions.set,
+  apply: {
+    kind: 'switch',
+    group: 'System',
+    description: 'Write the proposed edits to the system file.',
+  },
 } as const satisfies Options;
 
 export type TryFlags = Given<typeof tryOptions>;

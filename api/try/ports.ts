@@ -3,7 +3,6 @@ import type { Node } from '../../core/cluster/cluster.ts';
 import type { Outcome } from '../../core/history/event.ts';
 import { listListeningPorts } from '../../worlds/local/listening-ports.ts';
 import type { LocalNode } from '../../worlds/local/node.ts';
-import type { Change } from './try-check.ts';
 import { parseResponse } from './responses.ts';
 import { type Trial, createUpdate, invokeOnce } from './trial.ts';
 
@@ -49,7 +48,7 @@ export async function describeMisplacedPorts(trial: Trial): Promise<string | nul
 export async function waitForDeclaredPorts(trial: Trial): Promise<string | null> {
   const { system, clock, signal } = trial;
   if (system.launch.nodePorts === undefined) return null;
-  const endNs = clock.nowNs() + maxWaitMs * 1e6;
+  const endNs = clock.nowNs() + (system.traits?.startTimeoutMs ?? maxWaitMs) * 1e6;
   for (;;) {
     const problem = await describeMisplacedPorts(trial);
     if (problem === null || clock.nowNs() > endNs) return problem;
@@ -98,7 +97,7 @@ async function keepClientPorts(trial: Trial, listening: Listening): Promise<List
  * Lists other values of `nodePorts`: the best port of each node, the next one, and so on, or only for
  * the misplaced nodes. Those that keep most of the declared ports come first, since these have a source.
  */
-export async function listPortChanges(trial: Trial): Promise<readonly Change[]> {
+export async function listPortLists(trial: Trial): Promise<readonly (readonly number[])[]> {
   const { nodePorts } = trial.system.launch;
   if (nodePorts === undefined) return [];
   const nodes = await Promise.all(
@@ -114,7 +113,16 @@ export async function listPortChanges(trial: Trial): Promise<readonly Change[]> 
     .filter(
       (ports) => new Set(ports).size === nodePorts.length && ports.join() !== nodePorts.join(),
     )
-    .toSorted((one, other) => countKept(other) - countKept(one))
-    .map((ports) => `[${ports.join(', ')}]`);
-  return [...new Set(values)].map((value) => ({ field: 'nodePorts', value }));
+    .toSorted((one, other) => countKept(other) - countKept(one));
+  return [...new Map(values.map((ports) => [ports.join(), ports])).values()];
+}
+
+/** Finds the port on which all nodes serve clients although dtest gave each another one. */
+export async function findCommonPort(trial: Trial): Promise<number | undefined> {
+  if (trial.system.launch.nodePorts !== undefined) return undefined;
+  // Without network namespaces, only the first node gets the port.
+  const listening = (await observe(trial)).filter(({ actual }) => actual.length > 0);
+  if (!listening.every(isMisplaced)) return undefined;
+  const nodes = await Promise.all(listening.map((each) => keepClientPorts(trial, each)));
+  return nodes[0]?.actual.find((port) => nodes.every(({ actual }) => actual.includes(port)));
 }

@@ -17,8 +17,12 @@ type Result = Omit<TryCheck, 'did' | 'expected'>;
 
 /** Returns why all nodes cannot be restarted, or null. */
 export function whyRestartUnsupported(trial: Trial): string | null {
-  const isExcluded = trial.system.traits?.fullRestart === false;
-  return isExcluded ? 'the system sets `fullRestart: false`' : trial.whyUnsupported('kill');
+  const { isInMemory, fullRestart } = trial.system.traits ?? {};
+  if (isInMemory === true) return 'the system declares `inMemory`';
+  if (trial.isCache) return 'a cache may forget its values';
+  return fullRestart === false
+    ? 'the system sets `fullRestart: false`'
+    : trial.whyUnsupported('kill');
 }
 
 /** Checks that an acknowledged update of each workload survives killing and restarting all nodes. */
@@ -159,11 +163,12 @@ const adviceOnRecovery = `${unknownCause}. A node restarts on the files that the
 
 export const adviceOnLoss = 'a run that kills nodes may report this as a violation';
 
-function adviseOnLoss({ cluster, whyUnsupported }: Trial): string {
+function adviseOnLoss({ cluster }: Trial): string {
   const place = cluster.world === 'local' ? '' : '. Only what a node keeps in `dataDir` survives';
-  const faults =
-    cluster.nodes.length < 2 || (whyUnsupported('partition') ?? whyUnsupported('pause')) !== null
-      ? ''
-      : '. If the service is not meant to keep its data, test it with --nemesis partition,pause';
-  return `${adviceOnLoss}${place}${faults}`;
+  return `${adviceOnLoss}${place}. If the service keeps its data in memory, declare \`inMemory: true\``;
+}
+
+/** Whether a finding says that a restart of all nodes has lost an update. */
+export function isLostInRestart({ next }: TryCheck): boolean {
+  return next?.startsWith(adviceOnLoss) === true;
 }

@@ -10,14 +10,24 @@ import { type Trial, readMissing } from './trial.ts';
 /** Returns what the error with which the start of a cluster failed shows. */
 export function adviseOnStartError(error: unknown): string {
   const exit = findExitAtStart(error);
-  // A shell, or the wrapper of a network namespace, exits with 126 or 127 if it cannot start a program.
-  if (exit?.exitCode === 126 || exit?.exitCode === 127)
+  if (exit !== undefined && isMissingProgram(exit))
     return 'the message says that a program could not be run: check that it is installed or built, and its path relative to `cwd`';
   if (/EADDRINUSE|address already in use/i.test(messageOf(error)))
     return 'the message says that a port is in use; dtest does not know by which process';
   if (exit !== undefined)
     return `the node's command ended, and dtest did not stop it; ${unknownCause}`;
   return unknownCause;
+}
+
+/** Whether a node's program ran and exited, as one does whose peer is not up yet. */
+export function mayHaveStartedEarly(error: unknown): boolean {
+  const exit = findExitAtStart(error);
+  return exit !== undefined && !isMissingProgram(exit);
+}
+
+/** A shell, or the wrapper of a network namespace, exits with 126 or 127 if it cannot start a program. */
+function isMissingProgram({ exitCode }: ExitedAtStart): boolean {
+  return exitCode === 126 || exitCode === 127;
 }
 
 /** Shows where nodes that did not become ready listen, and what they respond to a read. */

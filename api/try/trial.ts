@@ -23,7 +23,9 @@ export interface Trial {
   readonly settleMs?: number | undefined;
   /** Whether the system states that a read may miss a recent write. */
   readonly allowsStaleReads: boolean;
-  /** Whether it states that for counters, so that an increment need not return the sum. */
+  /** Whether it states that any value may be forgotten. */
+  readonly isCache: boolean;
+  /** Whether it allows stale reads of counters, so that an increment need not return the sum. */
   readonly hasConvergentCounters: boolean;
   /** How long an update may take to appear if its guarantee is eventual. */
   readonly maxLagMs: number;

@@ -26,7 +26,11 @@ export interface TryCheck {
   readonly exchanges?: readonly Exchange[];
   /** A change to the system file that dtest has tried, and with which the check passed. */
   readonly change?: Change;
-  /** The line of the system file that makes this change, if there is exactly one. */
+  /** The changes to other fields that belong to `change`. */
+  readonly furtherChanges?: readonly FieldChange[];
+  /** Set if the change was written to the file. The check then no longer counts as failed. */
+  readonly isApplied?: true;
+  /** The consecutive lines of the system file that these changes replace, after the earlier edits. */
   readonly edit?: {
     readonly file: string;
     readonly line: number;
@@ -45,7 +49,16 @@ export interface Exchange extends RawExchange {
 export type Change =
   | { readonly op: string; readonly answer: string; readonly condition?: string }
   | { readonly op: string; readonly condition: string }
-  | { readonly field: 'nodePorts' | 'startIntervalMs'; readonly value: string };
+  | FieldChange;
+
+/** A new value for a field of a system definition. */
+export interface FieldChange {
+  readonly field: string;
+  /** The path of the field's object, such as `['roles', 'db']`. Default: the definition itself. */
+  readonly within?: readonly string[];
+  /** Its code, or empty to remove the field. */
+  readonly value: string;
+}
 
 /** What to say in place of a guess. */
 export const unknownCause = 'dtest does not know the cause';
@@ -75,6 +88,6 @@ const validities: Readonly<Record<TryCheck['result'], Validity>> = {
 };
 
 /** Maps the result of one check of `dtest try` to valid, invalid or unknown. */
-export function getCheckValidity({ result }: TryCheck): Validity {
-  return validities[result];
+export function getCheckValidity({ result, isApplied }: TryCheck): Validity {
+  return isApplied === true ? 'valid' : validities[result];
 }

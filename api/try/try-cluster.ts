@@ -1,82 +1,60 @@
-import { randomInt } from 'node:crypto';
 import type { Cluster, Node } from '../../core/cluster/cluster.ts';
 import { summarizeLog } from '../../core/cluster/log-summary.ts';
-import { findExitAtStart } from '../../core/cluster/incarnation.ts';
 import { type NodeId, nodeIds } from '../../core/cluster/node-id.ts';
-import { listClientNodes } from '../../core/system/roles.ts';
-import type { Settings } from '../../core/options/settings.ts';
-import type { System } from '../../core/system/system.ts';
-import { parseDuration } from '../durations.ts';
 import { messageOf } from '../../core/failure.ts';
-import type { World, WorldOptions } from '../../core/cluster/world.ts';
+import type { WorldOptions } from '../../core/cluster/world.ts';
 import { findUnusedKeys } from '../../runner/clients/unused-keys.ts';
 import { waitForReadiness } from '../../runner/phases/readiness.ts';
 import { monitorStart } from '../../runner/phases/start-monitor.ts';
 import { ownerMark } from '../owner.ts';
 import { listSupportedWorkloads } from '../registry/parts.ts';
-import { realClock } from '../real-clock.ts';
 import { whyFaultUnsupported } from '../worlds/compatibility.ts';
 import { calibrate } from './calibrate.ts';
+import { type ClusterTrial, clockOf, createKeySource, createTrial } from './create-trial.ts';
 import { tryLinks } from './cut-links.ts';
 import { tryDeadNode } from './dead-node.ts';
-import { loadChanged } from './edits.ts';
-import { type Change, type TryCheck, unknownCause } from './try-check.ts';
+import { type TryCheck, unknownCause } from './try-check.ts';
 import { waitForFirstWrite } from './first-write.ts';
+import {
+  type Hypothesis,
+  type Milestone,
+  suspectLayout,
+  suspectMemory,
+  suspectStartOrder,
+  suspectState,
+} from './hypotheses.ts';
 import { tryOperations } from './operations.ts';
 import { tryCustomWorkloads } from './custom-workloads.ts';
-import { isUnreplicated, tryOtherNodes } from './other-nodes.ts';
-import { listPortChanges, waitForDeclaredPorts } from './ports.ts';
+import { isReplicated, isUnreplicated, tryOtherNodes } from './other-nodes.ts';
+import { waitForDeclaredPorts } from './ports.ts';
 import { tryPropagation } from './propagation.ts';
-import { tryRestart } from './restart.ts';
+import { isLostInRestart, tryRestart } from './restart.ts';
 import { type TrialWorkload, listTrialWorkloads } from './smoke-tests.ts';
-import { adviseOnStartError, explainKeySearch, explainUnreadiness } from './start-problems.ts';
+import {
+  adviseOnStartError,
+  explainKeySearch,
+  explainUnreadiness,
+  mayHaveStartedEarly,
+} from './start-problems.ts';
 import { withdrawUnsafeProposals } from './stopped-cluster.ts';
 import { DockerFailed } from '../run/local-fallback.ts';
 import { createRunId } from '../run/run-id.ts';
-import { type Trial, defaultSettleMs, highKeys, readMissing, sortLeaderFirst } from './trial.ts';
+import { type Trial, readMissing, sortLeaderFirst } from './trial.ts';
 import { tryNodeHealth } from './node-health.ts';
-
-export interface ClusterTrial {
-  readonly system: System;
-  /** The changes to its file with which the system was loaded. */
-  readonly changes: readonly Change[];
-  readonly world: World;
-  readonly nodes: number;
-  readonly settings: Settings;
-  readonly timeoutMs: number;
-  /** An existing directory for the nodes' data. */
-  readonly workDir: string;
-  /** Such a system only has to start, because an exploration uses no client and cuts no link. */
-  readonly hasOnlyScenarios?: boolean;
-  readonly signal?: AbortSignal | undefined;
-  readonly onProgress?: ((doing: string) => void) | undefined;
-  /** Called with what a slow start is waiting for, and with the nodes' last log lines. */
-  readonly onNote?: ((line: string) => void) | undefined;
-}
 
 export interface TriedCluster {
   readonly findings: readonly TryCheck[];
   readonly logs: Readonly<Record<NodeId, readonly string[]>>;
-  /** Set if no write was read back, or if it did not reach the other nodes. */
-  readonly startProblem?: StartProblem;
+  readonly milestones: readonly Milestone[];
+  /** The edits that may solve its problems, in the order in which to try them. */
+  readonly hypotheses: readonly Hypothesis[];
 }
-
-/** A problem that another way to start the cluster may solve. */
-interface StartProblem {
-  readonly finding: TryCheck;
-  readonly isWritable: boolean;
-  readonly alternatives: readonly Change[];
-}
-
-const startInOrder: Change = { field: 'startIntervalMs', value: '3000' };
 
 /** Starts a cluster, runs all applicable checks and stops it. */
 export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
   const { system, world, nodes, signal, onProgress } = request;
   const startedNs = clockOf(world).nowNs();
   const start = { did: `start ${nodes === 1 ? 'a node' : `${nodes} nodes`}`, expected: 'ready' };
-  const { nodePorts, startIntervalMs } = system.launch;
-  const reordered = nodePorts !== undefined && startIntervalMs === undefined ? [startInOrder] : [];
   onProgress?.(`${start.did}, and wait for readiness`);
   let started: Cluster;
   const earlyLogs: Record<NodeId, readonly string[]> = {};
@@ -90,44 +68,49 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
     if (error instanceof DockerFailed) throw error;
     const came = messageOf(error);
     const finding = { ...start, came, result: 'wrong', next: adviseOnStartError(error) } as const;
-    const hasExited = findExitAtStart(error) !== undefined;
-    const startProblem = { finding, isWritable: false, alternatives: hasExited ? reordered : [] };
-    return { findings: [finding], logs: earlyLogs, startProblem };
+    const hypotheses = mayHaveStartedEarly(error)
+      ? suspectStartOrder(request, finding, 'writable')
+      : [];
+    return { findings: [finding], logs: earlyLogs, milestones: [], hypotheses };
   }
   await using cluster = started;
   await using _system = { [Symbol.asyncDispose]: async () => system.driver.close?.() };
   const trial = createTrial(request, cluster);
-  const giveUp = async (
-    finding: TryCheck,
-    earlier: readonly TryCheck[] = [],
-  ): Promise<TriedCluster> => ({
-    findings: [...earlier, finding],
-    logs: await readLogTails(cluster),
-    startProblem: {
-      finding,
-      isWritable: false,
-      alternatives: [...(await listPortChanges(trial)), ...reordered],
-    },
-  });
   const problem = await prepareCluster(trial, request);
-  if (problem !== null) return await giveUp({ ...start, result: 'wrong', ...problem });
+  if (problem !== null)
+    return await giveUp(request, trial, { ...start, result: 'wrong', ...problem });
   const afterMs = Math.round((trial.clock.nowNs() - startedNs) / 1e6);
   const came = `ready after ${afterMs} ms${await describeLeader(trial)}`;
   const ready: TryCheck = { ...start, came, result: 'good' };
+  const tried = await tryReadyCluster(request, trial);
+  return {
+    ...tried,
+    findings: [ready, ...tried.findings],
+    milestones: ['ready', ...tried.milestones],
+  };
+}
+
+async function tryReadyCluster(request: ClusterTrial, trial: Trial): Promise<TriedCluster> {
+  const { onProgress } = request;
+  const { cluster } = trial;
+  // There is nothing to write.
   if (request.hasOnlyScenarios === true)
-    return { findings: [ready], logs: await readLogTails(cluster) };
+    return {
+      findings: [],
+      logs: await readLogTails(cluster),
+      milestones: ['writable'],
+      hypotheses: [],
+    };
   const [leader] = await sortLeaderFirst(trial);
   if (leader !== undefined && (await ignoresKeys(trial))) {
     // Calibration and the probe cases each need an unused key.
-    const findings = [
-      ready,
-      ...(await runChecks({ ...trial, hasKeys: false }, leader, onProgress)),
-    ];
-    return { findings, logs: await readLogTails(cluster) };
+    const checks = await runChecks({ ...trial, hasKeys: false }, leader, onProgress);
+    const logs = await readLogTails(cluster);
+    return { findings: checks, logs, ...(await assessChecks(request, trial, checks)) };
   }
   onProgress?.('waiting for the first successful write');
   const first = await waitForFirstWrite(trial);
-  if ('problem' in first) return await giveUp(first.problem, [ready]);
+  if ('problem' in first) return await giveUp(request, trial, first.problem);
   onProgress?.('checking that the client understands the responses');
   const {
     findings,
@@ -138,15 +121,55 @@ export async function tryCluster(request: ClusterTrial): Promise<TriedCluster> {
     : await calibrate(trial, first.roundTrip);
   const rest = isUsable ? await runChecks(calibrated, first.serving, onProgress) : [];
   const logs = await readLogTails(cluster);
+  const { milestones, hypotheses } = await assessChecks(request, calibrated, rest);
+  const aboutState = isUsable ? await suspectState(calibrated, first.serving) : [];
   const proposals = await withdrawUnsafeProposals(calibrated, first.serving, findings);
   // The remaining checks say nothing about the file if they ran with a line that was withdrawn.
   if (proposals.some((each, at) => each !== findings[at]))
-    return { findings: [ready, ...proposals], logs };
-  const finding = rest.find(isUnreplicated);
+    return {
+      findings: proposals,
+      logs,
+      milestones: ['writable'],
+      hypotheses: [],
+    };
   return {
-    findings: [ready, ...proposals, ...rest],
+    findings: [...proposals, ...rest],
     logs,
-    ...(finding && { startProblem: { finding, isWritable: true, alternatives: reordered } }),
+    milestones,
+    hypotheses: [...aboutState, ...hypotheses],
+  };
+}
+
+async function giveUp(
+  request: ClusterTrial,
+  trial: Trial,
+  finding: TryCheck,
+): Promise<TriedCluster> {
+  return {
+    findings: [finding],
+    logs: await readLogTails(trial.cluster),
+    milestones: [],
+    hypotheses: [
+      ...(await suspectLayout(trial, finding)),
+      ...suspectStartOrder(request, finding, 'writable'),
+    ],
+  };
+}
+
+/** Says what the checks of a cluster that accepts writes have shown about its file. */
+async function assessChecks(
+  request: ClusterTrial,
+  trial: Trial,
+  checks: readonly TryCheck[],
+): Promise<Pick<TriedCluster, 'milestones' | 'hypotheses'>> {
+  const loss = checks.find(isLostInRestart);
+  const unreplicated = checks.find(isUnreplicated);
+  return {
+    milestones: checks.some(isReplicated) ? ['writable', 'replicated'] : ['writable'],
+    hypotheses: [
+      ...(loss === undefined ? [] : await suspectMemory(trial, loss)),
+      ...(unreplicated === undefined ? [] : suspectStartOrder(request, unreplicated, 'replicated')),
+    ],
   };
 }
 
@@ -257,74 +280,6 @@ function startCluster(
     onWarning: (message) => request.onNote?.(`warning: ${message}`),
     ...(onProgress === undefined ? {} : { onProgress }),
   });
-}
-
-function createTrial(request: ClusterTrial, cluster: Cluster): Trial {
-  const { system, world, settings, timeoutMs, signal } = request;
-  const highKey = createKeySource(cluster, randomInt(highKeys.min, highKeys.max));
-  return {
-    system,
-    cluster,
-    clientNodes: listClientNodes(system, cluster.nodes),
-    usesProxies: cluster.facts.network === 'proxies',
-    clock: clockOf(world),
-    settings,
-    timeoutMs,
-    ...describeGuarantees(system, settings),
-    signal,
-    whyUnsupported: (fault) =>
-      whyFaultUnsupported(system, fault, world.name) ??
-      (fault === 'kill' ? cluster.restartObstacle : null) ??
-      null,
-    freshKey: highKey,
-    highKey,
-    hasKeys: true,
-    readsAbsentKeys: true,
-    async amend(change) {
-      const changes = [...request.changes, change];
-      using _timer = keepTimeRunning(world);
-      const changed = await loadChanged(system, changes);
-      if (changed === null) return null;
-      changed.driver.adoptCluster?.(cluster.nodes, system.driver.listKnownNodes?.() ?? []);
-      const amended = createTrial({ ...request, system: changed, changes }, cluster);
-      return { ...amended, readsAbsentKeys: this.readsAbsentKeys };
-    },
-  };
-}
-
-/** Reads what the system file says about its guarantees, so that no check demands more than a run. */
-function describeGuarantees(
-  system: System,
-  settings: Settings,
-): Pick<Trial, 'allowsStaleReads' | 'hasConvergentCounters' | 'maxLagMs'> {
-  const { checkerOptions, startTimeoutMs = 0 } = system.traits ?? {};
-  const getOptions = (workload: string) => checkerOptions?.({ workload, settings }) ?? {};
-  const declared = listSupportedWorkloads(system).map(({ name }) => getOptions(name));
-  const deadlinesMs = declared.flatMap(({ settle }) =>
-    settle === undefined ? [] : parseDuration(String(settle), '`settle` of `checkerOptions`'),
-  );
-  return {
-    allowsStaleReads: declared.some(({ staleReads }) => staleReads === 'allow'),
-    hasConvergentCounters: getOptions('counter').staleReads === 'allow',
-    maxLagMs: Math.max(defaultSettleMs, startTimeoutMs, ...deadlinesMs),
-  };
-}
-
-function createKeySource({ keyPrefix }: Cluster, firstKey: number): Trial['freshKey'] {
-  let next = firstKey;
-  return () => (keyPrefix === undefined ? next++ : `${keyPrefix}${next++}`);
-}
-
-/** A simulation without a pending event ends, which it must not while dtest waits for a real file. */
-function keepTimeRunning({ time }: World): Disposable {
-  let cancel: (() => void) | undefined;
-  const tick = (): void => void (cancel = time?.clock.after(0.01, tick));
-  tick();
-  return { [Symbol.dispose]: () => cancel?.() };
-}
-
-function clockOf({ time }: World): Trial['clock'] {
-  return time?.clock ?? realClock;
 }
 
 async function runSetup(

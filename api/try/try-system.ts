@@ -15,7 +15,6 @@ import { validateOptions } from '../options/accept.ts';
 import { findSystem } from '../registry/find-system.ts';
 import { listSupportedWorkloads } from '../registry/parts.ts';
 import { plural } from '../../reports/format.ts';
-import { createNodeNamer } from '../../reports/node-names.ts';
 import { getDefaultNodes } from '../../core/system/system.ts';
 import { maskData } from '../../core/secrets/mask.ts';
 import { buildWithProgress } from '../plan/program.ts';
@@ -29,11 +28,10 @@ import {
   whyNotSimulatedByCommand,
 } from '../worlds/compatibility.ts';
 import { type WorldChooser, guessWorld } from '../worlds/worlds.ts';
-import { loadChanged, proposeEdits } from './edits.ts';
+import { proposeEdits } from './edits.ts';
 import { type TryCheck, getCheckValidity } from './try-check.ts';
-import { isReplicated } from './other-nodes.ts';
 import { type TryFlags, tryOptions } from './options.ts';
-import { type ClusterTrial, type TriedCluster, tryCluster } from './try-cluster.ts';
+import { tryWithProposals } from './try-hypotheses.ts';
 import { assertUnmasked } from '../plan/masked-settings.ts';
 
 /** The options of `trySystem`: the flags of `dtest try` in camel case, and progress callbacks. */
@@ -123,8 +121,6 @@ async function tryInWorld(call: TryOptions, chooseWorld: WorldChooser): Promise<
   for (const warning of warnings) onNote?.(`warning: ${warning}`);
   for (const line of await removeLeftovers(world)) onNote?.(line);
   await buildWithProgress(system, world.name, onNote);
-  const nameNodes = createNodeNamer({ nodes, roles });
-  const report = onProgress && ((message: string) => onProgress(nameNodes(message)));
   const workDir = await mkdtemp(join(tmpdir(), 'dtest-try-'));
   try {
     // Root may start a node as another user, who must be able to reach its directory.
@@ -138,16 +134,18 @@ async function tryInWorld(call: TryOptions, chooseWorld: WorldChooser): Promise<
       workDir,
       hasOnlyScenarios: scenarios.length > 0 && common.workloads.length === 0,
       signal,
-      onProgress: report,
-      onNote: onNote && ((line: string) => onNote(nameNodes(line))),
+      onProgress,
+      onNote,
     };
-    const work = () => tryAlternatives({ ...request, changes: [] });
+    const work = () => tryWithProposals({ ...request, changes: [] });
     const tried = await (world.time === undefined ? work() : world.time.run(work));
-    const valid = mergeValidity(tried.findings.map(getCheckValidity));
-    const findings = await proposeEdits(system, tried.findings);
+    const findings = await proposeEdits(system, tried.findings, { shouldApply: options.apply });
+    const finalRoles = tried.system.traits?.roles;
     return maskData({
       ...common,
-      valid,
+      nodes: tried.nodes,
+      ...(finalRoles !== undefined && { roles: finalRoles }),
+      valid: mergeValidity(findings.map(getCheckValidity)),
       world: world.name,
       ...(worldFallback !== undefined && { worldFallback }),
       findings,
@@ -156,31 +154,4 @@ async function tryInWorld(call: TryOptions, chooseWorld: WorldChooser): Promise<
   } finally {
     await rm(workDir, { recursive: true, force: true });
   }
-}
-
-/** If the cluster does not work, starts it in other ways, and proposes the first that does. */
-async function tryAlternatives(request: ClusterTrial): Promise<TriedCluster> {
-  const tried = await tryCluster(request);
-  const { startProblem } = tried;
-  // A simulation has only one cluster.
-  if (startProblem === undefined || request.world.time !== undefined) return tried;
-  const { finding } = startProblem;
-  for (const change of startProblem.alternatives) {
-    const system = await loadChanged(request.system, [change]);
-    if (system === null) continue;
-    const other = await tryCluster({ ...request, system, changes: [change] });
-    if (
-      other.startProblem !== undefined &&
-      (startProblem.isWritable || !other.startProblem.isWritable)
-    )
-      continue;
-    // The second trial may have ended before the check that failed.
-    if (startProblem.isWritable && !other.findings.some(isReplicated)) continue;
-    const next = 'dtest started the cluster again with the proposed line, and this check passed';
-    return {
-      findings: [{ ...finding, next, change }, ...other.findings],
-      logs: other.logs,
-    };
-  }
-  return tried;
 }

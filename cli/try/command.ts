@@ -19,12 +19,14 @@ export default class Try extends BaseCommand {
     'Waits for the first successful write, sends each operation once with a known expected ' +
       'result, reads and writes through every node, briefly cuts all links, ' +
       'writes to a stopped node, and kills and restarts all nodes with their data. ' +
-      'A failed check shows its requests and responses, and the line to change if dtest can tell.',
+      'A failed check shows its requests and responses. ' +
+      'If dtest has tried an edit of the file with which the check passes, it proposes that edit.',
     'Exit codes: 0 no problem, 1 a problem must be fixed, 2 a run would test less than it appears to, 254 invalid arguments, 255 environment error.',
   ].join('\n\n');
 
   static override readonly examples = [
     '<%= config.bin %> <%= command.id %> ./my.system.ts',
+    '<%= config.bin %> <%= command.id %> --apply   # write the proposed edits to the file',
     '<%= config.bin %> <%= command.id %> ./my.system.ts --world local --set mode=strict',
     '<%= config.bin %> <%= command.id %> ./my.system.ts --json',
   ];
@@ -51,6 +53,7 @@ export default class Try extends BaseCommand {
     nodes: 'Number of nodes.',
     set: 'Change a setting of the system.',
     timeout: 'Client timeout.',
+    apply: 'Write the proposed edits to the file.',
     json: 'Print the result as JSON.',
   };
 
@@ -89,7 +92,7 @@ export default class Try extends BaseCommand {
       [system, ...formatArguments(tryOptions, flags)].map(shellQuote).join(' ');
     const text = formatTryResult(
       tried,
-      format(options),
+      format({ ...options, apply: undefined }),
       getProgramName(),
       format({ set: options.set }),
     );

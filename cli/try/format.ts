@@ -43,18 +43,27 @@ function formatCheck(finding: TryCheck): readonly string[] {
   const details = [
     ...exchanges.flatMap(formatExchange),
     ...(next === undefined ? [] : [next]),
-    ...(edit === undefined
-      ? []
-      : [
-          `${edit.file}:${edit.line}`,
-          `- ${edit.before.trim()}`,
-          `+ ${stripVTControlCharacters(edit.after).trim()}`,
-        ]),
+    ...(edit === undefined ? [] : formatEdit(edit)),
   ];
   return [
-    `${signs[result]} ${did}: ${oneLine(came)}${wanted}`,
+    `${finding.isApplied === true ? 'edited:' : signs[result]} ${did}: ${oneLine(came)}${wanted}`,
     ...details.map((line) => `    ${line}`),
   ];
+}
+
+/** Leaves out the lines between two changes. */
+function formatEdit({
+  file,
+  line,
+  before,
+  after,
+}: NonNullable<TryCheck['edit']>): readonly string[] {
+  const [old = [], changed = []] = [before, after].map((text) => text.split('\n'));
+  const listOwn = (sign: string, lines: readonly string[], others: readonly string[]): string[] =>
+    lines
+      .filter((each) => !others.includes(each))
+      .map((each) => `${sign} ${stripVTControlCharacters(each).trim()}`);
+  return [`${file}:${line}`, ...listOwn('-', old, changed), ...listOwn('+', changed, old)];
 }
 
 function formatExchange({ node, request, response = 'no response' }: Exchange): readonly string[] {
@@ -86,27 +95,27 @@ function formatNextStep(
   givenToExplore: string,
 ): string {
   const wrong = findings.filter(
-    (each) => each.result === 'wrong' && each.concernsService !== true,
-  ).length;
-  if (wrong > 0) {
-    const note = findings.some(({ edit }) => edit !== undefined)
-      ? 'The checks after a proposed line ran with that line.\n'
-      : '';
-    return `${note}${wrong} to fix, then: ${program} try ${given}`;
-  }
+    (each) => each.result === 'wrong' && each.concernsService !== true && each.isApplied !== true,
+  );
+  const edits = findings.flatMap(({ edit }) => edit ?? []);
+  const isApplied = findings.some((each) => each.isApplied === true);
+  const applied = isApplied ? `Wrote ${plural(edits.length, 'edit')} to ${edits[0]?.file}.\n` : '';
+  if (edits.length > 0 && !isApplied)
+    return `The checks after a proposed edit ran with that edit.\nnext: ${program} try ${given} --apply   # write ${plural(edits.length, 'edit')} to the file`;
+  if (wrong.length > 0) return `${applied}${wrong.length} to fix, then: ${program} try ${given}`;
   const [workload] = workloads;
   const explore =
     scenarios && `${program} explore ${givenToExplore}   # ${plural(scenarios.length, 'scenario')}`;
-  if (workload === undefined && explore !== undefined) return `next: ${explore}`;
+  if (workload === undefined && explore !== undefined) return `${applied}next: ${explore}`;
   if (workload === undefined)
     return `no workload fits its operations yet; ${program} list workloads says what each needs`;
   const nemesis = findings.find((finding) => finding.nemesis !== undefined)?.nemesis;
   const faults = nemesis === undefined ? '' : ` --nemesis ${nemesis}`;
   const summary =
     valid === 'invalid'
-      ? 'dtest has no change to propose. A run can follow, but it may meet the same failures.\n'
+      ? 'dtest has no further edit to propose. A run can follow, but it may meet the same failures.\n'
       : '';
-  return `${summary}next: ${program} run ${workload} --system ${given}${faults}${explore === undefined ? '' : `\nor:   ${explore}`}`;
+  return `${applied}${summary}next: ${program} run ${workload} --system ${given}${faults}${explore === undefined ? '' : `\nor:   ${explore}`}`;
 }
 
 /** A node's responses and logs may contain control characters. */

@@ -74,6 +74,32 @@ it('a job that fails ends a run and a trial with its log', async () => {
   ]);
 });
 
+it('a trial removes a job from the nodes of a system file', async () => {
+  define({ rows: {}, seed: afterRows(reset) });
+  const system = join(project, 'rows.system.mts');
+  const write = (nodes: string, seedRole: string): string => `
+import { defineSystem, tcp } from ${JSON.stringify(join(import.meta.dirname, '../../index.ts'))};
+export default defineSystem({
+  name: 'rows',
+  port: 7100,
+  compose: { file: 'compose.yaml', nodes: ${nodes} },
+  roles: {${seedRole}
+    rows: { nodes: ['rows'] },
+  },
+  client: tcp({ read: 'GET {key}', write: 'PUT {key} {value}' }),
+});`;
+  writeFileSync(
+    system,
+    write("['seed', 'rows']", "\n    seed: { nodes: ['seed'], clients: false },"),
+  );
+  const { nodes, findings } = await trySystem({ system, world: 'docker', apply: true });
+  expect([nodes, findings[0]?.next]).toEqual([
+    1,
+    expect.stringContaining('seed exited with code 0'),
+  ]);
+  expect(readFileSync(system, 'utf8')).toContain("nodes: ['rows'] },\n  roles: {\n    rows:");
+});
+
 /** Runs a script once clients have sent many requests, and so during the test. */
 function defineWithLateService(script: string, rows = {}): Definition {
   const volumes = [mountStore, 'log:/log'];

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, realpathSync } from 'node:fs';
 import { type LoadFnOutput, registerHooks } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { entryUrl } from '../../core/entry-point.ts';
@@ -29,10 +29,21 @@ export async function listScenarios({ file }: System): Promise<readonly string[]
 
 /** Like `importFile`, but returns all exports. */
 export function importModule(path: string): Promise<Readonly<Record<string, unknown>>> {
-  return importInstance(path, undefined);
+  return importInstance(path, editedInstances.get(path));
 }
 
 let instances = 0;
+const editedInstances = new Map<string, string>();
+
+/** Makes later imports in this process see an edit that dtest has made to a file. */
+export function noteEdit(path: string, source: string): void {
+  const url = pathToFileURL(realpathSync(path)).href;
+  const known = ownModules.get(url);
+  if (known === undefined) return;
+  ownModules.set(url, { ...known, source });
+  editedInstances.set(path, `instance-${++instances}`);
+}
+
 let previousReimport: Promise<unknown> = Promise.resolve();
 
 /**

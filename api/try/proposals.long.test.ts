@@ -1,0 +1,84 @@
+// Edits that `dtest try` finds by starting the cluster again, and writes to the file.
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
+import { findNamespaceSupport } from '../../worlds/local/network-mode.ts';
+import { run } from '../run/run.ts';
+import { trySystem } from './try-system.ts';
+
+const directory = createSuiteDirectory();
+const server = JSON.stringify([process.execPath, join(import.meta.dirname, 'testing/copies.js')]);
+
+/** `variables` is code that replaces some of the environment of a correct node. */
+function writeSystem(fields: string, variables = ''): string {
+  const file = join(mkdtempSync(join(directory, 'project-')), 'copies.system.mts');
+  const source = `import { defineSystem, http } from ${JSON.stringify(join(import.meta.dirname, '../../index.ts'))};
+
+export default defineSystem({
+  name: 'copies',
+  ${fields},
+  command: ${server},
+  env: ({ host, port, dataDir, peers, index }) => ({
+    ...{ HOST: host, PORT: port, DATA_DIR: dataDir, PEERS: peers.map(({ url }) => url).join() },
+    ${variables}
+  }),
+  client: http({ read: 'GET /keys/{key} -> value', write: 'PUT /keys/{key} {"value": {value}}' }),
+});
+`;
+  writeFileSync(file, source);
+  return file;
+}
+
+const options = { world: 'local', timeout: '10s' } as const;
+
+/** Resolves with the verdict, and with the lines that were added to the file. */
+async function apply(system: string): Promise<readonly string[]> {
+  const before = readFileSync(system, 'utf8').split('\n');
+  const { valid } = await trySystem({ system, ...options, apply: true });
+  const added = readFileSync(system, 'utf8')
+    .split('\n')
+    .filter((line) => !before.includes(line));
+  return [valid, ...added.map((line) => line.trim())];
+}
+
+it('proposes `inMemory`, changes the file only if asked to, and a run obeys it', async () => {
+  const system = writeSystem('nodes: 1', "FORGETS: '1',");
+  const source = readFileSync(system, 'utf8');
+  const { valid, findings } = await trySystem({ system, ...options });
+  expect([valid, findings[0]?.edit?.after]).toEqual(['invalid', '  inMemory: true,\n});']);
+  expect(readFileSync(system, 'utf8')).toBe(source);
+  expect(await apply(system)).toEqual(['valid', 'inMemory: true,']);
+  const store = join(directory, 'store');
+  await expect(run({ system, ...options, store, nemesis: 'kill' })).rejects.toThrow('`inMemory`');
+});
+
+it('does not excuse a store that has files, but loses its data', async () => {
+  const system = writeSystem('nodes: 1', "FORGETS: '1', TOUCHES: '1',");
+  expect(await apply(system)).toEqual(['invalid']);
+});
+
+it.runIf(findNamespaceSupport().tools !== undefined)(
+  'finds the port that every node has built in',
+  async () => {
+    const system = writeSystem(
+      'nodes: 2, startTimeoutMs: 10_000',
+      "PORT: 17_532, OFFERED: port, HOST: '0.0.0.0',",
+    );
+    expect(await apply(system)).toEqual(['valid', 'fixedPorts: true,', 'port: 17532,']);
+  },
+);
+
+it('moves the clients to the role that accepts writes, and then finds that the other keeps data', async () => {
+  const system = writeSystem(
+    `roles: {
+    standby: { kind: 'replicas', nodes: 1, dependsOn: ['main'] },
+    main: { kind: 'server', nodes: 1, dependsOn: [], clients: false },
+  }`,
+    "READ_ONLY: index === 0 ? '1' : undefined,",
+  );
+  expect((await apply(system)).slice(1)).toEqual([
+    "standby: { kind: 'server', nodes: 1, dependsOn: ['main'], clients: false },",
+    "main: { kind: 'server', nodes: 1, dependsOn: [], clients: true },",
+  ]);
+});
