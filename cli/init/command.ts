@@ -23,6 +23,7 @@ export default class Init extends BaseCommand {
     '<%= config.bin %> <%= command.id %> --curl "redis-cli -p 7001 SET a 5" --curl "redis-cli -p 7001 GET a"',
     '<%= config.bin %> <%= command.id %> --manifest charts/kv   # test a Helm chart on Kubernetes',
     '<%= config.bin %> <%= command.id %> --force   # overwrite the file',
+    '<%= config.bin %> <%= command.id %> --ci   # write a GitHub workflow for the system file',
   ];
 
   static override readonly flags = {
@@ -69,9 +70,15 @@ export default class Init extends BaseCommand {
         'if the commands do not start a whole cluster on this machine, ' +
         'or it has no network namespaces.',
     }),
+    ci: Flags.boolean({
+      default: false,
+      exclusive: ['start', 'setup', 'curl', 'manifest', 'nodes', 'template'],
+      description:
+        'Write a GitHub workflow that builds the project and tests its existing system file, and keep the results out of Git.',
+    }),
     force: Flags.boolean({
       default: false,
-      description: 'Overwrite an existing system file.',
+      description: 'Overwrite an existing system file, or with --ci an existing workflow.',
     }),
   };
 
@@ -81,11 +88,13 @@ export default class Init extends BaseCommand {
     curl: 'An example of a call to the service. Repeatable.',
     manifest: 'A Helm chart or Kubernetes manifests.',
     nodes: 'Number of nodes.',
+    ci: 'Write a GitHub workflow.',
     force: 'Overwrite an existing system file.',
   };
 
   async run(): Promise<unknown> {
     const { flags } = await this.parse(Init);
+    if (flags.ci) return this.writeWorkflow(flags.force);
     const { init } = await import('./generate/init.ts');
     const { formatInitResult } = await import('./format.ts');
     const { force, start, setup, curl, manifest, nodes, template } = flags;
@@ -95,6 +104,15 @@ export default class Init extends BaseCommand {
     const done = await init({ directory: process.cwd(), force, ...input });
     const result = { ...done, ...(await findSimulationObstacle(done.system)) };
     this.say(formatInitResult(result));
+    return result;
+  }
+
+  private async writeWorkflow(force: boolean): Promise<unknown> {
+    const { writeWorkflow } = await import('./workflow/write-workflow.ts');
+    const { formatWorkflowResult } = await import('./format.ts');
+    const onProgress = (doing: string): void => this.logToStderr(doing);
+    const result = await writeWorkflow({ directory: process.cwd(), force, onProgress });
+    this.say(formatWorkflowResult(result));
     return result;
   }
 }

@@ -1,4 +1,5 @@
 import type { InitResult } from './generate/init.ts';
+import type { WorkflowResult } from './workflow/write-workflow.ts';
 import { getProgramName } from '../shared/program-name.ts';
 
 /**
@@ -29,7 +30,18 @@ export function formatInitResult({
       ? []
       : [`  note     the simulator cannot run this file: ${notSimulated}`]),
     '',
-    `next  ${program} try${named}${where}   smoke-test the system definition`,
+    `next  ${program} try${named}${where} --apply   test the guesses, and correct the file`,
     `then  ${program} run${named}${where}   test it with fault injection`,
+  ].join('\n');
+}
+
+/** Formats the result of `dtest init --ci`. */
+export function formatWorkflowResult({ written, command, build }: WorkflowResult): string {
+  return [
+    `wrote ${written.join(', ')}`,
+    `  found    the workflow runs dtest ${command}${command === 'run' ? ', because the simulator cannot run this system' : ''}`,
+    ...(build.length === 0 ? [] : [`  guessed  the build: ${build.join('; ')}`]),
+    '',
+    'next  review these files, and commit them with the system file',
   ].join('\n');
 }

@@ -6,6 +6,7 @@ import { formatObject } from '../../../worlds/kubernetes/objects.ts';
 import { countNodes } from '../sources/compose-roles.ts';
 import { findComposeCluster } from '../sources/compose.ts';
 import { type HttpExample, parseCurl } from '../sources/curl.ts';
+import { formatSome } from '../sources/format-some.ts';
 import {
   type StartSteps,
   answerLocation,
@@ -19,7 +20,12 @@ import type { Project } from '../sources/project.ts';
 import { parseServices } from '../sources/protos.ts';
 import { hasPort } from '../sources/settings.ts';
 import { type ShellCommand, listGivenCommands, listShellCommands } from '../sources/shell.ts';
-import { type StartGroup, findStartGroups, isStated } from '../sources/start-commands.ts';
+import {
+  type StartGroup,
+  findStartGroups,
+  isStated,
+  runsOwnProgram,
+} from '../sources/start-commands.ts';
 import { inferGrpcCalls } from './calls.ts';
 import { type ClientSection, generateGrpcClient, generateUnknownClient } from './client.ts';
 import {
@@ -73,7 +79,6 @@ interface Context {
   readonly notes: string[];
 }
 
-const maxAlternatives = 4;
 const missingEngine =
   'Compose needs Docker, which is not available here (see dtest doctor); to run the nodes as local processes, use --force with a --start for each node';
 const unusedNodes =
@@ -198,11 +203,13 @@ async function findStart(
       `to test ${formatObject(source.entry.object)} on Kubernetes instead, use --force --manifest ${source.path}`,
     );
   }
-  if (cluster !== null && !hasPeers) {
+  // A README also has the commands of tools, and of programs that only an image has.
+  const own = best !== undefined && runsOwnProgram(best) ? best : [];
+  if (cluster !== null && !(hasPeers && own.length > 0)) {
     const canRun = (await context.input.hasEngine?.()) ?? true;
     // Without Docker, local commands are better if they start as many nodes as a tier needs.
     const minCommands = cluster.tiers.some((tier) => countNodes(tier) > 1) ? 2 : 1;
-    if (canRun || (best?.length ?? 0) < minCommands) {
+    if (canRun || own.length < minCommands) {
       notes.push(...describeAlternatives(groups));
       if (nodes !== undefined) notes.push(unusedNodes);
       const tiers = cluster.tiers.map((tier) => tier.map(({ name }) => name));
@@ -285,12 +292,12 @@ async function generateStart(
 }
 
 function describeAlternatives(groups: readonly StartGroup[]): readonly string[] {
-  const commands = groups
-    .slice(0, maxAlternatives)
-    .map((group) => `${group[0]?.program.join(' ') ?? ''} (${formatLocations(group)})`);
+  const commands = groups.map(
+    (group) => `${group[0]?.program.join(' ') ?? ''} (${formatLocations(group)})`,
+  );
   return commands.length === 0
     ? []
-    : [`unused candidates for the start command: ${commands.join('; ')}`];
+    : [`unused candidates for the start command: ${formatSome(commands, '; ')}`];
 }
 
 function readOpenApi({ project, notes }: Context): readonly HttpExample[] {

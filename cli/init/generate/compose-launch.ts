@@ -16,6 +16,8 @@ export function generateComposeLaunch(
   const application = findApplication(tier, groups, called);
   const members = application?.roles.map(({ services }) => services) ?? [tier];
   const nodes = members.flatMap(listNames);
+  const entry = application?.roles.find(({ isEntry }) => isEntry);
+  const rivals = entry === undefined ? [] : listRivals(entry.services, members);
   const isGuess = chosen === undefined && tiers.some((each) => !members.includes(each));
   const cluster = `a cluster of ${nodes.join(', ')}, from ${file}`;
   const companions = groups.filter((group) => !members.includes(group)).flatMap(listNames);
@@ -31,25 +33,25 @@ export function generateComposeLaunch(
     lines: [
       {
         code: `compose: { ${fields.join(', ')} },`,
-        origin: isGuess ? `Guessed from ${file}, which has other tiers.` : `From ${file}.`,
+        origin: isGuess ? `Guessed from ${file}, which has other tiers.` : `Guessed from ${file}.`,
       },
       ...(application === null
         ? []
         : formatRoles(
             application.roles,
             ({ services }) => formatList(listNodeNames(services)),
-            `From \`depends_on\` and \`ports\` in ${file}.`,
+            `Guessed from \`depends_on\` and \`ports\` in ${file}.`,
           )),
     ],
     found: [
-      ...(isGuess ? [] : [cluster]),
       ...(companions.length === 0
         ? []
         : [`services that run other programs, and start without faults: ${companions.join(', ')}`]),
     ],
     guessed: [
-      ...(isGuess ? [cluster] : []),
+      cluster,
       ...(application === null ? [] : [describeKinds(application.roles)]),
+      ...(entry === undefined ? [] : [`clients connect to ${entry.name}`]),
     ],
     open: [
       ...(isGuess
@@ -57,6 +59,11 @@ export function generateComposeLaunch(
             `which tier to test: set \`compose.nodes\` to ${tiers.map((each) => `[${listNames(each).join(', ')}]`).join(' or ')}`,
           ]
         : []),
+      ...(rivals.length === 0
+        ? []
+        : [
+            `which service accepts writes: ${entry?.name} has the same port as ${rivals.join(', ')}; dtest try finds out`,
+          ]),
       ...(application?.withoutPort ?? []).map(
         (name) =>
           `the port of ${name}: no fault reaches it until you add \`expose\` to its service and run dtest init --force`,
@@ -64,6 +71,16 @@ export function generateComposeLaunch(
     ],
     hasPeers: true,
   };
+}
+
+/** Services that publish the port of the entry speak its protocol, as a primary does that of its replica. */
+function listRivals(entry: ServiceGroup, members: readonly ServiceGroup[]): readonly string[] {
+  const listPublished = (group: ServiceGroup): readonly number[] =>
+    group.flatMap(({ publishedPorts }) => publishedPorts.map(({ target }) => target));
+  const ports = listPublished(entry);
+  return members
+    .filter((group) => group !== entry && listPublished(group).some((port) => ports.includes(port)))
+    .flatMap(listNames);
 }
 
 function listNames(services: ServiceGroup): string[] {

@@ -97,7 +97,7 @@ describe('dtest init reads a Compose file', () => {
       'compose.yaml':
         'services:\n  red: { build: . }\n  blue: { build: . }\n  db: { image: postgres }',
     });
-    expect(text).toContain("compose: { file: 'compose.yaml', nodes: ['blue', 'red'] }, // From");
+    expect(text).toContain("compose: { file: 'compose.yaml', nodes: ['blue', 'red'] }, // Guessed");
   });
 
   const front = 'front: { image: haproxy, ports: ["8404:8404", "9000:80"], depends_on: [app] }';

@@ -127,11 +127,13 @@ describe('dtest init generalizes start commands', () => {
       'node a.js --id s2 --port 21 --members {"s1":"h1:11","s2":"h2:21","s3":"h3:31"}',
     ],
     [
-      'placeholders for hosts, after a program without peers',
+      'placeholders for hosts, after a block with a program without peers',
       [
         'node web.js 8001',
         'node web.js 8002',
         'node web.js 8003',
+        '```',
+        '```sh',
         'node a.js 7001 <b>:7002 <c>:7003',
         'node a.js 7002 <a>:7001 <c>:7003',
         'node a.js 7003 <a>:7001 <b>:7002',
@@ -228,10 +230,11 @@ describe('dtest init generalizes start commands', () => {
   });
 
   it('of the program to which the examples send requests', async () => {
-    const starts = ['web.js 8001', 'web.js 8002', 'shelf.js 7001', 'shelf.js 7002'].map(
-      (each) => `node ${each}`,
-    );
-    const result = await initProject({ 'README.md': fence(...starts, 'curl x:7002/kv/a') });
+    const blocks = [
+      fence('node web.js 8001', 'node web.js 8002'),
+      fence('node shelf.js 7001', 'node shelf.js 7002', 'curl x:7002/kv/a'),
+    ];
+    const result = await initProject({ 'README.md': blocks.join('\n') });
     expect(await listCommandLines(result)).toEqual(['node shelf.js 11', 'node shelf.js 21']);
   });
 

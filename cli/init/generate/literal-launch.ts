@@ -67,6 +67,7 @@ export function generateLiteralLaunch(sources: LiteralSources): Launch {
     code: `${quote(makeCurlStrict(removePrompt(text)))},`,
     origin: `From ${where}.`,
   }));
+  const roles = formatRoles(sources);
   const missing = group.flatMap((command) =>
     checkProgram(command.program, resolve(directory, findDirectory(directory, command))),
   );
@@ -79,7 +80,7 @@ export function generateLiteralLaunch(sources: LiteralSources): Launch {
         origin: `${nodePorts.isStated ? 'From' : 'Guessed from'} ${from}: the client port of each node.`,
       },
       ...(joinsFirstNode(group) || new Set(group.map(nameProgram)).size > 1 ? [joinInterval] : []),
-      ...formatRoles(sources),
+      ...roles,
       ...formatList('setup', steps),
     ],
     found: [
@@ -87,11 +88,14 @@ export function generateLiteralLaunch(sources: LiteralSources): Launch {
       ...(nodePorts.isStated ? [`client ports: ${ports}`] : []),
       ...setup.map(({ source, from: where }) => `a step after the start: ${source}, from ${where}`),
     ],
-    guessed: nodePorts.isStated
-      ? []
-      : [
-          `the nodes serve clients on the ports ${ports}; if they do not, dtest try proposes \`nodePorts\``,
-        ],
+    guessed: [
+      ...(nodePorts.isStated
+        ? []
+        : [
+            `the nodes serve clients on the ports ${ports}; if they listen on others, dtest try proposes those`,
+          ]),
+      ...(roles.length === 0 ? [] : ['clients call only the program that the examples call']),
+    ],
     open: [...new Set(missing), ...(group.length === 1 ? [loneCommand] : [])],
     notes: built === undefined ? describeCompiler(group[0]?.program ?? []) : [],
     hasPeers: true,

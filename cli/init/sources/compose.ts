@@ -1,4 +1,4 @@
-import { dirname, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { messageOf } from '../../../core/failure.ts';
 import {
   type Service,
@@ -6,6 +6,7 @@ import {
   readCompose,
 } from '../../../systems/custom/compose/compose-file.ts';
 import { type ServiceGroup, countNodes, listTiers } from './compose-roles.ts';
+import { formatSome } from './format-some.ts';
 import type { Project } from './project.ts';
 
 /** The services of a Compose file that may form a cluster. */
@@ -20,7 +21,7 @@ export interface ComposeCluster {
 
 export interface ComposeSearch {
   readonly cluster: ComposeCluster | null;
-  /** Why each Compose file before it could not be used. */
+  /** Why each other Compose file was not used. */
   readonly problems: readonly string[];
 }
 
@@ -30,18 +31,22 @@ const argument = /^-|[\s=:]/;
 const digits = /\d+/g;
 
 /** Finds the first Compose file in which several services run the same program, or one uses another. */
-export function findComposeCluster({ directory: path, composeFiles }: Project): ComposeSearch {
+export function findComposeCluster(project: Project): ComposeSearch {
+  const { directory: path } = project;
   const problems: string[] = [];
-  for (const { path: file } of composeFiles) {
+  const candidates = listCandidates(project);
+  for (const files of candidates) {
+    const [file] = files;
     try {
-      const directory = dirname(file);
-      const files = findComposeFiles(join(path, directory)).map((name) => join(directory, name));
       const { services } = readCompose(files.map((each) => join(path, each)));
       const groups = [...Map.groupBy(services, identifyProgram).values()].sort(
         (one, other) => countNodes(other) - countNodes(one),
       );
       const tiers = listTiers(groups);
-      if (tiers.length > 0) return { cluster: { files, groups, tiers }, problems };
+      if (tiers.length > 0) {
+        const others = describeOthers(candidates.slice(problems.length + 1));
+        return { cluster: { files, groups, tiers }, problems: [...problems, ...others] };
+      }
       problems.push(
         `${file} was not used: no two of its services run the same program, and \`depends_on\` shows no single application`,
       );
@@ -50,6 +55,32 @@ export function findComposeCluster({ directory: path, composeFiles }: Project): 
     }
   }
   return { cluster: null, problems };
+}
+
+/** Lists the files that Compose would read together. As there, `COMPOSE_FILE` names them. */
+function listCandidates({
+  directory: root,
+  composeFiles,
+}: Project): readonly (readonly string[])[] {
+  const named = process.env.COMPOSE_FILE ?? '';
+  if (named !== '') return [named.split(delimiter)];
+  const candidates: (readonly string[])[] = [];
+  for (const { path } of composeFiles) {
+    if (candidates.flat().includes(path)) continue;
+    const directory = dirname(path);
+    const defaults = findComposeFiles(join(root, directory)).map((name) => join(directory, name));
+    candidates.push(defaults.includes(path) ? defaults : [path]);
+  }
+  return candidates;
+}
+
+function describeOthers(candidates: readonly (readonly string[])[]): readonly string[] {
+  if (candidates.length === 0) return [];
+  const names = formatSome(
+    candidates.map(([file = '']) => file),
+    ', ',
+  );
+  return [`unused Compose files: ${names}; to use one, run COMPOSE_FILE=PATH dtest init --force`];
 }
 
 /** The image and the leading words of the command, without what names an individual node. */

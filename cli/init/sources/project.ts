@@ -1,5 +1,7 @@
 import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
+import { parse } from 'yaml';
+import { isObject } from '../../../core/json.ts';
 
 /** The files that describe a service. `dtest init` does not read source code. */
 export interface Project {
@@ -12,6 +14,7 @@ export interface Project {
   readonly documents: readonly SourceFile[];
   readonly procfile: SourceFile | undefined;
   readonly dockerfile: SourceFile | undefined;
+  /** Those with a default name first. */
   readonly composeFiles: readonly SourceFile[];
   readonly openApiFiles: readonly SourceFile[];
   readonly protos: readonly SourceFile[];
@@ -30,6 +33,8 @@ export interface Manifest {
   readonly name?: string;
   readonly type?: string;
   readonly scripts?: Readonly<Record<string, string>>;
+  readonly dependencies?: Readonly<Record<string, string>>;
+  readonly devDependencies?: Readonly<Record<string, string>>;
 }
 
 const maxFiles = 300;
@@ -51,6 +56,8 @@ const patterns = {
   dockerfile: /^Dockerfile$/i,
   /** `deploy/docker-compose.yml` */
   compose: /^(?:[^/]+\/)?(?:docker-)?compose\.ya?ml$/,
+  /** `deploy/three-nodes.yml` */
+  yaml: /^(?:[^/]+\/){0,2}[^/]+\.ya?ml$/,
   /** `api/kv.swagger.json` */
   openApi: /(?:^|[/.])(?:openapi|swagger)\.(?:json|ya?ml)$/i,
   /** `api/kv.proto` */
@@ -76,11 +83,27 @@ export function readProject(directory: string): Project {
     documents: [...read(patterns.readme), ...read(patterns.script)],
     procfile: read(patterns.procfile)[0],
     dockerfile: read(patterns.dockerfile)[0],
-    composeFiles: read(patterns.compose),
+    composeFiles: [
+      ...read(patterns.compose),
+      ...read(patterns.yaml).filter(
+        (file) => !patterns.compose.test(file.path) && hasServices(file),
+      ),
+    ],
     openApiFiles: read(patterns.openApi),
     protos: read(patterns.proto),
     manifest,
   };
+}
+
+/** Whether a file declares containers by itself, unlike an override file or a template. */
+function hasServices({ text }: SourceFile): boolean {
+  try {
+    const { services } = parse(text, { merge: true, logLevel: 'error' }) as { services?: unknown };
+    const declared = isObject(services) ? Object.values(services) : [];
+    return declared.some((each) => isObject(each) && ('image' in each || 'build' in each));
+  } catch {
+    return false;
+  }
 }
 
 /** Lists relative paths in breadth-first order. */

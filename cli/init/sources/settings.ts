@@ -4,7 +4,7 @@ import type { ShellCommand } from './shell.ts';
 
 export interface StartCommand extends Pick<
   ShellCommand,
-  'from' | 'changes' | 'source' | 'prelude' | 'steps'
+  'from' | 'block' | 'changes' | 'source' | 'prelude' | 'steps'
 > {
   /** The words before the first option, address or number, such as `go run ./cmd/server`. */
   readonly program: readonly string[];
@@ -80,6 +80,7 @@ const addressOrPortVariable = /:\d{4}|\$\{?PORT/;
 export function parseStartCommand({
   words,
   from,
+  block,
   changes,
   source,
   prelude,
@@ -111,6 +112,7 @@ export function parseStartCommand({
     program,
     settings,
     from,
+    block,
     changes,
     prelude,
     steps,

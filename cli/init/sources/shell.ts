@@ -4,6 +4,8 @@ import type { SourceFile } from './project.ts';
 
 /** A command line in a file or a flag. */
 export interface ShellCommand extends Pick<CodeLine, 'from' | 'output'> {
+  /** The number of its code block, if it is in a file. */
+  readonly block?: number | undefined;
   /** The whole line, with its prompt and pipes. */
   readonly text: string;
   /** The text of `words`, with its quotes. */
@@ -136,7 +138,13 @@ export function listShellCommands(file: SourceFile): readonly ShellCommand[] {
       ...exported.flatMap((words) => words.slice(1)),
     ];
     const prelude = [...new Set([...(preludes.get(block) ?? []), ...command.prelude])];
-    commands.push({ ...command, changes: [...earlier, ...command.changes], exports, prelude });
+    commands.push({
+      ...command,
+      block,
+      changes: [...earlier, ...command.changes],
+      exports,
+      prelude,
+    });
     if (setsUpShell.test(command.source)) preludes.set(block, [...prelude, command.source]);
     for (const { target } of [...command.changes, ...listChanges(command.words)])
       changes.push({ target, block });

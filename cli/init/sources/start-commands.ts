@@ -13,6 +13,7 @@ import {
   parseEndpoint,
   parseStartCommand,
 } from './settings.ts';
+import { mergePrograms } from './several-programs.ts';
 import { listShellCommands, parseShellCommand } from './shell.ts';
 
 /** The commands that start the nodes of one cluster, in order. Never empty. */
@@ -70,7 +71,7 @@ export function findStartGroups(
   const groups = [
     ...groupCommands(readProcfile(project.procfile)),
     ...groupCommands(readPackageScripts(project)),
-    ...project.documents.flatMap((file) => groupCommands(readDocument(file))),
+    ...project.documents.flatMap((file) => groupDocument(file)),
     ...groupCommands(readDockerfile(project.dockerfile)),
   ];
   const servesExamples = (group: StartGroup): boolean =>
@@ -94,6 +95,18 @@ export function findScriptGroup(file: SourceFile): StartGroup | undefined {
 /** Whether a source states that these commands start the service. A README shows many others too. */
 export function isStated(group: StartGroup): boolean {
   return rankGroup(group) > 0;
+}
+
+/** Whether the commands run files of the project, rather than programs that must be installed. */
+export function runsOwnProgram(group: StartGroup): boolean {
+  return group.every(
+    ({ program }) => interpreter.test(program.join(' ')) || localProgram.test(program[0] ?? ''),
+  );
+}
+
+function groupDocument(file: SourceFile): readonly StartGroup[] {
+  const commands = readDocument(file);
+  return mergePrograms(groupCommands(commands), commands, (each) => listStatedPorts(each, 'own'));
 }
 
 function rankGroup(group: StartGroup): number {

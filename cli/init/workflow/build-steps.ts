@@ -1,0 +1,58 @@
+/* Finds the commands that build a project on a new machine. */
+import { join } from 'node:path';
+import type { Project } from '../sources/project.ts';
+import { listShellCommands } from '../sources/shell.ts';
+
+interface BuildTool {
+  /** The file at the root of a project that uses it. */
+  readonly manifest: string;
+  /** The first words of a README's command that builds with it. */
+  readonly words: readonly string[];
+  /** What to run if no README has such a command. */
+  readonly fallback: string;
+}
+
+const buildTools: readonly BuildTool[] = [
+  { manifest: 'go.mod', words: ['go', 'build'], fallback: 'go build -o . ./...' },
+  { manifest: 'Cargo.toml', words: ['cargo', 'build'], fallback: 'cargo build' },
+  { manifest: 'pom.xml', words: ['mvn'], fallback: 'mvn --batch-mode package -DskipTests' },
+  { manifest: 'gradlew', words: ['./gradlew'], fallback: './gradlew assemble' },
+  { manifest: 'requirements.txt', words: [], fallback: 'pip install -r requirements.txt' },
+  { manifest: 'pyproject.toml', words: [], fallback: 'pip install .' },
+  { manifest: 'CMakeLists.txt', words: [], fallback: 'cmake -B build && cmake --build build' },
+  { manifest: 'Makefile', words: [], fallback: 'make' },
+];
+
+/** Lists the commands of the project's first build tool. The README's come before a convention. */
+export function findBuildCommands(project: Project): readonly string[] {
+  const tool = buildTools.find(({ manifest }) => project.paths.includes(manifest));
+  if (tool === undefined) return [];
+  const stated = project.documents
+    .flatMap(listShellCommands)
+    .filter(
+      ({ words }) => tool.words.length > 0 && tool.words.every((word, at) => words[at] === word),
+    )
+    .filter(
+      ({ changes }) =>
+        !changes.some(({ isInBlock, target }) => isInBlock && hasDirectory(project, target)),
+    );
+  // A later block is another way to build, or runs tests.
+  const sources = stated
+    .filter(({ block }) => block === stated[0]?.block)
+    .map(({ source }) => source);
+  return sources.length > 0 ? [...new Set(sources)] : [tool.fallback];
+}
+
+/** A README also changes into its own clone, which is no directory of the project. */
+function hasDirectory({ paths }: Project, directory: string): boolean {
+  return paths.some((path) => path.startsWith(join(directory, '/')));
+}
+
+/** Lists the commands that install the packages of a Node.js project, and build it. */
+export function findPackageCommands({ manifest, paths }: Project): readonly string[] {
+  if (manifest === undefined) return [];
+  const build = manifest.scripts?.build === undefined ? [] : ['npm run build'];
+  if (paths.includes('pnpm-lock.yaml')) return ['corepack enable', 'pnpm install', ...build];
+  if (paths.includes('yarn.lock')) return ['corepack enable', 'yarn install', ...build];
+  return [paths.includes('package-lock.json') ? 'npm ci' : 'npm install', ...build];
+}
