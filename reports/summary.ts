@@ -29,18 +29,20 @@ export interface SummaryOptions {
   readonly brief?: boolean;
   /** Leaves out the headline. Default: false. */
   readonly omitsVerdict?: boolean;
+  /** @internal Leaves out the command that replays a failure. Default: false. */
+  readonly omitsReplay?: boolean;
 }
 
 /** Formats a run for the terminal: the verdict first, and the command that reproduces it last. */
 export function formatSummary(
   saved: Run,
-  { color = false, brief = false, omitsVerdict = false }: SummaryOptions = {},
+  { color = false, brief = false, omitsVerdict = false, omitsReplay = false }: SummaryOptions = {},
 ): string {
   const run = withNodeNames(saved);
   const { results } = run;
   const isInvalid = results.valid === 'invalid';
   const showsOverview = !brief || !isInvalid;
-  const replay = formatReplayCommand(run);
+  const replay = omitsReplay ? null : formatReplayCommand(run);
   const debug = formatDebugCommand(run);
   const shrink = formatShrinkCommand(run);
   return [

@@ -112,7 +112,8 @@ export default class Run extends TestCommand {
     const { nodes, set } = givenOptions(line, tryOptions);
     const common = formatArguments(tryOptions, { nodes, set });
     const test = { system: String(options.system), workload, flags: common };
-    const next = interrupted ? [] : await listNextStep(run, test);
+    const isOpen = interrupted && run.results.valid !== 'invalid';
+    const next = isOpen ? [] : await listNextStep(run, test);
     return createRunOutcome(run, { verbose, notes: [...verified, ...problems, ...next] });
   }
 }

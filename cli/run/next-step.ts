@@ -3,6 +3,7 @@ import { whyNotSimulatedByCommand } from '../../api/worlds/compatibility.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
 import type { Run } from '../../core/run/run.ts';
 import { oneLine } from '../../reports/markup/one-line.ts';
+import { formatReplayCommand } from '../../reports/replay-command.ts';
 import { getProgramName } from '../shared/program-name.ts';
 
 /** What the command line says about the test, as far as the next command needs it. */
@@ -14,10 +15,13 @@ export interface GivenTest {
 }
 
 /**
- * Lists the line that names the command after a run of a system file: `try` if the client did not
- * work, and `campaign` after a valid run. The summary of a failure already names `replay`.
+ * Lists the line that names the command after a run: `replay` after a failure, and for a system file
+ * `try` if the client did not work, and `campaign` after a valid run.
  */
-export async function listNextStep({ plan, results }: Run, given: GivenTest): Promise<string[]> {
+export async function listNextStep(run: Run, given: GivenTest): Promise<string[]> {
+  const { plan, results } = run;
+  const replay = formatReplayCommand(run);
+  if (replay !== null) return [`next       ${oneLine(replay, 600)}   # after a fix, to confirm it`];
   if (plan.systemFile === undefined) return [];
   const format = (command: string, flags: readonly string[], purpose: string): string[] => {
     const words = [command, given.system, ...given.flags, ...flags].map(shellQuote).join(' ');

@@ -3,6 +3,7 @@ import { renderRunJunit } from '../../reports/junit.ts';
 import { markdownText } from '../../reports/markdown.ts';
 import { createNodeNamer, withNodeNames } from '../../reports/node-names.ts';
 import { formatSummary } from '../../reports/summary.ts';
+import { explainTerms } from '../../reports/terms.ts';
 import { runNotices } from '../shared/ci/notices.ts';
 import { wantsColor } from '../shared/color.ts';
 import type { TestOutcome } from '../shared/outcome.ts';
@@ -18,8 +19,15 @@ export function createRunOutcome(
     exitCode: named.results.exitCode,
     reason: named.results.reason,
     get text() {
-      const options = { color: wantsColor(), brief: !verbose, omitsVerdict: true };
-      return [formatSummary(run, options), ...formatKeptCluster(run), ...notes].join('\n');
+      const options = {
+        color: wantsColor(),
+        brief: !verbose,
+        omitsVerdict: true,
+        omitsReplay: true,
+      };
+      const summary = formatSummary(run, options);
+      const terms = run.results.valid === 'valid' ? [] : explainTerms(summary);
+      return [summary, ...terms, ...formatKeptCluster(run), ...notes].join('\n');
     },
     json: runJson(run),
     renderJunit: (outcome) => renderRunJunit(named, outcome),

@@ -6,6 +6,7 @@ import { type OverviewRow, describeFaults } from '../overview.ts';
 import { formatTextTable } from '../table.ts';
 import { formatHeadline } from '../headline.ts';
 import { shellQuote } from '../../core/host/shell-quote.ts';
+import { explainTerms } from '../terms.ts';
 import { formatRow } from '../wrap.ts';
 import type {
   CampaignSummary,
@@ -77,15 +78,16 @@ export function formatCampaign(
       { wraps: !brief },
     ),
     brief ? '' : formatTextTable(buildCampaignFaultTable(summary)),
-    [
-      `report     ${oneLine(summary.path, 500)}/summary.html`,
-      ...(summary.endedEarly === null
-        ? []
-        : [`resume     dtest campaign --resume ${oneLine(shellQuote(summary.path), 2000)}`]),
-      `reproduce  ${oneLine(summary.command, 2000)}`,
-    ].join('\n'),
   ];
-  return sections.filter((section) => section !== '').join('\n\n');
+  const footer = [
+    ...(valid === 'valid' ? [] : explainTerms([...sections, summary.command].join())),
+    `report     ${oneLine(summary.path, 500)}/summary.html`,
+    ...(summary.endedEarly === null
+      ? []
+      : [`resume     dtest campaign --resume ${oneLine(shellQuote(summary.path), 2000)}`]),
+    `reproduce  ${oneLine(summary.command, 2000)}`,
+  ].join('\n');
+  return [...sections, footer].filter((section) => section !== '').join('\n\n');
 }
 
 /**
