@@ -1,0 +1,3 @@
+import { defineConfig } from 'dtest';
+
+export default defineConfig({ system: './dtest.system.ts' });
