@@ -1,4 +1,4 @@
-import { delimiter, dirname, join } from 'node:path';
+import { delimiter, dirname, join, relative } from 'node:path';
 import { messageOf } from '../../../core/failure.ts';
 import {
   type Service,
@@ -44,7 +44,7 @@ export function findComposeCluster(project: Project): ComposeSearch {
       );
       const tiers = listTiers(groups);
       if (tiers.length > 0) {
-        const others = describeOthers(candidates.slice(problems.length + 1));
+        const others = describeOthers(project, files, candidates.slice(problems.length + 1));
         return { cluster: { files, groups, tiers }, problems: [...problems, ...others] };
       }
       problems.push(
@@ -74,12 +74,20 @@ function listCandidates({
   return candidates;
 }
 
-function describeOthers(candidates: readonly (readonly string[])[]): readonly string[] {
-  if (candidates.length === 0) return [];
-  const names = formatSome(
-    candidates.map(([file = '']) => file),
-    ', ',
-  );
+/** A file that the chosen ones name is included or extended, and so is used. */
+function describeOthers(
+  { composeFiles }: Project,
+  chosen: readonly string[],
+  candidates: readonly (readonly string[])[],
+): readonly string[] {
+  const texts = composeFiles.filter(({ path }) => chosen.includes(path));
+  const unused = candidates
+    .map(([file = '']) => file)
+    .filter(
+      (file) => !texts.some(({ path, text }) => text.includes(relative(dirname(path), file))),
+    );
+  if (unused.length === 0) return [];
+  const names = formatSome(unused, ', ');
   return [`unused Compose files: ${names}; to use one, run COMPOSE_FILE=PATH dtest init --force`];
 }
 
