@@ -16,7 +16,7 @@ export interface Cause {
 
 /**
  * What repetitions of a seed have shown, in each of which the faults stopped acting at another moment. The
- * run is the same up to there. A fault that is needed may only expose the damage of an earlier one.
+ * run is the same up to there. An earlier fault may have done the damage that this one exposes.
  */
 export type FaultExperiment = {
   /** The number of runs that it took. */

@@ -3,7 +3,7 @@ import Docker from 'dockerode';
 import { copyFileSync, mkdtempSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
-import { messageOf } from '../../core/message-of.ts';
+import { messageOf } from '../../core/failure.ts';
 import { createSuiteDirectory } from '../../core/testing/temporary-directory.ts';
 import { type RunOptions, type SystemDefinition, run, tcp, trySystem } from '../../index.ts';
 import { ensureImages } from '../images/index.ts';

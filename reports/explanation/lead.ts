@@ -107,8 +107,8 @@ function describeMethod(experiment: FaultExperiment): string {
   const earlier =
     act.number === 1
       ? 'No fault came before it.'
-      : 'It may only expose the damage of an earlier fault.';
-  return `${method}: it fails if this fault is the last, and ${without} if the faults end just before. ${earlier}`;
+      : 'An earlier fault may have done the damage that this one exposes.';
+  return `${method}: the seed fails if the faults end after this one, and ${without} if they end before it. ${earlier}`;
 }
 
 /** Marks the step of the last needed fault, or adds one if no other step is that act. */

@@ -84,6 +84,11 @@ const exceptions: readonly Exception[] = [
     reason: 'Its variants cause different classes of faults, which no public declaration can say.',
   },
   {
+    files: ['nemesis/kill.ts'],
+    imports: ['hasNames'],
+    reason: "Only Docker can withdraw a node's names, through a helper that is not promised.",
+  },
+  {
     files: ['nemesis/ambush.ts', 'nemesis/handovers/'],
     imports: [
       'core/faults/handover.ts',

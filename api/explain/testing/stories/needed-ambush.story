@@ -2,9 +2,9 @@ not linearizable: key 7: stale read on n2: read → 54 began at 2.0010 s, but wr
 
 The last fault that the failure needs came at 0.300 s, while n1 was the leader: n1 cut off (after n1
 sent under 64 bytes), by the ambush:isolate fault.
-dtest has repeated the seed with fewer faults, in 5 runs: it fails if this fault is the last, and
-shows only another bug (an outage) if the faults end just before. It may only expose the damage of
-an earlier fault.
+dtest has repeated the seed with fewer faults, in 5 runs: the seed fails if the faults end after
+this one, and shows only another bug (an outage) if they end before it. An earlier fault may have
+done the damage that this one exposes.
 
    1. 0.3000 s  n1 cut off (after n1 sent under 64 bytes), by the ambush:isolate fault; this is the
                 last fault that the failure needs

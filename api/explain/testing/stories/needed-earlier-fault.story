@@ -2,8 +2,8 @@ not linearizable: key 7: stale read or lost write on n1: read → null began at 
 
 The last fault that the failure needs came at 0.200 s: n1 killed, at the beginning of the kill:one
 fault.
-dtest has repeated the seed with fewer faults, in 3 runs: it fails if this fault is the last, and
-does not if the faults end just before. No fault came before it.
+dtest has repeated the seed with fewer faults, in 3 runs: the seed fails if the faults end after
+this one, and does not if they end before it. No fault came before it.
 In the saved run, which the steps show, the records trace the violation to a later fault, at
 1.500 s.
 

@@ -2,8 +2,9 @@ not linearizable: key 7: stale read or lost write on n1: read → null began at 
 
 The last fault that the failure needs came at 3.100 s: on n1, the creation of /data/table-2 met a
 full disk, by the disk:full fault.
-dtest has repeated the seed with fewer faults, in 4 runs: it fails if this fault is the last, and
-does not if the faults end just before. It may only expose the damage of an earlier fault.
+dtest has repeated the seed with fewer faults, in 4 runs: the seed fails if the faults end after
+this one, and does not if they end before it. An earlier fault may have done the damage that this
+one exposes.
 
 On n1 at 3.100 s, the creation of /data/table-2 failed with ENOSPC:
     files.f1 (files.go:1)
