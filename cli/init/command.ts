@@ -28,6 +28,7 @@ export default class Init extends BaseCommand {
 
   static override readonly flags = {
     start: Flags.string({
+      helpGroup: 'System',
       multiple: true,
       multipleNonGreedy: true,
       helpValue: 'COMMAND',
@@ -35,6 +36,7 @@ export default class Init extends BaseCommand {
         'The command line of a node, with its environment variables. Repeat it for each node.',
     }),
     setup: Flags.string({
+      helpGroup: 'System',
       multiple: true,
       multipleNonGreedy: true,
       helpValue: 'COMMAND',
@@ -42,6 +44,7 @@ export default class Init extends BaseCommand {
         'A command that forms the cluster once the nodes run, such as a request to join.',
     }),
     curl: Flags.string({
+      helpGroup: 'System',
       aliases: ['call'],
       multiple: true,
       multipleNonGreedy: true,
@@ -50,12 +53,14 @@ export default class Init extends BaseCommand {
         "A call with curl, redis-cli, nc or the service's own client, or a transcript. Give one that writes a value and one that reads the same key.",
     }),
     manifest: Flags.string({
+      helpGroup: 'System',
       helpValue: 'PATH',
       exclusive: ['start'],
       description:
         'A Helm chart, a kustomization, or a file or directory of Kubernetes manifests. The pods of its workloads are the nodes.',
     }),
     nodes: Flags.integer({
+      helpGroup: 'System',
       helpValue: 'N',
       char: 'n',
       min: 1,
@@ -63,6 +68,7 @@ export default class Init extends BaseCommand {
       description: 'Number of nodes. Default: as many as the start commands state.',
     }),
     template: Flags.boolean({
+      helpGroup: 'System',
       allowNo: true,
       description:
         'Derive one command for any number of nodes and any ports, ' +
@@ -71,12 +77,14 @@ export default class Init extends BaseCommand {
         'or it has no network namespaces.',
     }),
     ci: Flags.boolean({
+      helpGroup: 'Output',
       default: false,
       exclusive: ['start', 'setup', 'curl', 'manifest', 'nodes', 'template'],
       description:
         'Write a GitHub workflow that builds the project and tests its existing system file, and keep the results out of Git.',
     }),
     force: Flags.boolean({
+      helpGroup: 'Output',
       default: false,
       description: 'Overwrite an existing system file, or with --ci an existing workflow.',
     }),

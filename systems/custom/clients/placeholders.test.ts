@@ -28,6 +28,7 @@ const cases: Readonly<Record<string, readonly [Op, sent: RegExp]>> = {
   client: [write, /^\d+$/],
   from: [cas, /^63$/],
   to: [cas, /^74$/],
+  amount: [{ op: 'transfer', key: 41, value: { from: 1, to: 2, amount: 37 } }, /^37$/],
   token: [{ op: 'release', key: 41, value: 85 }, /^85$/],
   leaseMs: [{ op: 'acquire', key: 41, value: { leaseMs: 96 } }, /^96$/],
 };
