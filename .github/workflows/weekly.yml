@@ -28,6 +28,12 @@ jobs:
           node-version: 24
       - run: npm ci
       - run: npm run nightly
+      # Users cannot update the bundled packages themselves. npm exits with 1 if any package is outdated.
+      - name: Report outdated packages
+        if: ${{ !cancelled() }}
+        run: |
+          report=$(npm outdated 2>&1) || true
+          printf '## Outdated packages\n\n```text\n%s\n```\n' "${report:-None}" >>"$GITHUB_STEP_SUMMARY"
 
   # .ci/kube needs Debian with cgroup v1, which GitHub's runners lack. Set the variable to the label of such a runner.
   kubernetes:
