@@ -9,6 +9,7 @@ const outside = [
   'core/host/handover.ts',
   'core/host/open-file.ts',
   'core/host/platform.ts',
+  'core/host/strip-types.ts',
   'core/host/watchdog.ts',
   'systems/',
   'checkers/linearizability/workers.ts',

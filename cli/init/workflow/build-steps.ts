@@ -1,4 +1,5 @@
 /* Finds the commands that build a project on a new machine. */
+// cspell:ignore Dskip gradlew pyproject
 import { join } from 'node:path';
 import type { Project } from '../sources/project.ts';
 import { listShellCommands } from '../sources/shell.ts';
