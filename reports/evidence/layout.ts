@@ -95,6 +95,11 @@ function layOutColumns(items: readonly LaneItem[]): { xOf: Map<number, number>; 
     const gapNs = timeNs - (times[at - 1] ?? timeNs);
     x = fit(x + 10 + Math.round(44 * Math.sqrt(gapNs / longestNs)), timeNs);
     xOf.set(timeNs, x);
+    // The label of a fault must not reach into what follows, which would look concurrent.
+    const faults = ending
+      .get(timeNs)
+      ?.filter(({ style, fromNs }) => style === 'fault' && fromNs === timeNs);
+    x += Math.max(0, ...(faults ?? []).map(measure));
   }
   return { xOf, end: fit(x + 24, null) };
 }
