@@ -105,7 +105,7 @@ export function defineJourneys(world: 'docker' | 'local'): void {
 function defineExamples(createProject: (name: string) => Promise<Project>): void {
   const readme = readReadmeCommands();
 
-  it("the README's system file finds the race in its example", async () => {
+  it("the README's system file finds the race and the lost write in its example", async () => {
     const project = await createProject('own-system');
     await project.run('cp -R "$TEMPLATE"/node_modules .');
     await project.write({
@@ -114,6 +114,7 @@ function defineExamples(createProject: (name: string) => Promise<Project>): void
     });
     expect(await project.run(readme.tryOwnSystem)).toContain('✓ write 1, then read: 1');
     expect(await project.run(readme.ownSystem, 1)).toContain('not linearizable');
+    expect(await project.run(readme.campaign, 1)).toContain('dropped the unsynced file');
   });
 
   it('the first tutorial finds, replays and shrinks a stale read', async () => {

@@ -21,6 +21,7 @@ export function readReadmeCommands() {
   };
   const named = {
     firstRun: take('npx dtest run'),
+    campaign: take('dtest campaign'),
     run: take('dtest run register'),
     gate: take('dtest run register --reads'),
     keepRun: take('cp'),

@@ -62,8 +62,8 @@ describe.skipIf(chromium === undefined)('the site', () => {
     await using watched = await watchedPage(browser);
     const { page } = watched;
     await page.goto(`${address}/`);
-    expect(await page.locator('.vp-doc pre').innerText()).toContain('stale read');
-    for (const [at, text] of ['stale read', 'paxos'].entries()) {
+    expect(await page.locator('.vp-doc pre').innerText()).toContain('lost write');
+    for (const [at, text] of ['lost write', 'paxos'].entries()) {
       const frame = page.locator('iframe').nth(at);
       await frame.scrollIntoViewIfNeeded();
       await frame.contentFrame().getByText(text).first().waitFor();
