@@ -13,6 +13,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { startTestRedis } from '../campaign/queue/testing/redis.ts';
 import { findEntryPoints } from '../scripts/build/entry-points.js';
+import { isLinux } from '../core/host/platform.ts';
 import type { Results } from '../core/run/run.ts';
 import { isThorough } from '../core/testing/tries.ts';
 import { commands } from './commands.ts';
@@ -328,6 +329,13 @@ describe('every command and entry point of the tarball', () => {
     expect(await response.text()).toContain('const module0 =');
   });
 
+  it.runIf(isLinux())('the program that provides the guest in a container runs', async () => {
+    const program = 'node_modules/dtest/dist/worlds/simulator/native/build-main.js';
+    const args = ['--require', join(cwd, 'log-loads.cjs'), program];
+    const { exitCode, stderr } = await user.run('node', args, { cwd });
+    expect(exitCode, stderr).toBe(0);
+  });
+
   it('the tests above have run every command and loaded every entry point', () => {
     expect([...commandsRun].sort()).toEqual(Object.keys(commands).sort());
     const loaded = readFileSync(loadLog, 'utf8');
@@ -341,6 +349,7 @@ describe('every command and entry point of the tarball', () => {
       'bundled/async-node/simulated/realm/main.ts',
       'cli/serve/server/pages/scripts/main.ts',
       'reports/page/scripts/main.ts',
+      ...(isLinux() ? [] : ['worlds/simulator/native/build-main.ts']),
     ]);
   });
 });
