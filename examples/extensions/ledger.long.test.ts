@@ -26,7 +26,8 @@ it.concurrent('try runs the generator and its final phase', async () => {
   expect(
     own.map(({ result }) => result),
     JSON.stringify(findings),
-  ).toEqual(['good', 'good']);
+  ).toEqual(['good']);
+  expect(own[0]?.did).toContain('all nodes killed and started again half-way');
   expect(own[0]?.came).toContain('the final state is correct');
 });
 
