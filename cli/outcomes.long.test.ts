@@ -220,7 +220,10 @@ async function executeAndTerminate(line: string): Promise<CommandOutput> {
     reject: false,
     forceKillAfterDelay: false,
   });
-  await eventually('the load', () => existsSync(marker) || child.exitCode !== null);
+  await eventually(
+    'the load',
+    () => existsSync(marker) || child.nodeChildProcess.exitCode !== null,
+  );
   child.kill('SIGTERM');
   const { exitCode = -1, stdout, stderr } = await child;
   return { exitCode, stdout, stderr };

@@ -163,7 +163,7 @@ async function runBuild(
     timeout: buildTimeoutMs,
     ...(signal && { cancelSignal: signal }),
   });
-  killAfterExit(child, 'TERM');
+  killAfterExit(child.nodeChildProcess, 'TERM');
   const result = await child;
   signal?.throwIfAborted();
   if (!result.failed) return;

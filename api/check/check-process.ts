@@ -1,7 +1,8 @@
 // The parent's side of the subprocess (`apart.ts`) that checks histories. A subprocess can be stopped at
 // any moment, even inside a sort or a user's model, and its parent survives when it runs out of memory.
+import type { ChildProcess } from 'node:child_process';
 import { addAbortListener } from 'node:events';
-import { type Subprocess, execaNode } from 'execa';
+import { execaNode } from 'execa';
 import { isTimeout } from '../../checkers/work.ts';
 import { entryUrl } from '../../core/entry-point.ts';
 import type { CheckSettings, CheckedFile, CheckCallbacks } from './check-source.ts';
@@ -106,7 +107,7 @@ const childOptions = {
 } as const;
 
 interface Child {
-  readonly process: Subprocess<typeof childOptions>;
+  readonly process: ChildProcess;
   readonly ready: Promise<void>;
   readonly ended: Promise<'out-of-memory' | 'stopped' | Error>;
 }
@@ -116,15 +117,15 @@ function spawnChild(): Child {
     ...childOptions,
     nodeOptions: [...listCheckFlags(), ...listInheritedFlags()],
   });
-  killAfterExit(child);
+  killAfterExit(child.nodeChildProcess);
   let isOutOfMemory = false;
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     isOutOfMemory ||= /<--- Last few GCs|out of memory|invalid size error/i.test(text);
     if (!isOutOfMemory) process.stderr.write(text);
   });
   return {
-    process: child,
-    ready: new Promise((resolve) => child.once('message', () => resolve())),
+    process: child.nodeChildProcess,
+    ready: new Promise((resolve) => child.nodeChildProcess.once('message', () => resolve())),
     ended: child.then(({ exitCode, signal, cause }) => {
       // If the whole machine runs out of memory, Linux kills the largest process.
       if (isOutOfMemory || signal === 'SIGKILL') return 'out-of-memory';

@@ -47,8 +47,8 @@ it('a later Ctrl-C exits at once', async () => {
   const { child, readLine } = start(terminal.options);
   expect(await readLine()).toBe('ready');
   await eventually('the exit', () => {
-    if (child.exitCode === null) process.kill(child.pid!, 'SIGINT');
-    return child.exitCode !== null;
+    if (child.nodeChildProcess.exitCode === null) process.kill(child.pid!, 'SIGINT');
+    return child.nodeChildProcess.exitCode !== null;
   });
   expect((await child).exitCode).toBe(130);
 });

@@ -62,7 +62,7 @@ async function bootstrap(tar: string, signal: AbortSignal | undefined): Promise<
     all: true,
   });
   // The whole group gets SIGTERM, so that debootstrap unmounts before the script removes its files.
-  killAfterExit(child, 'TERM');
+  killAfterExit(child.nodeChildProcess, 'TERM');
   const timeout = AbortSignal.timeout(bootstrapTimeoutMs);
   const ending = AbortSignal.any([timeout, signal ?? timeout]);
   using _ = addAbortListener(ending, () => {

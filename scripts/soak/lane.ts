@@ -1,6 +1,7 @@
+import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Subprocess, execaNode } from 'execa';
+import { execaNode } from 'execa';
 import { rngOf } from '../../core/math/rng.ts';
 import type { SoakRequest, SoakOutcome } from './harness.ts';
 import { findLeakedResources, watchDevices } from './leaks.ts';
@@ -25,9 +26,9 @@ const harnessOptions = {
 
 /** Executes runs in sequence in a child process, and starts a new process after a kill. */
 export async function* runLane(orders: Iterable<SoakRequest>): AsyncGenerator<SoakResult> {
-  let harness: Subprocess<typeof harnessOptions> | undefined;
+  let harness: ChildProcess | undefined;
   for (const order of orders) {
-    harness ??= execaNode(join(import.meta.dirname, 'harness.ts'), harnessOptions);
+    harness ??= execaNode(join(import.meta.dirname, 'harness.ts'), harnessOptions).nodeChildProcess;
     const { outcome, devices } = await awaitRun(harness, order);
     const findLeaks = async (): Promise<string[]> => [
       ...(await findLeakedResources(order)),
@@ -51,7 +52,7 @@ export async function* runLane(orders: Iterable<SoakRequest>): AsyncGenerator<So
 }
 
 async function awaitRun(
-  harness: Subprocess<typeof harnessOptions>,
+  harness: ChildProcess,
   order: SoakRequest,
 ): Promise<{ outcome: SoakOutcome; devices: () => string[] }> {
   const ended = Promise.withResolvers<SoakOutcome>();

@@ -28,7 +28,7 @@ export async function runShellCommand(
     buffer: false,
     reject: false,
   });
-  killAfterExit(child);
+  killAfterExit(child.nodeChildProcess);
   const output = { stdout: '', stderr: '' };
   // execa's `cancelSignal` and `maxBuffer` would leave the descendants running.
   const kill = (): void => {

@@ -74,7 +74,7 @@ export function createKubectl(context: string, namespace: string): Kubectl {
     },
     spawn(args) {
       const child = execa('kubectl', [...scope, ...args], { ...common, buffer: false });
-      killAfterExit(child);
+      killAfterExit(child.nodeChildProcess);
       let errors = '';
       child.stderr.setEncoding('utf8').on('data', (text: string) => {
         errors = (errors + text).slice(-maxErrorLength);

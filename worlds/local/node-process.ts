@@ -75,7 +75,7 @@ export function spawnNodeProcess({
     stderr: output,
   });
   closeSync(log);
-  child.unref();
+  child.nodeChildProcess.unref();
   const group = child.pid;
   let hasExited = group === undefined;
   const list: ProcessLister = () => family.list(hasExited ? undefined : group);
@@ -84,7 +84,7 @@ export function spawnNodeProcess({
   // Kills whatever a dead node leaves behind. It is safe to signal the group only now: its ID
   // is reserved while it has members, and may be reused once it has none.
   const gone = new Promise<void>((resolve, reject) => {
-    child.once('exit', () => {
+    child.nodeChildProcess.once('exit', () => {
       hasExited = true;
       if (group === undefined) resolve();
       else terminated.then(() => freezeAndKill(list, [group])).then(resolve, reject);

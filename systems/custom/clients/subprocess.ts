@@ -52,7 +52,7 @@ export function spawnProcess(
     buffer: false,
     reject: false,
   });
-  killAfterExit(child);
+  killAfterExit(child.nodeChildProcess);
   createInterface({ input: child.stdout }).on('line', (line) => events.line(line, 1));
   createInterface({ input: child.stderr }).on('line', (line) => events.line(line, 2));
   void child.then(({ exitCode, signal, cause }) =>
@@ -65,7 +65,7 @@ export function spawnProcess(
   return {
     write: (text) => void child.stdin.write(text),
     kill() {
-      const { pid, exitCode, signalCode } = child;
+      const { pid, exitCode, signalCode } = child.nodeChildProcess;
       // After the process has exited, its id may be reused.
       if (pid !== undefined && exitCode === null && signalCode === null)
         process.kill(-pid, 'SIGKILL');
