@@ -39,7 +39,7 @@ jobs:
       matrix:
         stage: ${{ fromJSON(inputs.debian-stages) }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # Ubuntu 24.04 denies user namespaces. A privileged container shares this setting with its host.
       - run: echo 0 >/proc/sys/kernel/apparmor_restrict_unprivileged_userns
@@ -59,8 +59,8 @@ jobs:
       matrix:
         stage: ${{ fromJSON(inputs.docker-stages) }}
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 24
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0

@@ -22,10 +22,10 @@ export interface Workflow {
 export function formatWorkflow(workflow: Workflow): string {
   const inProject = (path: string): string => JSON.stringify(join(workflow.directory, path));
   const steps = [
-    '- uses: actions/checkout@v6',
-    ...formatAction('setup-node@v6', 'node-version: 24'),
-    ...(workflow.usesGo ? formatAction('setup-go@v6', 'go-version: stable') : []),
-    ...(workflow.usesPython ? formatAction('setup-python@v6', "python-version: '3.x'") : []),
+    '- uses: actions/checkout@v7',
+    ...formatAction('setup-node@v7', 'node-version: 24'),
+    ...(workflow.usesGo ? formatAction('setup-go@v7', 'go-version: stable') : []),
+    ...(workflow.usesPython ? formatAction('setup-python@v7', "python-version: '3.x'") : []),
     ...formatScript('Build', workflow.build),
     ...formatScript('Install dtest', listInstallCommands(workflow)),
     ...(workflow.isSimulated ? installGdb : allowNamespaces),
