@@ -81,3 +81,16 @@ it('proposes the ports that respond to the client, not lower ones that hang up',
   const { findings } = await tryFile('primary.js', fields, { 'node.mjs': node });
   expect(findings[0]?.change).toEqual({ field: 'nodePorts', value: `[${first}, ${second}]` });
 });
+
+it('proposes a longer start for a node that opens its port for clients long after another', async () => {
+  await using block = await reservePorts(2);
+  const [gossip, port] = block.ports;
+  const node = `import { createServer } from 'node:net';
+    createServer((socket) => socket.destroy()).listen(${gossip}, '127.0.0.1');
+    setTimeout(() => import('./server.mjs'), 20_000);`;
+  const fields = `commands: ['${process.execPath} node.mjs ${port}'],
+    nodePorts: [${port}],
+    client: tcp({ read: 'GET {key}', write: 'SET {key} {value}' }),`;
+  const { findings } = await tryFile('primary.js', fields, { 'node.mjs': node });
+  expect(findings[0]?.change).toEqual({ field: 'startTimeoutMs', value: '60_000' });
+});
