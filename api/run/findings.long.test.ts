@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { createDigest } from '../../campaign/digest.ts';
 import { applyDiff } from '../../cli/testing/apply-diff.ts';
+import { listFaultSpans } from '../../core/faults/fault-spans.ts';
 import { isLinux } from '../../core/host/platform.ts';
 import { rngOf } from '../../core/math/rng.ts';
 import { isInstalled } from '../../core/testing/programs.ts';
@@ -58,7 +59,7 @@ async function runWith(defect: string, options: RunOptions = {}) {
   const onLog = (node: string, log: string) => Promise.resolve(void (logs[node] = log));
   const ended = await simulate(plan, { parts, listener: { onLog } });
   const digest = createDigest({ ...ended, history: ended.execution.history }, null);
-  return { ...ended.results, digest, logs };
+  return { ...ended.results, digest, logs, history: ended.execution.history };
 }
 
 describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
@@ -178,6 +179,19 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     expect(transferred.faults[0]?.effects.leaderChanges).toBeGreaterThan(0);
     const { logs } = await runWith('none', { system, nemesis: 'membership' });
     expect(Object.values(logs).join()).toMatch(/members\/remove[^]*members\/add/);
+  });
+
+  it('records the attempts of a hook that failed before one succeeded', async () => {
+    const system = getSystem(`membership: ((calls) => ({
+      remove: (node) => node.request('POST /members/remove'),
+      add: (node) => node.request(++calls <= 2 ? 'POST /typo' : 'POST /members/add'),
+    }))(0)`);
+    const { history } = await runWith('none', { system, nemesis: 'membership' });
+    const { reports } = listFaultSpans(history).find(({ name }) => name === 'membership')!;
+    expect([reports.active.failedAttempts, reports.end.failedAttempts]).toEqual([
+      undefined,
+      { count: 2, firstError: expect.stringMatching(/typo: 404/) },
+    ]);
   });
 
   it('names the error of a hook that never works, also to a campaign', async () => {

@@ -59,6 +59,13 @@ export interface FaultReport {
   readonly actions?: readonly { readonly action: string }[] | undefined;
   /** The nodes that healing has started. */
   readonly running?: readonly NodeId[] | undefined;
+  readonly failedAttempts?: FailedAttempts | undefined;
+}
+
+/** The calls of an operator's hook that threw before one succeeded. */
+export interface FailedAttempts {
+  readonly count: number;
+  readonly firstError: string;
 }
 
 /** Lists all faults, in the order of their first events. */
@@ -122,12 +129,18 @@ function readCut(begin: FaultEvent): Link[] | undefined {
 function readReport(event: FaultEvent | undefined): FaultReport {
   const seen = event && readFaultField(event, 'seen');
   if (!isObject(seen)) return {};
-  const { steps, running } = seen;
+  const { steps, running, effect } = seen;
+  const attempts = isObject(effect) ? effect.failedAttempts : undefined;
   return {
     ...(seen as FaultReport),
     steps: Array.isArray(steps) ? (steps as readonly unknown[]).filter(isAmbushStep) : undefined,
     running: Array.isArray(running) ? running.map(String) : undefined,
+    failedAttempts: isFailedAttempts(attempts) ? attempts : undefined,
   };
+}
+
+function isFailedAttempts(value: unknown): value is FailedAttempts {
+  return isObject(value) && typeof value.count === 'number' && typeof value.firstError === 'string';
 }
 
 function isAmbushStep(value: unknown): value is AmbushStep {

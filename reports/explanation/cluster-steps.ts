@@ -1,4 +1,4 @@
-import { type FaultSpan, describeFault } from '../../core/faults/fault-spans.ts';
+import { type FaultReport, type FaultSpan, describeFault } from '../../core/faults/fault-spans.ts';
 import { type Operation, findRespondingNode } from '../../core/history/history.ts';
 import { isObject } from '../../core/json.ts';
 import { isRead } from '../../diagnosis/evidence/accesses.ts';
@@ -26,6 +26,12 @@ function describeAmbushSteps({ active, reports }: FaultSpan, untilNs: number): s
     .slice(-maxAmbushSteps);
 }
 
+function describeFailedAttempts({ failedAttempts }: FaultReport): string {
+  if (failedAttempts === undefined) return '';
+  const { count, firstError } = failedAttempts;
+  return `, after ${plural(count, 'failed attempt')} (${shorten(firstError, 200)})`;
+}
+
 /** An injection that takes longer than this has two times, because operations can succeed meanwhile. */
 const slowInjectionNs = 5e6;
 
@@ -33,7 +39,7 @@ const slowInjectionNs = 5e6;
 export function listFaultSteps(scene: Scene, { faults, lastRestarts }: Links): Candidate[] {
   const { toNs } = scene;
   const steps = faults.map((span): Candidate => {
-    const { begin, active, heal } = span;
+    const { begin, active, heal, reports } = span;
     const passes = countPassesWithout(span, scene);
     const successor = getSuccessor(span);
     const isSlow = active !== undefined && active.timeNs - begin.timeNs > slowInjectionNs;
@@ -47,9 +53,11 @@ export function listFaultSteps(scene: Scene, { faults, lastRestarts }: Links): C
     const clauses = [
       `${begin.fault} fault: ${describeFault(begin)}`,
       isSlow ? ` (in effect by ${formatSeconds(active.timeNs)})` : '',
+      describeFailedAttempts(reports.active),
       successor === undefined ? '' : `; ${successor} took over`,
       ...describeAmbushSteps(span, toNs),
       heal ? `; ${ending} at ${formatSeconds(heal.timeNs)}` : '',
+      describeFailedAttempts(reports.end),
       passes > 0
         ? `; shrinking found this fault necessary (0 of ${passes} runs failed without it)`
         : '',

@@ -104,6 +104,17 @@ describe('the story of a lost value', () => {
     expect(listCaveats(run).join()).not.toContain('POSIX');
   });
 
+  it.each([
+    [{ count: 3, firstError: 'POST /join: 500' }, ', after 3 failed attempts (POST /join: 500)'],
+    [{ count: 3 }, ''],
+  ])('says if the hook of a fault that it shows had failed: %j', (failedAttempts, clause) => {
+    const [begin, end] = inject('kill', ['n1'], 2, 3);
+    const healed = { ...end, value: { seen: { effect: { failedAttempts } } } };
+    expect(listCauses(createLoss('', [begin!, healed]))).toEqual([
+      `2 kill fault: kill of n1; restarted at 3.000 s${clause}`,
+    ]);
+  });
+
   it("needs POSIX's rules if the damage to its bytes does", () => {
     const run = createLoss(`
       1.001 n1 write - /data/log, 4 bytes at 90 | k=55${laterLoss.replace('k=77', 'k=55')}`);

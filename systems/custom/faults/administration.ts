@@ -1,4 +1,6 @@
 import { assertShape, formatGiven, shapes } from '../../../core/options/definitions.ts';
+import type { FailedAttempts } from '../../../core/faults/fault-spans.ts';
+import { messageOf } from '../../../core/message-of.ts';
 import type { Nemesis } from '../../../core/faults/nemesis.ts';
 import { defineNemesis } from './define-nemesis.ts';
 import type { FaultAbility, NemesisContext, NemesisNode } from './nemesis-context.ts';
@@ -51,12 +53,16 @@ function createMembership(hooks: MembershipHooks): Nemesis {
     uses,
     effects: { needsQuorumToHeal: true },
     async inject(context) {
+      const errors: string[] = [];
       for (const node of context.targets)
-        await retry(() => remove(node, context), injectMs, context);
-      return { removed: context.targets.map(({ id }) => id) };
+        await retry(() => remove(node, context), injectMs, context, errors);
+      return { removed: context.targets.map(({ id }) => id), ...summarizeAttempts(errors) };
     },
     async heal(context) {
-      for (const node of context.targets) await retry(() => add(node, context), healMs, context);
+      const errors: string[] = [];
+      for (const node of context.targets)
+        await retry(() => add(node, context), healMs, context, errors);
+      return summarizeAttempts(errors);
     },
   });
 }
@@ -68,7 +74,11 @@ function createTransfer(transfer: TransferHook): Nemesis {
   return defineNemesis({
     name: 'transfer',
     summary: 'transfers leadership to another node',
-    inject: (context) => retry(() => transferOnce(transfer, context), injectMs, context),
+    async inject(context) {
+      const errors: string[] = [];
+      const leaders = await retry(() => transferOnce(transfer, context), injectMs, context, errors);
+      return { ...leaders, ...summarizeAttempts(errors) };
+    },
   });
 }
 
@@ -87,17 +97,30 @@ async function transferOnce(transfer: TransferHook, context: NemesisContext): Pr
   throw new Error(`expected ${from.id} to hand over to ${to.id}, but no other node took over`);
 }
 
-async function retry(
-  work: () => unknown,
+/** A request that failed may have been carried out in part, so a story mentions it. */
+function summarizeAttempts(
+  errors: readonly string[],
+): { readonly failedAttempts: FailedAttempts } | undefined {
+  const [firstError] = errors;
+  return firstError === undefined
+    ? undefined
+    : { failedAttempts: { count: errors.length, firstError } };
+}
+
+/** Repeats `work` until it succeeds, and adds the message of each failed attempt to `errors`. */
+async function retry<Result>(
+  work: () => Result | Promise<Result>,
   withinMs: number,
   { sleep, nowMs }: NemesisContext,
-): Promise<unknown> {
+  errors: string[],
+): Promise<Result> {
   const endMs = nowMs() + withinMs;
   for (;;) {
     try {
       return await work();
     } catch (error) {
       if (nowMs() >= endMs) throw error;
+      errors.push(messageOf(error));
     }
     await sleep(retryIntervalMs);
   }
