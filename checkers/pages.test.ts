@@ -28,10 +28,9 @@ async function outputOf(history: string, command: string): Promise<string> {
   const file = words.find((word) => word.endsWith('.jsonl')) ?? 'history.jsonl';
   writeFileSync(join(directory, file), history);
   const { stdout, stderr } = await inProcess(directory, words);
-  // The advice is the same for every example.
-  const text = (stdout + stderr).replaceAll(/^ +next: .*\n/gm, '');
-  // Only the duration differs from run to run.
-  return `${text.replace(/, [\d,]+ ms$/gm, ', 1 ms').trimEnd()}\n`;
+  // The advice is the same for every example, and the line of statistics only repeats the command.
+  const text = (stdout + stderr).replaceAll(/^ +(next: .*|checker .* ms)\n/gm, '');
+  return `${text.trimEnd()}\n`;
 }
 
 describe('docs/appendix/verdicts.md', () => {

@@ -13,6 +13,7 @@ import { rememberOptions } from '../../api/bugs/options.ts';
 import { mergeOptions } from '../../campaign/merge/options.ts';
 import { campaignOptions } from '../../campaign/options.ts';
 import { workerOptions } from '../../campaign/queue/worker-options.ts';
+import { exploreOptions } from '../../explore/options.ts';
 import { commands } from '../../cli/commands.ts';
 import { fence, formatHelp } from '../../cli/testing/reference.ts';
 import type { ApiItem, Field } from './public-api.ts';
@@ -49,6 +50,7 @@ const optionTables: Readonly<Record<string, Options>> = {
   ShrinkOptions: { ...checkerOptionTable, ...shrinkOptions },
   TryOptions: tryOptions,
   CheckOptions: { ...checkerOptionTable, ...checkOptions },
+  ExploreOptions: exploreOptions,
   CampaignOptions: campaignOptions,
   MergeOptions: mergeOptions,
   WorkerOptions: workerOptions,
@@ -100,10 +102,20 @@ function formatHeading({ kind, name }: ApiItem): string {
 function formatItem(item: ApiItem, items: readonly ApiItem[]): string[] {
   const options = optionTables[item.name] ?? {};
   const command = item.name.replace(/Options$/, '').toLowerCase();
-  const { flags = [], others = [] } = Object.groupBy(
+  const bases = findBases(item, items);
+  const baseFields = bases.flatMap(({ fields }) => fields);
+  const {
+    narrowed = [],
+    flags = [],
+    others = [],
+  } = Object.groupBy(
     item.fields.filter(({ name }) => options[name]?.hidden !== true),
-    ({ name, comment }) =>
-      comment === '' && name in options && hasFlag(command, name) ? 'flags' : 'others',
+    (field) => {
+      const inBase = baseFields.find((each) => isSameField(each, field));
+      if (inBase !== undefined) return inBase.type === field.type ? 'unchanged' : 'narrowed';
+      const { name, comment } = field;
+      return comment === '' && name in options && hasFlag(command, name) ? 'flags' : 'others';
+    },
   );
   const inherited = [...Map.groupBy(others, (field) => findHome(field, items) ?? item)].filter(
     ([home, shared]) => home !== item && shared.length >= minLinkedFields,
@@ -113,10 +125,42 @@ function formatItem(item: ApiItem, items: readonly ApiItem[]): string[] {
     `### ${formatHeading(item)}`,
     item.declaration === '' ? '' : fence('ts', [item.declaration]),
     formatComment(item.comment),
+    formatBases(bases, narrowed),
     own.map((field) => formatField(field, options)).join('\n'),
     ...inherited.map(([home, shared]) => `As in ${formatLink(home)}: ${formatNames(shared)}.`),
     ...formatFlagOptions(command, flags),
   ];
+}
+
+/** Whether two types have a field from one declaration. Its type may differ by a type argument. */
+function isSameField(one: Field, other: Field): boolean {
+  return (
+    one.declaredIn !== undefined && isDeepStrictEqual({ ...one, type: '' }, { ...other, type: '' })
+  );
+}
+
+/** Whether `item` has all fields of `base`, and more. */
+function isExtension(item: ApiItem, base: ApiItem): boolean {
+  return (
+    base.fields.length >= minLinkedFields &&
+    base.fields.length < item.fields.length &&
+    base.fields.every((field) => item.fields.some((each) => isSameField(each, field)))
+  );
+}
+
+/** Lists the exported types that a type extends, without those that it extends through another. */
+function findBases(item: ApiItem, items: readonly ApiItem[]): ApiItem[] {
+  const bases = items.filter((base) => isExtension(item, base));
+  return bases.filter((base) => !bases.some((other) => isExtension(other, base)));
+}
+
+/** Links to the bases, and gives the types of the fields that a type argument has changed. */
+function formatBases(bases: readonly ApiItem[], narrowed: readonly Field[]): string {
+  if (bases.length === 0) return '';
+  const links = `Extends ${bases.map(formatLink).join(' and ')}`;
+  return narrowed.length === 0
+    ? `${links}.`
+    : `${links}, with ${formatByType(narrowed).join('; ')}.`;
 }
 
 function hasFlag(command: string, option: string): boolean {
@@ -136,11 +180,18 @@ function findHome(field: Field, items: readonly ApiItem[]): ApiItem | undefined 
 /** Lists options by their type. The CLI reference has their descriptions. */
 function formatFlagOptions(command: string, fields: readonly Field[]): string[] {
   if (fields.length === 0) return [];
-  const byType = Map.groupBy(fields, ({ type }) => removeFormerValues(type));
   return [
     `[\`dtest ${command}\`](cli.md#dtest-${command}) describes these options:`,
-    Array.from(byType, ([type, group]) => `- ${formatNames(group)} (\`${type}\`)`).join('\n'),
+    formatByType(fields)
+      .map((group) => `- ${group}`)
+      .join('\n'),
   ];
+}
+
+/** Names the fields of each type, followed by that type. */
+function formatByType(fields: readonly Field[]): string[] {
+  const byType = Map.groupBy(fields, ({ type }) => removeFormerValues(type));
+  return Array.from(byType, ([type, group]) => `${formatNames(group)} (\`${type}\`)`);
 }
 
 function formatNames(fields: readonly Field[]): string {

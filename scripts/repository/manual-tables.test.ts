@@ -7,6 +7,7 @@ import { checkers, pageOf } from '../../checkers/index.ts';
 import { models } from '../../checkers/models/index.ts';
 import { formatWorld } from '../../core/cluster/cluster.ts';
 import { type SettingSpec, formatDefault } from '../../core/options/settings.ts';
+import type { System } from '../../core/system/system.ts';
 import type { Dialect } from '../../core/workload/workload.ts';
 import { defects, listEntries, matrix, shapes } from '../../examples/matrix/cells.ts';
 import { faultAliases, faultGroups, faultsInAll } from '../../nemesis/catalog.ts';
@@ -39,10 +40,10 @@ const tables: Readonly<Record<string, () => Table>> = {
   }),
   systems: () => ({
     columns: ['system', 'description', 'operations'],
-    rows: Object.values(systems).map(({ name, summary, driver: { operations } }) => [
-      code(name),
-      summary,
-      operations.map(code).join(', '),
+    rows: Object.values(systems).map((system) => [
+      code(system.name),
+      system.summary,
+      formatOperations(system),
     ]),
   }),
   settings: () => ({
@@ -127,6 +128,17 @@ const tables: Readonly<Record<string, () => Table>> = {
     ),
   }),
 };
+
+/** Lists a system's operations, or names an earlier system that has the same ones. */
+function formatOperations(system: System): string {
+  const { operations } = system.driver;
+  const first = Object.values(systems).find(
+    ({ driver }) => new Set(driver.operations).symmetricDifference(new Set(operations)).size === 0,
+  );
+  return first === undefined || first === system
+    ? operations.map(code).join(', ')
+    : `those of ${code(first.name)}`;
+}
 
 /** Those that ask in dtest's own words, or in another's. */
 function workloadRows(words: Dialect | undefined): Table['rows'] {
