@@ -9,6 +9,16 @@ import { runConditions } from '../../runner/verdict/conditions.ts';
 
 const page = readFileSync(new URL('../../docs/guides/troubleshooting.md', import.meta.url), 'utf8');
 const section = page.split('\n## ').find((each) => each.startsWith('UNKNOWN verdicts\n')) ?? '';
+const commandVerdicts = readFileSync(
+  new URL('../../docs/reference/command-verdicts.md', import.meta.url),
+  'utf8',
+);
+
+/** The conditions of other commands than `run` have their remedy in the last cell of their row. */
+const withRemedy = Array.from(
+  commandVerdicts.matchAll(/^\| `([\w-]+)`.*\| [^ |][^|]*\|$/gm),
+  ([, id]) => id,
+);
 
 /** These are either met or violated. */
 const neverUnknown = [
@@ -27,7 +37,9 @@ it.each([
   ['a scenario', scenarioConditions],
   ['a list of requests', listConditions],
   ['a benchmark round', roundConditions],
-])('troubleshooting has an entry for each condition that can make %s UNKNOWN', (_, conditions) => {
+])('the manual has a remedy for each condition that can make %s UNKNOWN', (_, conditions) => {
   const ids = conditions.map(({ id }) => id).filter((id) => !neverUnknown.includes(id));
-  expect(ids.filter((id) => !section.includes(`\`${id}\``))).toEqual([]);
+  expect(ids.filter((id) => !section.includes(`\`${id}\``) && !withRemedy.includes(id))).toEqual(
+    [],
+  );
 });
