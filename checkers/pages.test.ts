@@ -28,8 +28,11 @@ async function outputOf(history: string, command: string): Promise<string> {
   const file = words.find((word) => word.endsWith('.jsonl')) ?? 'history.jsonl';
   writeFileSync(join(directory, file), history);
   const { stdout, stderr } = await inProcess(directory, words);
-  // The advice is the same for every example, and the line of statistics only repeats the command.
-  const text = (stdout + stderr).replaceAll(/^ +(next: .*|checker .* ms)\n/gm, '');
+  // The advice is the same for every example. The other two lines repeat the headline and the command.
+  const text = (stdout + stderr).replaceAll(
+    /^ +(next: .*|note: levels that hold.*|checker .* ms)\n/gm,
+    '',
+  );
   return `${text.trimEnd()}\n`;
 }
 

@@ -42,6 +42,9 @@ const checkerOptionTable: Options = Object.fromEntries(
   ]),
 );
 
+/** The TSDoc of a checker's option repeats the help of its flag, unless the library takes other values. */
+const optionsWithOwnForm = new Set(['lease', 'model']);
+
 /** The option tables that contain the help texts and defaults of each option type. */
 const optionTables: Readonly<Record<string, Options>> = {
   RunOptions: runOptions,
@@ -113,8 +116,7 @@ function formatItem(item: ApiItem, items: readonly ApiItem[]): string[] {
     (field) => {
       const inBase = baseFields.find((each) => isSameField(each, field));
       if (inBase !== undefined) return inBase.type === field.type ? 'unchanged' : 'narrowed';
-      const { name, comment } = field;
-      return comment === '' && name in options && hasFlag(command, name) ? 'flags' : 'others';
+      return isDescribedAsFlag(field, command, options) ? 'flags' : 'others';
     },
   );
   const inherited = [...Map.groupBy(others, (field) => findHome(field, items) ?? item)].filter(
@@ -124,7 +126,8 @@ function formatItem(item: ApiItem, items: readonly ApiItem[]): string[] {
   return [
     `### ${formatHeading(item)}`,
     item.declaration === '' ? '' : fence('ts', [item.declaration]),
-    formatComment(item.comment),
+    // The comment of an option type says only what its heading and its links do.
+    flags.length > 0 ? '' : formatComment(item.comment),
     formatBases(bases, narrowed),
     own.map((field) => formatField(field, options)).join('\n'),
     ...inherited.map(([home, shared]) => `As in ${formatLink(home)}: ${formatNames(shared)}.`),
@@ -161,6 +164,11 @@ function formatBases(bases: readonly ApiItem[], narrowed: readonly Field[]): str
   return narrowed.length === 0
     ? `${links}.`
     : `${links}, with ${formatByType(narrowed).join('; ')}.`;
+}
+
+function isDescribedAsFlag({ name, comment }: Field, command: string, options: Options): boolean {
+  const repeatsFlag = name in checkerOptionTable && !optionsWithOwnForm.has(name);
+  return (comment === '' || repeatsFlag) && name in options && hasFlag(command, name);
 }
 
 function hasFlag(command: string, option: string): boolean {

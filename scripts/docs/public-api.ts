@@ -120,7 +120,7 @@ function readItem(checker: ts.TypeChecker, symbol: ts.Symbol, root: string): Api
   const parameters = node.typeParameters?.map((each) => print(each));
   const heading = parameters === undefined ? name : `${name}<${parameters.join(', ')}>`;
   if (ts.isTypeAliasDeclaration(node) && !ts.isTypeLiteralNode(node.type)) {
-    const declaration = `type ${heading} = ${print(node.type, { removeComments: false })};`;
+    const declaration = `type ${heading} = ${removeInternals(print(node.type, { removeComments: false }))};`;
     return { ...item, kind: 'type', declaration, fields: [] };
   }
   const fields = checker
@@ -133,6 +133,11 @@ function readItem(checker: ts.TypeChecker, symbol: ts.Symbol, root: string): Api
   }
   const declaration = parameters === undefined ? '' : `interface ${heading}`;
   return { ...item, kind: 'type', declaration, fields };
+}
+
+/** Removes the linter's directives from a printed type, and each `@internal` member with its comment. */
+function removeInternals(code: string): string {
+  return code.replaceAll(/ *\/\/ oxlint-.*\n| *\/\*\* @internal .*\n.*;\n/g, '');
 }
 
 /** Returns the members of a constant that groups functions, and none for any other value. */

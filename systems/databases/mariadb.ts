@@ -8,7 +8,7 @@ import { mariadbFiles, mariadbStartCommand } from './mariadb-start.ts';
 export const mariadbSettings = {
   isolation: {
     choice: ['serializable', 'repeatable-read', 'read-committed'],
-    description: 'The isolation level of transactions.',
+    description: 'The isolation level that clients request.',
   },
   innodb_snapshot_isolation: {
     choice: ['OFF', 'ON'],

@@ -24,7 +24,7 @@ export const raftSettings = [
     default: 'on',
   }),
   integerSetting('keepEntries', {
-    summary: 'Log entries kept in memory after compaction, for slightly lagging followers.',
+    summary: 'Log entries kept in memory after compaction, for slightly lagging nodes.',
     default: 1000,
     least: 0,
     wideSwarm: [1, 10, 1000],

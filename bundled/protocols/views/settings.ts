@@ -5,7 +5,7 @@ import { logLimitSettings } from '../settings.ts';
 /** User-configurable settings of stores on the view-based log. */
 export const viewSettings = [
   integerSetting('heartbeatMs', {
-    summary: 'Milliseconds between heartbeats.',
+    summary: 'Heartbeat interval, in milliseconds.',
     default: 50,
     swarm: [20, 50],
   }),
@@ -16,7 +16,7 @@ export const viewSettings = [
     swarm: [150, 300, 600],
   }),
   integerSetting('maxBatch', {
-    summary: 'Maximum log entries per message.',
+    summary: 'Maximum number of log entries per message.',
     default: 256,
     swarm: [1, 4],
   }),
@@ -26,13 +26,13 @@ export const viewSettings = [
     default: 2,
   }),
   integerSetting('keepEntries', {
-    summary: 'Log entries retained in memory after a snapshot, for slightly lagging nodes.',
+    summary: 'Log entries kept in memory after compaction, for slightly lagging nodes.',
     default: 1000,
     least: 0,
     extremes: [0, 1],
   }),
   integerSetting('snapshotChunk', {
-    summary: 'Maximum snapshot bytes per message.',
+    summary: 'Maximum size of a snapshot chunk, in bytes.',
     default: 64 * 1024,
     extremes: [100],
   }),
