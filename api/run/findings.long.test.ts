@@ -188,10 +188,9 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     }))(0)`);
     const { history } = await runWith('none', { system, nemesis: 'membership' });
     const { reports } = listFaultSpans(history).find(({ name }) => name === 'membership')!;
-    expect([reports.active.failedAttempts, reports.end.failedAttempts]).toEqual([
-      undefined,
-      { count: 2, firstError: expect.stringMatching(/typo: 404/) },
-    ]);
+    expect(reports.active.failedAttempts).toBeUndefined();
+    expect(reports.end.failedAttempts?.count).toBe(2);
+    expect(reports.end.failedAttempts?.firstError).toMatch(/typo: 404/);
   });
 
   it('names the error of a hook that never works, also to a campaign', async () => {
