@@ -6,6 +6,7 @@ import type { TimedEvent } from '../../core/run/timeline.ts';
 import { maskData } from '../../core/secrets/mask.ts';
 import type { FaultAct } from '../../core/verdict/cause.ts';
 import { summarizeAttempt } from '../../diagnosis/bugs/attempts.ts';
+import { isWrongResult } from '../../diagnosis/bugs/identity.ts';
 import { listBugs, listEarlierFaults, toShownBug } from '../../diagnosis/bugs/run-bugs.ts';
 import type { ShortenedRun, ShortenedRunBug } from '../../diagnosis/experiment/shortened-runs.ts';
 import { toCauseCall } from '../../diagnosis/links/calls.ts';
@@ -116,6 +117,7 @@ function describeBugs(
       ...toShownBug(bug),
       ...(summary !== undefined && { summary }),
       atNs: cause?.violation.kind === 'outage' ? undefined : bug.atNs,
+      ...(cause && isWrongResult(cause.violation) && { isWrongResult: true }),
       faults: [...new Set(listEarlierFaults(execution.history, bug))].sort(),
       ...(spans.some(isFinalRestart) && { followsFinalRestart: true }),
     };

@@ -74,6 +74,15 @@ it('does not take another bug for the failure, and says that it has seen one', a
   expect(experiment).toMatchObject({ act: { number: 6 }, otherBug: 'a crash', shownAs: 'read 6' });
 });
 
+it('names no act after a wrong result, although shorter runs quote another one', async () => {
+  const own = { ...bug, atNs: 4, isWrongResult: true } as const;
+  const other = createBug('another file', { isWrongResult: true });
+  const { experiment } = await examine(30, (acts) => ({
+    bugs: acts < 4 ? [] : [acts < 25 ? other : own],
+  }));
+  expect(experiment).toMatchObject({ outcome: 'last-needed', act: { number: 4 } });
+});
+
 it('does not take a known bug with the same symptom for the failure', async () => {
   const needs: FaultClass[] = ['restart'];
   const { experiment } = await examine(

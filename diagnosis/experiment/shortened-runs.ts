@@ -26,6 +26,8 @@ export interface ShortenedRunBug
     Pick<FaultExperiment, 'faults' | 'followsFinalRestart'> {
   /** When it showed. Absent for an outage, which a later fault can still make last. */
   readonly atNs?: number | undefined;
+  /** A run lists only one of its wrong results as a bug. */
+  readonly isWrongResult?: true;
 }
 
 export interface ExperimentSubject {
@@ -58,7 +60,10 @@ export async function findNeededAct(
     const run = runs < maxExperimentRuns ? await subject.run(limit) : undefined;
     if (run === undefined) break;
     runs++;
-    const bug = findSameBug(run, subject);
+    const isSameUntilViolation = original.atNs !== undefined && limit >= likely;
+    const bug =
+      findSameBug(run, subject) ??
+      (isSameUntilViolation && mayBeUnlisted(original, run) ? original : undefined);
     if (bug !== undefined) shortest = { limit, bug };
     else if (run.hasGap) break;
     else longest = { limit, run };
@@ -78,6 +83,11 @@ function findSameBug(
 ): ShortenedRunBug | undefined {
   const file = findRemembered(remembered, bug);
   return bugs.find((each) => isFollowed(bug, each) && findRemembered(remembered, each) === file);
+}
+
+/** A checker quotes only some of many wrong results, and chooses others if the rest of the run differs. */
+function mayBeUnlisted(original: ShortenedRunBug, { bugs }: ShortenedRun): boolean {
+  return original.isWrongResult === true && bugs.some((each) => each.isWrongResult === true);
 }
 
 function describeShortest(
