@@ -150,17 +150,26 @@ function findFollowed(
   return cause && all.find((each) => isCauseOf(cause, each));
 }
 
-/** Keeps one of the violations that a story would tell alike: the quoted one, the first of all, or the worst. */
+/**
+ * Keeps one of the violations that a story would tell alike: the quoted one, the first of all, or the worst.
+ * The first also stays beside the quoted one if it was examined, because the story begins with that result.
+ */
 function listDistinct(all: readonly LinkedViolation[]): LinkedViolation[] {
   const alike = Map.groupBy(all, ({ finding, scene, link }) => {
     return `${finding?.cause ?? scene.part.checker}\n${isLinked(link) ? describeLink(link) : ''}`;
   });
-  return [...alike.values()].flatMap(
+  const kept = [...alike.values()].flatMap(
     (same) =>
       same.find(({ isQuoted }) => isQuoted) ??
       same.find((each) => each === all[0] || each.listedAs !== undefined) ??
       same.slice(0, 1),
   );
+  return [...new Set([...all.slice(0, 1).filter(wasExamined), ...kept])];
+}
+
+/** Whether further runs of the seed have added to its cause. */
+function wasExamined({ saved }: LinkedViolation): boolean {
+  return saved?.experiment !== undefined || (saved?.calls ?? []).some(({ stack }) => stack?.length);
 }
 
 function linkIncidents(
