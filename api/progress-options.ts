@@ -4,7 +4,7 @@ import type { Progress } from '../runner/test.ts';
 export interface ProgressOptions<Step = Progress> {
   /** Aborting stops the work gracefully. The partial results are checked and saved. */
   readonly signal?: AbortSignal | undefined;
-  /** Called several times per second with the current progress. */
+  /** Called with the current progress. */
   readonly onProgress?: ((progress: Step) => void) | undefined;
   /** Called with informational messages and warnings. */
   readonly onNote?: ((line: string) => void) | undefined;

@@ -3,6 +3,8 @@
 // A node that is out of date shows that only to a read of the right key, and often for less than
 // 100 ms. The workload's own clients of that node are then usually waiting for their timeouts.
 // Echo reads are ordinary reads in the history, so the checkers need not know about them.
+// Only plans with handovers have them, because they showed no clear gain elsewhere: with a planted bug
+// of leases, 11 of 160 other seeds failed with them, and 8 of 177 without.
 import type { NodeId } from '../../core/cluster/node-id.ts';
 import { type ClientCounts, isEchoClient } from '../../core/history/echo-reads.ts';
 import { type Op, type OpEvent, isFaultEvent } from '../../core/history/event.ts';
