@@ -130,8 +130,9 @@ function fromProbe(createProbe: (value: number) => Probe): SmokeTest {
 }
 
 /**
- * After an indeterminate update, a read may show any of the attempts, or several of them in a list. But
- * it must have the form of what one of them alone would give. A counter has no value of its own.
+ * Whether a read holds only values that were sent. `alone` has the result that each attempt would give by
+ * itself. After an indeterminate update, a read may show any of those, or a list with the elements of
+ * several. The increments of a counter are all alike, so a counter only has to be an integer.
  */
 function holdsOnly(result: Json, alone: readonly Json[]): boolean {
   if (alone.some((each) => sameData(each, result))) return true;

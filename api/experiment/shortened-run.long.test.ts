@@ -49,6 +49,13 @@ async function expectCut(options: RunOptions): Promise<void> {
   expect(listHarmNs(simulated).filter((timeNs) => timeNs > acts[limit - 1]!.atNs)).toEqual([]);
 }
 
+it('marks a wrong result, which a shorter run may list in place of another', async () => {
+  const load = { world: 'sim', time: '1s', rate: 500, seed: 7, nemesis: 'none' };
+  const { plan, parts } = await createRunRequest({ ...load, set: { reads: 'local' } });
+  const { run } = await simulateShortened(plan, Infinity, parts);
+  expect(run.bugs).toMatchObject([{ isWrongResult: true }]);
+});
+
 describe('a run with fewer acts is the same up to there, and has no later one', () => {
   it.each(['partition,kill', 'ambush:sync', 'power:after-syncing'])(
     'for a protocol under %s',

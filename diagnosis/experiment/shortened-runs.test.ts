@@ -78,9 +78,10 @@ it('names no act after a wrong result, although shorter runs quote another one',
   const own = { ...bug, atNs: 4, isWrongResult: true } as const;
   const other = createBug('another file', { isWrongResult: true });
   const { experiment } = await examine(30, (acts) => ({
-    bugs: acts < 4 ? [] : [acts < 25 ? other : own],
+    bugs: [acts < 25 ? other : own],
   }));
-  expect(experiment).toMatchObject({ outcome: 'last-needed', act: { number: 4 } });
+  // Only a run with the first four acts is known to have this wrong result too.
+  expect(experiment).toMatchObject({ act: { number: 4 }, otherBug: 'another file' });
 });
 
 it('does not take a known bug with the same symptom for the failure', async () => {

@@ -26,7 +26,7 @@ export interface ShortenedRunBug
     Pick<FaultExperiment, 'faults' | 'followsFinalRestart'> {
   /** When it showed. Absent for an outage, which a later fault can still make last. */
   readonly atNs?: number | undefined;
-  /** A run lists only one of its wrong results as a bug. */
+  /** Set if clients or replicas saw something wrong. A run lists only the first of those as a bug. */
   readonly isWrongResult?: true;
 }
 
