@@ -1,3 +1,4 @@
+import { describeErasingFaults } from '../api/worlds/in-memory.ts';
 import { decide } from '../core/verdict/decision.ts';
 import { maskSecrets } from '../core/secrets/mask.ts';
 import { shellQuote } from '../core/host/shell-quote.ts';
@@ -124,10 +125,13 @@ function listUntried(
     const { workload, share, notTried = [] } = planner.combination;
     const { valid = 0, invalid = 0, crashed = 0 } = summaries[at]?.outcomes ?? {};
     const isMissed = share !== undefined && valid + invalid + crashed === 0;
+    const { system } = planner.parts;
+    const plan = planner.planFor(0);
     return [
       ...notTried,
       ...(isMissed ? [`the workload ${workload} (no conclusive run had it; use more seeds)`] : []),
-      ...describeMissedRaces(planner.planFor(0), planner.parts.system),
+      ...describeErasingFaults(system, plan.world),
+      ...describeMissedRaces(plan, system),
     ];
   });
   const ofFiles = tally.sparedFiles ? [describeSparedFiles(tally.sparedFiles)] : [];

@@ -154,7 +154,8 @@ function assertIdentifiable({ name, file, simulation }: System): void {
   );
 }
 
-function assertSurvivable({ traits: { mustSurvive = [] } = {}, extensions }: System): void {
+function assertSurvivable({ traits = {}, extensions }: System): void {
+  const { mustSurvive = [], isInMemory } = traits;
   const known = [...Object.values(nemeses), ...(extensions?.nemeses ?? [])]
     .filter(
       ({ effects, requires }) =>
@@ -163,6 +164,8 @@ function assertSurvivable({ traits: { mustSurvive = [] } = {}, extensions }: Sys
         requires?.changes === 'clock',
     )
     .map(({ name }) => name);
+  // A store in memory gets no kills unless it claims that its replicas keep the data.
+  if (isInMemory === true) known.push('kill');
   assertKnown(mustSurvive, known, 'faults in `mustSurvive` under which a node may otherwise exit');
 }
 

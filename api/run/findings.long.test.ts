@@ -181,6 +181,21 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     expect(Object.values(logs).join()).toMatch(/members\/remove[^]*members\/add/);
   });
 
+  it.each([
+    ['mustSurvive: []', 'kill, stop, power'],
+    ["mustSurvive: ['kill']", 'stop, power'],
+  ])('has the faults that `inMemory` turns off named by a campaign: %s', async (more, faults) => {
+    const systems = getSystem(`inMemory: true, ${more}`);
+    const { problems } = await campaign({
+      ...load,
+      systems,
+      workloads: 'rw',
+      seeds: '1..1',
+      store,
+    });
+    expect(problems).toContain(`not tried: ${faults} (the system declares \`inMemory\`)`);
+  });
+
   it('records the attempts of a hook that failed before one succeeded', async () => {
     const system = getSystem(`membership: ((calls) => ({
       remove: (node) => node.request('POST /members/remove'),

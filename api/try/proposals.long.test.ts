@@ -53,6 +53,21 @@ it('proposes `inMemory`, changes the file only if asked to, and a run obeys it',
   await expect(run({ system, ...options, store, nemesis: 'kill' })).rejects.toThrow('`inMemory`');
 });
 
+it('kills a minority of a store in memory that must survive it, and counts a loss', async () => {
+  const system = writeSystem("nodes: 3, inMemory: true, mustSurvive: ['kill']", "FORGETS: '1',");
+  const test = {
+    system,
+    ...options,
+    store: join(directory, 'store'),
+    workload: 'rw',
+    concurrency: 1,
+  };
+  await expect(run({ ...test, nemesis: 'kill:all' })).rejects.toThrow('only a minority');
+  // A node that restarts never asks its peers for their data.
+  const { valid, reason } = await run({ ...test, nemesis: 'kill', time: '5s', rate: 50 });
+  expect([valid, reason]).toEqual(['invalid', expect.stringContaining('read → null')]);
+});
+
 it('does not excuse a store that has files, but loses its data', async () => {
   const system = writeSystem('nodes: 1', "FORGETS: '1', TOUCHES: '1',");
   expect(await apply(system)).toEqual(['invalid']);

@@ -1,5 +1,7 @@
+import type { WorldName } from '../../core/cluster/cluster.ts';
 import { listDeclaredClasses } from '../../core/faults/fault-action.ts';
 import type { System } from '../../core/system/system.ts';
+import { faultsInAll } from '../../nemesis/catalog.ts';
 import { nemeses } from '../../nemesis/index.ts';
 
 /**
@@ -11,13 +13,23 @@ export function whyFaultErasesMemory({ traits, extensions }: System, fault: stri
   const [kind = '', variant] = fault.split(':');
   const nemesis = nemeses[kind];
   if (traits?.isInMemory !== true || nemesis === undefined) return null;
-  if (
-    traits.mustSurvive?.includes(kind) === true ||
-    extensions?.nemeses?.some(({ name }) => name === kind) === true
-  )
-    return null;
+  if (extensions?.nemeses?.some(({ name }) => name === kind) === true) return null;
+  const reason = 'the system declares `inMemory`';
+  if (kind === 'kill') {
+    if (traits.mustSurvive?.includes(kind) !== true)
+      return `${reason}; if other nodes must keep the data of one that ends, add \`mustSurvive: ['kill']\``;
+    return variant === 'majority' || variant === 'all'
+      ? `${reason}, so only a minority may be killed`
+      : null;
+  }
   const variants = variant === undefined ? nemesis.variants : [variant];
   return variants.every((each) => listDeclaredClasses(nemesis, each).includes('restart'))
-    ? `the system declares \`inMemory\`; if other nodes must keep the data of one that ends, add \`mustSurvive: ['${kind}']\``
+    ? reason
     : null;
+}
+
+/** Returns a phrase for "not tried" with the faults that `inMemory` has turned off, or none. */
+export function describeErasingFaults(system: System, world: WorldName): readonly string[] {
+  const kinds = faultsInAll[world].filter((kind) => whyFaultErasesMemory(system, kind) !== null);
+  return kinds.length === 0 ? [] : [`${kinds.join(', ')} (the system declares \`inMemory\`)`];
 }
