@@ -196,6 +196,19 @@ describe.skipIf(!isLinux() || !isInstalled('go'))('a simulated program', () => {
     expect(problems).toContain(`not tried: ${faults} (the system declares \`inMemory\`)`);
   });
 
+  it('with `inMemory` accepts the faults of each seed by name, as its reproduce line has them', async () => {
+    const test = { system: getSystem('inMemory: true'), workload: 'rw', world: 'sim' };
+    const named = new Set<string>();
+    for (let seed = 1; seed <= 20; seed++) {
+      const { plan } = await createRunRequest({ ...test, swarm: 'wide', nemesis: 'all', seed });
+      named.add(plan.nemesis.join());
+    }
+    expect(named).toContain('ambush:handover');
+    for (const nemesis of named) await createRunRequest({ ...test, nemesis });
+    const { logs } = await runWith('none', { ...test, nemesis: 'ambush:handover' });
+    expect(Object.values(logs).join()).not.toMatch(/killed|lost power/);
+  });
+
   it('records the attempts of a hook that failed before one succeeded', async () => {
     const system = getSystem(`membership: ((calls) => ({
       remove: (node) => node.request('POST /members/remove'),

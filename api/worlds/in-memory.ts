@@ -1,5 +1,6 @@
 import type { WorldName } from '../../core/cluster/cluster.ts';
 import { listDeclaredClasses } from '../../core/faults/fault-action.ts';
+import { isHandover } from '../../core/faults/handover.ts';
 import type { System } from '../../core/system/system.ts';
 import { faultsInAll } from '../../nemesis/catalog.ts';
 import { nemeses } from '../../nemesis/index.ts';
@@ -14,6 +15,8 @@ export function whyFaultErasesMemory({ traits, extensions }: System, fault: stri
   const nemesis = nemeses[kind];
   if (traits?.isInMemory !== true || nemesis === undefined) return null;
   if (extensions?.nemeses?.some(({ name }) => name === kind) === true) return null;
+  // A handover only delays the nodes of a system that may not be restarted.
+  if (isHandover({ kind, variant: variant ?? '' })) return null;
   const reason = 'the system declares `inMemory`';
   if (kind === 'kill') {
     if (traits.mustSurvive?.includes(kind) !== true)
