@@ -71,20 +71,32 @@ export function describeConfirmation(confirmation: Confirmation): string {
   }
   if (chance === undefined) {
     const why = before.times === 1 ? 'no rate was recorded' : `${rate}, which gives no rate`;
-    return `${missed}; ${why}, so a bug that ${formatUndetected(computeUndetectedShare(passes))} could still be there, and dtest remember measures that before a fix`;
+    const command = isRemembered(confirmation)
+      ? 'dtest remember with a larger --budget'
+      : 'dtest remember';
+    return `${missed}; ${why}, so a bug that ${formatUndetected(computeUndetectedShare(passes))} could still be there, and ${command} measures that before a fix`;
   }
   return `${missed}; ${rate}, so a bug that is still there passes with a probability ${formatChance(chance)}`;
 }
 
 function adviseOnTooFewPasses(confirmation: Confirmation): string {
   const { passes, needed = 0, inconclusive = 0, whyInconclusive = '' } = confirmation;
-  const remember = 'or use dtest remember before the fix to find a plan that fails more often';
-  if (inconclusive <= passes) return `add --budget ${countBudgetFor(needed)}, ${remember}`;
+  if (inconclusive <= passes) {
+    const addBudget = `add --budget ${countBudgetFor(needed)}`;
+    return isRemembered(confirmation)
+      ? addBudget
+      : `${addBudget}, or use dtest remember before the fix to find a plan that fails more often`;
+  }
   const uncounted = `${plural(inconclusive, 'other run')} did not count, most often because ${whyInconclusive}`;
   // A larger budget would only add more runs that do not count.
   if (inconclusive > needed) return uncounted;
   const runsPerPass = 1 + inconclusive / Math.max(1, passes);
   return `add --budget ${countBudgetFor(needed * runsPerPass)}; ${uncounted}`;
+}
+
+/** Whether the rate is that of a bug file, for which `dtest remember` has already compared plans. */
+function isRemembered({ before }: Confirmation): boolean {
+  return before?.source === 'bug-file';
 }
 
 const sourcePhrases: Readonly<Record<RateSource, string>> = {
