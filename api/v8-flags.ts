@@ -1,7 +1,7 @@
-// The V8 flags of dtest's own processes. Each group must save 5 % of the CPU time of work that takes
-// seconds, as `npm run bench:command` or a campaign measures it.
+// The V8 flags of dtest's own processes. Each group for speed must save 5 % of the CPU time of work that
+// takes seconds, as `npm run bench:command` or a campaign measures it.
 import { availableParallelism } from 'node:os';
-import { setFlagsFromString } from 'node:v8';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 
 /**
  * Returns the flags of the subprocess that checks large histories. Reading allocates many short-lived
@@ -18,7 +18,21 @@ export function listCheckFlags(): readonly string[] {
     '--initial-old-space-size=64',
     '--no-parallel-scavenge',
     `--v8-pool-size=${helpers}`,
+    ...listSmallHeapFlags(),
   ];
+}
+
+/** Above this limit, a few young generations of garbage are a small share of the heap. */
+const maxSmallHeapBytes = 500e6;
+
+/**
+ * An incremental collection keeps what became garbage while it ran, and it runs longer on a busy machine.
+ * That garbage can fill a small heap, and V8 then aborts a check that needs less than a third of it.
+ */
+function listSmallHeapFlags(): readonly string[] {
+  // The subprocess inherits the limit of this process.
+  const isSmall = getHeapStatistics().heap_size_limit < maxSmallHeapBytes;
+  return isSmall ? ['--no-incremental-marking'] : [];
 }
 
 /** The V8 of Node.js 26. A later one may not know a flag, and would print a warning on every run. */

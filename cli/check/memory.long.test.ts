@@ -29,11 +29,11 @@ afterAll(() => {
   rmSync(join(file, '..'), { recursive: true });
 });
 
-/** Runs with less memory than the whole history needs. */
+/** Less memory than the whole history needs. */
+const smallHeap = '--max-old-space-size=45';
+
 const check = (path: string, ...flags: readonly string[]) =>
-  execa(process.execPath, ['--max-old-space-size=45', bin, 'check', path, ...flags], {
-    reject: false,
-  });
+  execa(process.execPath, [smallHeap, bin, 'check', path, ...flags], { reject: false });
 
 describe('a history that does not fit into memory', () => {
   it('is unknown, with the key and its size, if the checker needs all of it', async () => {
@@ -65,6 +65,13 @@ describe('a history that does not fit into memory', () => {
   it('is checked as a stream if the checker supports that', async () => {
     const { exitCode, stdout } = await check(file);
     expect(stdout).toContain('VALID');
+    expect(stdout).toContain('all 200,000 operations are linearizable as register');
+    expect(exitCode).toBe(0);
+  });
+
+  it('is checked as a stream on a busy machine, where no thread helps to collect garbage', async () => {
+    const command = [smallHeap, '--no-concurrent-marking', bin, 'check', file, '--stream'];
+    const { exitCode, stdout } = await execa(process.execPath, command, { reject: false });
     expect(stdout).toContain('all 200,000 operations are linearizable as register');
     expect(exitCode).toBe(0);
   });
